@@ -60,6 +60,7 @@ class Values:
             r"\bpic:pangolinCa to a file with\b": "pangolin.ca to",
             r"\bpic:pangolinCa\b": "pangolin.ca",
             r"\bpic:defaultTunnel\b": "site.name",
+            r"\buse the site as it is\b": "set site.create to false",
             r"\banother name for the site\b": "another site.name",
             r"\bpic:(?=\w)": "settings.",
             r"(?<=key in )PANGOLIN_API_KEY": f"the Secret {self.key_secret}",
@@ -126,9 +127,10 @@ def _write_stack(
 def _provide_sites(
     settings: Settings, values: Values, transport: Transport, environment: Mapping[str, str]
 ) -> None:
-    reader = provisioning.connect(settings, environment)
     if values.sites:
+        # First, so that the key does not go to the dashboard if the two addresses are swapped.
         provisioning.check_endpoint(values.endpoint, settings.pangolin_ca, "pangolin.url")
+    reader = provisioning.connect(settings, environment)
     for name in values.sites:
         secret = newt_secrets.NewtSecret(transport, values.namespace, newt_secrets.name_for(name))
         if provisioning.provide(reader, name, secret):

@@ -63,8 +63,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise SettingsError(problems)
     transport = listing.connect(settings, environment)
     guard.check_cluster(listing.read_cluster_id(transport, settings), settings)
-    reader = provisioning.connect(settings, environment)
     provisioning.check_endpoint(options.endpoint, settings.pangolin_ca, "--endpoint")
+    reader = provisioning.connect(settings, environment)
     name = options.name
     secret = newt_secrets.NewtSecret(transport, options.namespace, newt_secrets.name_for(name))
     is_new = provisioning.provide(reader, name, secret)

@@ -47,7 +47,11 @@ def check_endpoint(url: str, ca: str, setting: str) -> None:
     Raises:
         PangolinError: Something else answers there, or nothing.
     """
-    context = http.tls(ca_file=ca) if urlsplit(url).scheme == "https" else None
+    try:
+        context = http.tls(ca_file=ca) if urlsplit(url).scheme == "https" else None
+    except OSError as error:
+        problem = f"pic:pangolinCa cannot be used ({error}), so set it to certificates in PEM"
+        raise PangolinError(problem, kind=FailureClass.INVALID) from error
     request = http.Request("GET", f"{url.rstrip('/')}/api/v1/", {"User-Agent": "pic"}, None)
     try:
         response = http.send(http.pool(context), http.Policy(TIMEOUTS, _LARGEST), request)
@@ -58,7 +62,8 @@ def check_endpoint(url: str, ca: str, setting: str) -> None:
             return
         problem = f"does not answer as Pangolin's dashboard does (status {response.status})"
     raise PangolinError(
-        f"{url} {problem}, so set {setting} to the URL at which you open the dashboard",
+        f"{url} {problem}, so check that Pangolin runs, and that {setting} is the URL at which you"
+        " open the dashboard",
         kind=FailureClass.INVALID,
     )
 
@@ -78,8 +83,9 @@ def provide(reader: Reader, name: str, secret: NewtSecret) -> bool:
         raise SettingsError(
             [
                 f"the site {name} exists in Pangolin, but the {secret} with the credentials of its"
-                " newt does not, and Pangolin cannot show them again, so restore that Secret or"
-                " choose another name for the site"
+                " newt does not, and Pangolin cannot show them again, so restore that Secret,"
+                " choose another name for the site, or use the site as it is if you run its newt"
+                " yourself"
             ]
         )
     credentials = credentials or secret.create()

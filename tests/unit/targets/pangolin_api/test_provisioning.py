@@ -173,6 +173,13 @@ def test_existing_sites_are_required_by_id_or_by_name(world):
     assert says(raised.value, "edge", "home")
 
 
+def test_an_authority_that_is_no_certificate_is_named(tmp_path):
+    (tmp_path / "ca.crt").write_text("-----BEGIN CERTIFICATE-----")
+
+    with pytest.raises(PangolinError, match="pic:pangolinCa"):
+        provisioning.check_endpoint("https://127.0.0.1:1", str(tmp_path / "ca.crt"), "--endpoint")
+
+
 def test_only_the_dashboard_is_an_endpoint_and_it_gets_no_key(world):
     world.api.set_answers("/api/v1/", Answer({"message": "Healthy"}))
     provisioning.check_endpoint(f"{world.api.server}/", "", "--endpoint")
