@@ -11,13 +11,15 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
+from pic.backend.command import Command
 from pic.cluster import events, listing, newt_secrets
 from pic.cluster.listing import StatusError, Transport
 from pic.core import logs, yaml_text
-from pic.core.errors import ClusterError, PicError, SettingsError
+from pic.core.errors import ClusterError, PicError, RefusedError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
 from pic.core.yaml_text import YamlError
+from pic.engine.engine import Engine
 from pic.model.ingress import Owner
 from pic.model.names import POD
 from pic.model.notices import Level
@@ -120,8 +122,21 @@ def _write_stack(
     settings = stack_config.deployable(given, file.stack, environment).settings
     guard.check_cluster(cluster_id, settings)
     file.merge(given)
+    if values.settings.keys().isdisjoint(("stackId", "clusterId")):
+        _refuse_other_cluster(file, cluster_id, environment)
     logs.log(logs.INFO, f"stack {file.stack} has the id {settings.stack_id}")
     return settings
+
+
+def _refuse_other_cluster(file: StackFile, cluster_id: str, environment: Mapping[str, str]) -> None:
+    """Refuse the state of another cluster, which a derived `pic:clusterId` would never notice."""
+    engine = Engine(file.root, file.stack, environment, command=Command(environment))
+    deployed = mapping((engine.outputs() or {}).get("deployed"), "deployed")
+    if (other := text(deployed.get("cluster"))) not in ("", cluster_id):
+        raise RefusedError(
+            f"the state of stack {file.stack} belongs to the cluster {other}, so give this release"
+            " another value for stack, or set pic:stackId to the old id if the stack has moved here"
+        )
 
 
 def _provide_sites(

@@ -35,6 +35,7 @@ class Pod:
         (self.file.root / "setup.json").write_text(content)
         words = ("init", "--from-chart=setup.json", "--log-format=json", *flags)
         variables = {"PANGOLIN_API_KEY": self.key, "POD_NAME": "pic-watch-1", "POD_UID": "uid-1"}
+        variables |= {"PULUMI_BACKEND_URL": f"file://{self.file.root}", "PATH": str(self.file.root)}
         code, out, err = run_pic(self.capsys, *words, **variables)
         assert out == ""
         return code, [json.loads(line)["msg"] for line in err.splitlines()]
@@ -59,6 +60,8 @@ class Pod:
 @pytest.fixture
 def chart(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
+    # pic reads a state in a folder itself, so the CLI only has to exist.
+    (tmp_path / "pulumi").touch(0o755)
     with serving() as api, Pangolin() as server:
         api.kubeconfig(tmp_path / "config")
         api.set_answers("/api/v1/", Answer({"message": "Healthy"}))
@@ -142,6 +145,25 @@ def test_a_wrong_address_is_named(chart, value, answers):
     assert code == 5
     assert says(message, value, varying=OS_ERRORS)
     assert chart.server.writes == []
+
+
+def test_the_state_of_another_cluster_is_used_only_for_a_stack_that_has_moved(chart, tmp_path):
+    stack = {
+        "urn": "urn:pulumi:prod::pic::pulumi:pulumi:Stack::pic-prod",
+        "type": "pulumi:pulumi:Stack",
+        "outputs": {"deployed": {"cluster": "other"}},
+    }
+    (folder := tmp_path / ".pulumi" / "stacks" / "pic").mkdir(parents=True)
+    (folder / "prod.json").write_text(
+        json.dumps({"version": 3, "checkpoint": {"latest": {"resources": [stack]}}})
+    )
+
+    code, message = chart.complaint()
+
+    assert (code, chart.server.writes) == (3, [])
+    assert says(message, "other", "settings.stackId")
+    chart.settings["stackId"] = "0a0a0a0a"
+    assert chart.start()[0] == 0
 
 
 def test_a_missing_site_of_the_user_is_named(chart):
