@@ -15,7 +15,8 @@ _BY_VERB = {
     "preview": _EXPECT | _REMOVED,
     "status": {"--p": "--probe", "--w": "--wait", "--wa": "--wait"},
     "up": {"--a": "--acknowledge"},
-    "watch": dict.fromkeys(("--p", "--pa", "--pag"), "--page"),
+    "watch": dict.fromkeys(("--p", "--pa", "--pag"), "--page")
+    | dict.fromkeys(("--n", "--no", "--no-"), "--no-leader-elect"),
 }
 
 

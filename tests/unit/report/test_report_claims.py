@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.cli.verbs.status import _Shown
+from pic.cli.status_view import Shown
 from pic.cluster.status import StatusReport
 from pic.model.access import Access, rule
 from pic.model.notices import Notice, Reason, Ref
@@ -66,7 +66,7 @@ def test_no_changes_is_said_only_of_what_was_read(reason):
 @pytest.mark.parametrize("width", [0, 40])
 def test_status_has_the_command_that_moves_a_host_in_one_piece(width):
     asked = {"state": "refused", "host": "a.org", "namespace": "b", "ingress": "web"}
-    shown = _Shown(StatusReport(), asked=[{**asked, "reason": "HostConflict", "message": OFFER}])
+    shown = Shown(StatusReport(), asked=[{**asked, "reason": "HostConflict", "message": OFFER}])
 
     out = shown.as_text("pic up --stack prod --acknowledge {}", "", text.View(width=width), str)
 
