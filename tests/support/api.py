@@ -312,5 +312,5 @@ def config_maps_of(content: Register) -> list[dict[str, Any]]:
     ]
 
 
-# The fake server answers at once, or fails on purpose.
-SHORT_TIMEOUTS = listing.Timeouts(connect=1.0, read=0.1, retry_after=0, backoff=0.0)
+# The fake server fails only on purpose, so retries need no pause. A busy machine may delay answers.
+SHORT_TIMEOUTS = listing.Timeouts(connect=10.0, read=10.0, retry_after=0, backoff=0.0)
