@@ -65,6 +65,7 @@ class Excuse(Enum):
         "While wider access is held, the rules and the login methods stay that it would replace.",
     )
     SHARED_POLICY = (2, 5), "Under a shared policy pic writes only a block, and may fail for good."
+    LIMIT_RAISED = (5,), "New hosts raise the limit on retargeting, so a third run may be needed."
     NAME_TAKEN = (
         (5,),
         "A resource that was renamed in the dashboard cannot move back while another has its host.",

@@ -52,6 +52,15 @@ class Referee:
                 where = f"{host}: {detail}" if host else detail
                 self.violations.append(Violation(invariant, prefix + symptom, where))
 
+    def has_raised_limit(self, first, second, *, has_added):
+        """Say whether new hosts of one run have let the next one retarget what it had held."""
+        before, after = (
+            {host for host, verdicts in it.held.items() if "retargeted" in verdicts}
+            for it in (first, second)
+        )
+        is_raised = has_added and second.code in (0, 8) and bool(before - after)
+        return self._excuse(Excuse.LIMIT_RAISED, applies=is_raised and first.code == 8)
+
     def is_gone(self, host):
         return not self.sights[host].backends
 

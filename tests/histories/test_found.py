@@ -117,6 +117,16 @@ FOUND = {
         Rename("a"),
         Up(),
     ],
+    "new hosts raise the limit that has held a new backend": [
+        Set({"maxRetargeted": 0}),
+        Apply("red/c"),
+        Apply("red/a2", port=81),
+        Up(),
+        Ports("red", {"tcp-ports": "15432:5432"}),
+        Apply("red/b"),
+        Apply("red/a2"),
+        Settle(),
+    ],
     "a host keeps its login when its site is deleted and created again": [
         Apply("red/a", annotations=SSO),
         Up(),

@@ -326,13 +326,16 @@ class World:
         self._luck = None
         self._forbid(steps.Forbid(""))
         for stack in self._namespaces:
-            first = self._up(steps.Up(stack))
-            if any("retargeted" in it for it in first.held.values()):
-                # That limit is a share of all hosts, so the hosts of the first run may raise it.
-                first = self._up(steps.Up(stack))
+            size, first = self._size(), self._up(steps.Up(stack))
             writes = len(self.server.writes)
             second = self._up(steps.Up(stack))
+            if self.referee.has_raised_limit(first, second, has_added=self._size() > size):
+                first, writes = second, len(self.server.writes)
+                second = self._up(steps.Up(stack))
             self.referee.report(5, "", self._unsettled(stack, first, second, writes))
+
+    def _size(self):
+        return len(self.server.store.resources) + len(self.server.store.private)
 
     def _unsettled(self, stack, first, second, writes):
         """Check the fifth invariant."""
