@@ -14,10 +14,10 @@ from typing import Any
 
 import pulumi
 
-from pic.engine import registration
-from pic.engine.batches import Batch
-from pic.engine.engine import Engine
-from pic.engine.hooks import Bindings
+from pic.engine.declare import registration
+from pic.engine.declare.batches import Batch
+from pic.engine.declare.hooks import Bindings
+from pic.engine.drive.engine import Engine
 from pic.model.plan import Plan
 from pic.settings.parse import Settings
 from pic.targets.base.interface import Declaration

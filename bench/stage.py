@@ -21,7 +21,7 @@ from dev.toolchain import Toolchain
 from dev.workspace import Workspace, workspace
 from pic.cluster import listing
 from pic.cluster.listing import ApiTransport
-from pic.engine import scope
+from pic.engine.declare import scope
 from pic.model.names import BUCKET_LABEL
 from pic.model.plan import KIND
 from pic.run import stack_config

@@ -116,7 +116,7 @@ def _selected(root: Path, environment: Mapping[str, str]) -> str:
 
 def _exported(project: Project, stack: str, environment: Mapping[str, str]) -> Raw:
     from pic.backend.command import Command  # noqa: PLC0415 - these need Unix
-    from pic.engine.engine import Engine  # noqa: PLC0415
+    from pic.engine.drive.engine import Engine  # noqa: PLC0415
 
     url = location.backend_url(project.root, environment)
     *qualifiers, short = stack.split("/")

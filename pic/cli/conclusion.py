@@ -13,7 +13,7 @@ from pic.core.errors import (
     FailedError,
     TargetError,
 )
-from pic.engine.outcome import UNREGISTERED, DeployResult, Failure, Outcome, counts_as_text
+from pic.engine.outcome.events import UNREGISTERED, DeployResult, Failure, Outcome, counts_as_text
 from pic.model.notices import Held, Level, Notice, Reason, acknowledging
 from pic.model.plan import LiveResource, Plan, record_id
 from pic.planning.changes import Changes

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Collection
 
 from pic.backend.obstacles import is_bookkeeping
-from pic.engine.outcome import DeployResult, Outcome, host_of
+from pic.engine.outcome.events import DeployResult, Outcome, host_of
 
 _IMPORT, _UPDATE, _DELETE = "import", "update", "delete"
 

@@ -20,7 +20,7 @@ from pic.core.errors import (
     PicError,
     SettingsError,
 )
-from pic.engine.outcome import DeployResult, Failure
+from pic.engine.outcome.events import DeployResult, Failure
 from pic.model.notices import Level, Notice
 from pic.model.serialise import held_json, present
 from pic.planning.guard import refusals as guard
@@ -29,7 +29,7 @@ from pic.run import situation as situations
 from pic.run.situation import Situation
 
 if TYPE_CHECKING:
-    from pic.engine.engine import Engine
+    from pic.engine.drive.engine import Engine
 
 NOTHING_TO_DO = "Nothing to do: everything is as it was deployed."
 
@@ -101,7 +101,7 @@ def read_and_plan(
         EngineError: There is no Pulumi CLI.
     """
     # It needs Unix, and on Windows the verb has to load in order to say so.
-    from pic.engine.engine import engine_for  # noqa: PLC0415
+    from pic.engine.drive.engine import engine_for  # noqa: PLC0415
 
     stack, run_config = common.deployable(options, environment)
     settings = run_config.settings

@@ -12,9 +12,9 @@ from pic.cluster import status, wait
 from pic.core import logs
 from pic.core.clock import Clock
 from pic.core.errors import HELD, FailedError
-from pic.engine import driver
-from pic.engine.engine import Engine
-from pic.engine.passes import import_ahead
+from pic.engine.drive import driver
+from pic.engine.drive.engine import Engine
+from pic.engine.drive.passes import import_ahead
 from pic.planning.guard import refusals as guard
 from pic.run import probing, provenance, published_status, settling
 from pic.run.situation import Situation

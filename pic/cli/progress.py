@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from pic.cli import common
 from pic.core import logs
-from pic.engine.outcome import WAITING, Outcome, host_of, owner_of
+from pic.engine.outcome.events import WAITING, Outcome, host_of, owner_of
 from pic.model.names import BUCKET_TYPE
 from pic.model.plan import RECORD_TYPE, is_host
 from pic.planning.changes import Changes

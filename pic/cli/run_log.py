@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import field
 
 from pic.core.frozen import frozen
-from pic.engine.outcome import Failure, Outcome, host_of
+from pic.engine.outcome.events import Failure, Outcome, host_of
 from pic.model.ingress import Ingress, Owner, managed_hosts
 from pic.model.notices import Level, Notice, Reason
 from pic.model.plan import RECORD_TYPE, LiveResource, Plan, Record, Resource, is_host, record_id

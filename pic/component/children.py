@@ -16,8 +16,10 @@ from pic.component.planning import Reader, Request
 from pic.component.program import Program
 from pic.component.wire import UNKNOWN
 from pic.core.json_values import Raw
-from pic.engine import declaring, registration, scope, selection, stack_outputs, withholding
-from pic.engine.batches import Place
+from pic.engine.declare import registration, scope, stack_outputs, stack_resources
+from pic.engine.declare.batches import Place
+from pic.engine.drive import selection
+from pic.engine.prepare import kept_resources
 from pic.model.plan import READS_SECRETS
 from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
@@ -66,7 +68,7 @@ class Children:
             provider = kubernetes.provider(past.cluster_id, Settings())
             declared = [*repairing.unchanged(past.children, provider)]
             place = await self._place(cluster, declared)
-            batches = declaring.batched(declared, self._program.hooks, place, events=False)
+            batches = stack_resources.batched(declared, self._program.hooks, place, events=False)
             await registration.register_all(batches)
             await self._guard(past, declared, objects)
 
@@ -100,10 +102,10 @@ class Children:
             and selection.may_skip(outside.command_line(), outside.environment)
         )
         if not request.is_preview:
-            situation = await asyncio.to_thread(declaring.begun, situation, self.warn)
+            situation = await asyncio.to_thread(stack_resources.begun, situation, self.warn)
         declared = repairing.counted(scope.declarations(situation), situation, request.past)
         outputs = {**stack_outputs.of(situation), **stack_outputs.hosts(situation, ())}
-        checks = declaring.Checks(
+        checks = stack_resources.Checks(
             report=self._report,
             notes_failures=True,
             may_skip=may_skip,
@@ -113,13 +115,13 @@ class Children:
             info=self.info,
             fail=self.errors.append,
         )
-        declaring.bind(situation, hooks)
-        batches = declaring.guarded(situation, declared, hooks, checks)
-        await declaring.register(situation, batches, hooks, checks)
+        stack_resources.bind(situation, hooks)
+        batches = stack_resources.guarded(situation, declared, hooks, checks)
+        await stack_resources.register(situation, batches, hooks, checks)
         await self._guard(request.past, declared, request.objects)
         if may_skip and writes_hosts:
             outputs |= await asyncio.to_thread(_observed, situation, outside.environment)
-        for failure in withholding.failures(situation.withheld):
+        for failure in kept_resources.failures(situation.withheld):
             self.warn(f"{failure.host}: {failure.message}")
         return outputs
 

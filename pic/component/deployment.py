@@ -19,7 +19,7 @@ from pic.component.wire import UNKNOWN
 from pic.core.errors import EngineError, FailureClass, PicError, SettingsError, TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
-from pic.engine import selection
+from pic.engine.drive import selection
 from pic.model.names import BUCKET_TYPE, SERVICE
 from pic.report.component_words import reworded
 from pic.report.hosts_output import NAME as HOSTS

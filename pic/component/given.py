@@ -19,7 +19,7 @@ from pic.component.wire import UNKNOWN, Members
 from pic.core.errors import EngineError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
-from pic.engine import private_kubeconfig
+from pic.engine.drive import private_kubeconfig
 from pic.model.names import GATEWAY_API, SERVICE, SOURCE_KINDS
 from pic.model.notices import Ref
 from pic.settings.kinds import BY_NAME, RESOURCE

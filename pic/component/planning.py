@@ -17,8 +17,8 @@ from pic.core.clock import Clock
 from pic.core.errors import RefusedError, SettingsError, TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, sequence
-from pic.engine import prepare, private_kubeconfig, repair, unread
-from pic.engine.operator import migrating
+from pic.engine.drive import migration, private_kubeconfig
+from pic.engine.prepare import final_plan, repair, unread
 from pic.model.names import HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ref
 from pic.planning.guard import refusals as guard
@@ -84,7 +84,7 @@ class Reader:
         """
         past = request.past
         settings, _ = parse(request.values, {})
-        migrating.refuse(settings)
+        migration.refuse(settings)
         transport = self._connected(request.cluster, settings)
         cluster_id = self._cluster_id(transport, settings, request)
         # An id that followed from the names would give a new stack the hosts of a renamed one.
@@ -123,7 +123,7 @@ class Reader:
         else:
             situation = situations.gather(config, reading.Cluster(transport, closer))
             situation = settling.settle(situation, self.environment, Clock(self.info))
-        situation = prepare.complete(situation, past.state, imports=True)
+        situation = final_plan.complete(situation, past.state, imports=True)
         # Not earlier, since only the state may know why Pangolin does not answer.
         _refuse_unread(situation.unread_targets)
         return situation

@@ -18,9 +18,9 @@ from pic.cluster import listing
 from pic.component.planning import Connect
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
-from pic.engine import selection
-from pic.engine.engine import Engine
-from pic.engine.hooks import Hooks
+from pic.engine.declare.hooks import Hooks
+from pic.engine.drive import selection
+from pic.engine.drive.engine import Engine
 from pic.report.component_words import reworded
 from pic.settings import project_file
 

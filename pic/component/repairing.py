@@ -3,7 +3,7 @@
 The engine compares a declaration with its state alone. So a declaration counts its repairs: in its
 replacement trigger those of a deletion, and in an input those of an edit. Later runs keep both.
 A DNS record counts both in an input, and only in the run that repairs it.
-The edits in Pangolin itself are counted by `pic.engine.rewriting`, for every way to run.
+`pic.engine.prepare.forced_updates` counts the edits in Pangolin itself, for every way to run.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -12,7 +12,7 @@ from dataclasses import replace
 from pic.backend import components
 from pic.component.past import Past
 from pic.core.json_values import Raw, mapping, text
-from pic.engine.rewriting import next_count
+from pic.engine.prepare.forced_updates import next_count
 from pic.model.names import BUCKET_TYPE, REPAIRS_ANNOTATION
 from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE, REPAIRS, record_id
 from pic.run.situation import Situation

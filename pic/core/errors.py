@@ -174,7 +174,7 @@ class InterruptedRunError(PicError):
 def with_class(error: PicError) -> str:
     """Return the text of an error followed by its class, such as `… [auth]`.
 
-    The engine passes on nothing but the text of a failure. `pic.engine.outcome` reads the class
+    The engine passes on only the text of a failure. `pic.engine.outcome.events` reads the class
     from its end.
     """
     if not isinstance(error, TargetError):

@@ -1,1 +1,1 @@
-"""Deploys the plan with Pulumi: program, registration, state backend, repair and drift."""
+"""Deploys a plan with Pulumi, in four steps: `prepare`, `declare`, `drive` and `outcome`."""

@@ -9,8 +9,8 @@ from enum import StrEnum
 
 from pic.backend.state import StackState
 from pic.core.frozen import frozen
-from pic.engine import repair, unread
-from pic.engine.outcome import owner_of, target_of
+from pic.engine.outcome.events import owner_of, target_of
+from pic.engine.prepare import repair, unread
 from pic.model.access import NAMES
 from pic.model.plan import Family, LiveRecord, LiveResource, Resource
 from pic.model.policy import AccessLevel, is_bypassed

@@ -25,19 +25,12 @@ from pic.core.errors import (
     PicError,
     RefusedError,
 )
-from pic.engine import (
-    prepare,
-    registration,
-    repair,
-    selection,
-    stack_outputs,
-    unread,
-    withholding,
-)
-from pic.engine.declaring import Checks, begun, bind, declare, release
-from pic.engine.engine import Engine
-from pic.engine.hooks import Hooks
-from pic.engine.operator import migrating
+from pic.engine.declare import registration, stack_outputs
+from pic.engine.declare.hooks import Hooks
+from pic.engine.declare.stack_resources import Checks, begun, bind, declare, release
+from pic.engine.drive import migration, selection
+from pic.engine.drive.engine import Engine
+from pic.engine.prepare import final_plan, kept_resources, repair, unread
 from pic.model.names import BUCKET_TYPE
 from pic.model.register import Register
 from pic.planning.changes import Changes
@@ -88,7 +81,7 @@ def run(
     try:
         config = _config(environment, service_account)
         _prune(config.settings, environment)
-        migrating.refuse(config.settings)
+        migration.refuse(config.settings)
         resolve = partial(
             access.resolve, config.settings, environment, service_account=service_account
         )
@@ -115,7 +108,7 @@ def run(
             )
             situation, shown = _for_operation(situation, checks, new_engine)
             declare(situation, hooks, checks, shown)
-            for failure in withholding.failures(situation.withheld):
+            for failure in kept_resources.failures(situation.withheld):
                 pulumi.log.warn(f"{failure.host}: {failure.message}")
     except PicError as error:
         raise pulumi.RunError(str(error)) from error
@@ -140,10 +133,10 @@ def _planned(
 
 def _completed(situation: Situation, new_engine: NewEngine) -> Situation:
     """Complete from the state, and report what only `pic up` could import and delete."""
-    state = _find_state(new_engine) if prepare.needs_state(situation) else None
+    state = _find_state(new_engine) if final_plan.needs_state(situation) else None
     if state is None:
         return situation
-    situation = prepare.complete(situation, state, refreshes=True)
+    situation = final_plan.complete(situation, state, refreshes=True)
     strays = repair.Strays.of(situation.changes, state, situation.settings)
     config = replace(situation.config, remarks=(*situation.config.remarks, *strays.notices()))
     stored = (situation.snapshot.registers or {}).get(config.ownership.stack, NO_REGISTER)

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from pic.engine.outcome import counts_as_text
+from pic.engine.outcome.events import counts_as_text
 from tests.engine.policies import denied
 from tests.engine.processes import is_pic, only
 from tests.engine.recorder import Recorder, record

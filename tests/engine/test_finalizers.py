@@ -8,7 +8,7 @@ from dev.controlplane import crds
 from dev.controlplane.crds import DEFINITIONS
 from dev.controlplane.processes import Deadline
 from pic.cluster.listing import INSTALL_HINT
-from pic.engine.outcome import WAITING
+from pic.engine.outcome.events import WAITING
 from pic.model.names import STACK_LABEL
 from pic.report.text import STILL_SERVED
 from tests.engine.stage import Object, Stage

@@ -10,7 +10,7 @@ from dev.pangolin_api import Pangolin
 from dev.pangolin_api.server import ORG
 from dev.workspace import ROOT, workspace
 from pic.backend import passphrase
-from pic.engine.outcome import counts_as_text
+from pic.engine.outcome.events import counts_as_text
 
 EXAMPLE = ROOT / "dev" / "examples" / "01-one-host"
 

@@ -28,8 +28,8 @@ def test_no_verb_loads_another_target_the_gateway_api_a_forge_or_the_page(stage:
     by_verb = {verb: loaded(stage, verb) for verb in ("plan", "diff", "up", "status")}
     idle = loaded(stage, "up")
 
-    assert "pic.engine.inline" in by_verb["up"]
+    assert "pic.engine.drive.inline" in by_verb["up"]
     for verb, modules in by_verb.items():
         assert [*filter(OF_OTHER_STACKS.search, modules)] == [], verb
-    assert "pic.engine.driver" not in idle
+    assert "pic.engine.drive.driver" not in idle
     assert len(idle) <= MOST_WITH_NOTHING_TO_DO

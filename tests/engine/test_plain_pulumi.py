@@ -3,7 +3,7 @@
 import json
 import secrets
 
-from pic.engine.declaring import PREVIEW_STOPS
+from pic.engine.declare.stack_resources import PREVIEW_STOPS
 from pic.planning.sources.annotations import PREFIX
 from tests.engine.policies import denied
 from tests.engine.pulumi_service import busy_service

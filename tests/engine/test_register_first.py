@@ -1,6 +1,6 @@
 """Tests that no host changes unless the register has been written."""
 
-from pic.engine.outcome import UNREGISTERED
+from pic.engine.outcome.events import UNREGISTERED
 from tests.engine.policies import without_config_maps
 from tests.support.facts import mentions
 

@@ -6,7 +6,7 @@ from contextlib import ExitStack, contextmanager
 
 import pytest
 
-from pic.engine.outcome import WAITING
+from pic.engine.outcome.events import WAITING
 from pic.model.operators import FINALIZER
 from tests.engine.component_project import open_project
 from tests.engine.policies import undeletable

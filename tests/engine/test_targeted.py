@@ -5,7 +5,7 @@ import re
 
 from dev.controlplane.faults import PLUGIN, Answer, Request, forward, status
 from pic.cluster.events import EVENTS_A_RUN
-from pic.engine.outcome import counts_as_text
+from pic.engine.outcome.events import counts_as_text
 from tests.engine.recorder import record
 from tests.engine.stage import Stage
 

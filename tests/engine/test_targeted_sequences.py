@@ -14,7 +14,8 @@ from dataclasses import dataclass, field
 
 import pytest
 
-from pic.engine import last_run, scope
+from pic.engine.declare import scope
+from pic.engine.prepare import last_run
 from tests.engine.stage import Object, Stage, open_stage
 from tests.support.waiting import until
 

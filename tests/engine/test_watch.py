@@ -4,7 +4,7 @@ import json
 
 from dev.controlplane.faults import Reset, forward
 from dev.controlplane.proxy import proxied
-from pic.engine.automation import PARALLEL
+from pic.engine.drive.automation import PARALLEL
 from tests.engine.stage import SECONDS, Stage
 from tests.engine.watcher import Watcher, watching
 from tests.support.facts import mention_each

@@ -17,13 +17,13 @@ from unittest.mock import patch
 
 from pulumi.provider.experimental import provider as sdk
 
-import pic.engine.inline  # noqa: F401 - or a thread would import it during the first run
+import pic.engine.drive.inline  # noqa: F401 - or a thread would import it during the first run
 from pic.cli.main import main
 from pic.core import http, logs, yaml_text
 from pic.core.errors import EngineError, PicError, with_class
-from pic.engine import driver
-from pic.engine.engine import Engine
-from pic.engine.outcome import Outcome
+from pic.engine.drive import driver
+from pic.engine.drive.engine import Engine
+from pic.engine.outcome.events import Outcome
 from pic.pangolin_api import plugin
 from pic.targets.base.partial import PartialError
 from pic.targets.base.values import plain, wrapped
@@ -51,7 +51,7 @@ def run(words, environment, site):
         contextlib.redirect_stderr(err),
         _own_log(),
         patch.object(http, "send", functools.partial(_send, site)),
-        patch("pic.engine.engine.engine_for", engine_for),
+        patch("pic.engine.drive.engine.engine_for", engine_for),
         patch.object(driver, "import_ahead", lambda: None),
         patch.object(ThreadPoolExecutor, "submit", _at_once),
         patch.object(importlib.metadata, "distribution", _distribution),

@@ -3,7 +3,7 @@
 from typing import Any
 
 from pic.cluster.listing import PANGOLIN
-from pic.engine.outcome import WAITING
+from pic.engine.outcome.events import WAITING
 from tests.support.api import Answer, Api, fill_cluster, ingress, live_object
 from tests.support.programs import RunProgram, StateEngine
 from tests.support.wording import says

@@ -8,8 +8,9 @@ from typing import Any
 import pytest
 
 from pic.cluster.listing import CORE, NETWORKING
-from pic.engine import declaring, last_run
-from pic.engine.hooks import Hooks
+from pic.engine.declare import stack_resources
+from pic.engine.declare.hooks import Hooks
+from pic.engine.prepare import last_run
 from pic.run import fingerprint
 from tests.support import engine
 from tests.support.api import Answer, ingress
@@ -44,9 +45,9 @@ def sent(publisher: Publisher) -> list[object]:
 
 
 def declare(publisher: Publisher, fails: str = "", *, may_skip: bool = False) -> None:
-    situation, checks = publisher.situation(), declaring.Checks(may_skip=may_skip)
+    situation, checks = publisher.situation(), stack_resources.Checks(may_skip=may_skip)
     faults = engine.Faults(fails=fails)
-    engine.run(lambda: declaring.declare(situation, Hooks(), checks), faults=faults)
+    engine.run(lambda: stack_resources.declare(situation, Hooks(), checks), faults=faults)
 
 
 def test_an_ingress_loses_its_address_with_its_host(publisher: Publisher) -> None:

@@ -9,8 +9,9 @@ import yaml
 
 from pic.cluster import listing
 from pic.core.errors import ClusterError
-from pic.engine import declaring, program
-from pic.engine.hooks import Hooks
+from pic.engine import program
+from pic.engine.declare import stack_resources
+from pic.engine.declare.hooks import Hooks
 from pic.run import situation as situations
 from pic.run import stack_config
 from pic.settings.parse import Settings
@@ -96,8 +97,8 @@ def test_12_a_run_whose_kubeconfig_is_switched_fails_so_that_nothing_is_deleted(
         transport = listing.connect(config.settings, environment)
         situation = situations.read_and_plan(config, transport, environment)
         hooks = Hooks()
-        declaring.bind(situation, hooks)
-        declaring.declare(situation, hooks, declaring.Checks(check))
+        stack_resources.bind(situation, hooks)
+        stack_resources.declare(situation, hooks, stack_resources.Checks(check))
 
     registered = engine.run(body)
 

@@ -6,8 +6,8 @@ from typing import Any
 import pytest
 
 from dev.pangolin_api import Pangolin
-from pic.engine import declaring
-from pic.engine.hooks import Hooks
+from pic.engine.declare import stack_resources
+from pic.engine.declare.hooks import Hooks
 from pic.model.plan import PUBLIC_TYPE
 from pic.targets.pangolin_api.client import naming
 from tests.support import engine, loopback_names
@@ -128,9 +128,9 @@ def test_a_role_that_cannot_be_revoked_fails_a_run_unless_it_has_to_delete(tmp_p
         publisher.ingresses(ingress("web", HOST, sso_roles="Member"), *[old] * (not is_removing))
         server.forbid("listRoles")
         situation, warnings = publisher.situation(), []
-        checks = declaring.Checks(notes_failures=True, warn=warnings.append)
+        checks = stack_resources.Checks(notes_failures=True, warn=warnings.append)
 
-        run = engine.run(lambda: declaring.declare(situation, Hooks(), checks))
+        run = engine.run(lambda: stack_resources.declare(situation, Hooks(), checks))
 
     said = warnings[-1] if is_removing else str(run.error)
     assert (run.error is None) is is_removing

@@ -11,7 +11,7 @@ import pytest
 from pic.cluster.listing import IDENTITY
 from pic.core.version import installed_version
 from pic.engine import program
-from pic.engine.outcome import UNREGISTERED
+from pic.engine.outcome.events import UNREGISTERED
 from pic.model.ingress import Owner
 from pic.model.names import STACK_LABEL
 from pic.model.plan import Plan, Resource, Spec

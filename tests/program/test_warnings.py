@@ -9,8 +9,8 @@ import pytest
 
 from pic.cluster import listing
 from pic.cluster.events import EVENTS_A_RUN
-from pic.engine import declaring
-from pic.engine.hooks import Hooks
+from pic.engine.declare import stack_resources
+from pic.engine.declare.hooks import Hooks
 from pic.run import situation as situations
 from pic.run import stack_config
 from tests.support import engine
@@ -70,8 +70,8 @@ def test_a_warning_of_the_last_run_is_not_posted_again(api: Api, tmp_path: Path)
 
         def declare() -> None:
             hooks = Hooks()
-            declaring.bind(situation, hooks)
-            declaring.declare(replace(situation, reported_warnings=reported), hooks)
+            stack_resources.bind(situation, hooks)
+            stack_resources.declare(replace(situation, reported_warnings=reported), hooks)
 
         return engine.run(declare)
 

@@ -5,8 +5,8 @@ from typing import TypeAlias
 
 import pytest
 
-from pic.engine.engine import Engine
-from pic.engine.outcome import Outcome
+from pic.engine.drive.engine import Engine
+from pic.engine.outcome.events import Outcome
 from tests.support.deployed import urn
 from tests.support.fakes import HOST
 

@@ -7,8 +7,8 @@ import pytest
 
 from pic.cluster.listing import IDENTITY
 from pic.core.errors import ClusterError, RefusedError
-from pic.engine import driver
-from pic.engine.outcome import Outcome
+from pic.engine.drive import driver
+from pic.engine.outcome.events import Outcome
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings

@@ -10,7 +10,7 @@ from semver import VersionInfo
 
 from pic.backend.command import Command, CommandResult, OnOutput
 from pic.core.errors import PicError
-from pic.engine.engine import Engine
+from pic.engine.drive.engine import Engine
 from tests.support.events import event_line
 
 

@@ -14,8 +14,8 @@ from pic.backend.state import StackState
 from pic.cli import main
 from pic.core.errors import EngineError
 from pic.core.json_values import Raw
-from pic.engine.engine import Engine
-from pic.engine.outcome import Outcome, host_of
+from pic.engine.drive.engine import Engine
+from pic.engine.outcome.events import Outcome, host_of
 from pic.run import fingerprint
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
@@ -153,7 +153,7 @@ def use_engine(monkeypatch: pytest.MonkeyPatch, engine: Engine) -> None:
 
     This is the only place where they get one, and no flag or setting selects it.
     """
-    monkeypatch.setattr("pic.engine.engine.engine_for", lambda *_, **__: engine)
+    monkeypatch.setattr("pic.engine.drive.engine.engine_for", lambda *_, **__: engine)
 
 
 def run_pic(

@@ -6,7 +6,7 @@ from typing import Any
 from pulumi import ResourceHookArgs
 
 from pic.cluster.listing import PANGOLIN
-from pic.engine.hooks import Hooks
+from pic.engine.declare.hooks import Hooks
 from pic.model.names import NAME_LABEL, NAMESPACE_LABEL, UID_LABEL
 from pic.planning.ownership.memory import Ownership
 from pic.targets.base.hooks import RunContext

@@ -5,7 +5,7 @@ from typing import TypeAlias
 
 from pic.backend.state import StackState, StateRecord, StateResource
 from pic.core.errors import EngineError
-from pic.engine.engine import Engine
+from pic.engine.drive.engine import Engine
 from tests.support.api import CLUSTER, REMEMBERING
 from tests.support.deployed import urn
 from tests.support.engine import ProgramRun

@@ -9,7 +9,7 @@ import json
 import pytest
 
 from dev.workspace import ROOT
-from pic.engine.outcome import Outcome
+from pic.engine.outcome.events import Outcome
 from pic.model.notices import Reason
 from tests.support import engine as mocks
 from tests.support.api import ingress

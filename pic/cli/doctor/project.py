@@ -12,7 +12,7 @@ from pic.core import yaml_text
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.core.yaml_text import YamlError
-from pic.engine import loopback, selection
+from pic.engine.drive import loopback, selection
 from pic.model.notices import Notice
 from pic.report.findings import USAGE, Finding, failed, passed, run_check, warned
 from pic.run import stack_config

@@ -19,7 +19,7 @@ from pic.core.errors import ClusterError, PicError, RefusedError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
 from pic.core.yaml_text import YamlError
-from pic.engine.engine import Engine
+from pic.engine.drive.engine import Engine
 from pic.model.ingress import Owner
 from pic.model.names import POD
 from pic.model.notices import Level

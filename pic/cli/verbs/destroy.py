@@ -56,7 +56,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Delete everything that the stack owns."""
     # These need Unix, and Windows loads this verb too.
     from pic.cli import asking, deployment  # noqa: PLC0415
-    from pic.engine import driver  # noqa: PLC0415
+    from pic.engine.drive import driver  # noqa: PLC0415
 
     with deploying.stoppable():
         engine, situation = deploying.read_and_plan(options, environment)

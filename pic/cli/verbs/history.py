@@ -127,7 +127,7 @@ def past_of(
     """
     windows.refuse("reading the history of a stack")
     # These need Unix, and Windows loads this verb too.
-    from pic.engine import history as backend  # noqa: PLC0415
+    from pic.engine.outcome import history as backend  # noqa: PLC0415
 
     url = location.backend_url(Path.cwd(), environment)
     reading = backend.read(url, PROJECT, stack.rpartition("/")[2], last)

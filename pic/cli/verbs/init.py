@@ -13,7 +13,7 @@ from pic.cli import bind, common, foreign, pipeline_files, scaffold, screen
 from pic.cli.setup import backend, questions, remedies, tools
 from pic.core import logs
 from pic.core.errors import ClusterError, EngineError, RefusedError, SettingsError
-from pic.engine.engine import Engine
+from pic.engine.drive.engine import Engine
 from pic.run import stack_config
 from pic.settings import other_sources, project_file
 from pic.settings.parse import Tenants

@@ -9,8 +9,8 @@ from pic.cli.progress import Progress
 from pic.cluster import listing
 from pic.core import logs
 from pic.core.errors import SettingsError
-from pic.engine import prepare, repair
-from pic.engine.outcome import Outcome, counts_as_text
+from pic.engine.outcome.events import Outcome, counts_as_text
+from pic.engine.prepare import final_plan, repair
 from pic.run.situation import Situation
 
 
@@ -39,12 +39,11 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
             ]
         )
     # These need Unix, and Windows loads this verb too.
-    from pic.engine import driver  # noqa: PLC0415
-    from pic.engine.engine import engine_for  # noqa: PLC0415
-    from pic.engine.operator import migrating  # noqa: PLC0415
+    from pic.engine.drive import driver, migration  # noqa: PLC0415
+    from pic.engine.drive.engine import engine_for  # noqa: PLC0415
 
     stack, config = common.deployable(options, environment)
-    migrating.refuse(config.settings)
+    migration.refuse(config.settings)
     comparison = reporting.compare(options, environment)
     if comparison.situation.changes.unread:
         # The engine could confirm nothing about what pic has not read.
@@ -66,7 +65,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         )
         return code
     state.obstacles.refuse(stack)
-    situation = prepare.complete(situation, state)
+    situation = final_plan.complete(situation, state)
     outcome = driver.preview(engine, situation)
     code = reporting.deliver(comparison.review, options, environment)
     _say_if_agreed(options, situation, outcome)

@@ -106,7 +106,7 @@ def _stand_by() -> bool:
 
 def up(options: argparse.Namespace, environment: Mapping[str, str], record: Record) -> int:
     """Read, plan, guard, deploy and report; return the exit code."""
-    from pic.engine import last_run  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
+    from pic.engine.prepare import last_run  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
 
     engine, situation = deploying.read_and_plan(options, environment, everything=options.full)
     engine.obstacles().refuse(engine.stack)

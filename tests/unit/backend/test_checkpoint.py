@@ -7,7 +7,7 @@ import pytest
 
 from pic.backend import checkpoint
 from pic.backend.state import STACK_TYPE
-from pic.engine.engine import Engine
+from pic.engine.drive.engine import Engine
 from tests.support.fake_cli import CliAnswer, FakeCli, make_engine
 
 STACK = {"urn": "stack", "type": STACK_TYPE, "outputs": {"digest": "file"}}

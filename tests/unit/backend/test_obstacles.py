@@ -9,8 +9,8 @@ import pytest
 from pic.backend import obstacles, state
 from pic.backend.obstacles import Obstacles
 from pic.core.errors import EngineError, RefusedError
-from pic.engine import stack_outputs
-from pic.engine.outcome import Outcome
+from pic.engine.declare import stack_outputs
+from pic.engine.outcome.events import Outcome
 from pic.model.names import BUCKET_TYPE as CONFIG_MAP
 from pic.model.plan import PUBLIC_TYPE
 from tests.support.deployed import TYPE

@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 
-from pic.engine import driver
-from pic.engine.outcome import DeployResult, Outcome
+from pic.engine.drive import driver
+from pic.engine.outcome.events import DeployResult, Outcome
 from pic.report import blocks
 from pic.run.situation import Situation
 from tests.support.api import Api, fill_cluster, ingress, live_object

@@ -14,7 +14,7 @@ from pic.cli.conclusion import STILL_SERVED, Output, conclude
 from pic.cli.progress import Progress
 from pic.core import logs
 from pic.core.errors import EngineError
-from pic.engine.outcome import DeployResult, Outcome
+from pic.engine.outcome.events import DeployResult, Outcome
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
 from tests.support.command_line import OS_ERRORS, complains, digest_in, lines_with, prints

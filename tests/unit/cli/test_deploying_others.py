@@ -8,7 +8,7 @@ import pytest
 from pic.backend.state import StackState
 from pic.cli.conclusion import STILL_SERVED
 from pic.cluster.listing import PANGOLIN
-from pic.engine.outcome import Outcome
+from pic.engine.outcome.events import Outcome
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
 from tests.support.command_line import complains, digest_in, lines_with, prints
 from tests.support.deployed import state_resource, urn, wanted

@@ -10,7 +10,7 @@ from dev.pangolin_api import Fault
 from pic.cli import bind, conclusion
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.core.errors import FailedError, PangolinError
-from pic.engine.outcome import DeployResult, Outcome
+from pic.engine.outcome.events import DeployResult, Outcome
 from pic.model.plan import PUBLIC_TYPE
 from pic.model.register import Register
 from pic.run import probing

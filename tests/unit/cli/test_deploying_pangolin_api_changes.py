@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from pic.engine.outcome import Outcome
+from pic.engine.outcome.events import Outcome
 from pic.model.plan import PUBLIC_TYPE
 from pic.settings.parse import TargetName
 from pic.settings.stack_file import StackFile

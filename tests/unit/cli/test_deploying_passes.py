@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from pic.cli.conclusion import STILL_SERVED
-from pic.engine.outcome import Outcome
+from pic.engine.outcome.events import Outcome
 from pic.watch.metrics import run_outcome
 from tests.support.api import Api, fill_cluster, ingress, live_object
 from tests.support.command_line import prints

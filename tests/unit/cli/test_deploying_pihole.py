@@ -6,7 +6,7 @@ import pytest
 
 from pic.cli import conclusion
 from pic.core.errors import PiholeError
-from pic.engine.outcome import DeployResult, Outcome
+from pic.engine.outcome.events import DeployResult, Outcome
 from tests.support.deploying import Capture
 from tests.support.fakes import unchanged_situation
 from tests.support.wording import says

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from pic.cli import main
-from pic.engine.outcome import Outcome
+from pic.engine.outcome.events import Outcome
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
 from tests.support.command_line import digest_in

@@ -8,7 +8,7 @@ import pytest
 from pic.cli import common, deploying
 from pic.cli.progress import Progress
 from pic.core import logs
-from pic.engine.outcome import WAITING, Outcome
+from pic.engine.outcome.events import WAITING, Outcome
 from pic.model.names import BUCKET_TYPE
 from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE
 from tests.support.deployed import URN, A, B, urn

@@ -8,7 +8,7 @@ import pytest
 
 from pic.cli import run_log
 from pic.cli.run_log import LogContext, LogLine
-from pic.engine.outcome import Failure, Outcome
+from pic.engine.outcome.events import Failure, Outcome
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Record, Resource

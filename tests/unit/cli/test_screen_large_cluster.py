@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from pic.engine.outcome import Outcome
+from pic.engine.outcome.events import Outcome
 from pic.model.notices import Notice, Reason, Ref
 from pic.report.text import notice_text
 from tests.support.api import Api, fill_cluster, ingress, live_object

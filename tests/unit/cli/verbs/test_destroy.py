@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from dev.pihole import PiHole
-from pic.engine.outcome import Outcome
+from pic.engine.outcome.events import Outcome
 from pic.model.register import RecordEntry
 from pic.planning.ownership import registering
 from pic.settings.stack_file import StackFile

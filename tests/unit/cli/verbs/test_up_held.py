@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from pic.engine.outcome import Outcome
+from pic.engine.outcome.events import Outcome
 from pic.planning.changes import Changes
 from tests.support.api import Api, fill_cluster, ingress, live_object
 from tests.support.command_line import digest_in, prints

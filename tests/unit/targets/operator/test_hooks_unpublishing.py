@@ -8,7 +8,7 @@ import pytest
 
 from pic.cluster.listing import StatusError
 from pic.core.json_values import Raw
-from pic.engine.hooks import Hooks
+from pic.engine.declare.hooks import Hooks
 from pic.model.names import STACK_LABEL
 from pic.planning.ownership.memory import Ownership
 from pic.targets.base.hooks import RunContext

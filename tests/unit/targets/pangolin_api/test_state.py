@@ -10,18 +10,11 @@ import pytest
 from pic.backend import state as states
 from pic.backend.state import StackState
 from pic.core.errors import PangolinError
-from pic.engine import (
-    drift,
-    driver,
-    inline,
-    last_run,
-    prepare,
-    remembering,
-    repair,
-    stack_outputs,
-    withholding,
-)
-from pic.engine.outcome import Outcome
+from pic.engine import drift
+from pic.engine.declare import stack_outputs
+from pic.engine.drive import driver, inline
+from pic.engine.outcome.events import Outcome
+from pic.engine.prepare import final_plan, kept_resources, last_run, repair, state_memory
 from pic.model.notices import Reason
 from pic.model.plan import PUBLIC_TYPE, LiveResource
 from pic.model.published import Published
@@ -95,7 +88,7 @@ def test_a_lost_register_is_completed_from_the_state(publisher: Publisher) -> No
     situation = publisher.situation()
 
     assert last_run.needs_state(situation, {})
-    complete = remembering.with_state(situation, state, {})
+    complete = state_memory.with_state(situation, state, {})
 
     assert [it.namespace for it in situation.plan.resources] == ["team"]
     assert [it.namespace for it in complete.plan.resources] == ["team"]
@@ -214,15 +207,15 @@ def test_hosts_are_kept_as_the_state_has_them_while_pangolin_does_not_answer(
     publisher.server.die("a test")
     silent = publisher.situation()
 
-    assert prepare.needs_state(silent)
-    kept = prepare.complete(silent, state).kept
+    assert final_plan.needs_state(silent)
+    kept = final_plan.complete(silent, state).kept
 
     assert {name: [it.name for it in declared] for name, declared in kept.items()} == {
         "pangolin-api": [HOST]
     }
     last = {"hosts": {HOST: {"access": "login"}}}
     for stored in (last, {}):
-        withheld = withholding.withhold(silent, replace(state, outputs=stored))
+        withheld = kept_resources.withhold(silent, replace(state, outputs=stored))
         assert stack_outputs.hosts(withheld, ()) == stored
     assert driver.unchanged(silent, outputs)
     assert not driver.unchanged(silent, {**outputs, "deployed": {}})
@@ -243,7 +236,7 @@ def test_a_resource_with_another_marker_is_left_alone(publisher: Publisher) -> N
     number = publisher.id_of()
     publisher.server.ask("POST", f"/resource/{number}", {"niceId": "mine-now"})
 
-    situation = withholding.withhold(publisher.situation(), state)
+    situation = kept_resources.withhold(publisher.situation(), state)
 
     assert [it.name for it in situation.kept["pangolin-api"]] == [HOST]
     assert [(it.reason, it.about.name) for it in situation.config.remarks] == [
@@ -309,8 +302,8 @@ def test_nobody_is_told_to_delete_what_another_stack_has_taken(publisher: Publis
     theirs = {"niceId": "pic-shop-0b0b0b0b-0123456789ab"}
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}", theirs)
 
-    [notice] = withholding.withhold(publisher.situation(), state).config.remarks
+    [notice] = kept_resources.withhold(publisher.situation(), state).config.remarks
 
     assert says(notice.message)
     # A destroy forgets it, and so does not report it as gone.
-    assert withholding.adopted(publisher.situation(), state) == [state.resources[HOST].urn]
+    assert kept_resources.adopted(publisher.situation(), state) == [state.resources[HOST].urn]

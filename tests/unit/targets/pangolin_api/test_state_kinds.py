@@ -8,8 +8,10 @@ from pic.backend import state as states
 from pic.component import repairing
 from pic.component.past import Past
 from pic.core.errors import PangolinError, TargetError
-from pic.engine import drift, prepare, repair, revocations, scope, unread, withholding
-from pic.engine.outcome import Outcome
+from pic.engine import drift
+from pic.engine.declare import revocations, scope
+from pic.engine.outcome.events import Outcome
+from pic.engine.prepare import final_plan, kept_resources, repair, unread
 from pic.model.plan import PUBLIC_TYPE
 from pic.pangolin_api import plugin
 from pic.planning.changes import Update
@@ -110,9 +112,9 @@ def test_private_hosts_stay_as_the_state_has_them_while_their_list_is_forbidden(
     publisher.server.forbid(private.LIST)
     publisher.ingresses(*asked, ingress("shop", OTHER))
     situation = publisher.situation()
-    assert prepare.needs_state(situation)
+    assert final_plan.needs_state(situation)
 
-    complete = prepare.complete(situation, state)
+    complete = final_plan.complete(situation, state)
 
     (hosts,) = (it.resources for it in scope.declarations(complete) if it.token == PUBLIC_TYPE)
     assert [(it.name, it.inputs) for it in hosts] == [
@@ -130,10 +132,10 @@ def test_what_a_take_over_has_only_imported_is_forgotten_without_a_word(publishe
     imported = replace(state.resources[HOST], unclaimed=True)
     state = replace(state, resources={**state.resources, HOST: imported})
 
-    complete = prepare.complete(publisher.situation(), state)
+    complete = final_plan.complete(publisher.situation(), state)
 
     assert (dict(complete.kept), complete.config.remarks) == ({}, ())
-    assert withholding.untaken(complete, state) == [URN + HOST]
+    assert kept_resources.untaken(complete, state) == [URN + HOST]
 
 
 def test_the_provider_refuses_a_secret_that_changed_after_the_plan(publisher):
@@ -176,7 +178,7 @@ def test_a_component_does_not_replace_a_private_host_that_it_cannot_list(publish
     child = {"urn": f"{URN}public/{HOST}", "type": PUBLIC_TYPE, "replacementTrigger": "0"}
     past = Past("urn", children=[{**child, "inputs": state.resources[HOST].inputs}], state=state)
     publisher.server.forbid(private.LIST)
-    situation = prepare.complete(publisher.situation(), state)
+    situation = final_plan.complete(publisher.situation(), state)
 
     declared = repairing.counted(scope.declarations(situation), situation, past)
 
@@ -191,7 +193,7 @@ def test_a_repair_moves_a_resource_back_to_its_host_without_a_refresh(publisher)
     moved = {"subdomain": "store", "domainId": publisher.server.domain_id}
     publisher.server.ask("POST", f"/resource/{last.published}", moved)
 
-    (declared,) = scope.declarations(prepare.complete(situation, state))[-1].resources
+    (declared,) = scope.declarations(final_plan.complete(situation, state))[-1].resources
 
     assert [*resource.differences(last.inputs, declared.inputs)] == [("repairs", False)]
     link = operations.Link(lambda: publisher.client)

@@ -1,0 +1,62 @@
+"""Registers resources with the SDK's public classes, which every version of the SDK has.
+
+The engine gets the same requests as from `fast_registration.py`.
+"""
+
+import asyncio
+
+import pulumi
+
+from pic.engine.declare import stalls
+from pic.engine.declare.batches import Batch
+from pic.targets.base.interface import Declaration
+
+
+async def register(batch: Batch) -> frozenset[str]:
+    """Register the resources of one target, and return the names of those that failed.
+
+    Raises:
+        Exception: The engine refuses a registration or ends.
+    """
+    turns = asyncio.Semaphore(batch.declarations.at_once)
+
+    async def in_turn(declaration: Declaration) -> bool:
+        async with turns:
+            return await _succeeds(batch, declaration)
+
+    declarations = batch.declarations.resources
+    tasks = [asyncio.ensure_future(in_turn(it)) for it in declarations]
+    try:
+        results = zip(declarations, await asyncio.gather(*tasks), strict=True)
+    finally:
+        # After an error, what still waits for its turn is not registered.
+        for task in tasks:
+            task.cancel()
+    return frozenset(declaration.name for declaration, succeeded in results if not succeeded)
+
+
+async def _succeeds(batch: Batch, declaration: Declaration) -> bool:
+    name, inputs = batch.place.prefix + declaration.name, declaration.inputs
+    options = _options(batch, declaration)
+    resource = pulumi.CustomResource(batch.declarations.token, name, inputs, options)
+    await stalls.watch(resource.urn.future(), name, declaration.patience)
+    # The SDK has no other sign of a failure than that all outputs of the resource are unknown.
+    known = [await getattr(resource, key).is_known() for key in inputs.keys() - {"id"}]
+    return any(known) or not known
+
+
+def _options(batch: Batch, declaration: Declaration) -> pulumi.ResourceOptions:
+    declarations, parent = batch.declarations, batch.place.parent
+    return pulumi.ResourceOptions(
+        parent=parent,
+        # A protected component must not pass that on, or no host could ever go.
+        protect=False if parent else None,
+        provider=batch.provider,
+        version=declarations.version,
+        hooks=batch.binding(declaration),
+        custom_timeouts=pulumi.CustomTimeouts(delete=declarations.delete_timeout),
+        # Else the engine would create what exists already, and then delete it as the old resource.
+        delete_before_replace=not declaration.creates_first,
+        import_=declaration.import_id,
+        replacement_trigger=declaration.trigger or None,
+    )

@@ -1,0 +1,140 @@
+"""Decides whether a pass of the engine needs all resources, or only those that differ. No I/O.
+
+pic compares each declaration with the state, as the engine would. So it trusts no report of an
+earlier run: what a failed or killed run has left undone still differs.
+"""
+
+import hashlib
+import json
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from pic.backend.state import STACK_TYPE, StackState
+from pic.core.json_values import text
+from pic.engine.outcome.events import UNCHANGED, Outcome, host_of
+from pic.engine.prepare.last_run import SINCE
+from pic.model.plan import RECORD_TYPE, REPAIRS, Plan, is_host, record_id
+from pic.run import fingerprint
+from pic.run.situation import Situation
+from pic.targets import registry as targets
+from pic.targets.base import register
+from pic.targets.base.interface import Declaration, Declarations
+
+# The output of a stack with the result of `means`.
+MEANS = "means"
+# Up to this size, a full pass is about as quick: it need not ask the CLI for its version.
+SMALL = 40
+# So many may always differ, or else this share.
+FEW, SHARE = 50, 0.1
+# Each target is an argument of the CLI, and the system limits their length.
+MOST = 1000
+
+
+class Scope(NamedTuple):
+    """What a targeted pass is about.
+
+    Attributes:
+        urns: What the engine may create, change and delete.
+        declared: The declarations among them.
+        since: The value of the output `SINCE`.
+    """
+
+    urns: frozenset[str]
+    declared: Sequence[Declarations]
+    since: str
+
+
+def declarations(situation: Situation) -> list[Declarations]:
+    """Return all that a run declares: the register, and what each target plans or keeps."""
+    plan, snapshot, settings = situation.plan, situation.snapshot, situation.settings
+    label = situation.config.label
+    declared = [register.declarations(plan, snapshot, settings, label)] if plan.register else []
+    moved = {move.resource.host for move in situation.changes.moved if not move.live.published}
+    for target in targets.active(settings):
+        planned = target.declare(plan, snapshot, settings)
+        kept = situation.kept.get(str(target.name), ())
+        resources = (
+            _counted(replace(it, creates_first=True) if it.name in moved else it, situation.repairs)
+            for it in planned.resources
+        )
+        declared.append(replace(planned, resources=[*resources, *kept]))
+    return declared
+
+
+def _counted(declaration: Declaration, repairs: Mapping[str, str]) -> Declaration:
+    count = repairs.get(declaration.name)
+    return (
+        replace(declaration, inputs={**declaration.inputs, REPAIRS: count})
+        if count
+        else declaration
+    )
+
+
+def means(situation: Situation) -> str:
+    """Return a digest of what all resources share: the inputs of the providers, and the hooks."""
+    settings = situation.settings
+    empty = (it.declare(Plan(), situation.snapshot, settings) for it in targets.active(settings))
+    shared = [settings.events, settings.context, *(it.provider.inputs for it in empty)]
+    return hashlib.sha256(json.dumps(shared, sort_keys=True).encode()).hexdigest()[:16]
+
+
+def is_large(situation: Situation) -> bool:
+    """Say whether a stack has enough resources for a targeted pass to save time."""
+    return len(situation.plan.resources) + len(situation.plan.records) > SMALL
+
+
+def of(situation: Situation, state: StackState, refreshed: Collection[str]) -> Scope | None:
+    """Return what differs from the state; None if only a full pass will do.
+
+    Args:
+        situation: What the run declares.
+        state: The state before the run.
+        refreshed: The URNs that the run has refreshed since.
+    """
+    stack = next((urn for urn in state.inputs if f"::{STACK_TYPE}::" in urn), "")
+    before = state.outputs.get("deployed"), state.outputs.get(MEANS)
+    if not state.is_settled or before != (fingerprint.conditions(situation), means(situation)):
+        return None
+    head, every = stack.partition(STACK_TYPE)[0], declarations(situation)
+    inputs = {
+        f"{head}{group.token}::{it.name}": it.inputs for group in every for it in group.resources
+    }
+    providers = {
+        f"{head}pulumi:providers:{it.provider.package}::{it.provider.name}" for it in every
+    }
+    # A provider may see a change that the inputs do not show, such as the marker of a record.
+    named = {
+        *map(host_of, refreshed),
+        *(record_id(it.record) for it in situation.changes.records.updated),
+    }
+    differing = {
+        urn for urn, it in inputs.items() if it != state.inputs.get(urn) or host_of(urn) in named
+    }
+    differing |= state.unfinished & inputs.keys()
+    # The engine takes a target for one that may go, with all that depends on it. So neither the
+    # stack nor a provider can be one.
+    urns = frozenset(differing | (state.inputs.keys() - {stack, *providers, *inputs}))
+    if providers != {urn for urn in state.inputs if "::pulumi:providers:" in urn}:
+        return None
+    # With a `*`, a target is a pattern, and the engine would delete all else that it matches.
+    if sum(map(_counts, urns)) > min(max(FEW, SHARE * len(inputs)), MOST) or "*" in "".join(urns):
+        return None
+    declared = [
+        replace(
+            group,
+            resources=[it for it in group.resources if f"{head}{group.token}::{it.name}" in urns],
+        )
+        for group in every
+    ]
+    return Scope(urns, declared, text(state.outputs.get(SINCE)) or situation.snapshot.now)
+
+
+def unexpected(expected: Scope, outcome: Outcome) -> tuple[str, ...]:
+    """Return what a full pass has changed, and a targeted pass would have missed."""
+    changed = {urn for op, urns in outcome.steps.items() if op not in UNCHANGED for urn in urns}
+    return tuple(sorted(map(host_of, changed - expected.urns)))
+
+
+def _counts(urn: str) -> bool:
+    return is_host(urn) or RECORD_TYPE in urn

@@ -1,0 +1,112 @@
+"""Makes the outputs of a stack, in which a run tells the next one what it has deployed."""
+
+from collections.abc import Awaitable, Callable, Collection, Mapping
+
+import pulumi
+
+from pic.core.errors import EngineError
+from pic.engine.declare import scope
+from pic.engine.drive.engine import Engine
+from pic.engine.prepare import last_run, state_memory
+from pic.planning.changes import Changes
+from pic.report import event_texts, hosts_output
+from pic.run import fingerprint
+from pic.run.situation import Situation
+
+Export = Callable[[Mapping[str, object]], None]
+
+DIGEST = state_memory.DIGEST
+# They change with every plan, and tell a reader of a preview nothing new. For one changed host,
+# the engine would print all of them.
+BOOKKEEPING = frozenset(
+    {
+        DIGEST,
+        "deployed",
+        "told",
+        hosts_output.NAME,
+        fingerprint.DEEP_READ,
+        last_run.SERIALS,
+        scope.MEANS,
+        last_run.SINCE,
+    }
+)
+
+
+def of(situation: Situation) -> dict[str, object]:
+    """Return the outputs of a run."""
+    plan = situation.plan
+    outputs: dict[str, object] = {
+        "resources": len(plan.resources),
+        DIGEST: fingerprint.digest(plan, situation.settings, situation.changes.going),
+        "deployed": fingerprint.conditions(situation),
+        "told": event_texts.digests(situation.warnings),
+    }
+    if scope.is_large(situation):
+        outputs[scope.MEANS] = scope.means(situation)
+    if read := fingerprint.deep_read(plan):
+        outputs[fingerprint.DEEP_READ] = read
+    if plan.register:
+        buckets = plan.register.buckets.items()
+        outputs[last_run.SERIALS] = {digit: bucket.serial for digit, bucket in buckets}
+    return outputs
+
+
+def hosts(situation: Situation, failed: Collection[str] | None) -> Mapping[str, object]:
+    """Return the output `hosts`, in which a change counts only once the engine has made it.
+
+    Args:
+        situation: What the run declares.
+        failed: The hosts whose change failed; None if it is open which changes are made.
+    """
+    if situation.lacks_hosts:
+        last = situation.last_hosts
+        return {} if last is None else {hosts_output.NAME: last}
+    changes, entries = situation.changes, hosts_output.of(situation.plan.resources)
+    lives = [*(it.live for it in changes.updated), *(it.live for it in changes.moved)]
+    before = hosts_output.of(it for it in lives if not it.is_bare)
+    is_as_before = failed is not None and not situation.settings.capabilities.direct
+    for host in written(changes) if failed is None else written(changes).intersection(failed):
+        planned, live = entries.pop(host, None), before.get(host)
+        if planned and live:
+            is_known = is_as_before or planned["access"] == live["access"]
+            entries[host] = live if is_known else {**live, "access": hosts_output.UNKNOWN}
+    if failed is None:
+        entries = hosts_output.of(it for it in changes.removed if it.host) | entries
+    return {hosts_output.NAME: entries}
+
+
+def export(outputs: Mapping[str, object]) -> None:
+    """Set outputs. The engine gets their last values when the program ends."""
+    for name, value in outputs.items():
+        pulumi.export(name, value)
+
+
+def written(changes: Changes) -> frozenset[str]:
+    """Return the hosts that a run writes."""
+    return frozenset(resource.host for resource in changes.written)
+
+
+async def vouching(
+    registering: Awaitable[frozenset[str]], export: Export = export
+) -> frozenset[str]:
+    """Return the names that fail to register, and withdraw the digest unless all succeed.
+
+    Only the digest tells the next run of a failure that leaves everything looking as planned: an
+    import into the state, or a block or a path, which the list of Pangolin does not show.
+    """
+    failed = None
+    try:
+        failed = await registering
+    finally:
+        if failed != frozenset():
+            export({DIGEST: ""})
+    return failed
+
+
+def shown(engine: Engine, names: Collection[str] = BOOKKEEPING) -> Mapping[str, object]:
+    """Return the outputs that a preview or a refresh keeps as the last deployment stored them."""
+    try:
+        outputs = engine.outputs() or {}
+    except EngineError:
+        return {}
+    return {name: value for name, value in outputs.items() if name in names}

@@ -1,0 +1,359 @@
+"""Declares a situation to the engine: asks the guard, registers, and exports the outputs.
+
+`pulumi up` and `pic up` declare with the same functions, on the same stack and state. Nothing here
+reads the configuration or the command line, and all outputs leave through `Checks.export`.
+"""
+
+import asyncio
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import field, replace
+from functools import partial
+from types import MappingProxyType
+
+import pulumi
+
+from pic.cluster import listing, write_backs
+from pic.cluster.listing import Transport
+from pic.core.errors import (
+    RefusedError,
+    TargetError,
+)
+from pic.core.frozen import frozen
+from pic.engine.declare import finalizers, registration, revocations, scope, stack_outputs
+from pic.engine.declare.batches import STACK, Batch, Place
+from pic.engine.declare.hooks import EventShares, Hooks, event_shares
+from pic.engine.declare.registration import Order
+from pic.engine.outcome.events import UNREGISTERED
+from pic.engine.prepare import last_run, unread
+from pic.model.names import BUCKET_TYPE
+from pic.model.notices import Level, Notice
+from pic.model.plan import RECORD_TYPE
+from pic.planning.changes import Changes
+from pic.planning.guard import refusals as guard
+from pic.report import event_texts, shares
+from pic.report import text as text_report
+from pic.run import failing
+from pic.run.situation import Situation
+from pic.run.stack_config import StackConfig
+from pic.settings.parse import Settings, Unpublish
+from pic.targets import registry as targets
+from pic.targets.base.hooks import Owners, RunContext
+from pic.targets.base.interface import Declarations
+
+ALL_READ: Mapping[str, TargetError] = {}
+PREVIEW_STOPS = (
+    "If one change is rejected, pulumi up stops in its preview and makes none of the others. To"
+    " make them, run pic up, or pulumi up --run-program --skip-preview --continue-on-error"
+)
+
+
+def _fail(message: str) -> None:
+    raise pulumi.RunError(message)
+
+
+@frozen
+class Checks:
+    """What a plain `pulumi up` does around the declarations.
+
+    Attributes:
+        check_cluster: Raises an error if the engine may have reached another cluster.
+        report: Gets the changes at the end, and warns about those that are held.
+        notes_failures: Whether the program keeps the record of writes; then it calls `begun` first.
+        may_skip: Whether the engine may answer a step that it skips like one that it has done.
+            The run then stores no digest, and confirms no host.
+        is_refresh: Whether it skips all steps.
+        export: Takes the outputs; a later value replaces an earlier one.
+        place: Where in the stack the resources go.
+        warn: Takes each warning, like `info` each other message.
+        fail: Ends the program with an error, after all of its hosts are written.
+    """
+
+    check_cluster: Callable[[], None] = lambda: None
+    report: Callable[[Changes], None] = lambda _: None
+    notes_failures: bool = False
+    may_skip: bool = False
+    is_refresh: bool = False
+    export: stack_outputs.Export = field(default=stack_outputs.export)
+    place: Place = STACK
+    warn: Callable[[str], None] = lambda message: pulumi.log.warn(message)  # noqa: PLW0108
+    info: Callable[[str], None] = lambda message: pulumi.log.info(message)  # noqa: PLW0108
+    fail: Callable[[str], None] = field(default=_fail)
+
+
+NO_CHECKS = Checks()
+
+
+def bind(situation: Situation, hooks: Hooks) -> None:
+    """Give the hooks the context of the run."""
+    settings = situation.settings
+    owners = _owners(situation)
+    context = RunContext(
+        situation.transport,
+        situation.config.ownership,
+        settings.events,
+        unread.reasons(settings, situation.unread_targets),
+        owners,
+        _event_shares(situation, owners).quiet | situation.going_namespaces,
+        unpublish=settings.unpublish is Unpublish.BLOCK,
+        replaced={move.resource.key: move.live for move in situation.changes.moved},
+    )
+    hooks.bind(context)
+
+
+def _owners(situation: Situation) -> dict[str, Owners]:
+    """Return the Ingresses by target and host, also of what is removed."""
+    return {
+        str(target.name): hooks.owners(situation.snapshot, situation.plan)
+        for target in targets.active(situation.settings)
+        if (hooks := target.hooks()) and hooks.owners
+    }
+
+
+def _event_shares(situation: Situation, owners: Mapping[str, Owners]) -> EventShares:
+    of_records = owners.get(targets.target_of(RECORD_TYPE), {})
+    return event_shares(situation.changes, of_records, situation.unrecorded)
+
+
+def release(
+    config: StackConfig,
+    transport: Transport,
+    hooks: Hooks,
+    unread_targets: Mapping[str, TargetError] = ALL_READ,
+) -> None:
+    """Declare nothing, so that the engine may delete everything; only the hooks are registered.
+
+    Args:
+        config: The settings of the run.
+        transport: Connects to the cluster.
+        hooks: The hooks of the run.
+        unread_targets: The targets that do not answer, with the reason. Their contents stay.
+
+    Raises:
+        RefusedError: This is another cluster.
+    """
+    settings = config.settings
+    reasons = unread.reasons(settings, unread_targets)
+    unpublish = settings.unpublish is Unpublish.BLOCK
+    context = RunContext(transport, config.ownership, settings.events, reasons, unpublish=unpublish)
+    hooks.bind(context)
+    guard.check_cluster(listing.read_cluster_id(transport, settings), settings)
+
+
+def keep(declarations: Declarations, hooks: Hooks) -> None:
+    """Declare what has to stay while the engine deletes everything else."""
+    batch = _batch(declarations, hooks, registration.provider_resource(declarations.provider))
+    pulumi.run(partial(_register_alone, batch))
+
+
+async def _register_alone(batch: Batch) -> None:
+    await registration.register(batch)
+
+
+def begun(situation: Situation, warn: failing.Warn) -> Situation:
+    """Do `failing.begin` for a program, unless the guard will refuse its changes."""
+    is_refused = guard.refusals_of(situation.changes, situation.settings)
+    return situation if is_refused else failing.begin(situation, warn)
+
+
+def declare(
+    situation: Situation,
+    hooks: Hooks,
+    checks: Checks = NO_CHECKS,
+    shown: Mapping[str, object] = MappingProxyType({}),
+    only: scope.Scope | None = None,
+) -> None:
+    """Declare a plan if the guard agrees.
+
+    Args:
+        situation: What to declare.
+        hooks: The hooks of the run.
+        checks: What else a plain `pulumi up` does, which `pic up` does itself.
+        shown: Outputs that take the place of those that a whole deployment would store.
+        only: The scope of a targeted pass; None declares everything.
+
+    Raises:
+        RefusedError: The guard refuses, and this is not a preview.
+    """
+    batches = guarded(
+        situation, only.declared if only else scope.declarations(situation), hooks, checks
+    )
+    # The SDK awaits this coroutine before it waits for the remaining outputs.
+    pulumi.run(partial(register, situation, batches, hooks, checks))
+    hosts = stack_outputs.hosts(situation, () if pulumi.runtime.is_dry_run() else None)
+    checks.export({**stack_outputs.of(situation), **hosts, **shown})
+    if only:
+        checks.export({last_run.SINCE: only.since})
+
+
+def guarded(
+    situation: Situation, declared: Sequence[Declarations], hooks: Hooks, checks: Checks
+) -> list[Batch]:
+    """Show the notices, ask the guard, and then declare the providers; raises as `declare` does."""
+    settings, changes = situation.settings, situation.changes
+    _log_notices([*situation.config.remarks, *situation.plan.notices], checks)
+    _ask_guard(changes, settings, checks)
+    shares = _event_shares(situation, _owners(situation))
+    if settings.events and shares.message:
+        checks.info(shares.message)
+    batches = batched(declared, hooks, checks.place, events=settings.events)
+    return [replace(batch, silent=shares.silent) for batch in batches]
+
+
+def batched(
+    declared: Sequence[Declarations], hooks: Hooks, place: Place, *, events: bool
+) -> list[Batch]:
+    """Declare one provider for each package, and return the resources with theirs."""
+    wanted = {it.provider.package: it.provider for it in declared}
+    providers = {name: registration.provider_resource(it, place) for name, it in wanted.items()}
+    return [
+        _batch(it, hooks, providers[it.provider.package], place, events=events) for it in declared
+    ]
+
+
+def _batch(
+    declarations: Declarations,
+    hooks: Hooks,
+    provider: pulumi.ProviderResource,
+    place: Place = STACK,
+    *,
+    events: bool = False,
+) -> Batch:
+    # A program that has dropped a component cannot register the hooks of its deletion.
+    bind_hooks = partial(hooks.binding, declarations.token, deletions=place.parent is None)
+    bindings = {True: bind_hooks(events=events), False: bind_hooks(events=False)}
+    # The state says which hooks a deletion calls, and no pass may declare the resource until then.
+    for silent in (bindings[False].usual, bindings[False].replacing):
+        silent.after_delete = bindings[True].usual.after_delete
+    return Batch(declarations, provider, bindings, place=place)
+
+
+async def register(
+    situation: Situation, batches: Sequence[Batch], hooks: Hooks, checks: Checks
+) -> None:
+    """Register what `guarded` has returned, and report on it."""
+    order = _order(batches, situation.changes)
+    if checks.is_refresh:
+        await registration.register_in_order(order)
+        return
+    if pulumi.runtime.is_dry_run():
+        await _preview(order, checks)
+        checks.report(situation.changes)
+        return
+    if checks.may_skip:
+        # The next run must not take the plan, or the serials of its register, for deployed.
+        checks.export({stack_outputs.DIGEST: ""})
+    checks.check_cluster()
+    changes = situation.changes
+    leaving = [*(move.live for move in changes.moved), *changes.removed]
+    finalizers.report(situation.transport, leaving, checks.info)
+    warning = asyncio.ensure_future(_warn(situation, hooks, checks))
+    try:
+        failed = await stack_outputs.vouching(registration.register_in_order(order), checks.export)
+    finally:
+        await warning
+    if not checks.may_skip:
+        checks.export(stack_outputs.hosts(situation, failed))
+    # By now the plugin has read its kubeconfig. The engine deletes only after the program's end.
+    checks.check_cluster()
+    if checks.notes_failures:
+        await asyncio.to_thread(_end, situation, failed, checks)
+    checks.report(situation.changes)
+    if stale := _write_backs(situation, failed, checks):
+        await asyncio.to_thread(write_backs.write, situation.transport, stale, checks.warn)
+    if checks.notes_failures:
+        _fail_if_open(situation, checks)
+
+
+def _write_backs(
+    situation: Situation, failed: Collection[str], checks: Checks
+) -> Sequence[write_backs.WriteBack]:
+    changes, unsure = situation.changes, {*failed, *situation.withheld}
+    if checks.may_skip:
+        unsure |= stack_outputs.written(changes).union(live.host for live in changes.removed)
+    return write_backs.stale(
+        situation.snapshot, situation.plan, situation.settings, changes.removed, unsure
+    )
+
+
+def _fail_if_open(situation: Situation, checks: Checks) -> None:
+    """Fail a run that leaves a host more open than asked, since Pangolin withholds a list."""
+    error, changes = revocations.undone(situation), situation.changes
+    if error and (changes.removed or changes.records.removed):
+        # The engine deletes nothing after a program has failed, so these would stay for as long.
+        checks.warn(f"{error} This run goes on to delete hosts, and the next one fails.")
+    elif error:
+        checks.fail(error)
+
+
+def _end(situation: Situation, failed: Collection[str], checks: Checks) -> None:
+    """Confirm the hosts that the engine has written. It tells a program no reason of a failure."""
+    reasons = dict.fromkeys(failed, failing.UNEXPLAINED)
+    # What it may have skipped stays unconfirmed, until a later run has read it.
+    declared = () if checks.may_skip else (it.host for it in situation.plan.resources)
+    done = stack_outputs.written(situation.changes).intersection(declared)
+    failing.end(situation, reasons, done, checks.warn, is_whole=not checks.may_skip)
+    failing.post_events(situation, reasons, checks.warn)
+
+
+async def _preview(order: Order, checks: Checks) -> None:
+    failed = None
+    try:
+        # A preview writes nothing, so it can show the register after what the reader looks for.
+        reordered = replace(
+            order, first=[*order.then, *order.last], then=order.first, stop="", last=()
+        )
+        failed = await registration.register_in_order(reordered)
+    finally:
+        if failed != frozenset() and checks.notes_failures:
+            checks.warn(PREVIEW_STOPS)
+
+
+def _order(batches: Sequence[Batch], changes: Changes) -> Order:
+    """Return what the engine gets first, after that, and meanwhile.
+
+    The register comes before what changes: a run that is killed must not have forgotten what it
+    exposed. A host that stays as it is is exposed already, so it waits for nothing. Moves come
+    last, since others can hold up their deletions, and a failure may end a plain `pulumi up`.
+    """
+    changing = stack_outputs.written(changes)
+    moving = {move.resource.host for move in changes.moved if not move.live.published}
+    first, then, meanwhile, last = list[Batch](), list[Batch](), list[Batch](), list[Batch]()
+    for batch in batches:
+        if batch.declarations.token == BUCKET_TYPE:
+            first.append(batch)
+        elif batch.declarations.token == RECORD_TYPE:
+            then.append(batch)
+        else:
+            then.append(batch.only(lambda name: name in changing and name not in moving))
+            last.append(batch.only(lambda name: name in moving))
+            meanwhile.append(batch.only(lambda name: name not in changing))
+    return Order(first, then, meanwhile, UNREGISTERED, last)
+
+
+async def _warn(situation: Situation, hooks: Hooks, checks: Checks) -> None:
+    """Post new warnings as Events. A failure does not fail the run."""
+    if unposted := await hooks.warn(
+        event_texts.unreported(situation.warnings, situation.reported_warnings)
+    ):
+        checks.info(f"{unposted} warnings could not be posted as Events at their Ingresses")
+
+
+def _log_notices(notices: Sequence[Notice], checks: Checks) -> None:
+    """Show notices in the engine's log, warnings first. If there are many, namespaces share it."""
+    ordered = sorted(notices, key=lambda notice: (notice.level is not Level.WARNING, notice.order))
+    most = text_report.SHOWN_NOTICES
+    for notice in shares.shared_out(ordered, most, lambda notice: notice.about.namespace):
+        log = checks.warn if notice.level is Level.WARNING else checks.info
+        log(text_report.notice_text(notice))
+    if len(ordered) > most:
+        checks.warn(text_report.more_notices(len(ordered) - most))
+
+
+def _ask_guard(changes: Changes, settings: Settings, checks: Checks) -> None:
+    """Ask the guard. A preview only warns about what a real run would refuse."""
+    try:
+        guard.check(changes, settings)
+    except RefusedError as error:
+        if not pulumi.runtime.is_dry_run():
+            raise
+        checks.warn(f"`pulumi up` would refuse this:\n{error}")

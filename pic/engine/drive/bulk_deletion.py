@@ -1,0 +1,92 @@
+"""Deletes the objects of a large stack for `pic destroy`, with one request each and no wait.
+
+The engine reads each object, deletes it, and watches it go. Here the state forgets the objects
+first. So one that stays is like one that a killed run has left: the engine imports it, deletes it,
+and reports what fails.
+"""
+
+from collections.abc import Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from dataclasses import replace
+
+from pic.backend.state import StackState
+from pic.cluster.events import EVENTS_A_RUN
+from pic.cluster.listing import PANGOLIN, Listing, StatusError, Transport, list_objects
+from pic.core.errors import ClusterError, EngineError
+from pic.core.json_values import Raw, mapping, text
+from pic.engine.drive.engine import Engine
+from pic.engine.outcome.events import Outcome
+from pic.model.plan import KIND, LiveResource
+from pic.planning.changes import Changes
+from pic.run.situation import Situation
+from pic.settings.kinds import KINDS
+from pic.settings.parse import Unpublish
+
+WORKERS = 4
+FINALIZERS = (
+    "the objects stay until their operator has removed its finalizers, and pic does not wait when"
+    " it deletes so many objects. To check, run kubectl get pangolinresources --all-namespaces"
+)
+
+
+def suits(situation: Situation, removal: Changes) -> bool:
+    """Say whether the objects are too many for Events, and need no other hook."""
+    settings = situation.settings
+    is_plain = settings.capabilities.objects and settings.unpublish is Unpublish.OFF
+    return is_plain and len(removal.removed) > EVENTS_A_RUN
+
+
+def delete(
+    engine: Engine, transport: Transport, removal: Changes, state: StackState
+) -> tuple[Outcome, Changes]:
+    """Delete the objects that the state has; return that, and what is left for the engine."""
+    urns = {it.key: it.urn for it in state.resources.values()}
+    listed = dict(_metadata(transport, {live.namespace for live in removal.removed}))
+    objects = [it for it in removal.removed if it.key in urns and _is(it, listed.get(it.uid, {}))]
+    try:
+        engine.forget({urns[live.key] for live in objects})
+    except EngineError:
+        # A pass of the engine knows what to do about a lock.
+        return Outcome(), removal
+    with ThreadPoolExecutor(WORKERS) as pool:
+        results = pool.map(lambda it: _delete(transport, it, listed[it.uid]), objects)
+        gone = {it.key: urns[it.key] for it, done in zip(objects, results, strict=True) if done}
+    left = tuple(live for live in removal.removed if live.key not in gone)
+    waits = any(listed[live.uid].get("finalizers") for live in objects)
+    outcome = Outcome({"delete": list(gone.values())}, warnings=[FINALIZERS] if waits else [])
+    return outcome, replace(removal, removed=left)
+
+
+def _metadata(transport: Transport, namespaces: Iterable[str]) -> Iterator[tuple[str, Raw]]:
+    kind = next(it for it in KINDS if it.name == KIND)
+    for namespace in namespaces:
+        for body in list_objects(transport, Listing(kind, namespace)):
+            metadata = mapping(body.get("metadata"), "metadata")
+            yield text(metadata.get("uid")), metadata
+
+
+def _is(live: LiveResource, metadata: Raw) -> bool:
+    """Say whether an object is still the same, and no other stack has adopted it."""
+    labels = mapping(metadata.get("labels"), "labels")
+    return metadata.get("uid") == live.uid and live.labels.items() <= labels.items()
+
+
+def _delete(transport: Transport, live: LiveResource, metadata: Raw) -> bool:
+    """Say whether an object is gone, or no longer ours."""
+    # A deletion by label would also take the objects of tenants who have copied our labels.
+    same = {"uid": live.uid, "resourceVersion": metadata.get("resourceVersion")}
+    path = f"{PANGOLIN}/namespaces/{live.namespace}/pangolinresources/{live.name}"
+    with suppress(StatusError, ClusterError):
+        transport.request(
+            "DELETE", path, {"preconditions": same, "propagationPolicy": "Background"}
+        )
+        return True
+    try:
+        return not _is(
+            live, mapping(mapping(transport.get(path), KIND).get("metadata"), "metadata")
+        )
+    except StatusError as error:
+        return error.status == 404
+    except ClusterError:
+        return False

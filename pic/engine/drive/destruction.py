@@ -1,0 +1,165 @@
+"""Runs the passes of the engine that a destroy needs.
+
+Hosts and records go in an update that declares only the register: there, a deletion that fails
+stops no other and leaves a valid state. The register and the stack go last, once all else is gone.
+"""
+
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass, replace
+
+from pic.backend.state import StackState
+from pic.core.errors import PangolinError
+from pic.engine.drive import bulk_deletion
+from pic.engine.drive.engine import Engine
+from pic.engine.drive.passes import Tell, counted, declaring, releasing
+from pic.engine.outcome.events import Outcome
+from pic.engine.prepare import final_plan, kept_resources, repair, unread
+from pic.model.plan import Plan, Record
+from pic.model.register import Register, RegisterStatus
+from pic.planning import changes as comparing
+from pic.planning.changes import Changes
+from pic.planning.ownership import departures, twins
+from pic.run.situation import Situation, with_details
+from pic.settings.targets import capabilities
+from pic.targets.base import register
+
+
+def full_removal(situation: Situation) -> Changes:
+    """Return the changes that remove everything of ours.
+
+    Only the engine knows which of the records with the earlier marker it deletes. A stack without a
+    register has only its marker to go by, so it lists all records with it that no twin has.
+    """
+    config, snapshot = situation.config, situation.snapshot
+    memory = situation.memory
+    changes = comparing.between(snapshot, Plan(), config.label, memory)
+    is_blind = memory.stored.status is not RegisterStatus.READ
+    unclear = tuple(
+        it
+        for it in snapshot.records or ()
+        if departures.is_unclear(it) or (is_blind and it.doubt == twins.UNPROVEN)
+    )
+    records = replace(
+        changes.records,
+        live_count=changes.records.live_count + len(unclear),
+        removed=(*changes.records.removed, *unclear),
+    )
+    return replace(
+        changes,
+        records=records,
+        no_host_survives=bool(changes.removed),
+        no_record_survives=bool(records.removed),
+        namesake=situation.changes.namesake,
+    )
+
+
+@dataclass
+class Destruction:
+    """The passes of one destroy.
+
+    Attributes:
+        given_up: The targets that are gone for good.
+    """
+
+    engine: Engine
+    situation: Situation
+    tell: Tell
+    given_up: Collection[str] = ()
+
+    def passes(self, removal: Changes, state: StackState) -> Iterator[Outcome]:
+        """Yield the outcome of each pass. The caller asks for no more after a failure."""
+        engine, situation = self.engine, self.situation
+        unread.refuse_private(situation)
+        if forgotten := dict(self._to_forget(state)):
+            engine.forget([urn for urns in forgotten.values() for urn in urns])
+            yield Outcome(warnings=[*forgotten])
+            state = engine.state()
+        if bulk_deletion.suits(situation, removal):
+            self.tell(f"deleting {counted(len(removal.removed))}")
+            deleted, removal = bulk_deletion.delete(engine, situation.transport, removal, state)
+            yield deleted
+            state = engine.state()
+        kept = self._register(state)
+        yield (imported := self._import_unknown(removal, state, kept))
+        self.tell("deleting")
+        # The engine deletes only what the state has, so this pass imports a register that it lacks.
+        is_unknown = kept and not state.buckets.keys() >= {*kept.parts, *kept.unreadable}
+        if state.resources or state.records or imported.steps or is_unknown:
+            declared = register.declarations(
+                Plan(register=kept), situation.snapshot, situation.settings, situation.config.label
+            )
+            yield releasing(replace(situation, changes=removal), declared).run(engine.up)
+        yield releasing(situation).run(engine.destroy)
+
+    def _to_forget(self, state: StackState) -> Iterator[tuple[str, list[str]]]:
+        """Yield the URNs that leave the state without a deletion, with a warning that says why."""
+        for name in self.given_up:
+            if urns := unread.urns(state, [name]):
+                warning = (
+                    f"pic removed {counted(len(urns))} of {name} from the state, and deleted"
+                    f" nothing there. If {name} comes back, it still has everything that pic"
+                    " created"
+                )
+                yield warning, urns
+        if urns := kept_resources.untaken(self.situation, state):
+            yield (
+                (
+                    f"pic did not delete {counted(len(urns))} of other owners, which it had not"
+                    " taken over"
+                ),
+                urns,
+            )
+        if urns := kept_resources.adopted(self.situation, state):
+            yield f"pic did not delete {counted(len(urns))} that another stack has taken over", urns
+        if shared := kept_resources.shared_records(self.situation, state):
+            warning = f"pic did not delete the records that {shared[min(shared)].doubt}"
+            yield f"{warning}: {twins.listed(shared)}", [state.records[it].urn for it in shared]
+
+    def _register(self, state: StackState) -> Register | None:
+        """Return the register as it is, unless this run has to leave it alone."""
+        situation = self.situation
+        stored = (situation.snapshot.registers or {}).get(situation.config.label)
+        if stored is None or state.buckets:
+            return stored
+        # Without a state, a destroy for some targets alone leaves the others, and what they need.
+        destroyed = capabilities((*situation.settings.targets, *self.given_up))
+        left = [
+            *(() if destroyed.hosts else stored.hosts.values()),
+            *(() if destroyed.records else stored.records.values()),
+        ]
+        return stored if all(entry.gone for entry in left) else None
+
+    def _import_unknown(
+        self, removal: Changes, state: StackState, kept: Register | None
+    ) -> Outcome:
+        """Import what the state does not have, so that the engine can delete it."""
+        strays = repair.Strays.of(removal, state, self.situation.settings)
+        if not strays:
+            return Outcome()
+        self.tell(f"importing {counted(len(strays))} that the state does not have")
+        # Nothing is made here, so no host waits.
+        # The digest has fixed whose hosts go, so the state must not make more of them ours.
+        situation = replace(
+            final_plan.complete(self.situation, state, remembers=False), withheld={}
+        )
+        situation = with_details(situation, removal.removed)
+        unread.refuse(situation.unread_targets, self.given_up)
+        # What is deleted already must not come back.
+        left = {live.key for live in removal.removed}
+        detailed = tuple(live for live in full_removal(situation).removed if live.key in left)
+        lacking = {live.key for live in strays.resources}
+        if blind := [it for it in detailed if it.key in lacking and it.shallow and it.unread]:
+            raise PangolinError(f"host {blind[0].host} cannot be imported: {blind[0].unread}")
+        plan = repair.as_live(replace(removal, removed=detailed), state)
+        # What the state has stays declared, or this pass would already delete it.
+        recorded = (Record(entry.host, entry.ip, ()) for entry in state.records.values())
+        plan = replace(plan, records=(*recorded, *strays.records), register=kept)
+        # Nothing is written to Ingresses about what is about to go.
+        settings = replace(situation.settings, pihole_annotate=False, ingress_status="")
+        importing = replace(
+            situation,
+            config=replace(situation.config, settings=settings),
+            plan=plan,
+            changes=Changes(removal.stack, removal.cluster_id),
+        )
+        return declaring(importing).run(self.engine.up)

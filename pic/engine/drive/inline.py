@@ -1,0 +1,86 @@
+"""Runs the program inside this process when pic itself drives the engine."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+import pulumi
+
+from pic.core.errors import EngineError, PicError
+from pic.engine.declare import finalizers
+from pic.engine.declare.hooks import Hooks
+from pic.engine.declare.scope import Scope
+from pic.engine.declare.stack_resources import bind, declare, keep, release
+from pic.engine.drive.automation import PARALLEL
+from pic.engine.outcome.events import Outcome
+from pic.run.situation import Situation
+from pic.targets import registry as targets
+from pic.targets.base.interface import Declarations
+
+
+@dataclass
+class Program:
+    """The program as the engine runs it inside this process.
+
+    Attributes:
+        body: Declares resources that bind these hooks.
+        parallel: How many steps the engine takes at the same time.
+        error: The expected error that the body raised, if any.
+    """
+
+    body: Callable[[Hooks], None]
+    parallel: int = PARALLEL
+    error: PicError | None = None
+
+    def __call__(self) -> None:
+        """Run the body.
+
+        Raises:
+            pulumi.RunError: The body failed. The engine reports it without a traceback.
+        """
+        try:
+            self.body(Hooks())
+        except PicError as error:
+            self.error = error
+            raise pulumi.RunError(str(error)) from error
+
+    def run(self, operation: Callable[["Program"], Outcome]) -> Outcome:
+        """Let the engine run the program, and raise the error of the body rather than the engine's.
+
+        Raises:
+            PicError: The program or the engine failed.
+        """
+        try:
+            return operation(self)
+        except EngineError as error:
+            if self.error:
+                raise self.error from error
+            raise
+
+
+def declaring(situation: Situation, only: Scope | None = None) -> Program:
+    """Return the program that declares a plan, or only a part of it."""
+
+    def body(hooks: Hooks) -> None:
+        bind(situation, hooks)
+        declare(situation, hooks, only=only)
+
+    return Program(body, _parallel(situation))
+
+
+def releasing(situation: Situation, kept: Declarations | None = None) -> Program:
+    """Return the program that registers the hooks, which the engine needs to delete, and `kept`."""
+
+    def body(hooks: Hooks) -> None:
+        release(situation.config, situation.transport, hooks, situation.unread_targets)
+        finalizers.report(situation.transport, situation.changes.removed, pulumi.log.info)
+        if kept and kept.resources:
+            keep(kept, hooks)
+
+    return Program(body, _parallel(situation))
+
+
+def _parallel(situation: Situation) -> int:
+    """Return how many steps at once suit a run: the usual ones, and what each target adds."""
+    active = targets.active(situation.settings)
+    wanted = (target.at_once(situation.plan, situation.changes, PARALLEL) for target in active)
+    return PARALLEL + sum(count - PARALLEL for count in wanted)

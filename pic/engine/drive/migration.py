@@ -1,0 +1,78 @@
+"""Moves hosts from the objects of an operator to Pangolin itself, without a remote change.
+
+Where `pic:targets` has both, the plan takes over in Pangolin what the operator made. Before the
+engine does so, it forgets the objects: they stay in the cluster, and no one acts on them, since the
+operator is scaled to 0. A run that is killed in between only repeats the rest.
+"""
+
+from collections.abc import Callable
+
+from pic.backend.state import StackState
+from pic.cluster import operator
+from pic.cluster.listing import Transport
+from pic.core.errors import RefusedError
+from pic.engine.drive.engine import Engine
+from pic.run.situation import Situation
+from pic.settings.parse import Settings
+from pic.targets import registry as targets
+
+_FORBIDDEN = (
+    "pic may not list Deployments, so it cannot see that the operator is scaled to 0. Grant that"
+    " permission (docs/migrating.md), and run pic again"
+)
+_ONLY_UP = (
+    "pic:targets has both pangolin and pangolin-api, and only pic up moves the hosts: see the"
+    " changes with pic diff, and remove pangolin from pic:targets after pic up"
+)
+
+
+def refuse(settings: Settings) -> None:
+    """Refuse what is no migration, where the settings ask for one.
+
+    Raises:
+        RefusedError: The settings ask for a migration.
+    """
+    if settings.migrates:
+        raise RefusedError(_ONLY_UP)
+
+
+def released(
+    engine: Engine, situation: Situation, state: StackState, tell: Callable[[str], None]
+) -> StackState:
+    """Let the engine forget the objects of the operator, and return the state after that.
+
+    Raises:
+        RefusedError: The operator may still run.
+        TargetError: Pangolin does not answer.
+        ClusterError: The API server does not answer.
+    """
+    if not situation.settings.migrates:
+        return state
+    if error := situation.unread_targets.get(targets.of_hosts(situation.settings).name):
+        raise error
+    _check_operator(situation.transport)
+    urns = [it.urn for it in state.resources.values() if not it.published]
+    if not urns:
+        return state
+    tell(f"forgetting {len(urns)} objects of the operator, which stay in the cluster")
+    engine.forget(urns)
+    return engine.state()
+
+
+def _check_operator(transport: Transport) -> None:
+    bodies = operator.deployments(transport)
+    if bodies is None:
+        raise RefusedError(_FORBIDDEN)
+    active = [it for it in map(operator.parse, bodies) if it.wanted or it.running]
+    if not active:
+        return
+    names = ", ".join(f"{it.namespace}/{it.name}" for it in active)
+    commands = "\n".join(
+        f"kubectl scale deployment {it.name} --namespace {it.namespace} --replicas=0"
+        for it in active
+    )
+    raise RefusedError(
+        f"the operator still runs ({names}), and would change the resources that pic takes over."
+        " Nothing was changed. Scale it to 0, wait until its pods are gone, and run pic"
+        f" again:\n{commands}"
+    )

@@ -1,0 +1,183 @@
+"""Runs one operation of the engine, such as `up`, and turns its failure into an error of pic."""
+
+import contextlib
+import threading
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from typing import TYPE_CHECKING
+
+from pic.backend import (
+    locks,
+    run_records,
+    stores,
+)
+from pic.backend.command import checked
+from pic.backend.run_records import Recording
+from pic.core import logs
+from pic.core.errors import EngineError, LockedError
+from pic.engine.drive import automation, private_kubeconfig
+from pic.engine.outcome.events import Outcome
+
+if TYPE_CHECKING:
+    from pic.engine.drive.engine import Engine
+
+
+@dataclass
+class Runner:
+    """Runs operations on the stack of an engine."""
+
+    engine: "Engine"
+
+    def run(self, operation: str, **arguments: object) -> Outcome:
+        """Run an operation, and once more if only the locks of dead runs were in its way."""
+        try:
+            return self._attempt(operation, **arguments)
+        except _DeadLocksError as error:
+            self._remove_dead_locks(error.owners)
+            return self._attempt(operation, **arguments)
+
+    def _attempt(self, operation: str, **arguments: object) -> Outcome:
+        outcome, errors = Outcome(), list[str]()
+        record = self._begin_record(operation)
+        turn = threading.Lock()
+
+        def add(line: str) -> None:
+            record.confirm()
+            with turn:
+                outcome.add_line(line)
+                self.engine.on_progress(outcome)
+
+        def tick() -> None:
+            # An engine that waits prints nothing, so the time has to trigger the progress too.
+            with turn:
+                if outcome.running:
+                    self.engine.on_progress(outcome)
+
+        with self._pinned_environment() as environment, _each_second(tick):
+            program = arguments.get("program")
+            parallel = getattr(program, "parallel", automation.PARALLEL)
+            given = environment, self.engine.command, record.path, parallel
+            api = automation.Automation(
+                self.engine.root, self.engine.stack, *given, self.engine.hosts
+            )
+            try:
+                api.run(operation, on_output=add, on_error=errors.append, **arguments)
+            except RuntimeError as error:
+                # A preview raises this when the engine did not finish; _check says why.
+                if self.engine.command.code == 0:
+                    raise EngineError(str(error)) from error
+        if self.engine.command.code == 0:
+            record.discard()
+        self._check(outcome, "\n".join(errors).strip())
+        return outcome
+
+    def _begin_record(self, operation: str) -> Recording:
+        if operation == "preview":  # it takes no lock
+            return Recording(None, self.engine.key)
+        return run_records.begin(self.engine.runtime_folder, self.engine.key)
+
+    @contextlib.contextmanager
+    def _pinned_environment(self) -> Iterator[Mapping[str, str]]:
+        """Return the environment in which the engine finds the cluster of this run and no other."""
+        if self.engine.kubeconfig is None:
+            yield self.engine.environment
+            return
+        # A provider in the state may name a context that has another name here, or that leads
+        # elsewhere by now. All of them are names of the pinned context.
+        with private_kubeconfig.written(
+            self.engine.kubeconfig.as_text(self.engine.contexts)
+        ) as path:
+            yield {**self.engine.environment, "KUBECONFIG": str(path)}
+
+    def _check(self, outcome: Outcome, stderr: str) -> None:
+        self.engine.check_interrupted()
+        if self.engine.command.code == 0 and not outcome.is_understood:
+            raise EngineError(
+                "pic could not read the events of the engine, which may have changed hosts. Run"
+                " pic status to see what is live, and pic doctor to check the Pulumi CLI"
+            )
+        if self.engine.command.code == 0 or outcome.failures or outcome.pardoned:
+            return
+        self.engine.check_whole(stderr)
+        if conflict := locks.conflict(self.engine.stack, stderr):
+            raise LockedError(conflict)
+        owners = locks.parse(stderr)
+        if owners is not None:
+            raise self._locked(owners)
+        errors = (
+            "\n".join(outcome.other_errors()) or stderr or "the engine failed and gave no reason"
+        )
+        raise EngineError(errors.removeprefix("error: "))
+
+    def _locked(self, owners: Sequence[locks.Lock]) -> LockedError:
+        message = _lock_message(self.engine.stack, owners, self._judge())
+        if any(map(self._judge().is_dead, owners)):
+            return _DeadLocksError(message, owners)
+        return LockedError(message)
+
+    def _judge(self) -> locks.Judge:
+        before = datetime.now(UTC) - self.engine.steal_after if self.engine.steal_after else None
+        return locks.Judge(run_records.read(self.engine.runtime_folder, self.engine.key), before)
+
+    def _remove_dead_locks(self, owners: Sequence[locks.Lock]) -> None:
+        """Remove the dead locks of the stack, and no other where pic reaches the backend.
+
+        Args:
+            owners: The locks as the CLI has named them.
+
+        Raises:
+            PicError: pic does not reach the backend, and a lock is not dead, or the CLI fails.
+        """
+        judge = self._judge()
+        try:
+            with stores.open_store(self.engine.backend, self.engine.environment) as store:
+                removed = locks.remove_dead(store, self.engine.stack, judge)
+        except EngineError:
+            # The CLI can only remove all locks of a stack at once.
+            if not all(map(judge.is_dead, owners)):
+                raise LockedError(_lock_message(self.engine.stack, owners, judge)) from None
+            removed = tuple(owners)
+            checked(self.engine.run_cli("cancel", "--yes"))
+        if abandoned := ", ".join(str(lock) for lock in removed if judge.is_abandoned(lock)):
+            logs.log(logs.WARN, f"removing the lock that was left by {abandoned}")
+
+
+class _DeadLocksError(LockedError):
+    """A lock of the stack belongs to a run that ended.
+
+    Attributes:
+        owners: All locks of the stack, as the CLI has named them.
+    """
+
+    def __init__(self, message: str, owners: Sequence[locks.Lock]) -> None:
+        self.owners = owners
+        super().__init__(message)
+
+
+@contextlib.contextmanager
+def _each_second(action: Callable[[], None]) -> Iterator[None]:
+    ended = threading.Event()
+
+    def repeat() -> None:
+        while not ended.wait(1):
+            action()
+
+    thread = threading.Thread(target=repeat)
+    thread.start()
+    try:
+        yield
+    finally:
+        ended.set()
+        thread.join()
+
+
+def _lock_message(stack: str, owners: Sequence[locks.Lock], judge: locks.Judge) -> str:
+    names = ", ".join(map(str, owners)) or "an unknown owner"
+    if owners and all(judge.owner(lock) is locks.Owner.RUNNING for lock in owners):
+        return f"stack {stack} is locked by a live run of {names}. Wait for that run to finish"
+    return (
+        f"stack {stack} is locked by {names}. pic cannot see from here whether that run is still"
+        " active. If it has ended, run pic up --steal-locks once the lock is older than"
+        f" pic:lockTimeout, or pulumi cancel --stack {stack}"
+    )

@@ -1,0 +1,223 @@
+"""Runs the passes of the engine that one deployment needs.
+
+There are up to four: a refresh of what others changed, a preview if the engine may see the plan
+differently, an adopting pass for what the state lacks, and the deployment itself. The last one is
+targeted if only a few resources of a large stack differ.
+"""
+
+import importlib
+import threading
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import TYPE_CHECKING
+
+from pic.backend.state import StackState
+from pic.core.errors import PicError, RefusedError
+from pic.core.json_values import Raw, mapping
+from pic.engine.declare import scope
+from pic.engine.drive.engine import Engine
+from pic.engine.outcome.events import DeployResult, Outcome
+from pic.engine.prepare import kept_resources, last_run, repair
+from pic.model import plan as model
+from pic.model.plan import Plan
+from pic.planning.changes import Changes
+from pic.planning.guard import refusals as guard
+from pic.run import fingerprint
+from pic.run.situation import Situation
+from pic.settings.parse import Settings
+from pic.targets.base.interface import Declarations
+
+if TYPE_CHECKING:
+    from pic.engine.drive.inline import Program
+
+Tell = Callable[[str], None]
+
+
+@dataclass
+class Passes:
+    """The passes of one deployment.
+
+    Attributes:
+        full: Whether the engine gets all resources, however few differ.
+    """
+
+    engine: Engine
+    situation: Situation
+    tell: Tell
+    full: bool = False
+    _since: str = ""
+    _refreshed: tuple[str, ...] = ()
+    _unexpected: tuple[str, ...] = ()
+
+    def run(self, state: StackState, outputs: Raw) -> DeployResult:
+        """Run the passes; raises as `result_of` does."""
+        result = result_of(self.situation.changes, self.situation, self._passes(state, outputs))
+        full_at = last_run.full_at(self._since, self.situation.settings)
+        return replace(result, full_at=full_at, unexpected=self._unexpected)
+
+    def _passes(self, state: StackState, outputs: Raw) -> Iterator[Outcome]:
+        if untaken := kept_resources.untaken(self.situation, state):
+            self.engine.forget(untaken)
+            state = self.engine.state()
+        moved = self._pihole_moved(outputs)
+        # The state still has the provider of the former Pi-hole, which may not exist any more. So a
+        # refresh of the records has to wait until the engine has the new provider.
+        yield self._refresh(replace(state, records={}) if moved else state)
+        self._preview_first(outputs)
+        yield (adopted := self._adopt(state))
+        self.tell("deploying")
+        yield self._deploy(state, None if adopted.steps else self._scope(state))
+        if moved:
+            # The new Pi-hole lacks the records. The state had them, so the engine only replaced the
+            # provider. After a refresh it sees that they are missing, and creates them.
+            yield self._refresh(state)
+            yield self._declare(self.situation.plan, state)
+
+    def _scope(self, state: StackState) -> scope.Scope | None:
+        if not scope.is_large(self.situation):
+            return None
+        differing = scope.of(self.situation, state, self._refreshed)
+        return differing if differing and state.engine == self.engine.version.result() else None
+
+    def _deploy(self, state: StackState, differing: scope.Scope | None) -> Outcome:
+        if differing and not self.full:
+            self._since = differing.since
+            return self._declare(self.situation.plan, state, differing)
+        outcome = self._declare(self.situation.plan, state)
+        self._unexpected = scope.unexpected(differing, outcome) if differing else ()
+        return outcome
+
+    def _preview_first(self, outputs: Raw) -> None:
+        """Preview first if the conditions differ from those of the last deployment."""
+        conditions = fingerprint.conditions(self.situation)
+        changed = ", ".join(repair.changed_conditions(_deployed(outputs), conditions))
+        if changed:
+            self.tell(f"asking the engine for a preview first, since {changed}")
+            self._check_preview(changed)
+
+    def _adopt(self, state: StackState) -> Outcome:
+        """Import what interrupted runs left behind, so that the engine can delete it."""
+        strays = repair.Strays.of(self.situation.changes, state, self.situation.settings)
+        if not strays:
+            return Outcome()
+        self.tell(f"importing {counted(len(strays))} that an interrupted run left")
+        return self._declare(strays.imported_by(self.situation.plan, state), state)
+
+    def _pihole_moved(self, outputs: Raw) -> bool:
+        """Say whether the last deployment declared the records in another Pi-hole."""
+        former = _deployed(outputs).get("piholeUrl")
+        return former not in (None, fingerprint.conditions(self.situation).get("piholeUrl"))
+
+    def _refresh(self, state: StackState) -> Outcome:
+        stale = repair.stale(
+            self.situation.snapshot,
+            self.situation.plan,
+            state,
+            owner_references=self.situation.settings.owner_references,
+            declared=repair.declared_in_pangolin(self.situation),
+        )
+        if not stale:
+            return Outcome()
+        self.tell(f"refreshing {counted(len(stale))} that others changed or deleted")
+        self._refreshed = stale
+        return self.engine.refresh(stale)
+
+    def _check_preview(self, reason: str) -> None:
+        """Ask the guard about what the engine would do beyond the plan.
+
+        Raises:
+            RefusedError: The guard refuses it.
+        """
+        situation = self.situation
+        previewed = preview(self.engine, situation)
+        if removed := repair.unplanned_removals(situation.snapshot, situation.plan, previewed):
+            changes = replace(situation.changes, removed=(*situation.changes.removed, *removed))
+            try:
+                guard.check_unplanned(
+                    changes, removed, situation.settings, _up_again(situation.settings)
+                )
+            except RefusedError as error:
+                raise RefusedError(
+                    f"The engine would do more than the plan says, since {reason}.\n{error}",
+                    digest=error.digest,
+                ) from error
+
+    def _declare(self, plan: Plan, state: StackState, only: scope.Scope | None = None) -> Outcome:
+        names = {resource.host for resource in plan.resources} - state.resources.keys()
+        names |= set(map(model.record_id, plan.records)) - state.records.keys()
+        situation = replace(self.situation, plan=plan, unrecorded=frozenset(names))
+        if only:
+            return declaring(situation, only).run(partial(self.engine.up_targeted, urns=only.urns))
+        return declaring(situation).run(self.engine.up)
+
+
+def result_of(changes: Changes, situation: Situation, passes: Iterable[Outcome]) -> DeployResult:
+    """Run passes up to the first with a failure, and return what all of them did.
+
+    Raises:
+        PicError: A pass could not do its work, and no earlier pass changed anything.
+    """
+    done, error = Outcome(), None
+    try:
+        for outcome in passes:
+            done = outcome.including(done)
+            if done.failures:
+                break
+    except PicError as raised:
+        if not done.changed:
+            raise
+        error = raised
+    withheld = kept_resources.failures(situation.withheld)
+    return DeployResult(changes, done, situation.unread_targets, error, withheld)
+
+
+def _up_again(settings: Settings) -> str:
+    """Return the command that acknowledges a second digest, next to the one of the plan."""
+    first = f"{settings.acknowledge}," if settings.acknowledge else ""
+    return guard.UP_AGAIN.replace("{}", f"{first}{{}}")
+
+
+def preview(engine: Engine, situation: Situation) -> Outcome:
+    """Ask the engine what it would do. This refuses nothing and changes nothing.
+
+    Raises:
+        PicError: The stack does not exist, or the engine cannot do its work.
+    """
+    return declaring(situation).run(engine.preview)
+
+
+def counted(count: int) -> str:
+    """Return a number of resources in words."""
+    return "1 resource" if count == 1 else f"{count} resources"
+
+
+def declaring(situation: Situation, only: scope.Scope | None = None) -> "Program":
+    """Return the program that declares a plan, or only a part of it."""
+    from pic.engine.drive import inline  # noqa: PLC0415 - a fifth of a second, for Pulumi
+
+    return inline.declaring(situation, only)
+
+
+def releasing(situation: Situation, kept: Declarations | None = None) -> "Program":
+    """Return the program that lets the engine delete everything but `kept`."""
+    from pic.engine.drive import inline  # noqa: PLC0415 - as above
+
+    return inline.releasing(situation, kept)
+
+
+def _deployed(outputs: Raw) -> Raw:
+    return mapping(outputs.get("deployed") or {}, "deployed")
+
+
+def import_ahead() -> None:
+    """Start to import what a pass of the engine needs, while pic reads the backend."""
+    # One thread imports both: two threads could deadlock in modules that import each other.
+    threading.Thread(
+        target=_import, args=("pic.engine.drive.inline", "pic.engine.drive.operation")
+    ).start()
+
+
+def _import(*names: str) -> None:
+    for name in names:
+        importlib.import_module(name)

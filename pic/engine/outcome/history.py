@@ -1,0 +1,275 @@
+"""Reads from the history of a stack what each deployment did.
+
+A backend of files keeps for each run its entry and the state after it. Two states that follow each
+other say what changed. At any time only two of them are in memory.
+"""
+
+import json
+import re
+import zlib
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from datetime import UTC, datetime
+
+from pic.backend import layout, state, stores
+from pic.backend.state import StackState, StateResource
+from pic.backend.stores import Store
+from pic.core.errors import EngineError
+from pic.core.json_values import Raw, mapping, text
+from pic.engine.outcome import differences
+from pic.engine.outcome.events import host_of, owner_of
+from pic.model.plan import WAS_PRIVATE, Spec
+from pic.model.register import HostEntry
+from pic.planning import changes
+from pic.planning.explain.past import ADOPTED, AFTER_GAP, REASONS, Deployment, Happening, What
+from pic.run import provenance
+from pic.snapshot import register
+
+# Names as in `pic.backend.history`.
+_NAME = r"{}-(\d+)\.(history|checkpoint)\.json(\.gz|\.zst)?"
+# A state of 10,000 hosts has 60 MB. A file that expands to more is no state of pic.
+LARGEST = 512 * 2**20
+_GZIP = 16 + zlib.MAX_WBITS
+
+
+@dataclass
+class Reading:
+    """What the history says, as far as it was read.
+
+    Attributes:
+        remarks: What could not be read.
+        older: How many deployments the backend has before the first that was read.
+        unmade: The hosts that a deployment entered in the register, and that no state has.
+    """
+
+    deployments: list[Deployment] = field(default_factory=list)
+    happenings: list[Happening] = field(default_factory=list)
+    remarks: list[str] = field(default_factory=list)
+    older: int = 0
+    unmade: set[str] = field(default_factory=set)
+
+
+def read(backend_url: str, project: str, stack: str, most: int) -> Reading:
+    """Read the newest deployments of a stack.
+
+    Args:
+        backend_url: As the CLI knows it.
+        project: The project of the stack.
+        stack: The name of the stack, without its project.
+        most: How many deployments to read.
+    """
+    reading = Reading()
+    try:
+        with stores.open_store(backend_url) as store:
+            if isinstance(store, stores.NoStore):
+                reading.remarks.append(
+                    "the state backend is a service that keeps the deployments itself, so pic"
+                    " shows only the register. To list the deployments, run pulumi stack history"
+                    f" --stack {stack}"
+                )
+                return reading
+            folder = f"history/{layout.place(store, project, stack)}"
+            entries = list(_entries(store.names(folder), stack).items())
+            reading.older = len(entries[:-most])
+            _read(store, folder, dict(entries[-most:]), reading)
+    except EngineError as error:
+        reading.remarks.append(
+            f"the history of the stack cannot be read: {error}. To list its deployments, run"
+            f" pulumi stack history --stack {stack}"
+        )
+    return reading
+
+
+def _entries(names: list[str], stack: str) -> dict[int, dict[str, str]]:
+    """Return the names of the entries by their number and their kind, in their order."""
+    pattern, entries = re.compile(_NAME.format(re.escape(stack))), dict[int, dict[str, str]]()
+    for name in sorted(names):
+        if match := pattern.fullmatch(name):
+            entries.setdefault(int(match[1]), {})[match[2]] = name
+    return {number: entries[number] for number in sorted(entries)}
+
+
+def _read(
+    store: Store, folder: str, entries: Mapping[int, Mapping[str, str]], reading: Reading
+) -> None:
+    before: StackState | None = None
+    unread, is_after_gap = list[Mapping[str, str]](), False
+    for number, names in entries.items():
+        try:
+            info = _document(store, folder, names.get("history", ""))
+            after = _state(_document(store, folder, names.get("checkpoint", "")))
+            deployment = _deployment(number, info)
+            known = StackState() if before is None and _is_first(info) else before
+            did = list(_between(known, after, deployment) if known else _earlier(after))
+            absent = _absent(after)
+        except (ValueError, zlib.error):
+            unread.append(names)
+            reading.older += before is None
+            is_after_gap = before is not None
+            continue
+        did = [_explained(it, absent.get(it.host), is_after_gap=is_after_gap) for it in did]
+        reading.unmade |= {host for host, entry in absent.items() if not entry.gone}
+        reading.deployments.append(deployment)
+        reading.happenings += did
+        before, is_after_gap = after, False
+    reading.unmade -= {it.host for it in reading.happenings if not it.is_record}
+    if unread:
+        reading.remarks.append(_unread(unread, is_newest=unread[-1] is entries[max(entries)]))
+
+
+def _unread(entries: list[Mapping[str, str]], *, is_newest: bool) -> str:
+    noun = "deployment" if len(entries) == 1 else "deployments"
+    effect = (
+        "the newest is among them, so the latest changes are missing"
+        if is_newest
+        else "the next readable one includes those changes"
+    )
+    remark = f"{len(entries)} {noun} cannot be read; {effect}"
+    if any(name.endswith(".zst") for names in entries for name in names.values()):
+        return (
+            f"{remark}. pic cannot read zstd. Set PULUMI_DIY_BACKEND_GZIP in place of"
+            " PULUMI_DIY_BACKEND_ZSTD. To list these deployments, run pulumi stack history"
+        )
+    return remark
+
+
+def _absent(after: StackState) -> dict[str, HostEntry]:
+    """Return what the register of a state says of the hosts that the state does not have."""
+    # To decode all entries would double the time for a large stack.
+    rests = (
+        {**it, "data": {key: data[key] for key in data.keys() - after.resources.keys()}}
+        for it in after.config_maps
+        if (data := mapping(it.get("data"), "data"))
+    )
+    return {host: it for each in register.read(rests).values() for host, it in each.hosts.items()}
+
+
+def _explained(happening: Happening, entry: HostEntry | None, *, is_after_gap: bool) -> Happening:
+    """Add why a host went, and the doubt which deployment did something."""
+    if is_after_gap and happening.deployment:
+        return replace(happening, remark=AFTER_GAP)
+    if entry and entry.gone_by and happening.what is What.REMOVED and not happening.is_record:
+        return replace(happening, remark=REASONS[entry.gone_by])
+    return happening
+
+
+def _document(store: Store, folder: str, name: str) -> Raw:
+    """Return a file of the history.
+
+    Raises:
+        ValueError: It is gone, too large, or no JSON.
+    """
+    content = store.read(folder, name) if name else None
+    if content is None:
+        raise ValueError(f"{name} is gone")
+    if name.endswith(".gz"):
+        expander = zlib.decompressobj(_GZIP)
+        content = expander.decompress(content, LARGEST)
+        if not expander.eof:
+            raise ValueError(f"{name} is too large")
+    return mapping(json.loads(content), name)
+
+
+def _state(document: Raw) -> StackState:
+    checkpoint = mapping(document.get("checkpoint"), "checkpoint")
+    # A stack without resources has no deployment.
+    return state.read({"deployment": checkpoint.get("latest")})
+
+
+def _is_first(info: Raw) -> bool:
+    """Say whether a deployment found nothing that an earlier one had made."""
+    counts = mapping(info.get("resourceChanges"), "resourceChanges")
+    return bool(counts) and set(counts) <= {"create", "import", "read"}
+
+
+def _deployment(number: int, info: Raw) -> Deployment:
+    metadata = mapping(info.get("environment"), "environment")
+    message = text(info.get("message"))
+    told = provenance.read(message, {key: text(value) for key, value in metadata.items()})
+    time, result = _time(info.get("startTime")), text(info.get("result"))[: provenance.LONGEST]
+    inferred = told.actor != provenance.read(message, {}).actor
+    return Deployment(number, time, result, *told, inferred)
+
+
+def _time(seconds: object) -> str:
+    """Return a time in RFC 3339; empty for one that no clock shows."""
+    if not isinstance(seconds, int) or seconds <= 0:
+        return ""
+    try:
+        return datetime.fromtimestamp(seconds, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+    except (ValueError, OverflowError, OSError):
+        return ""
+
+
+def _earlier(after: StackState) -> Iterator[Happening]:
+    """Yield what is older than every deployment that the backend has."""
+    for host, resource in sorted(after.resources.items()):
+        level = _spec(resource).policy.level
+        yield Happening("", host, What.EXPOSED, "/".join(resource.key), level)
+    for _, record in sorted(after.records.items()):
+        yield Happening("", record.host, What.EXPOSED, record.ip, is_record=True)
+
+
+def _between(before: StackState, after: StackState, deployment: Deployment) -> Iterator[Happening]:
+    """Yield what a deployment did, sorted by host."""
+    for host in sorted(before.resources.keys() | after.resources.keys()):
+        happening = _of_host(host, before, after, deployment)
+        if happening and happening.what is What.EXPOSED and after.resources[host].imported:
+            # Another run exposed it: one with another backend, or one that was killed.
+            yield Happening("", host, What.EXPOSED, happening.place)
+            yield replace(happening, what=What.CHANGED, remark=ADOPTED)
+        elif happening:
+            yield happening
+    for name in sorted(before.records.keys() | after.records.keys()):
+        old, new = before.records.get(name), after.records.get(name)
+        record = new or old
+        if record and (old is None or new is None or old.ip != new.ip):
+            what = What.REMOVED if new is None else What.CHANGED if old else What.EXPOSED
+            fields = (changes.FieldChange("ip", old.ip, new.ip),) if old and new else ()
+            yield Happening(
+                *(deployment.time, record.host, what, record.ip),
+                fields=fields,
+                deployment=deployment,
+                is_record=True,
+            )
+
+
+def _of_host(
+    host: str, before: StackState, after: StackState, deployment: Deployment
+) -> Happening | None:
+    """Return what a deployment did to a host; None for nothing."""
+    old, new = before.resources.get(host), after.resources.get(host)
+    if new is None:
+        place = "/".join(old.key) if old else ""
+        return Happening(deployment.time, host, What.REMOVED, place, deployment=deployment)
+    if old and old.key == new.key and _content(old) == _content(new):
+        return None
+    spec, place = _spec(new), "/".join(new.key)
+    fields = tuple(changes.spec_changes(spec, _spec(old))) if old else ()
+    what = What.CHANGED if old else What.EXPOSED
+    if old and old.key[0] != new.key[0]:
+        what, place = What.MOVED, f"{'/'.join(old.key)} → {place}"
+    shown = None
+    if old:
+        sides = differences.Side(host, _spec(old), before), differences.Side(host, spec, after)
+        shown = differences.between(*sides)
+    return Happening(
+        *(deployment.time, host, what, place, spec.policy.level, fields),
+        deployment=deployment,
+        shown=shown,
+    )
+
+
+def _content(resource: StateResource) -> object:
+    """Return what a deployment declared, without what belongs to Kubernetes only."""
+    inputs = resource.inputs
+    return inputs.get("spec", {name: it for name, it in inputs.items() if name != WAS_PRIVATE})
+
+
+def _spec(resource: StateResource) -> Spec:
+    """Parse what a deployment declared for a host.
+
+    Raises:
+        MalformedError: It is neither a PangolinResource nor a resource in Pangolin itself.
+    """
+    return owner_of(resource.urn).decode(host_of(resource.urn), resource, None).spec

@@ -1,0 +1,205 @@
+"""Leaves out of a deployment what the engine must not touch.
+
+The engine would wait for the end of a deletion that Kubernetes has begun, or write to an object
+that is about to go. And it would fail to delete an object that someone has taken over since pic
+made it. So such an object stays declared exactly as the state has it, for which the engine makes no
+call, until a run finds it gone. An object that the state does not have is not declared at all.
+A DNS record stays in the same way while another stack with our id has it too.
+"""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from pic.backend.state import StackState, StateResource
+from pic.core.json_values import mapping
+from pic.engine.outcome.events import Failure, target_of
+from pic.engine.prepare import unread
+from pic.model.ingress import Deletion
+from pic.model.names import STACK_LABEL
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import KIND, RECORD_TYPE, LiveRecord, LiveResource, record_id
+from pic.planning.ownership.memory import OwnerKind
+from pic.planning.ownership.twins import UNPROVEN
+from pic.planning.sources.deletions import description
+from pic.report import hosts_output
+from pic.run.situation import Situation
+from pic.targets import registry as targets
+from pic.targets.base.interface import Declaration
+
+_OURS = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED})
+
+
+def withhold(situation: Situation, state: StackState, *, refreshes: bool = False) -> Situation:
+    """Return a situation without what waits, and with what the state has of what must stay.
+
+    Args:
+        situation: What the run has read and planned.
+        state: The state as it was stored.
+        refreshes: Whether the engine refreshes first. To declare an object that someone has taken
+            over would then put our labels back, so the hook before a delete has to protect it.
+    """
+    situation = _with_hosts(situation, state, refreshes=refreshes)
+    planned = set(map(record_id, situation.plan.records))
+    # With the live address, since the twin may have changed it.
+    shared = [
+        Declaration(name, {"host": live.host, "ip": live.ip})
+        for name, live in sorted(shared_records(situation, state).items())
+        if name not in planned
+    ]
+    kept = {**situation.kept, targets.target_of(RECORD_TYPE): shared}
+    return replace(situation, kept=kept) if shared else situation
+
+
+def shared_records(situation: Situation, state: StackState) -> dict[str, LiveRecord]:
+    """Return the records of the state that a stack with the same id has too, by their id."""
+    doubted = (it for it in situation.snapshot.records or () if it.doubt not in ("", UNPROVEN))
+    return {record_id(it): it for it in doubted if record_id(it) in state.records}
+
+
+def _with_hosts(situation: Situation, state: StackState, *, refreshes: bool) -> Situation:
+    situation = _without_private(_without_silent(situation, state), state)
+    disowned = {
+        name: live
+        for name, live in _disowned(situation, state).items()
+        if not state.resources[name].unclaimed
+        and not (refreshes and _was_relabelled(live, state.resources[name]))
+    }
+    waiting = _without_waiting(situation, state)
+    if not disowned:
+        return waiting
+    config = waiting.config
+    # The plan reports what the stack in pic:adoptFrom has left behind.
+    lost = (it for it in disowned.values() if config.ownership.of(it) is not OwnerKind.EARLIER)
+    return replace(
+        waiting,
+        config=replace(config, remarks=(*config.remarks, *map(_disowned_notice, lost))),
+        kept=_kept(state, {*disowned, *_names(waiting.kept)}),
+    )
+
+
+def _was_relabelled(live: LiveResource, entry: StateResource) -> bool:
+    """Say whether declaring an object as the state has it would write other labels to it."""
+    labels = mapping(mapping(entry.inputs.get("metadata"), "metadata").get("labels"), "labels")
+    return any(live.labels.get(key) != value for key, value in labels.items())
+
+
+def _without_silent(situation: Situation, state: StackState) -> Situation:
+    """Keep all that is in Pangolin itself as the state has it, if Pangolin does not answer."""
+    if not situation.lacks_hosts:
+        return situation
+    last_hosts = state.outputs.get(hosts_output.NAME)
+    return replace(situation, kept=_kept(state, _published(state)), last_hosts=last_hosts)
+
+
+def _without_private(situation: Situation, state: StackState) -> Situation:
+    """Keep the private hosts as the state has them, if Pangolin does not list those."""
+    if not unread.private_hosts(situation):
+        return situation
+    names = {name for name, resource in state.resources.items() if resource.published.private}
+    # The declaration leaves out those that are planned as private. No other may take their place.
+    planned = (
+        it for it in situation.plan.resources if it.spec.access.private or it.host not in names
+    )
+    plan = replace(situation.plan, resources=tuple(planned))
+    return replace(situation, plan=plan, kept=_kept(state, names))
+
+
+def _published(state: StackState) -> set[str]:
+    return {name for name, resource in state.resources.items() if resource.published}
+
+
+def _disowned(situation: Situation, state: StackState) -> Mapping[str, LiveResource]:
+    """Return the live objects that the state has, that nothing asks for, and that are not ours."""
+    others = {
+        live.identity: live
+        for live in situation.snapshot.live
+        if not live.going and situation.config.ownership.of(live) not in _OURS
+    }
+    planned = {resource.host for resource in situation.plan.resources}
+    return {
+        name: others[entry.identity]
+        for name, entry in state.resources.items()
+        if entry.identity in others and name not in planned
+    }
+
+
+def untaken(situation: Situation, state: StackState) -> list[str]:
+    """Return the URNs of what a take-over has imported and not finished, and no longer asks for.
+
+    They only have to leave the state. Where pic does not drive the engine, the provider sees to it.
+    """
+    entries = (state.resources[name] for name in _disowned(situation, state))
+    return [entry.urn for entry in entries if entry.unclaimed]
+
+
+def adopted(situation: Situation, state: StackState) -> list[str]:
+    """Return the URNs of the resources in Pangolin that another stack has taken from this one."""
+    return [
+        state.resources[name].urn
+        for name, live in _disowned(situation, state).items()
+        if live.published and STACK_LABEL in live.labels and not state.resources[name].unclaimed
+    ]
+
+
+def _disowned_notice(live: LiveResource) -> Notice:
+    if STACK_LABEL in live.labels:
+        message = "another stack has taken it over, so this stack neither changes nor deletes it"
+        about = Ref("Resource" if live.published else KIND, live.namespace, live.name)
+        return Notice(Reason.NO_LONGER_OURS, about, message, live.host or None)
+    if live.published:
+        message = (
+            "someone gave its resource in Pangolin another niceId, so pic neither changes nor"
+            " deletes it. Delete it in the dashboard of Pangolin"
+        )
+        return Notice(Reason.NO_LONGER_OURS, Ref("Resource", "", live.name), message, live.host)
+    message = (
+        "someone changed its labels, so pic neither changes nor deletes it. No Ingress asks for"
+        " its host, so delete it with kubectl"
+    )
+    about = Ref(KIND, live.namespace, live.name)
+    return Notice(Reason.NO_LONGER_OURS, about, message, live.host or None)
+
+
+def _names(kept: Mapping[str, Sequence[Declaration]]) -> Iterator[str]:
+    return (declaration.name for declarations in kept.values() for declaration in declarations)
+
+
+def _without_waiting(situation: Situation, state: StackState) -> Situation:
+    going = {live.key: live for live in situation.changes.going}
+    blockers = {
+        name: going[entry.key] for name, entry in state.resources.items() if entry.key in going
+    }
+    for waiting in situation.changes.waiting:
+        blockers.setdefault(waiting.resource.host, waiting.live)
+    if not blockers:
+        return situation
+    planned = {resource.host: resource for resource in situation.plan.resources}
+    ready = tuple(planned[host] for host in planned if host not in blockers)
+    return replace(
+        situation,
+        plan=replace(situation.plan, resources=ready),
+        withheld={host: blockers[host] for host in planned if host in blockers},
+        kept=_kept(state, {*blockers, *_names(situation.kept)}),
+    )
+
+
+def _kept(state: StackState, names: Collection[str]) -> Mapping[str, Sequence[Declaration]]:
+    """Return what the state declares under these names, by target."""
+    kept: dict[str, list[Declaration]] = {}
+    for name in sorted(state.resources.keys() & set(names)):
+        entry = state.resources[name]
+        kept.setdefault(target_of(entry.urn), []).append(Declaration(name, entry.inputs))
+    return kept
+
+
+def failures(withheld: Mapping[str, LiveResource]) -> tuple[Failure, ...]:
+    """Return the hosts that wait as failures, each with the object that it waits for."""
+    return tuple(Failure(host, _message(live)) for host, live in sorted(withheld.items()))
+
+
+def _message(live: LiveResource) -> str:
+    return (
+        f"{Reason.HELD_BY_FINALIZER}: Kubernetes is still deleting PangolinResource"
+        f" {'/'.join(live.key)}{description(live.going or Deletion())}, which has this host. Run"
+        " pic up again once that object is gone"
+    )

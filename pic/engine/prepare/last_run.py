@@ -1,0 +1,127 @@
+"""Compares a run with the last deployment, by the stack outputs alone.
+
+Most scheduled runs have nothing to deploy. They end here, and load nothing that drives the engine.
+"""
+
+from collections.abc import Callable, Mapping
+from datetime import timedelta
+
+from pic.cluster import write_backs
+from pic.core.json_values import Raw, integer, mapping, sequence, text
+from pic.engine.drive.engine import Engine
+from pic.engine.outcome.events import DeployResult
+from pic.model.plan import record_id
+from pic.model.register import (
+    RegisterStatus,
+    moment,
+    timestamp,
+)
+from pic.planning.guard import refusals as guard
+from pic.planning.guard.refusals import UP_AGAIN
+from pic.planning.ownership.memory import OwnerKind
+from pic.run import failing, fingerprint
+from pic.run.situation import Situation
+from pic.settings.parse import Settings
+
+# Outputs of a stack: the serials of the register, and when the first targeted pass since the last
+# full one was.
+SERIALS, SINCE = "register", "targetedSince"
+_DOUBTFUL = frozenset({OwnerKind.STRANGER, OwnerKind.FOREIGN})
+
+Tell = Callable[[str], None]
+
+
+def result_if_idle(engine: Engine, situation: Situation, tell: Tell) -> DeployResult | None:
+    """End a run for which the outputs show that it has nothing to deploy; None for any other.
+
+    Raises:
+        PicError: The guard refuses, the stack is locked, or the backend cannot be read.
+    """
+    outputs = None if situation.changes.needs_run else engine.prefetched_outputs()
+    if outputs is None or needs_state(situation, outputs) or is_due(situation, outputs):
+        return None
+    if not unchanged(situation, outputs):
+        return None
+    guard.check(situation.changes, situation.settings, UP_AGAIN)
+    with engine.exclusive():
+        return end_idle(situation, outputs, tell)
+
+
+def end_idle(situation: Situation, outputs: Raw, tell: Tell) -> DeployResult:
+    """Do the bookkeeping of a run that has nothing to deploy."""
+    write_back(situation, tell)
+    failing.end(situation, {}, (), failing.LOG, is_whole=True)
+    due = full_at(outputs.get(SINCE), situation.settings)
+    return DeployResult(situation.changes, None, situation.unread_targets, full_at=due)
+
+
+def unchanged(situation: Situation, outputs: Raw) -> bool:
+    """Say whether everything is as the last deployment declared it, under the same conditions."""
+    if situation.changes.needs_run:
+        return False
+    deployment = {
+        "digest": outputs.get("digest"),
+        "deployed": outputs.get("deployed"),
+        # Only the stack outputs say which warnings were reported.
+        "told": sorted(reported_warnings(outputs)),
+    }
+    wanted = fingerprint.deployment(situation)
+    if situation.lacks_hosts:
+        # Without an answer of Pangolin, its hosts are in no plan, and stay as they are.
+        return deployment["deployed"] == wanted["deployed"]
+    is_repaired = outputs.get(fingerprint.DEEP_READ) == fingerprint.deep_read(situation.plan)
+    return is_repaired and deployment == wanted
+
+
+def needs_state(situation: Situation, outputs: Raw) -> bool:
+    """Say whether the register leaves open what is ours, so that the state has to say it."""
+    snapshot = situation.snapshot
+    memory = situation.memory
+    stored = memory.stored
+    written = serials(outputs)
+    if stored.status is RegisterStatus.FORBIDDEN and written:
+        return True
+    if stored.status is RegisterStatus.ABSENT or stored.unreadable:
+        return True
+    if any(
+        digit not in stored.buckets or stored.buckets[digit].serial < serial
+        for digit, serial in written.items()
+    ):
+        return True
+    entries = stored.records
+    for record in snapshot.records or ():
+        entry = entries.get(record_id(record)) if record.ours else None
+        if (record.ours and record.doubt) or (entry and entry.gone):
+            return True
+    unknown = (live for live in snapshot.live if live.managed and live.key not in memory.hosts)
+    return any(memory.kind_of(live) in _DOUBTFUL for live in unknown)
+
+
+def serials(outputs: Raw) -> Mapping[str, int]:
+    """Return the serial of each bucket that the last deployment wrote, by its digit."""
+    written = mapping(outputs.get(SERIALS) or {}, SERIALS)
+    return {digit: integer(written[digit]) or 0 for digit in written}
+
+
+def full_at(since: object, settings: Settings) -> str:
+    """Return when a full pass is due, in RFC 3339, by the output `SINCE`; empty for never."""
+    hours = timedelta(hours=min(settings.full_hours, 24 * 365))
+    return timestamp(moment(text(since)) + hours) if since else ""
+
+
+def is_due(situation: Situation, outputs: Raw) -> bool:
+    """Say whether targeted passes have gone unchecked for `pic:fullHours`."""
+    due = full_at(outputs.get(SINCE), situation.settings)
+    return bool(due) and moment(due) <= moment(situation.snapshot.now)
+
+
+def write_back(situation: Situation, tell: Tell) -> None:
+    """Repair what pic writes to Ingresses; in a deployment the program does that."""
+    removed = situation.changes.removed
+    if stale := write_backs.stale(situation.snapshot, situation.plan, situation.settings, removed):
+        write_backs.write(situation.transport, stale, tell)
+
+
+def reported_warnings(outputs: Raw) -> tuple[str, ...]:
+    """Return the digests of the warnings that the last deployment has posted as Events."""
+    return tuple(map(text, sequence(outputs.get("told") or [], "told")))

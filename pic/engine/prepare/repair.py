@@ -1,0 +1,262 @@
+"""Decides which passes the engine needs before a deployment, so that it can repair everything.
+
+The engine compares what is declared with its state, and never with the cluster. So it misses what
+others changed or deleted, and it cannot delete what its state does not have. These functions find
+both by comparing the state with the snapshot.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from types import MappingProxyType
+from typing import Any
+
+from pic.backend.state import StackState, StateResource
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw
+from pic.engine.outcome.events import Outcome
+from pic.model import serialise
+from pic.model.access import LOCKS
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import (
+    KIND,
+    LiveResource,
+    Plan,
+    Record,
+    Resource,
+    Snapshot,
+    record_id,
+)
+from pic.model.published import Published
+from pic.planning.changes import Changes, differences
+from pic.planning.ownership.inventory import live_form
+from pic.run.situation import Situation
+from pic.settings.parse import Settings
+from pic.snapshot.pangolin import live_resource
+from pic.targets import registry as targets
+
+# The engine's steps after which an object is gone, if only for a moment.
+REMOVING_STEPS = (
+    "delete",
+    "replace",
+    "delete-replaced",
+    "create-replacement",
+    "import-replacement",
+)
+
+
+def declared_in_pangolin(situation: Situation) -> Mapping[str, Raw]:
+    """Return what a run declares in Pangolin itself, by Pulumi name."""
+    settings = situation.settings
+    if not settings.capabilities.direct:
+        return {}
+    declared = targets.of_hosts(settings).declare(situation.plan, situation.snapshot, settings)
+    return {declaration.name: declaration.inputs for declaration in declared.resources}
+
+
+def stale(
+    snapshot: Snapshot,
+    plan: Plan,
+    state: StackState,
+    *,
+    owner_references: bool,
+    declared: Mapping[str, Raw] = MappingProxyType({}),
+) -> tuple[str, ...]:
+    """Return the URNs that the engine must refresh before it can repair them.
+
+    A resource that is declared differently than before needs no refresh: the engine applies it
+    whole.
+
+    Args:
+        snapshot: What is live.
+        plan: What should exist.
+        state: What the last deployment declared.
+        owner_references: Whether pic declares objects with ownerReferences.
+        declared: What this run declares in Pangolin itself, by Pulumi name.
+    """
+    by_identity = {live.identity: live for live in snapshot.live}
+    urns, by_hand = [], relocked(state, snapshot.published)
+    for resource in plan.resources:
+        last = state.resources.get(resource.host)
+        if last is None or (last.published.private and resource.host not in declared):
+            continue  # a private host is not declared while their list is unread
+        live = by_identity.get(last.identity)
+        if live and live.shallow and live.unread:
+            continue  # its refresh would fail too, and end the run for all others
+        wanted = resource if owner_references else replace(resource, owners=())
+        differs = live and (resource.host in by_hand or any(differences(wanted, live)))
+        if live is None or (differs and _same(wanted, last, declared)):
+            urns.append(last.urn)
+    return (*urns, *_stale_records(snapshot, plan, state), *_lost_buckets(snapshot, plan, state))
+
+
+def relocked(state: StackState, published: Published | None) -> dict[str, list[str]]:
+    """Return the locks of pic to which others have given a value, by Pulumi name."""
+    live = {row.id: row.lock_ids for row in (published.resources if published else ())}
+    found = {
+        name: [
+            lock for lock, now in live[it.published].items() if it.lock_ids.get(lock, now) != now
+        ]
+        for name, it in state.resources.items()
+        if it.lock_ids and it.published in live
+    }
+    return {name: locks for name, locks in found.items() if locks}
+
+
+def _lost_buckets(snapshot: Snapshot, plan: Plan, state: StackState) -> Iterator[str]:
+    """Yield the ConfigMaps of the register that someone deleted."""
+    if snapshot.registers is None or plan.register is None:
+        return
+    for digit in plan.register.parts:
+        if urn := state.buckets.get(digit):
+            live = snapshot.registers.get(state.label_of(urn))
+            if live is None or digit not in (*live.parts, *live.unreadable):
+                yield urn
+
+
+def _stale_records(snapshot: Snapshot, plan: Plan, state: StackState) -> Iterator[str]:
+    if snapshot.records is None:
+        return
+    addresses: dict[str, set[str]] = {}
+    for live in snapshot.records:
+        if live.ours:
+            addresses.setdefault(record_id(live), set()).add(live.ip)
+    for record in plan.records:
+        last = state.records.get(record_id(record))
+        # An interrupted change leaves a second address next to the recorded one.
+        is_as_declared = addresses.get(record_id(record)) == {record.ip}
+        if last and last.ip == record.ip and not is_as_declared:
+            yield last.urn
+
+
+def _same(resource: Resource, last: StateResource, declared: Mapping[str, Raw]) -> bool:
+    """Say whether the last deployment declared a resource like this."""
+    if last.published:
+        return declared.get(resource.host) == last.inputs
+    before = live_resource(last.inputs)
+    return (
+        serialise.spec(resource.spec) == last.inputs.get("spec")
+        and dict(resource.labels) == dict(before.labels)
+        and serialise.owner_references(resource.owners) == serialise.owner_references(before.owners)
+    )
+
+
+@frozen
+class Strays:
+    """Our live objects and DNS records that must be deleted, but are not in the state.
+
+    A run that was killed before it saved its state leaves them. The engine cannot delete them
+    before it has imported them.
+    """
+
+    resources: tuple[LiveResource, ...] = ()
+    records: tuple[Record, ...] = ()
+
+    @classmethod
+    def of(cls, changes: Changes, state: StackState, settings: Settings) -> "Strays":
+        """Return the strays among the removals of a run."""
+        # With `pic:piholeApi: dns-local` a record has no marker. Only the state says that it is
+        # ours, so no record is a stray.
+        records = _unknown_records(changes, state) if is_marked(settings) else ()
+        return cls(strays(changes, state), records)
+
+    def __len__(self) -> int:
+        return len(self.resources) + len(self.records)
+
+    @property
+    def hosts(self) -> list[str]:
+        """Their hosts, sorted."""
+        return sorted({*(it.host for it in self.resources), *(it.host for it in self.records)})
+
+    def imported_by(self, plan: Plan, state: StackState) -> Plan:
+        """Return a plan that also imports the strays, so that the next pass can delete them."""
+        plan = adopting(plan, self.resources, state)
+        return replace(plan, records=(*plan.records, *self.records))
+
+    def notices(self) -> Iterator[Notice]:
+        """Yield a notice for each stray, for a plain `pulumi up`, which does not import them."""
+        for live in self.resources:
+            yield _orphan(Ref(KIND, live.namespace, live.name), live.host)
+        for record in self.records:
+            yield _orphan(Ref("DNS record", "", record_id(record)), record.host)
+
+
+def strays(changes: Changes, state: StackState) -> tuple[LiveResource, ...]:
+    """Return the live objects among the removals that are not in the state."""
+    known = state.identities
+    return tuple(live for live in changes.removed if live.identity not in known)
+
+
+def is_marked(settings: Settings) -> bool:
+    """Say whether all that pic makes bears a marker, so that it is known without the state."""
+    return all(target.marks(settings) for target in targets.active(settings))
+
+
+def _unknown_records(changes: Changes, state: StackState) -> tuple[Record, ...]:
+    unknown = {
+        record_id(live): Record(live.host, live.ip, ())
+        for live in changes.records.removed
+        if record_id(live) not in state.records and not live.legacy
+    }
+    return tuple(record for _, record in sorted(unknown.items()))
+
+
+def _orphan(about: Ref, host: str) -> Notice:
+    message = (
+        "an interrupted run left it behind, and no Ingress asks for it. It is not in the state,"
+        " so this run leaves it: pic up deletes it"
+    )
+    return Notice(Reason.UNTRACKED_ORPHAN, about, message, host or None)
+
+
+def adopting(plan: Plan, strays: Sequence[LiveResource], state: StackState) -> Plan:
+    """Return a plan that imports strays, so that the engine can delete them afterwards.
+
+    A stray gets the Pulumi name of its host if that is free. Then the resource that replaces it
+    waits for the next pass.
+    """
+    taken = set(state.resources)
+    declared = {resource.host: resource for resource in plan.resources}
+    for live in strays:
+        name = live.host
+        if not name or name in taken:
+            name = "/".join([live.host, *live.key])
+        taken.add(name)
+        declared[name] = _without_locks(replace(live_form(live), host=name, leaves=True))
+    return replace(plan, resources=tuple(resource for _, resource in sorted(declared.items())))
+
+
+def _without_locks(resource: Resource) -> Resource:
+    """Leave the locks of what only comes to be deleted: their Secrets may be gone already."""
+    unnamed: dict[str, Any] = dict.fromkeys(LOCKS)
+    access = replace(resource.spec.access, **unnamed)
+    return replace(resource, spec=replace(resource.spec, access=access))
+
+
+def as_live(removal: Changes, state: StackState) -> Plan:
+    """Return a plan that keeps all that is to be removed, and imports what the state lacks."""
+    names = {resource.identity: name for name, resource in state.resources.items()}
+    known = (it for it in removal.removed if it.identity in names)
+    plan = Plan(tuple(replace(live_form(it), host=names[it.identity]) for it in known))
+    return adopting(plan, strays(removal, state), state)
+
+
+def changed_conditions(before: Raw, after: Mapping[str, object]) -> Iterator[str]:
+    """Yield the conditions that differ from those of the last deployment, such as `pic 1 → 2`."""
+    for key, value in after.items():
+        former = before.get(key)
+        if former is not None and former != value:
+            yield f"{key} {former} → {value}"
+
+
+def unplanned_removals(
+    snapshot: Snapshot, plan: Plan, outcome: Outcome
+) -> tuple[LiveResource, ...]:
+    """Return the objects that the engine would delete although the plan keeps them."""
+    hosts = set(outcome.hosts(*REMOVING_STEPS))
+    # A change of visibility is a replacement that the plan has.
+    planned = {(it.key, bool(it.spec.access.private)) for it in plan.resources}
+    return tuple(
+        live
+        for live in snapshot.live
+        if live.host in hosts and (live.key, live.published.private) in planned
+    )

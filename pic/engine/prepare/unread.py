@@ -1,0 +1,116 @@
+"""Says what follows for deletions if a run has not read a target: unread is not empty."""
+
+from collections.abc import Collection, Mapping
+
+from pic.backend.state import StackState
+from pic.core.errors import FailureClass, SettingsError, TargetError, with_class
+from pic.engine.outcome.events import target_of
+from pic.run.situation import Situation
+from pic.run.stack_config import StackConfig
+from pic.settings.parse import Settings
+from pic.targets import registry as targets
+
+NOT_IN_TARGETS = (
+    "pic:targets no longer lists {0}. Add it again. To stop using that target, first deploy once"
+    " while it is listed and no Ingress asks for it"
+)
+
+
+def probed(config: StackConfig, environment: Mapping[str, str]) -> dict[str, TargetError]:
+    """Return the active targets that do not answer, without reading the cluster."""
+    settings = config.settings
+    errors = {
+        str(target.name): target.probe(settings, environment, settings.cluster_id)
+        for target in targets.active(settings)
+    }
+    return {name: error for name, error in errors.items() if error}
+
+
+def reasons(settings: Settings, errors: Mapping[str, TargetError]) -> dict[str, str]:
+    """Return why this run does not know what a target holds, by target, as the hooks report it."""
+    inactive = {
+        name: with_class(SettingsError([NOT_IN_TARGETS.format(name)]))
+        for name in targets.inactive(settings)
+    }
+    return {**inactive, **{name: with_class(error) for name, error in errors.items()}}
+
+
+def private_hosts(situation: Situation) -> str:
+    """Return why Pangolin did not list its private resources; empty if nothing is missing."""
+    published = situation.snapshot.published
+    return published.private_unread if published else ""
+
+
+def refuse_private(situation: Situation) -> None:
+    """Refuse a destroy that would leave private hosts, and delete the register that knows them.
+
+    Raises:
+        TargetError: There are some, and their list was not read.
+    """
+    entries = situation.memory.register.hosts.values()
+    why = private_hosts(situation)
+    if why and any(it.access.private and not it.gone for it in entries):
+        raise TargetError(
+            f"the private resources were not read: {why}\nNothing was deleted. Correct that, and"
+            " run again",
+            kind=FailureClass.AUTH,
+        )
+
+
+def unlisted(settings: Settings, state: StackState) -> dict[str, TargetError]:
+    """Return the targets of which the state has resources, and that `pic:targets` lacks."""
+    message = "the state has resources of this target, but pic:targets does not list it"
+    error = TargetError(message, kind=FailureClass.INVALID)
+    return {name: error for name in targets.inactive(settings) if urns(state, [name])}
+
+
+def urns(state: StackState, names: Collection[str]) -> list[str]:
+    """Return the hosts and records that the state has of some targets."""
+    every = [it.urn for it in state.resources.values()] + [it.urn for it in state.records.values()]
+    return [urn for urn in every if target_of(urn) in names]
+
+
+def refuse(errors: Mapping[str, TargetError], given_up: Collection[str] = ()) -> None:
+    """Refuse a destroy that has not read a target, unless the user gives that target up.
+
+    Raises:
+        TargetError: There is such a target.
+    """
+    left = {name: error for name, error in errors.items() if name not in given_up}
+    if not left:
+        return
+    causes = "".join(f"{name} was not read: {error}\n" for name, error in left.items())
+    command = f"pic destroy{flags([*given_up, *left])}"
+    first = next(iter(left.values()))
+    raise type(first)(
+        f"{causes}Nothing was deleted. Correct that, and run again. If {' or '.join(left)} is gone"
+        " for good, this command drops its resources from the state and deletes the rest:"
+        f" {command}",
+        kind=first.kind,
+        retry_after=first.retry_after,
+    )
+
+
+def check_given_up(
+    settings: Settings, errors: Mapping[str, TargetError], given_up: Collection[str]
+) -> None:
+    """Refuse to give up a target that answers.
+
+    Raises:
+        SettingsError: There is such a target.
+    """
+    if answering := sorted({*given_up} - {*errors, *targets.inactive(settings)}):
+        raise SettingsError(
+            [
+                (
+                    f"{name} answers, so pic can delete its resources there. Leave out --give-up"
+                    f" {name}"
+                )
+                for name in answering
+            ]
+        )
+
+
+def flags(given_up: Collection[str]) -> str:
+    """Return the flags that give targets up, each after a space."""
+    return "".join(f" --give-up {name}" for name in sorted(set(given_up)))

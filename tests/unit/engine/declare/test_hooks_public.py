@@ -1,0 +1,64 @@
+"""Tests the Events of hosts in Pangolin itself, and what stops their deletion."""
+
+from dataclasses import replace
+
+import pytest
+
+from pic.engine.declare.hooks import Hooks
+from pic.model.ingress import Owner
+from pic.planning.ownership.memory import Ownership
+from pic.targets.base.hooks import RunContext
+from tests.support import engine
+from tests.support.hooks import STACK, OneObjectTransport, hook_args
+from tests.support.wording import says
+
+HOST = "app.example.com"
+OWNERS = {HOST: (Owner("prod", "web", "uid-1"),)}
+
+
+def call(hook: str, context: RunContext | None) -> str:
+    """Call a hook of a host, and return the text of its error."""
+    values = {"host": HOST}
+    errors: list[str] = []
+
+    async def program() -> None:
+        hooks = Hooks()
+        if context:
+            hooks.bind(context)
+        try:
+            await hooks.callbacks[hook](hook_args(old_inputs=values, new_inputs=values))
+        except RuntimeError as caught:
+            errors.append(str(caught))
+
+    engine.run(program)
+    return "".join(errors)
+
+
+@pytest.mark.parametrize(
+    ("hook", "reason"),
+    [
+        ("pic:public-after-create", "Created"),
+        ("pic:public-after-update", "Updated"),
+        ("pic:public-after-delete", "Deleted"),
+    ],
+)
+def test_a_changed_host_is_reported_at_its_ingress(hook: str, reason: str) -> None:
+    transport = OneObjectTransport()
+    context = RunContext(transport, Ownership(STACK), events=True, owners={"pangolin-api": OWNERS})
+
+    assert call(hook, context) == ""
+    assert call(hook, replace(context, owners={})) == ""
+    assert call(hook, None) == ""
+
+    [(_, _, event)] = transport.requests
+    assert (event["involvedObject"]["name"], event["reason"]) == ("web", reason)
+    assert says(event["message"], HOST)
+
+
+def test_no_host_is_deleted_if_pangolin_was_not_read() -> None:
+    context = RunContext(OneObjectTransport(), Ownership(STACK), events=True)
+    unread = replace(context, unread_reasons={"pangolin-api": "no answer [temporary]"})
+
+    assert call("pic:public-before-delete", context) == ""
+    assert says(call("pic:public-before-delete", unread), "pangolin-api", "no answer [temporary]")
+    assert says(call("pic:public-before-delete", None), "Pangolin")

@@ -1,0 +1,149 @@
+"""Tests what a destroy does about the register, and about targets that it has not read."""
+
+from collections.abc import Callable, Collection
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from pic.backend.state import StackState, StateRecord
+from pic.core.errors import PiholeError, RefusedError, SettingsError, TargetError
+from pic.engine.drive import driver
+from pic.engine.outcome.events import Outcome
+from pic.model.plan import RECORD_TYPE, Unanswered
+from pic.model.register import RecordEntry, bucket_of
+from pic.run.situation import Situation
+from pic.settings.parse import TargetName
+from tests.support import engine as mocks
+from tests.support import memories
+from tests.support.deployed import STACK, A, make_state, wanted
+from tests.support.driving import FAILED_OUTCOME, ignore, situation_to_destroy
+from tests.support.fake_cli import CliAnswer, FakeCli, empty_program, error_of, make_engine
+from tests.support.fakes import FakeEngine
+from tests.support.wording import says
+
+RECORD = StateRecord(f"urn::{RECORD_TYPE}::{A}/A", A, "10.0.0.1")
+HOSTS = make_state(wanted(A))
+BOTH = replace(HOSTS, records={f"{A}/A": RECORD})
+BUCKET = f"register-{bucket_of(A)}"
+WAY_OUT = "pic destroy --give-up pihole"
+
+
+class Recording(FakeEngine):
+    """Logs which ConfigMaps of the register each pass declares, and what the state forgets."""
+
+    def run(self, operation: str, body: Callable[[], None], *, preview: bool = False) -> Outcome:
+        declared = mocks.run(body, preview=preview).register
+        self.log.append((operation, *(it["name"] for it in declared)))
+        return self.next_outcome()
+
+    def forget(self, urns: Collection[str]) -> None:
+        self.log.append(("forget", *urns))
+        self.stored_state = replace(self.stored_state, records={})
+
+    @property
+    def passes(self) -> list[object]:
+        return [it for it in self.log if isinstance(it, tuple)]
+
+
+def with_settings(situation: Situation, **values: object) -> Situation:
+    settings = replace(situation.settings, **values)  # type: ignore[arg-type]
+    return replace(situation, config=replace(situation.config, settings=settings))
+
+
+def registered(*records: RecordEntry) -> Situation:
+    situation = with_settings(situation_to_destroy(A), register_namespace="pic")
+    stored = memories.register(
+        [replace(memories.entry(A), name=wanted(A).name)], records, stack_id=""
+    )
+    return replace(situation, snapshot=replace(situation.snapshot, registers={STACK: stored}))
+
+
+def unanswered() -> Situation:
+    targets = TargetName.PANGOLIN, TargetName.PIHOLE
+    situation = with_settings(situation_to_destroy(A), targets=targets)
+    silence = Unanswered("http://pi.hole", PiholeError("no answer"))
+    return replace(situation, snapshot=replace(situation.snapshot, unread={"pihole": silence}))
+
+
+@pytest.mark.parametrize(
+    ("state", "outcomes", "passes"),
+    [
+        (HOSTS, [], [("up", BUCKET), ("destroy",)]),
+        (HOSTS, [FAILED_OUTCOME], [("up", BUCKET)]),
+        (StackState(), [], [("up", BUCKET), ("up", BUCKET), ("destroy",)]),
+    ],
+)
+def test_the_register_goes_last_and_only_after_all_else(
+    tmp_path: Path, state: StackState, outcomes: list[Outcome], passes: list[object]
+) -> None:
+    engine = Recording(tmp_path, {}, state, *outcomes)
+
+    driver.destroy(engine, registered(), ignore)
+
+    assert engine.passes == passes
+
+
+def test_a_lost_register_with_records_of_an_unlisted_target_stays(tmp_path: Path) -> None:
+    engine = Recording(tmp_path, {}, StackState())
+
+    driver.destroy(engine, registered(RecordEntry(f"{A}/A", "10.0.0.1", "prod")), ignore)
+
+    assert engine.passes == [("up",), ("up",), ("destroy",)]
+
+
+def test_the_engine_ends_a_destroy_at_its_first_failure() -> None:
+    cli = FakeCli(CliAnswer())
+
+    make_engine(cli).destroy(empty_program)
+
+    assert cli.environment["PULUMI_CONTINUE_ON_ERROR"] == "false"
+
+
+def test_a_target_that_does_not_answer_stops_a_destroy_before_the_guard(tmp_path: Path) -> None:
+    engine, situation = Recording(tmp_path, {}, BOTH), with_settings(unanswered(), acknowledge="")
+
+    kind, message = error_of(lambda: driver.destroy(engine, situation, ignore))
+
+    assert (kind, engine.log) == (PiholeError, [])
+    assert says(message, "no answer", WAY_OUT)
+
+
+def test_a_target_that_only_the_state_has_stops_a_destroy(tmp_path: Path) -> None:
+    engine = Recording(tmp_path, {}, BOTH)
+
+    kind, message = error_of(lambda: driver.destroy(engine, situation_to_destroy(A), ignore))
+
+    assert (kind, engine.passes) == (TargetError, [])
+    assert says(message, "pic:targets", WAY_OUT)
+
+
+@pytest.mark.parametrize("situation", [unanswered(), situation_to_destroy(A)])
+def test_a_target_that_is_given_up_is_forgotten(tmp_path: Path, situation: Situation) -> None:
+    engine = Recording(tmp_path, {}, BOTH)
+
+    result = driver.destroy(engine, situation, ignore, given_up=["pihole"])
+
+    assert engine.passes == [("forget", RECORD.urn), ("up",), ("destroy",)]
+    assert result.all_failures == ()
+    assert says(result.outcome.warnings, 1, "pihole")
+
+
+def test_nothing_is_forgotten_before_the_rest_is_acknowledged(tmp_path: Path) -> None:
+    engine, situation = Recording(tmp_path, {}, BOTH), with_settings(unanswered(), acknowledge="")
+
+    kind, message = error_of(lambda: driver.destroy(engine, situation, ignore, given_up=["pihole"]))
+
+    command = f"pic destroy --give-up pihole --acknowledge {driver.full_removal(situation).digest}"
+    assert (kind, command in message, engine.log) == (RefusedError, True, [])
+
+
+def test_a_target_that_answers_is_not_given_up(tmp_path: Path) -> None:
+    engine, situation = Recording(tmp_path, {}, HOSTS), situation_to_destroy(A)
+
+    kind, message = error_of(
+        lambda: driver.destroy(engine, situation, ignore, given_up=["pangolin"])
+    )
+
+    assert kind is SettingsError
+    assert says(message, "--give-up pangolin")

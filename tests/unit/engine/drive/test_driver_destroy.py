@@ -1,0 +1,83 @@
+"""Tests what a destroy imports, deletes and refuses."""
+
+from dataclasses import replace
+from pathlib import Path
+
+from pic.backend.state import StackState
+from pic.engine.drive import driver, passes
+from pic.engine.outcome.events import DeployResult
+from tests.support.deployed import A, B, make_state, wanted
+from tests.support.driving import FAILED_OUTCOME, ignore, refusal, situation_to_destroy
+from tests.support.fakes import DONE, FakeEngine, outputs_of, unchanged_situation
+from tests.support.wording import says
+
+
+def test_a_destroy_is_refused_until_it_is_acknowledged(tmp_path: Path) -> None:
+    engine, situation = FakeEngine(tmp_path, {}), unchanged_situation(A)
+
+    error = refusal(lambda: driver.destroy(engine, situation, ignore))
+
+    digest = driver.full_removal(situation).digest
+    assert (error.digest, engine.log) == (digest, [])
+    assert says(error, A, f"pic destroy --acknowledge {digest}")
+
+
+def test_a_destroy_registers_only_the_hooks(tmp_path: Path) -> None:
+    situation, messages = situation_to_destroy(A), list[str]()
+    engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)))
+
+    assert driver.destroy(engine, situation, messages.append) == DeployResult(
+        driver.full_removal(situation), DONE
+    )
+    assert engine.log == ["exclusive", "outputs", "state", ("up", {}), ("destroy", {}), "done"]
+    assert messages == ["deleting"]
+
+
+def test_a_destroy_imports_the_objects_that_the_state_does_not_have(tmp_path: Path) -> None:
+    situation, messages = situation_to_destroy(A, B), list[str]()
+    engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)))
+
+    driver.destroy(engine, situation, messages.append)
+
+    assert engine.log[3:] == [
+        ("up", {A: "prod/pic-a", B: "prod/pic-b"}),
+        ("up", {}),
+        ("destroy", {}),
+        "done",
+    ]
+    assert says(messages, 1)
+
+
+def test_a_destroy_creates_a_missing_stack(tmp_path: Path) -> None:
+    engine = FakeEngine(tmp_path, None)
+
+    driver.destroy(engine, situation_to_destroy(A), ignore)
+
+    assert engine.log == [
+        *("exclusive", "outputs", "create", "state"),
+        ("up", {A: "prod/pic-a"}),
+        ("up", {}),
+        ("destroy", {}),
+        "done",
+    ]
+
+
+def test_a_destroy_whose_import_fails_deletes_nothing(tmp_path: Path) -> None:
+    situation = situation_to_destroy(A)
+    engine = FakeEngine(tmp_path, {}, StackState(), FAILED_OUTCOME)
+
+    assert driver.destroy(engine, situation, ignore) == DeployResult(
+        driver.full_removal(situation), FAILED_OUTCOME
+    )
+    assert engine.log[3:] == [("up", {A: "prod/pic-a"}), "done"]
+
+
+def test_a_destroy_on_another_cluster_deletes_nothing(tmp_path: Path) -> None:
+    situation = situation_to_destroy()
+    settings = replace(situation.settings, cluster_id="cluster-2")
+    other = replace(situation, config=replace(situation.config, settings=settings))
+    engine = FakeEngine(tmp_path, {})
+
+    error = refusal(lambda: passes.releasing(other).run(engine.destroy))
+
+    assert says(error, "cluster-1", "cluster-2", "pic:clusterId", "pic:context", "KUBECONFIG")
