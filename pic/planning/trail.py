@@ -5,21 +5,16 @@ of them only where it is asked for.
 """
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Collection, Iterable, Sequence
+from typing import Any, NamedTuple, TypeVar
 
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Notice, Reason, Ref, Stop
 
-if TYPE_CHECKING:
-    from pic.planning.dns.requests import DnsRequest
-    from pic.planning.hosts.claims import Claim, Contest
-    from pic.planning.hosts.routes import Routes
-    from pic.planning.sources.selection import Selected
-
 Key = tuple[str, str]
+_Decision = TypeVar("_Decision")
 MOST_OF_A_SERVICE = 10
 # One Service can list thousands of ports, and a report has a row for each that it accounts for.
 MOST_PORTS = 50
@@ -80,7 +75,7 @@ class Trail:
         self.moved_from: dict[str, str] = {}
         self.closed_ports: set[tuple[str, str]] = set()
         self.perhaps_wanted: set[str] = set()
-        self._stops: dict[str, tuple[Stop, Collection[Claim]]] = {}
+        self._stops: dict[str, tuple[Stop, Collection[Key]]] = {}
 
     def refuse(self, ingress: Ingress, host: str, problem: "Problem") -> None:
         """Record why an Ingress does not get a host; the first rule counts."""
@@ -90,9 +85,9 @@ class Trail:
         """Record why an Ingress does not get the DNS record of a host; the first rule counts."""
         self.refused_records[ingress.key].setdefault(host, Stop(problem.reason, problem.message))
 
-    def stop(self, contest: "Contest", reason: Reason, message: str) -> None:
+    def stop(self, host: str, claimants: Collection[Key], reason: Reason, message: str) -> None:
         """Record why a host is held or has no resource; the first rule counts."""
-        self._stops.setdefault(contest.host, (Stop(reason, message), contest.claims))
+        self._stops.setdefault(host, (Stop(reason, message), claimants))
 
     def stop_of(self, host: str) -> Stop:
         """Return why a host is held or has no resource; empty for no reason."""
@@ -102,23 +97,11 @@ class Trail:
         """Return why an Ingress does not get a host that it asks for; None for no reason."""
         if stop := self.refused.get(key, {}).get(host):
             return stop
-        stop, claims = self._stops.get(host, (NO_STOP, ()))
-        return stop if any(claim.ingress.key == key for claim in claims) else None
+        stop, claimants = self._stops.get(host, (NO_STOP, ()))
+        return stop if key in claimants else None
 
-    def select(self, selected: "Selected") -> None:
-        """Record an Ingress that counts."""
-
-    def claim(self, claim: "Claim") -> None:
-        """Record a claim, also one that loses its host."""
-
-    def settle(self, contest: "Contest") -> None:
-        """Record who gets a host."""
-
-    def route(self, routes: "Routes") -> None:
-        """Record the paths of a host."""
-
-    def request(self, request: "DnsRequest") -> None:
-        """Record a request for DNS records."""
+    def keep(self, subject: Key | str, decision: object) -> None:
+        """Record what a step has decided about an Ingress or a host, if this is a `FullTrail`."""
 
 
 class FullTrail(Trail):
@@ -127,41 +110,27 @@ class FullTrail(Trail):
     It keeps the values of each step alive, so the collector of Python has more to do. A run that
     shows nothing of it uses `Trail`.
 
-    Attributes:
-        selected: The Ingresses that count, by namespace and name.
-        claims: The claims of each Ingress, those included that lose their host.
-        contests: Who gets each host.
-        routes: The paths of each host.
-        requests: The hosts for which each Ingress requests DNS records.
+    A decision is found by its type and its subject, so the trail needs to know none of the steps.
+    `Selected`, `Claim` and `DnsRequest` are kept under the key of their Ingress, and `Contest` and
+    `Routes` under their host.
     """
 
     def __init__(self) -> None:
         super().__init__()
-        self.selected: dict[Key, Selected] = {}
-        self.claims: dict[Key, list[Claim]] = defaultdict(list)
-        self.contests: dict[str, Contest] = {}
-        self.routes: dict[str, Routes] = {}
-        self.requests: dict[Key, list[str]] = defaultdict(list)
+        self._decisions: dict[tuple[type, Key | str], list[Any]] = defaultdict(list)
 
-    def select(self, selected: "Selected") -> None:
-        """Keep an Ingress that counts."""
-        self.selected[selected.ingress.key] = selected
+    def keep(self, subject: Key | str, decision: object) -> None:
+        """Keep a decision about an Ingress or a host."""
+        self._decisions[type(decision), subject].append(decision)
 
-    def claim(self, claim: "Claim") -> None:
-        """Keep a claim."""
-        self.claims[claim.ingress.key].append(claim)
+    def every(self, kind: type[_Decision], subject: Key | str) -> Sequence[_Decision]:
+        """Return the decisions of one type about a subject, the oldest first."""
+        return self._decisions.get((kind, subject), ())
 
-    def settle(self, contest: "Contest") -> None:
-        """Keep who gets a host."""
-        self.contests[contest.host] = contest
-
-    def route(self, routes: "Routes") -> None:
-        """Keep the paths of a host."""
-        self.routes[routes.host] = routes
-
-    def request(self, request: "DnsRequest") -> None:
-        """Keep a request for DNS records."""
-        self.requests[request.ingress.key].append(request.host)
+    def last(self, kind: type[_Decision], subject: Key | str) -> _Decision | None:
+        """Return the latest decision of one type about a subject; None if there is none."""
+        decisions = self.every(kind, subject)
+        return decisions[-1] if decisions else None
 
 
 @frozen

@@ -253,7 +253,7 @@ def _requests_of(ingress: Ingress, settings: Settings, notices: NoticeLog) -> It
     for host in requested:
         if _is_allowed(host, ingress, settings, notices):
             request = _request(host, wanted, ingress)
-            notices.trail.request(request)
+            notices.trail.keep(request.ingress.key, request)
             yield request
 
 

@@ -21,6 +21,9 @@ from pic.model.notices import (
     best,
 )
 from pic.model.plan import Plan, Record, Resource, Snapshot, Unreadable, record_id
+from pic.planning.dns.requests import DnsRequest
+from pic.planning.hosts.claims import Claim
+from pic.planning.sources.selection import Selected
 from pic.planning.trail import FullTrail, Key
 
 # pic leaves these to another Ingress: nothing is wrong with them.
@@ -57,7 +60,7 @@ class Accountant:
     def row(self, ingress: Ingress) -> Source:
         """Return the row of an Ingress: its public hosts, else its DNS records."""
         about, key = ingress.about, ingress.key
-        if key in self._trail.selected:
+        if self._trail.last(Selected, key):
             fates = tuple(self.fates(key)) or (HostFate("", Ending.REFUSED, _NOTHING),)
             return _of_hosts(about, fates, ingress.origin)
         if fates := tuple(self._record_fates(key)):
@@ -78,7 +81,7 @@ class Accountant:
         for host, stop in refused.items():
             ending = Ending.IGNORED if stop.reason in _IGNORED else Ending.REFUSED
             yield HostFate(host, ending, stop)
-        claimed = {claim.host: claim.ingress for claim in self._trail.claims.get(key, ())}
+        claimed = {claim.host: claim.ingress for claim in self._trail.every(Claim, key)}
         for host, ingress in claimed.items():
             if host not in refused:
                 yield self._fate(host, ingress)
@@ -86,7 +89,8 @@ class Accountant:
     def _record_fates(self, key: Key) -> Iterator[HostFate]:
         """Yield what became of each host for which an Ingress requests DNS records."""
         refused = self._trail.refused_records.get(key, {})
-        for host in dict.fromkeys((*refused, *self._trail.requests.get(key, ()))):
+        requested = (request.host for request in self._trail.every(DnsRequest, key))
+        for host in dict.fromkeys((*refused, *requested)):
             records = self._records.get(host, ())
             own = (owner for record in records if not record.held for owner in record.owners)
             if any(owner.about.key == key for owner in own):

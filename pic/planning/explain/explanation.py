@@ -19,8 +19,8 @@ from pic.model.ports import HostOrPort
 from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
 from pic.planning.changes import Changes
-from pic.planning.hosts.claims import Basis, Claim
-from pic.planning.hosts.routes import BY_SETTING
+from pic.planning.hosts.claims import Basis, Claim, Contest
+from pic.planning.hosts.routes import BY_SETTING, Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.keys import SECRET_REFS
@@ -299,7 +299,7 @@ class Explainer:
         claimants = tuple(sorted(self._claimants(host), key=lambda it: _rank(it.fate)))
         resource, removed = lookup.resources.get(host), lookup.removed.get(host)
         held = tuple(lookup.held.get(host, ()))
-        contest = self.trail.contests.get(host)
+        contest = self.trail.last(Contest, host)
         first = claimants[0].fate if claimants else None
         stop = first.stop if first else Stop()
         if removed and not first:
@@ -336,13 +336,13 @@ class Explainer:
             yield Claimant(source, rule, tuple(self._class_facts(key)), fate)
 
     def _claim(self, host: str, key: Key) -> Claim | None:
-        return next((it for it in self.trail.claims.get(key, ()) if it.host == host), None)
+        return next((it for it in self.trail.every(Claim, key) if it.host == host), None)
 
     def _class_facts(self, key: Key) -> Iterator[Fact]:
         ingress = self._lookup.ingresses.get(key)
         if ingress is None:
             return
-        selected = self.trail.selected.get(key)
+        selected = self.trail.last(Selected, key)
         name = selected.class_name if selected else selection.class_of(ingress)
         if ingress.route:
             yield Fact("gateway", name or "none of pic:gateways", "spec.parentRefs")
@@ -353,11 +353,11 @@ class Explainer:
             yield Fact("enabled", str(ingress.annotations[enabled]), f"annotation {enabled}")
 
     def _facts(self, host: str, resource: Resource | None) -> Iterator[Fact]:
-        contest = self.trail.contests.get(host)
+        contest = self.trail.last(Contest, host)
         if contest is None:
             return
         head = contest.claims[0]
-        selected = self.trail.selected.get(head.ingress.key)
+        selected = self.trail.last(Selected, head.ingress.key)
         if selected is None:
             return
         if head.basis or contest.port:
@@ -424,12 +424,12 @@ class Explainer:
 
     def _of_gateway(self, claims: Sequence[Claim], key: str) -> str:
         """Return the annotation of a Gateway that one of these routes inherits; empty for none."""
-        selections = (self.trail.selected[it.ingress.key] for it in claims)
-        names = (it.class_name for it in selections if key in it.inherited)
+        selections = (self.trail.last(Selected, it.ingress.key) for it in claims)
+        names = (it.class_name for it in selections if it and key in it.inherited)
         return next((f"annotation {key} of Gateway {name}" for name in names), "")
 
     def _paths(self, host: str) -> Iterator[PathFact]:
-        routing = self.trail.routes.get(host)
+        routing = self.trail.last(Routes, host)
         if routing is None:
             return
         for route in routing.routes:

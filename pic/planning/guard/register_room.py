@@ -13,6 +13,7 @@ from pic.model.notices import Reason
 from pic.model.plan import Plan, Record, Resource, record_id
 from pic.model.policy import OPEN
 from pic.model.register import Bucket, HostEntry, RecordEntry, bucket_of
+from pic.planning.hosts.claims import Contest
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import Registrar
@@ -77,8 +78,8 @@ def _hold_record(records: dict[str, Record], name: str, old: Entry | None) -> Re
 
 
 def _explain(notices: NoticeLog, host: str, problem: Problem) -> None:
-    if isinstance(notices.trail, FullTrail) and host in notices.trail.contests:
-        notices.trail.stop(notices.trail.contests[host], problem.reason, problem.message)
+    if isinstance(notices.trail, FullTrail) and (contest := notices.trail.last(Contest, host)):
+        notices.trail.stop(contest.host, contest.claimants, problem.reason, problem.message)
 
 
 def _may_be_full(request: PlanRequest, plan: Plan) -> bool:

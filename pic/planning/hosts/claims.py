@@ -19,13 +19,13 @@ from pic.model.operators import Organization
 from pic.model.plan import LiveResource, TunnelRef, Unreadable
 from pic.model.ports import HostOrPort
 from pic.planning.hosts import api_host
-from pic.planning.hosts.rules import HostRules, ResolvedTunnel
+from pic.planning.hosts.rules import Applicant, HostRules, ResolvedTunnel
 from pic.planning.ownership.inventory import Inventory, declared_tunnel
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.paths import shown as shown_path
 from pic.planning.sources.selection import Selected, is_solver_path
-from pic.planning.trail import NoticeLog, Problem
+from pic.planning.trail import Key, NoticeLog, Problem
 from pic.settings.parse import Settings
 
 
@@ -116,6 +116,11 @@ class Claim(HostOrPort):
         return self.tunnel.organization if isinstance(self.tunnel, ResolvedTunnel) else None
 
     @property
+    def applicant(self) -> Applicant:
+        """The part of this claim that a target needs to explain a conflict."""
+        return Applicant(self.host, self.ingress.home, bool(self.options.access.private))
+
+    @property
     def object_name(self) -> str:
         """The name that a new object gets."""
         owner = self.ingress.gateway or self.ingress
@@ -142,6 +147,11 @@ class Contest(HostOrPort):
             if it.access is not NO_ACCESS or it.health or it.rewrite or it.unmet or it.unguarded:
                 return False
         return True
+
+    @property
+    def claimants(self) -> frozenset[Key]:
+        """The keys of the Ingresses that claim it."""
+        return frozenset(claim.ingress.key for claim in self.claims)
 
     @property
     def tenants(self) -> tuple[str, ...]:
@@ -198,7 +208,7 @@ class Claims:
 
     def _keeps(self, claim: Claim) -> bool:
         """Record a claim, and say whether it is allowed."""
-        self._trail.claim(claim)
+        self._trail.keep(claim.ingress.key, claim)
         if self._api_host and claim.host == self._api_host:
             self._notices.refuse(claim.ingress, claim.host, api_host.refusal(claim.host))
             return False

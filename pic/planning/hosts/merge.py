@@ -82,7 +82,7 @@ class Merger:
 
     def resource(self, contest: Contest) -> Resource | None:
         """Return what should exist for a host; None for nothing."""
-        self.notices.trail.settle(contest)
+        self.notices.trail.keep(contest.host, contest)
         is_plain = contest.is_plain
         if not is_plain:
             contest = abilities.Can(self.schema, self.rules, self.notices).say(contest)
@@ -147,7 +147,7 @@ class Merger:
         return self._resource(contest, claims, spec, name)
 
     def _stop(self, contest: Contest, problem: Problem) -> None:
-        self.notices.trail.stop(contest, problem.reason, problem.message)
+        self.notices.trail.stop(contest.host, contest.claimants, problem.reason, problem.message)
 
     @property
     def _crd(self) -> str:
@@ -280,7 +280,7 @@ class Merger:
             return reserved
         if other := self.inventory.blocking(host, contest.live):
             kind, way_out = self.inventory.owner_kinds[other.key], self._renamed(other.key)
-            in_target = self.rules.taken(head, other, kind, way_out)
+            in_target = self.rules.taken(head.applicant, other, kind, way_out)
             return in_target or self._taken(f"already exposes {host}", other.key, host)
         key = (head.ingress.home, name)
         named = self.inventory.owner_kinds.get(key, OwnerKind.OURS)
@@ -342,7 +342,9 @@ class Merger:
                 notice = deletions.source_notice(ingress, going, contest.host, effect, now)
                 self.notices.put(notice)
                 if _waits(claim, contest.live):
-                    self.notices.trail.stop(contest, notice.reason, notice.message)
+                    self.notices.trail.stop(
+                        contest.host, contest.claimants, notice.reason, notice.message
+                    )
 
     def _unprotected(self, contest: Contest) -> bool:
         """Say whether claims ask for protection that cannot be expressed, and report them."""
@@ -385,7 +387,7 @@ class Merger:
 
     def _routes(self, host: str, claims: Sequence[Claim]) -> Routes:
         routing = Routes(host, self.resolver, self.notices)
-        self.notices.trail.route(routing)
+        self.notices.trail.keep(routing.host, routing)
         for claim in claims:
             routing.add(claim)
         # This loop comes second, because a root path of any Ingress wins over every default

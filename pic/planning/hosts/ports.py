@@ -58,7 +58,7 @@ class PortMerger(Merger):
             self.notices.trail.closed_ports.update(closed)
             return
         selected = Selected(service, options, self.settings.default_tunnel, "", "pic:defaultTunnel")
-        self.notices.trail.select(selected)
+        self.notices.trail.keep(selected.ingress.key, selected)
         refusal = _protected(service) if self.schema.access else _OPERATOR
         if refusal:
             self.notices.add(service, refusal)
@@ -118,7 +118,7 @@ class PortMerger(Merger):
             if claim.port and allows(
                 self.settings.port_policy, claim.ingress.namespace, claim.port
             ):
-                self.notices.trail.claim(claim)
+                self.notices.trail.keep(claim.ingress.key, claim)
                 yield claim
             else:
                 refused.setdefault(claim.ingress.about, {})[claim.host] = claim
@@ -127,7 +127,7 @@ class PortMerger(Merger):
             service = by_port[ports[0]].ingress
             self.notices.add(service, self._not_allowed(ports, service.namespace))
             for host in self._accounted(ports, service):
-                self.notices.trail.claim(by_port[host])
+                self.notices.trail.keep(by_port[host].ingress.key, by_port[host])
                 self.notices.trail.refuse(
                     service, host, self._not_allowed([host], service.namespace)
                 )
@@ -168,7 +168,7 @@ class PortMerger(Merger):
         service, backend = claims[0].ingress, claims[0].paths[0].backend
         resolver = replace(self.resolver, protocol=_protocol(claims[0]).upper())
         routing = Routes(host, resolver, self.notices)
-        self.notices.trail.route(routing)
+        self.notices.trail.keep(routing.host, routing)
         try:
             # With a scheme given, `appProtocol` says nothing: a port carries any protocol.
             target = resolver.resolve(backend, service.namespace, "http").target

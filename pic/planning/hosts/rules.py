@@ -2,7 +2,7 @@
 
 from abc import ABC, abstractmethod
 from dataclasses import replace
-from typing import TYPE_CHECKING, ClassVar
+from typing import ClassVar
 
 from pic.core.frozen import frozen
 from pic.model.access import Access
@@ -11,9 +11,6 @@ from pic.model.plan import LiveResource, Snapshot, TunnelRef
 from pic.planning.ownership.memory import OwnerKind
 from pic.planning.sources.files import Absences
 from pic.planning.trail import Problem
-
-if TYPE_CHECKING:
-    from pic.planning.hosts.claims import Claim
 
 
 @frozen
@@ -48,6 +45,15 @@ class Placement:
     organization: Organization
     unverified: bool
     is_live: bool
+
+
+@frozen
+class Applicant:
+    """A namespace that asks for a host, as a public or as a private one."""
+
+    host: str
+    namespace: str
+    is_private: bool
 
 
 class HostRules(ABC):
@@ -111,17 +117,17 @@ class HostRules(ABC):
         return None
 
     def taken(
-        self, claim: "Claim", other: LiveResource, kind: OwnerKind, way_out: str
+        self, applicant: Applicant, other: LiveResource, kind: OwnerKind, way_out: str
     ) -> Problem | None:
         """Return that another's resource has a host; None for an object, which planning words.
 
         Args:
-            claim: The Ingress that asks for the host.
+            applicant: Who asks for the host.
             other: The resource that has the host.
             kind: Whose that is.
             way_out: What to do about it; empty to say what is usual for the kind.
         """
-        del claim, other, kind, way_out
+        del applicant, other, kind, way_out
         return None
 
     # Roles and users

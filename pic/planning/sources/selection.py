@@ -186,7 +186,7 @@ def select(
             notices.add(ingress, problem)
         tunnel, origin = _class_tunnel(name, settings)
         selected = Selected(ingress, options, tunnel, name, origin)
-        trail.select(selected)
+        trail.keep(selected.ingress.key, selected)
         yield selected
 
 

@@ -14,8 +14,7 @@ from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef, listed_s
 from pic.model.ports import Port
 from pic.model.published import PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
-from pic.planning.hosts.claims import Claim
-from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel
+from pic.planning.hosts.rules import Applicant, HostRules, Placement, ResolvedTunnel
 from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.planning.trail import Problem
 from pic.targets.pangolin_api import members
@@ -147,16 +146,18 @@ class ApiRules(HostRules):
         return Problem(Reason.ACCESS_NOT_MANAGED, message, host)
 
     def taken(
-        self, claim: Claim, other: LiveResource, kind: OwnerKind, way_out: str
+        self, applicant: Applicant, other: LiveResource, kind: OwnerKind, way_out: str
     ) -> Problem | None:
         """Return that a resource in Pangolin has a host, which this stack did not make."""
         if not other.published:
             return None
-        host, is_private = claim.host, other.published.private
+        host, is_private = applicant.host, other.published.private
         if kind is OwnerKind.OTHER_STACK:
-            usual = self._of_stack(claim, other)
+            usual = self._of_stack(applicant, other)
         else:
-            usual = _OF_EARLIER if kind is OwnerKind.EARLIER else self._of_stranger(claim, other)
+            usual = (
+                _OF_EARLIER if kind is OwnerKind.EARLIER else self._of_stranger(applicant, other)
+            )
         way_out = way_out or self._untaken.get(other.published) or usual
         message = (
             f"the {'private ' * is_private}resource {other.spec.name!r} ({other.name}) of Pangolin"
@@ -164,35 +165,35 @@ class ApiRules(HostRules):
         )
         return Problem(Reason.HOST_CONFLICT, message, host)
 
-    def _of_stack(self, claim: Claim, other: LiveResource) -> str:
+    def _of_stack(self, applicant: Applicant, other: LiveResource) -> str:
         """Return what to do about a resource of another stack, which may be abandoned."""
-        host = claim.host
+        host = applicant.host
         others = self._memory.others(host) if self._memory else ()
         stack = next((it.stack for it in others if it.alike and not it.entry.gone), "")
         maker = f"stack {stack}" if stack else "another stack of pic"
         way_out = f"{maker} created it. Remove the host from that stack"
         last = self._memory.last(host) if self._memory else None
-        if last and last.namespace != claim.ingress.home:
+        if last and last.namespace != applicant.namespace:
             # A stack adopts a host only within its namespace.
             return (
                 f"{way_out}. If that stack will never run again, destroy it (see pic help"
                 " safety#an-abandoned-stack)"
             )
         name = stack.partition(".")[2] or naming.stack_of(other.name)
-        if not name or ((other.published.private or claim.options.access.private) and not stack):
+        if not name or ((other.published.private or applicant.is_private) and not stack):
             return way_out
         also = "" if stack else f" and pic:takeOver to {host}"
         return f"{way_out}. If that stack will never run again, set pic:adoptFrom to {name}{also}"
 
-    def _of_stranger(self, claim: Claim, other: LiveResource) -> str:
+    def _of_stranger(self, applicant: Applicant, other: LiveResource) -> str:
         """Return what to do about a resource that no stack made."""
         rows = (self._published or Published()).resources
         noun = "port" if other.port else "host"
         is_hindered = any(hindrance(it, self._snapshot) for it in rows if it.id == other.published)
         # pic takes a resource over only for a public host.
-        if is_hindered or claim.options.access.private:
+        if is_hindered or applicant.is_private:
             return _WAY_OUT.format(noun)
-        return _TAKE_OVER.format("" if other.port else " with its protection", claim.host, noun)
+        return _TAKE_OVER.format("" if other.port else " with its protection", applicant.host, noun)
 
     def unknown_member(self, access: Access, host: str) -> Problem | None:
         """Return which role or user the organisation does not have, or that pic cannot tell."""

@@ -57,7 +57,7 @@ class _Leader:
             trail.ignored[ingress.key] = Stop(reason, selection.WHY_IGNORED[reason])
             return
         selected = self._selected(ingress, entry)
-        trail.select(selected)
+        trail.keep(selected.ingress.key, selected)
         obstacle = self._obstacle(ingress, entry)
         if not ingress.rules:
             yield selected

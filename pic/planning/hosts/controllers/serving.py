@@ -101,7 +101,7 @@ class Serving:
             return _blocked(resource, bypassed, log)
         notice = _notice(resource, bypassed, "is not exposed")
         log.put(notice)
-        log.trail.stop(contest, notice.reason, notice.message)
+        log.trail.stop(contest.host, contest.claimants, notice.reason, notice.message)
         return None
 
     def closed(

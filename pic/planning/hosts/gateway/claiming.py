@@ -201,7 +201,7 @@ class RouteClaims:
 
     def _claim(self, selected: Selected) -> Iterator[Claim]:
         source = selected.ingress
-        self._trail.select(selected)
+        self._trail.keep(selected.ingress.key, selected)
         problems = (*selected.options.problems, *annotations.slips(source))
         for problem in (*problems, *selected.blocked.values()):
             self._notices.add(source, problem)
@@ -309,7 +309,7 @@ class RouteClaims:
             source, selection.options_of(source, self._settings), "", ", ".join(gateways)
         )
         if not route.attached:
-            self._trail.select(selected)
+            self._trail.keep(selected.ingress.key, selected)
         self._notices.put(
             Notice(problem.reason, source.about, problem.message, hosts=tuple(filter(None, lost)))
         )
