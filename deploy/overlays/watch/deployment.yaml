@@ -23,7 +23,7 @@ spec:
       terminationGracePeriodSeconds: 60
       containers:
         - name: pic
-          image: pic:0.2.0
+          image: pic:0.3.0
           args:
             - watch
             - --stack=prod
