@@ -1,7 +1,6 @@
 """Tests that no file imports itself through others.
 
-The linter's `acyclic_siblings` does not fit: it takes a folder as one module, and it counts
-imports for types alone unless every contract leaves them out.
+The linter's `acyclic_siblings` does not fit: it takes a folder as one module.
 """
 
 import ast
@@ -14,17 +13,14 @@ ROOT = Path(__file__).parents[2]
 
 
 def imported(node, modules):
-    """Yield the modules that code imports when it runs, also within functions."""
-    children = ast.iter_child_nodes(node)
+    """Yield the modules that code imports, also within functions and for types alone."""
     match node:
         case ast.Import(names=names):
             yield from (it.name for it in names)
         case ast.ImportFrom(module=module, names=names):
             dotted = (f"{module}.{it.name}" for it in names)
             yield from (name if name in modules else module for name in dotted)
-        case ast.If(test=ast.Name(id="TYPE_CHECKING")):
-            children = node.orelse
-    for child in children:
+    for child in ast.iter_child_nodes(node):
         if not isinstance(child, ast.expr):
             yield from imported(child, modules)
 
@@ -54,10 +50,10 @@ def test_the_product_has_no_import_circle():
         ("import pic.a", {"pic.a", "pic.b"}),
         ("from pic import a", {"pic.a", "pic.b"}),
         ("def late():\n    from pic.a import name", {"pic.a", "pic.b"}),
-        ("if TYPE_CHECKING:\n    from pic.a import Name", set()),
+        ("if TYPE_CHECKING:\n    from pic.a import Name", {"pic.a", "pic.b"}),
     ],
 )
-def test_every_import_closes_a_circle_but_one_for_types_alone(tmp_path, back, found):
+def test_every_import_closes_a_circle(tmp_path, back, found):
     (tmp_path / "pic").mkdir()
     (tmp_path / "pic/a.py").write_text("from pic.b import other")
     (tmp_path / "pic/b.py").write_text(back)
