@@ -17,7 +17,7 @@ from pic.model import serialise
 from pic.model.access import NAMES, NO_ACCESS, as_json
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
-from pic.model.notices import Held, acknowledging
+from pic.model.notices import Held, acknowledging, digest_of
 from pic.model.plan import (
     Family,
     Gap,
@@ -335,6 +335,7 @@ class Changes:
         unread: The targets that were not compared, or not wholly.
         collected: The hosts whose object Kubernetes has deleted since the last deployment.
         failed: Why the last attempt at one of these changes failed, by host or record.
+        record_versions: The version of the register's entry of each removed record, by its id.
     """
 
     stack: str
@@ -362,6 +363,7 @@ class Changes:
     unread: tuple[Gap, ...] = field(default=(), compare=False)
     collected: tuple[HostEntry, ...] = field(default=(), compare=False)
     failed: Mapping[str, str] = field(default_factory=dict, compare=False)
+    record_versions: Mapping[str, str] = field(default_factory=dict, compare=False)
 
     @property
     def names(self) -> frozenset[str]:
@@ -381,10 +383,27 @@ class Changes:
 
     @property
     def digest(self) -> str:
-        """Names exactly these removals, moves and weakenings on this stack and cluster.
+        """Names these removals on this stack and cluster, and lifts a refusal of them once.
 
-        Creations and updates do not count, so an unrelated rollout keeps an acknowledgement valid.
+        A host or a record that is created again is another one, so a used digest does not fit it.
+        If all hosts or all records would go, the refusal shows only those, and nothing else counts.
         """
+        hosts = [[live.host, *live.key, live.uid] for live in self.removed]
+        records = [
+            [live.host, live.ip, self.record_versions.get(record_id(live), "")]
+            for live in self.records.removed
+        ]
+        if not hosts and not records:
+            return self.earlier_digest
+        if self.no_host_survives and not self.no_record_survives:
+            records = []
+        if self.no_record_survives and not self.no_host_survives:
+            hosts = []
+        return digest_of(self.stack, self.cluster_id, hosts, records)[:DIGEST_LENGTH]
+
+    @property
+    def earlier_digest(self) -> str:
+        """The digest of releases before 0.3, which names the removals, moves and weakenings."""
         content: serialise.Json = {
             "stack": self.stack,
             "cluster": self.cluster_id,
@@ -461,7 +480,14 @@ def between(
         collected=departures.collected(plan, memory.stored, snapshot.live),
         # A plain `pulumi up` may have made a change since it failed.
         failed={name: failures[name] for name in sorted(changes.names & failures.keys())},
+        record_versions=dict(_versions(changes.records.removed, memory)),
     )
+
+
+def _versions(records: Sequence[LiveRecord], memory: Memory) -> Iterator[tuple[str, str]]:
+    for name in map(record_id, records):
+        if entry := memory.register.records.get(name):
+            yield name, f"{entry.since}/{entry.serial}"
 
 
 def _given_up(changes: Changes, held: Sequence[Held]) -> dict[tuple[str, str], str]:

@@ -59,7 +59,11 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
     sharing = _sharing(request, inventory, hosts)
     shared, offers = ([*sharing.changes()], sharing.offers()) if sharing else ([], {})
     found = [*of_hosts.changes(), *of_records.changes(), *shared]
-    passing = _passing(request, plan, found, notices, offers.values())
+    given = set(request.settings.acknowledge.split(","))
+    given -= {"", *trail.handovers.values(), *offers.values()}
+    passing = _passing(request, found, given, trail.handovers)
+    if given and not (of_hosts.nothing_survives or of_records.nothing_survives):
+        passing += _named_by_run(request, plan, found, given)
     if moved := {it.subject.id for it in passing if it.vacates}:
         # What may move is not removed, so it does not count against the other removals.
         of_hosts, of_records = (_Verdicts(request, inventory, it, trail, moved) for it in kinds)
@@ -92,7 +96,7 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
     held = (
         _held(request, it, register if it.subject.id in registrar.used else None) for it in waiting
     )
-    return Plan(
+    judged = Plan(
         resources=tuple(resources[host] for host in sorted(resources)),
         records=tuple(records[name] for name in sorted(records)),
         held=tuple(sorted(held, key=lambda it: (it.host, it.verdict))),
@@ -102,6 +106,9 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
         next_change=_next_change(request, waiting),
         asked={it: hosts.planned[it].spec.access for it in hosts.planned.keys() & _ids(waiting)},
     )
+    if given:
+        _report_unused(request, judged, given, notices)
+    return judged
 
 
 def _sharing(request: PlanRequest, inventory: Inventory, hosts: Hosts) -> "Sharing | None":
@@ -276,37 +283,53 @@ def _held(request: PlanRequest, change: Change, register: Register | None) -> He
 
 
 def _passing(
-    request: PlanRequest,
-    plan: Plan,
-    changes: Sequence[Change],
-    notices: NoticeLog,
-    offers: Collection[str],
+    request: PlanRequest, changes: Sequence[Change], given: set[str], taken: Collection[str]
 ) -> list[Change]:
-    """Return the changes that the settings acknowledge. `offers` are the digests of warnings."""
-    taken = notices.trail.handovers
+    """Return the changes that some digests approve, and take those digests out of `given`."""
     digests = [_digest(request, it) for it in changes]
     earlier = [_digest(request, it, it.earlier) for it in changes]
-    given = set(filter(None, request.settings.acknowledge.split(","))).difference(
-        taken.values(), offers
-    )
-    of_all: set[str] = set()
-    if given:
-        # A digest of a whole run is from a refusal, or from an earlier release of pic.
-        run = between(request.snapshot, plan, request.stack, request.memory)
-        of_all = given & {digest_of_all(set(digests)), digest_of_all(set(earlier)), run.digest}
-    for digest in sorted(given.difference(digests, earlier, of_all)):
-        message = (
-            f"{digest} matches no held change. The digest was already used, or the change is now a"
-            " different one"
-        )
-        notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, _SETTING, message))
-    return [
+    of_all = given & {digest_of_all(set(digests)), digest_of_all(set(earlier))}
+    passing = [
         it
         for it, *own in zip(changes, digests, earlier, strict=True)
         if of_all
         or given.intersection(own)
         or (it.verdict is Verdict.MOVED and it.subject.id in taken)
     ]
+    given.difference_update(digests, earlier, of_all)
+    return passing
+
+
+def _named_by_run(
+    request: PlanRequest, plan: Plan, changes: Sequence[Change], given: set[str]
+) -> list[Change]:
+    """Return the changes that a digest of the first release approves, which held nothing."""
+    run = between(request.snapshot, plan, request.stack, request.memory)
+    if run.earlier_digest not in given:
+        return []
+    removed = {it.host for it in run.removed} | set(map(record_id, run.records.removed))
+    named = {
+        Verdict.REMOVED: removed,
+        Verdict.OUTSIDE: removed,
+        Verdict.MOVED: {it.live.host for it in run.moved},
+        Verdict.WEAKENED: {it.host for it in run.weakened},
+    }
+    # That release had no register. An entry that has changed since was not in its report.
+    unused = [it for it in changes if it.subject.entry.serial <= 1]
+    approved = [it for it in unused if it.subject.id in named.get(it.verdict, ())]
+    if approved:
+        given.remove(run.earlier_digest)
+    return approved
+
+
+def _report_unused(request: PlanRequest, plan: Plan, given: set[str], notices: NoticeLog) -> None:
+    run = between(request.snapshot, plan, request.stack, request.memory)
+    for digest in sorted(given - {run.digest, run.earlier_digest}):
+        message = (
+            f"{digest} matches no held change. The digest was already used, or the change is now a"
+            " different one"
+        )
+        notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, _SETTING, message))
 
 
 def _hold(

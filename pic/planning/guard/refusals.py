@@ -1,12 +1,13 @@
 """Refuses a whole run where nothing can be judged host by host.
 
 That is so on another cluster, with the register of another stack, and where no host would survive.
-What is dangerous for one host alone is held instead (`pic.planning.guard.judge`). An
-acknowledgement, the digest of the changes, lets exactly these changes through. It never allows
-another cluster.
+What is dangerous for one host alone is held instead (`pic.planning.guard.judge`). The digest
+of a refusal lifts only that refusal: every held change stays held. No digest allows another
+cluster.
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from pic.core.errors import RefusedError
 from pic.core.frozen import frozen
@@ -77,6 +78,8 @@ def check_unplanned(
         f" most {allowed} (pic:maxRemovals {settings.max_removals}, pic:maxRemovalRatio"
         f" {settings.max_removal_ratio:g}): {_listed([live.host for live in removed])}."
     )
+    # The digest that has lifted a refusal of the plan must not lift this one too.
+    changes = replace(changes, no_host_survives=False, no_record_survives=False)
     if refusals := _unacknowledged([Refusal(text)], changes, settings):
         raise RefusedError(
             message(refusals, changes, settings, command), digest=_digest(refusals, changes)
@@ -84,7 +87,8 @@ def check_unplanned(
 
 
 def _unacknowledged(refusals: list[Refusal], changes: Changes, settings: Settings) -> list[Refusal]:
-    if changes.digest in settings.acknowledge.split(","):
+    given = settings.acknowledge.split(",")
+    if changes.digest in given or changes.earlier_digest in given:
         return [refusal for refusal in refusals if not refusal.acknowledgeable]
     return refusals
 

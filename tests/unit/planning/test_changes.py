@@ -322,7 +322,7 @@ def test_objects_of_others_are_neither_changed_nor_removed() -> None:
     assert compared((foreign, other), ()) == NONE
 
 
-def test_the_digest_names_removals_moves_and_weakenings_of_one_stack_and_cluster() -> None:
+def test_the_digest_names_removals_and_its_earlier_form_also_moves_and_weakenings() -> None:
     base = compared((live(A),), ())
     moved = replace(base, moved=(Move(wanted(B, "team"), live(B)),))
     elsewhere = replace(base, moved=(Move(wanted(B, "team-2"), live(B)),))
@@ -338,7 +338,9 @@ def test_the_digest_names_removals_moves_and_weakenings_of_one_stack_and_cluster
         *(moved, elsewhere, weakened, unblocked, twin),
     ]
 
-    assert len({changes.digest for changes in variants}) == len(variants)
+    assert len({changes.earlier_digest for changes in variants}) == len(variants)
+    same = [changes for changes in variants if changes.digest == base.digest]
+    assert same == [base, moved, elsewhere, weakened, unblocked]
     assert base.digest == compared((live(A),), ()).digest
     assert {len(changes.digest) for changes in variants} == {12}
 

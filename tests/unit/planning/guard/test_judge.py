@@ -63,15 +63,14 @@ def test_what_else_changes_does_not_void_an_acknowledgement() -> None:
     assert waiting(FIRST, more) == []
 
 
-def test_a_digest_of_a_whole_run_acknowledges_everything() -> None:
-    """Earlier releases printed such digests, of 12 characters, and so does a refusal."""
+def test_a_digest_of_the_first_release_approves_the_changes_that_it_names() -> None:
     hosts = [f"h{at}.example.com" for at in range(7)]
     world = cluster(
         [ingress(hosts[6])], [live(host, sso=True) for host in hosts], map(entry, hosts)
     )
     before = plan(replace(world, registers=None), Settings(max_removals=9, max_weakened=9))
     memory = recall(replace(world, registers=None), OURS, Settings())
-    digest = between(world, before, STACK, memory).digest
+    digest = between(world, before, STACK, memory).earlier_digest
 
     assert len(digest) == 12
     assert len(plan(world, settled()).held) == 7
