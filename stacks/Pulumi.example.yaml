@@ -25,7 +25,9 @@ config:
 
   # "one" if a single team has the cluster, such as in a home lab: then hosts move between namespaces
   # without an acknowledgement. The default protects the hosts of each namespace from the others.
+  # Set both lines. With the first alone, hosts can also lose their login without approval.
   # pic:tenants: one
+  # pic:maxWeakened: 0
 
   # The kubeconfig context. Without it, pic uses the current context.
   # pic:context: prod-cluster

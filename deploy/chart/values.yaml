@@ -13,8 +13,9 @@ pangolin:
   # The certificate of a private authority that has signed both: --set-file pangolin.ca=ca.crt.
   ca: ""
 
-# The settings of docs/settings.md, without "pic:", such as tenants: one. They need pangolin.url.
-# The permissions, the open ports and the IngressClasses follow from them.
+# The settings of docs/settings.md, without "pic:", such as defaultLogin: true. They need pangolin.url.
+# For a single team, set both tenants: one and maxWeakened: 0, or a lost login needs no approval.
+# The permissions, the open ports and the IngressClasses follow from the settings.
 settings: {}
 
 site:

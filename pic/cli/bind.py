@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from pic.cli.setup import controllers, register, target, tunnels
+from pic.cli.setup import controllers, register, target, tenants, tunnels
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.cluster.review_access import CRDS, is_allowed, served_kinds
@@ -94,7 +94,11 @@ def bind_stack(  # noqa: PLR0913 - the last two are optional
     result = write_stack_file(
         file, overrides, settings, transport, ask, review=review, is_asked=is_asked
     )
-    advice = [*target.advice(settings), *controllers.advice(settings)]
+    advice = [
+        *target.advice(settings),
+        *controllers.advice(settings),
+        *tenants.advice(settings, stack),
+    ]
     return replace(
         result, text="\n".join([result.text, *advice, *([""] if offered else []), *offered])
     )

@@ -164,7 +164,8 @@ class Exposure(pulumi.ComponentResource):
                 operator does not find all of them in Pangolin. 0 means that there is no limit.
             tenants: With many, one namespace cannot take a host from another without approval. With
                 one, hosts move freely between namespaces, which suits a cluster with a single team,
-                such as a home lab. Allowed: many or one.
+                such as a home lab. With one, hosts can also lose their login without approval,
+                unless you set max_weakened to 0. Allowed: many or one.
             register_namespace: The namespace of the register, which is pic's record of which
                 namespace owns which host. Only the platform team may write there. Empty means
                 tunnel_namespace. Allowed: a namespace name.

@@ -335,7 +335,8 @@ class Settings:
         Values(readers.one_of(Tenants), "many or one"),
         "With many, one namespace cannot take a host from another without approval. With one,"
         " hosts move freely between namespaces, which suits a cluster with a single team, such as"
-        " a home lab.",
+        " a home lab. With one, hosts can also lose their login without approval, unless you set"
+        " pic:maxWeakened to 0.",
     )
     register_namespace: str = setting(
         "",

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from pic.cli import environment_folder, foreign
 from pic.cli.requirements import NAMES_PIC
+from pic.cli.setup import tenants
 from pic.core import yaml_text
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
@@ -119,6 +120,7 @@ def read_stack(context: DoctorContext) -> tuple[Stack, list[Finding]]:
         noun = "setting" if len(stored) == 1 else "settings"
         found = warned if remarks else passed
         yield found("stack", f"{file.display_path} has {len(stored)} {noun}", _advice(remarks))
+        yield from tenants.examine(settings)
 
     findings = run_check("stack", check)
     return stack, findings

@@ -10,7 +10,7 @@ from pathlib import Path
 from pic.backend import location
 from pic.backend.command import Command
 from pic.cli import bind, common, foreign, pipeline_files, scaffold, screen
-from pic.cli.setup import backend, questions, remedies, tools
+from pic.cli.setup import backend, questions, remedies, tenants, tools
 from pic.core import logs
 from pic.core.errors import ClusterError, EngineError, RefusedError, SettingsError
 from pic.engine.drive.engine import Engine
@@ -18,7 +18,6 @@ from pic.run import stack_config
 from pic.settings import other_sources, project_file
 from pic.settings.parse import Tenants
 from pic.settings.stack_file import StackFile, stacks
-from pic.targets.base.setup import setting
 
 DEFAULT_STACK = "prod"
 NO_CLUSTER = (
@@ -75,7 +74,8 @@ def add(verbs: common.Verbs) -> None:
         "--tenants",
         choices=tuple(map(str, Tenants)),
         help="how many teams use the cluster. With many, no namespace can take a host from another."
-        " With one, hosts move between namespaces without approval (default: many)",
+        " With one, hosts move between namespaces without approval. They can then also lose"
+        " their login without approval, unless you add --config maxWeakened=0 (default: many)",
     )
     verb.add_argument(
         "--pangolin-url",
@@ -219,11 +219,9 @@ def _overrides(options: argparse.Namespace, file: StackFile) -> dict[str, object
     stored = file.settings() if file.path.exists() else {}
     overrides = stack_config.overrides(options.config)
     overrides.update({key: it for flag, key in SETTINGS.items() if (it := getattr(options, flag))})
-    given = {**stored, **overrides}
-    question = f"{TENANTS_QUESTION}\n[many] "
-    ask = partial(questions.ask, options)
-    if tenants := options.tenants or ("tenants" not in given and setting(ask, question, "tenants")):
-        overrides["tenants"] = tenants
+    if options.tenants:
+        overrides["tenants"] = options.tenants
+    overrides.update(tenants.choose({**stored, **overrides}, partial(questions.ask, options)))
     return overrides
 
 
@@ -240,8 +238,3 @@ def _refuse_foreign(file: StackFile, environment: Mapping[str, str]) -> None:
         with contextlib.suppress(EngineError):
             engine = Engine(root, file.stack, environment, command=Command(environment))
             engine.state().obstacles.refuse(file.stack)
-
-
-TENANTS_QUESTION = """Who uses this cluster?
-  many  Several teams. No namespace can take a host from another.
-  one   One team, as in a home lab. Hosts move freely between namespaces."""

@@ -22,8 +22,8 @@ from pic.settings.fields import ControllerEntry
 _NEEDS_POLICY = Problem(
     Reason.HOST_NOT_ALLOWED,
     "pic cannot see every route of an ingress controller, so a namespace could expose the internal"
-    " host of another one by naming it. Set pic:hostPolicy, or set pic:tenants to one if a single"
-    " team uses the cluster",
+    " host of another one by naming it. Set pic:hostPolicy. If a single team uses the cluster,"
+    " you can instead set pic:tenants to one and pic:maxWeakened to 0",
 )
 
 

@@ -91,6 +91,24 @@ def test_remarks_on_the_settings_are_advice(checkout: FakeCheckout) -> None:
     assert passes(found, "stack", "stacks/Pulumi.prod.yaml", 1, *facts)
 
 
+def test_one_team_without_a_limit_is_warned_about_lost_logins(checkout):
+    StackFile(checkout.root, "prod").merge({"tenants": "one"})
+
+    _, (_, found) = project.read_stack(checkout.context())
+
+    assert passes(found, "approvals", "pic:tenants", "pic:maxWeakened", 0)
+
+
+@pytest.mark.parametrize("pair", ["maxWeakened=0", "maxWeakened=3", "targets=pihole"])
+def test_one_team_with_a_limit_or_without_hosts_is_not_warned(checkout, pair):
+    pihole = {"piholeUrl": "https://pihole.example", "piholeTargetIp": "192.0.2.1"}
+    StackFile(checkout.root, "prod").merge({"tenants": "one", **pihole})
+
+    _, (found,) = project.read_stack(checkout.context(pairs=[pair]))
+
+    assert (found.name, found.is_failure) == ("stack", False)
+
+
 def test_with_invalid_settings_the_name_of_the_stack_is_still_known(checkout: FakeCheckout) -> None:
     StackFile(checkout.root, "prod").merge({"tunel": 3})
 

@@ -119,6 +119,30 @@ def test_init_asks_a_user_at_a_terminal(
     assert asks_nothing(init_at_terminal(monkeypatch, Keyboard()), 0)
 
 
+@pytest.mark.usefixtures("root")
+@pytest.mark.parametrize(
+    ("typed", "flags", "limit"),
+    [
+        ("one", "", "0"),
+        ("one", "--config maxWeakened=2", "2"),
+        ("", "--tenants one --config maxWeakened=0", "0"),
+        ("", "--tenants one", None),
+        ("", "--config tenants=one", None),
+    ],
+)
+def test_one_team_gets_a_limit_for_lost_logins_or_a_warning(request, api, typed, flags, limit):
+    monkeypatch, capsys = map(request.getfixturevalue, ("monkeypatch", "capsys"))
+    is_ready(api)
+
+    # The second run finds an existing stack file, whose meaning must stay.
+    for keyboard, words in ((Keyboard(typed), flags.split()), (Keyboard(), [])):
+        code, _ = init_at_terminal(monkeypatch, keyboard, *words)
+
+        stored = StackFile(Path.cwd(), "prod").settings()
+        assert (code, stored["tenants"], str(stored.get("maxWeakened"))) == (0, "one", str(limit))
+        assert ("--config maxWeakened=0" in capsys.readouterr().out) == (limit is None)
+
+
 @pytest.mark.parametrize(
     "words",
     [
@@ -173,7 +197,7 @@ def test_at_a_terminal_no_stack_is_written_that_exposes_nothing(
     code, out, _ = run_pic(capsys, "init", HOME=str(Path.cwd()), PATH="")
 
     assert (code, StackFile(Path.cwd(), "prod").path.exists()) == (5, False)
-    assert says(out.rpartition("\n\n")[2], remedy, "pic init --config tenants=one")
+    assert says(out.rpartition("\n\n")[2], remedy, "--config tenants=one --config maxWeakened=0")
 
 
 def test_a_bad_answer_is_asked_again_and_loses_no_other(
