@@ -13,6 +13,7 @@ from pic.cli import deploying, exits, screen
 from pic.core import logs
 from pic.core.errors import InterruptedRunError, RefusedError
 from pic.core.text import visible
+from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.notices import Held, acknowledging
 from pic.model.plan import Plan
 from pic.planning.changes import Changes
@@ -40,26 +41,27 @@ class Dialogue:
     stack: str
     has_shown: bool = False
 
-    def before_up(self, situation: Situation) -> Situation:
-        """Offer each held change, ask whether to deploy, and return what to deploy.
+    def approvals(self, final: FinalPlan) -> list[str]:
+        """Show a plan, offer each held change, and return the digests that the user approves."""
+        if not _is_open_question(final):
+            return []
+        self._show(final, final.plan, final.changes)
+        return self._approved(final.changes.held)
+
+    def confirm(self, final: FinalPlan) -> None:
+        """Ask whether to deploy a plan, and show it first if the user has not seen it.
 
         Raises:
-            InterruptedRunError: The user does not say yes to the deployment. Nothing was changed.
+            InterruptedRunError: The user does not say yes. Nothing was changed.
         """
-        if not (self._is_user() and _is_open_question(situation)):
-            return situation
-        self._show(situation, situation.plan, situation.changes)
-        if digests := self._approved(situation.changes.held):
-            situation = self._acknowledged(situation, digests)
-            self.has_shown = False
-            if not _is_open_question(situation):
-                return situation
-            self._show(situation, situation.plan, situation.changes)
-        if situation.changes and not self._agrees("Deploy?"):
+        if not _is_open_question(final):
+            return
+        if not self.has_shown:
+            self._show(final, final.plan, final.changes)
+        if final.changes and not self._agrees("Deploy?"):
             raise InterruptedRunError(
                 "Nothing was deployed. To deploy without this question, run pic up --yes"
             )
-        return situation
 
     def before_destroy(self, situation: Situation, removal: Changes) -> Situation:
         """Ask whether to delete everything, and return a situation that acknowledges a yes.
@@ -70,7 +72,7 @@ class Dialogue:
         refusals = guard.refusals_of(removal, situation.settings)
         is_possible = refusals and all(it.acknowledgeable for it in refusals)
         is_unread = situation.unread_targets.keys() - set(self.options.give_up)
-        if not (self._is_user() and is_possible) or is_unread or self.options.acknowledge:
+        if not (self.has_user and is_possible) or is_unread or self.options.acknowledge:
             return situation
         self._show(situation, Plan(), removal)
         if not self._agrees(f"Delete all of this from stack {self.stack}?"):
@@ -87,6 +89,11 @@ class Dialogue:
             for it in held
             if self._agrees(f"{visible(it.host)} {notice_blocks.would(it)}. Approve?")
         ]
+
+    def read_again(self, situation: Situation, digests: Sequence[str] = ()) -> Situation:
+        """Return a new situation with these approvals, which the user has yet to see."""
+        self.has_shown = False
+        return self._acknowledged(situation, digests)
 
     def _acknowledged(self, situation: Situation, digests: Sequence[str]) -> Situation:
         """Read and plan as a run does that gets some more digests with `--acknowledge`."""
@@ -119,14 +126,14 @@ class Dialogue:
         sys.stderr.write(screen.fitted(lines, sys.stderr, self.environment))
         sys.stderr.flush()
 
-    def _is_user(self) -> bool:
-        """Say whether a person can answer: at a terminal, in no pipeline, and without `--yes`."""
+    @property
+    def has_user(self) -> bool:
+        """Whether a person can answer: at a terminal, in no pipeline, and without `--yes`."""
         flags = (getattr(self.options, it, None) for it in ("yes", "report", "log_format"))
         is_unattended = any(flags) or self.environment.get("CI")
         return not is_unattended and all(map(screen.is_terminal, (sys.stdin, sys.stderr)))
 
 
-def _is_open_question(situation: Situation) -> bool:
+def _is_open_question(final: FinalPlan) -> bool:
     """Say whether there is something to decide. What the guard refuses as a whole is not."""
-    changes = situation.changes
-    return bool(changes or changes.held) and not guard.refusals_of(changes, situation.settings)
+    return bool(final.changes or final.changes.held) and not final.refused

@@ -1,7 +1,8 @@
-"""Does the second half of `pic up`: asks, guards, deploys, reports and waits."""
+"""Does the second half of `pic up`: makes the plan final, asks, deploys, reports and waits."""
 
 import argparse
-from collections.abc import Mapping
+import contextlib
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 
@@ -15,7 +16,8 @@ from pic.core.errors import HELD, FailedError
 from pic.engine.drive import driver
 from pic.engine.drive.engine import Engine
 from pic.engine.drive.passes import import_ahead
-from pic.planning.guard import refusals as guard
+from pic.engine.outcome.events import DeployResult
+from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
 from pic.run import probing, provenance, published_status, settling
 from pic.run.situation import Situation
 
@@ -33,27 +35,50 @@ def deploy(
     # If a host needs an object to be gone, wait a moment, and read and plan again.
     situation = settling.settle(situation, environment, Clock(partial(common.say, options)))
 
-    # Guard. The plan has left out what waits for an acknowledgement; this refuses a whole run.
     dialogue = asking.Dialogue(options, environment, engine.stack)
-    situation = dialogue.before_up(situation)
-    prepare(engine, situation, options, environment)
-    conclusion.log_start(situation)
-    guard.check(situation.changes, situation.settings, guard.UP_AGAIN)
+    with _agreed_plan(engine, situation, dialogue) as final:
+        prepare(engine, final, options, environment)
+        conclusion.log_start(final)
+        tell, warn = deploying.progress_reporter(options), partial(common.say, options)
+        result = driver.up(engine, final, tell, full=options.full, warn=warn)
 
-    # Deploy. The driver completes the plan from the state, and then asks the guard again.
-    tell, warn = deploying.progress_reporter(options), partial(common.say, options)
-    result = driver.up(engine, situation, tell, full=options.full, warn=warn)
-
-    # Report. With a target partly unread the other hosts are done, but the run is no success.
-    result = replace(result, unread_targets={**situation.partly_unread, **result.unread_targets})
-    record.situation, record.result = situation, result
-    conclusion.say_if_none_exposed(situation)
-    conclusion.conclude(
-        conclusion.Output(options, environment, dialogue.has_shown), situation, result
-    )
+    # With a target partly unread the other hosts are done, but the run is no success.
+    result = replace(result, unread_targets={**final.partly_unread, **result.unread_targets})
+    record.situation, record.result = final, result
+    _report(conclusion.Output(options, environment, dialogue.has_shown), final, result)
     if options.wait:
-        _wait(situation, options)
+        _wait(final, options)
     return HELD if result.changes.held and not options.allow_held else 0
+
+
+@contextlib.contextmanager
+def _agreed_plan(
+    engine: Engine, situation: Situation, dialogue: asking.Dialogue
+) -> Iterator[FinalPlan]:
+    """Lock the stack, and provide the final plan. A user at a terminal has agreed to it."""
+    if not dialogue.has_user:
+        with engine.exclusive():
+            yield finalize(situation, engine.find_state(), Way.PIC)
+        return
+    while True:
+        # The stack is not locked yet, or an open question would keep every other run out.
+        state = engine.find_state()
+        final = finalize(situation, state, Way.PIC)
+        if digests := dialogue.approvals(final):
+            final = finalize(dialogue.read_again(situation, digests), state, Way.PIC)
+        dialogue.confirm(final)
+        with engine.exclusive():
+            if final.is_based_on(engine.find_state()):
+                yield final
+                return
+        common.say(dialogue.options, "another run has changed the stack, so pic plans again")
+        situation = dialogue.read_again(situation)
+
+
+def _report(output: conclusion.Output, final: FinalPlan, result: DeployResult) -> None:
+    """Print what the run did, and raise what has failed."""
+    conclusion.say_if_none_exposed(final)
+    conclusion.conclude(output, final, result)
 
 
 def prepare(

@@ -20,6 +20,7 @@ from pic.engine.declare import registration, scope, stack_outputs, stack_resourc
 from pic.engine.declare.batches import Place
 from pic.engine.drive import selection
 from pic.engine.prepare import kept_resources
+from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.plan import READS_SECRETS
 from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
@@ -92,7 +93,7 @@ class Children:
         stored = past.record if request.is_preview else replace(record, outputs=outputs)
         return {hosts_output.NAME: hosts, components.OUTPUT: stored.stored if stored else None}
 
-    async def _register(self, situation: Situation, request: Request) -> dict[str, object]:
+    async def _register(self, situation: FinalPlan, request: Request) -> dict[str, object]:
         outside, hooks = self._program.outside, self._program.hooks
         writes_hosts = bool(stack_outputs.written(situation.changes))
         # A run that writes nothing keeps its outputs, also if it targets other resources.

@@ -16,9 +16,10 @@ from pic.component.past import Past
 from pic.core.clock import Clock
 from pic.core.errors import RefusedError, SettingsError, TargetError
 from pic.core.frozen import frozen
-from pic.core.json_values import Raw, sequence
+from pic.core.json_values import Raw
 from pic.engine.drive import migration, private_kubeconfig
-from pic.engine.prepare import final_plan, repair, unread
+from pic.engine.prepare import repair, unread
+from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
 from pic.model.names import HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ref
 from pic.planning.guard import refusals as guard
@@ -76,7 +77,7 @@ class Reader:
     info: Callable[[str], None]
     connect: Connect = listing.connect
 
-    def plan(self, request: Request) -> tuple[Situation, Record]:
+    def plan(self, request: Request) -> tuple[FinalPlan, Record]:
         """Return what a component should declare, and its record but for the outputs.
 
         Raises:
@@ -97,14 +98,19 @@ class Reader:
             raise SettingsError(problems)
         if dropped := unread.unlisted(config.settings, past.state):
             raise SettingsError([unread.NOT_IN_TARGETS.format(name) for name in dropped])
-        situation = self._gathered(config, transport, request)
-        for message in unused(request.objects, situation):
+        final = finalize(self._gathered(config, transport, request), past.state, Way.COMPONENT)
+        # Not earlier, since only the state may know why Pangolin does not answer.
+        _refuse_unread(final.unread_targets)
+        for message in unused(request.objects, final.requested):
             self.warn(message)
-        told = tuple(map(str, sequence(past.state.outputs.get("told"), "told")))
-        situation = replace(self._with_strays(situation, past), reported_warnings=told)
+        if strays := repair.Strays.of(final.changes, final.state, final.settings):
+            self.warn(
+                f"an interrupted run left {', '.join(strays.hosts)}, which the state does not have."
+                " This run imports it, and the next pulumi up deletes it"
+            )
         # An acknowledgement is for one run, and would make the verbs hide what is held.
         published = {key: value for key, value in values.items() if key != "acknowledge"}
-        return situation, replace(record, settings=published)
+        return final, replace(record, settings=published)
 
     def _gathered(self, config: StackConfig, transport: Transport, request: Request) -> Situation:
         past = request.past
@@ -123,9 +129,6 @@ class Reader:
         else:
             situation = situations.gather(config, reading.Cluster(transport, closer))
             situation = settling.settle(situation, self.environment, Clock(self.info))
-        situation = final_plan.complete(situation, past.state, imports=True)
-        # Not earlier, since only the state may know why Pangolin does not answer.
-        _refuse_unread(situation.unread_targets)
         return situation
 
     def _connected(self, cluster: Cluster, settings: Settings) -> Transport:
@@ -151,17 +154,6 @@ class Reader:
                     " or make one component for each cluster."
                 )
         return cluster_id
-
-    def _with_strays(self, situation: Situation, past: Past) -> Situation:
-        """Import what an interrupted run left, so that the next `pulumi up` can delete it."""
-        strays = repair.Strays.of(situation.changes, past.state, situation.settings)
-        if not strays:
-            return situation
-        self.warn(
-            f"an interrupted run left {', '.join(strays.hosts)}, which the state does not have."
-            " This run imports it, and the next pulumi up deletes it"
-        )
-        return replace(situation, plan=strays.imported_by(situation.plan, past.state))
 
 
 def _place(cluster: Cluster) -> dict[str, object]:

@@ -1,4 +1,4 @@
-"""Runs the program of a plain `pulumi up`: reads, plans, completes from the state, and declares.
+"""Runs the program of a plain `pulumi up`: reads, plans, makes the plan final, and declares.
 
 It holds all that concerns the whole process: the configuration, the command line and the records.
 """
@@ -6,7 +6,6 @@ It holds all that concerns the whole process: the configuration, the command lin
 import gc
 import os
 from collections.abc import Callable, Mapping
-from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import TypeAlias
@@ -30,13 +29,13 @@ from pic.engine.declare.hooks import Hooks
 from pic.engine.declare.stack_resources import Checks, begun, bind, declare, release
 from pic.engine.drive import migration, selection
 from pic.engine.drive.engine import Engine
-from pic.engine.prepare import final_plan, kept_resources, repair, unread
+from pic.engine.prepare import kept_resources, unread
+from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
 from pic.model.names import BUCKET_TYPE
 from pic.model.register import Register
 from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
-from pic.planning.ownership import registering, twins
-from pic.planning.ownership.memory import NO_REGISTER
+from pic.planning.ownership import twins
 from pic.report import text as text_report
 from pic.run import reading, settling, stack_config
 from pic.run import situation as situations
@@ -97,8 +96,8 @@ def run(
                 guard.check_cluster(situation.snapshot.cluster_id, config.settings)
             if not pulumi.runtime.is_dry_run():
                 situation = settling.settle(situation, environment, Clock(pulumi.log.info))
-            situation = _completed(situation, new_engine)
-            bind(situation, hooks)
+            final = finalize(situation, _find_state(new_engine), Way.PULUMI)
+            bind(final, hooks)
             checks = Checks(
                 lambda: cluster.check_unchanged(resolve()),
                 _report_held,
@@ -106,9 +105,9 @@ def run(
                 may_skip=selection.may_skip(words, environment),
                 is_refresh=operation == "refresh",
             )
-            situation, shown = _for_operation(situation, checks, new_engine)
-            declare(situation, hooks, checks, shown)
-            for failure in kept_resources.failures(situation.withheld):
+            final, shown = _for_operation(final, checks)
+            declare(final, hooks, checks, shown)
+            for failure in kept_resources.failures(final.withheld):
                 pulumi.log.warn(f"{failure.host}: {failure.message}")
     except PicError as error:
         raise pulumi.RunError(str(error)) from error
@@ -131,31 +130,12 @@ def _planned(
     return situations.gather(config, reading.Cluster(transport, closer))
 
 
-def _completed(situation: Situation, new_engine: NewEngine) -> Situation:
-    """Complete from the state, and report what only `pic up` could import and delete."""
-    state = _find_state(new_engine) if final_plan.needs_state(situation) else None
-    if state is None:
-        return situation
-    situation = final_plan.complete(situation, state, refreshes=True)
-    strays = repair.Strays.of(situation.changes, state, situation.settings)
-    config = replace(situation.config, remarks=(*situation.config.remarks, *strays.notices()))
-    stored = (situation.snapshot.registers or {}).get(config.ownership.stack, NO_REGISTER)
-    plan = registering.with_records_left(situation.plan, stored, strays.records)
-    return replace(situation, config=config, plan=plan)
-
-
-def _engine(new_engine: NewEngine) -> Engine:
-    """Return the engine of the stack that this program runs for."""
-    stack = f"{pulumi.get_organization()}/{PROJECT}/{pulumi.get_stack()}"
-    return new_engine(Path.cwd(), stack, os.environ)
-
-
 def _find_state(new_engine: NewEngine) -> StackState | None:
     """Return the state of the stack; None, with a log message, if it cannot be read."""
     stack = f"{pulumi.get_organization()}/{PROJECT}/{pulumi.get_stack()}"
     reason = f"the state backend has no stack {stack}"
     try:
-        state = _engine(new_engine).find_state()
+        state = new_engine(Path.cwd(), stack, os.environ).find_state()
     except EngineError as error:
         state, reason = None, str(error)
     if state is None:
@@ -181,17 +161,16 @@ def _refuse_shared(config: StackConfig, transport: Transport) -> None:
         )
 
 
-def _for_operation(
-    situation: Situation, checks: Checks, new_engine: NewEngine
-) -> tuple[Situation, Mapping[str, object]]:
+def _for_operation(final: FinalPlan, checks: Checks) -> tuple[FinalPlan, Mapping[str, object]]:
     """Return what to declare, and the outputs that differ from those of a whole deployment."""
+    stored = final.state.outputs
     if checks.is_refresh:
         # The engine stores what the program of a refresh exports, though it deploys nothing.
-        stored = stack_outputs.shown(_engine(new_engine), obstacles.OUTPUTS)
-        return situation, {stack_outputs.DIGEST: "", **stored}
+        kept = {name: stored[name] for name in stored if name in obstacles.OUTPUTS}
+        return final, {stack_outputs.DIGEST: "", **kept}
     if pulumi.runtime.is_dry_run():
-        return situation, stack_outputs.shown(_engine(new_engine))
-    return begun(situation, checks.warn), {}
+        return final, {name: stored[name] for name in stored if name in stack_outputs.BOOKKEEPING}
+    return begun(final, checks.warn), {}
 
 
 def _record_cli(environment: Mapping[str, str]) -> None:

@@ -8,7 +8,7 @@ import contextlib
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
-from typing import TypeAlias
+from typing import TypeAlias, TypeVar
 
 from pic.cluster import events, listing
 from pic.cluster.listing import CORE, StatusError
@@ -32,11 +32,13 @@ from pic.snapshot import failures
 NOT_FOUND = 404
 UNEXPLAINED = "see the output of pulumi up for the reason, or run pic up"
 
+# A final plan stays one.
+AnySituation = TypeVar("AnySituation", bound=Situation)
 Warn: TypeAlias = Callable[[str], None]
 LOG: Warn = partial(logs.log, logs.WARN)
 
 
-def begin(situation: Situation, warn: Warn, *, keeps_reasons: bool = False) -> Situation:
+def begin(situation: AnySituation, warn: Warn, *, keeps_reasons: bool = False) -> AnySituation:
     """Note the hosts that a run is about to write, and return the situation to declare.
 
     What the record does not take, the register of that situation says itself.
@@ -78,7 +80,7 @@ def _ended(resource: Resource, memory: Memory) -> Access:
     return only_empty({**earlier, **{it: asked[it] for it in asked if it in had or it in earlier}})
 
 
-def _with_unnoted(situation: Situation, ended: Mapping[str, Access]) -> Situation:
+def _with_unnoted(situation: AnySituation, ended: Mapping[str, Access]) -> AnySituation:
     register = situation.plan.register
     if register is None or not ended:
         return situation
@@ -193,8 +195,8 @@ def _reasons_besides(situation: Situation, ended: Collection[str]) -> dict[str, 
 
 
 def _stored(
-    situation: Situation, reasons: Mapping[str, str], writes: Writes, warn: Warn
-) -> Situation:
+    situation: AnySituation, reasons: Mapping[str, str], writes: Writes, warn: Warn
+) -> AnySituation:
     """Write the record if it changes, and return the situation with what the cluster has now."""
     snapshot, label = situation.snapshot, situation.config.label
     before, writes = snapshot.writes.get(label, NO_WRITES), replace(writes, is_stored=True)

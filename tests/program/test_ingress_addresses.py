@@ -10,9 +10,9 @@ import pytest
 from pic.cluster.listing import CORE, NETWORKING
 from pic.engine.declare import stack_resources
 from pic.engine.declare.hooks import Hooks
-from pic.engine.prepare import last_run
+from pic.engine.drive import idle_run
 from pic.run import fingerprint
-from tests.support import engine
+from tests.support import driving, engine
 from tests.support.api import Answer, ingress
 from tests.support.publishing import HOST, Publisher, publishing
 from tests.unit.watch.test_evaluation_pangolin_api import evaluator_of
@@ -47,7 +47,9 @@ def sent(publisher: Publisher) -> list[object]:
 def declare(publisher: Publisher, fails: str = "", *, may_skip: bool = False) -> None:
     situation, checks = publisher.situation(), stack_resources.Checks(may_skip=may_skip)
     faults = engine.Faults(fails=fails)
-    engine.run(lambda: stack_resources.declare(situation, Hooks(), checks), faults=faults)
+    engine.run(
+        lambda: stack_resources.declare(driving.final(situation), Hooks(), checks), faults=faults
+    )
 
 
 def test_an_ingress_loses_its_address_with_its_host(publisher: Publisher) -> None:
@@ -82,7 +84,7 @@ def test_the_address_stays_if_pangolin_does_not_answer(publisher: Publisher) -> 
     publisher.server.forbid("listResources")
     situation = publisher.situation()
 
-    last_run.write_back(situation, pytest.fail)
+    idle_run.write_back(situation, pytest.fail)
     declare(publisher)
 
     assert situation.lacks_hosts
@@ -93,7 +95,7 @@ def test_the_address_stays_while_the_host_is_kept(publisher: Publisher) -> None:
     publisher.api.set_objects(f"{CORE}/services")
     situation = publisher.situation()
 
-    last_run.write_back(situation, pytest.fail)
+    idle_run.write_back(situation, pytest.fail)
 
     assert [it.held for it in situation.plan.resources] == [True, True]
     assert sent(publisher) == []
@@ -103,7 +105,7 @@ def test_the_address_stays_while_the_removal_is_held(publisher: Publisher) -> No
     policy = {"prod": ("other.example.com",)}
     situation = publisher.situation(max_removals=0, max_removal_ratio=0.0, host_policy=policy)
 
-    last_run.write_back(situation, pytest.fail)
+    idle_run.write_back(situation, pytest.fail)
 
     assert [it.host for it in situation.plan.held] == [HOST]
     assert sent(publisher) == []

@@ -15,7 +15,7 @@ from pic.engine.declare.hooks import Hooks
 from pic.run import situation as situations
 from pic.run import stack_config
 from pic.settings.parse import Settings
-from tests.support import engine
+from tests.support import driving, engine
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, kubeconfig
 from tests.support.engine import ProgramRun
 from tests.support.wording import says
@@ -98,7 +98,7 @@ def test_12_a_run_whose_kubeconfig_is_switched_fails_so_that_nothing_is_deleted(
         situation = situations.read_and_plan(config, transport, environment)
         hooks = Hooks()
         stack_resources.bind(situation, hooks)
-        stack_resources.declare(situation, hooks, stack_resources.Checks(check))
+        stack_resources.declare(driving.final(situation), hooks, stack_resources.Checks(check))
 
     registered = engine.run(body)
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.api import REGISTER, Api, fill_cluster, ingress, live_object
+from tests.support.api import Api, fill_cluster, ingress, live_object
 from tests.support.programs import RunProgram, StateEngine
 from tests.support.wording import says
 
@@ -47,13 +47,3 @@ def test_without_a_stack_nothing_is_reported_as_left(
     [(level, text)] = run().log
     assert level == "INFO"
     assert says(text, "organization/pic/prod")
-
-
-def test_the_engine_is_queried_only_if_an_object_would_be_deleted_or_the_register_changes(
-    api: Api, run: RunProgram, state_engine: StateEngine
-) -> None:
-    fill_cluster(api, [ingress("web", A)], live_object(A))
-    api.set_objects(REGISTER, *(it["object"] for it in run().register))
-    state_engine.error = "the program must not query the engine"
-
-    assert run().log == []

@@ -10,7 +10,7 @@ from pic.engine.declare import stack_resources
 from pic.engine.declare.hooks import Hooks
 from pic.model.plan import PUBLIC_TYPE
 from pic.targets.pangolin_api.client import naming
-from tests.support import engine, loopback_names
+from tests.support import driving, engine, loopback_names
 from tests.support.api import STACK_ID, Api, fill_cluster, ingress
 from tests.support.engine import ProgramRun
 from tests.support.programs import RunProgram
@@ -130,7 +130,7 @@ def test_a_role_that_cannot_be_revoked_fails_a_run_unless_it_has_to_delete(tmp_p
         situation, warnings = publisher.situation(), []
         checks = stack_resources.Checks(notes_failures=True, warn=warnings.append)
 
-        run = engine.run(lambda: stack_resources.declare(situation, Hooks(), checks))
+        run = engine.run(lambda: stack_resources.declare(driving.final(situation), Hooks(), checks))
 
     said = warnings[-1] if is_removing else str(run.error)
     assert (run.error is None) is is_removing

@@ -351,7 +351,7 @@ def test_a_preview_shows_no_digest_that_changes(
         "told": ["x"],
         "register": {"7": 1.0},
     }
-    assert run().outputs == fresh
+    assert run().outputs["digest"] == fresh["digest"]
     state_engine.error = "no answer"
     assert run(preview=True).outputs == fresh
 

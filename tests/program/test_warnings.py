@@ -13,7 +13,7 @@ from pic.engine.declare import stack_resources
 from pic.engine.declare.hooks import Hooks
 from pic.run import situation as situations
 from pic.run import stack_config
-from tests.support import engine
+from tests.support import driving, engine
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
 from tests.support.engine import ProgramRun
 from tests.support.programs import RunProgram
@@ -71,7 +71,9 @@ def test_a_warning_of_the_last_run_is_not_posted_again(api: Api, tmp_path: Path)
         def declare() -> None:
             hooks = Hooks()
             stack_resources.bind(situation, hooks)
-            stack_resources.declare(replace(situation, reported_warnings=reported), hooks)
+            stack_resources.declare(
+                replace(driving.final(situation), reported_warnings=reported), hooks
+            )
 
         return engine.run(declare)
 

@@ -9,6 +9,7 @@ from pic.cluster.listing import IDENTITY
 from pic.core.errors import ClusterError, RefusedError
 from pic.engine.drive import driver
 from pic.engine.outcome.events import Outcome
+from pic.engine.prepare.final_plan import Way, finalize
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
@@ -55,3 +56,14 @@ def situation_to_destroy(*hosts: str) -> Situation:
     settings = Settings(cluster_id=CLUSTER, acknowledge=driver.full_removal(situation).digest)
     config = StackConfig(settings, STACK, OURS, ())
     return replace(situation, config=config, transport=IdentityTransport())
+
+
+def final(situation, state=None):
+    """Return the final plan of `pic up`."""
+    return finalize(situation, state, Way.PIC)
+
+
+def up(engine, situation, tell, **options):
+    """Deploy as `pic up` does without a terminal."""
+    with engine.exclusive():
+        return driver.up(engine, final(situation, engine.find_state()), tell, **options)

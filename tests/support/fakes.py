@@ -4,6 +4,7 @@ import contextlib
 import io
 from collections.abc import Callable, Collection, Iterator, Sequence
 from concurrent.futures import Future
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -67,7 +68,10 @@ class FakeEngine(Engine):
         return self.stored_state.obstacles
 
     def find_state(self) -> StackState | None:
-        return self.state()
+        state = self.state()
+        if self.stored_outputs is None:
+            return None
+        return replace(state, outputs={**state.outputs, **self.stored_outputs})
 
     def state(self) -> StackState:
         self.log.append("state")

@@ -33,11 +33,6 @@ class StateEngine(Engine):
         self.exists = True
         self.stored: dict[str, object] = {}
 
-    def outputs(self) -> dict[str, object] | None:
-        if self.error:
-            raise EngineError(self.error)
-        return self.stored if self.exists else None
-
     def find_state(self) -> StackState | None:
         if self.error:
             raise EngineError(self.error)
@@ -45,5 +40,6 @@ class StateEngine(Engine):
             return None
         return StackState(
             {name: StateResource(urn(name), (space, name), {}) for space, name in self.keys},
+            self.stored,
             records={f"{host}/A": StateRecord("urn", host, "") for host in self.records},
         )

@@ -10,7 +10,8 @@ from pic.cluster import listing
 from pic.core import logs
 from pic.core.errors import SettingsError
 from pic.engine.outcome.events import Outcome, counts_as_text
-from pic.engine.prepare import final_plan, repair
+from pic.engine.prepare import repair
+from pic.engine.prepare.final_plan import Way, finalize
 from pic.run.situation import Situation
 
 
@@ -65,7 +66,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         )
         return code
     state.obstacles.refuse(stack)
-    situation = final_plan.complete(situation, state)
+    situation = finalize(situation, state, Way.PIC)
     outcome = driver.preview(engine, situation)
     code = reporting.deliver(comparison.review, options, environment)
     _say_if_agreed(options, situation, outcome)

@@ -106,7 +106,7 @@ def _stand_by() -> bool:
 
 def up(options: argparse.Namespace, environment: Mapping[str, str], record: Record) -> int:
     """Read, plan, guard, deploy and report; return the exit code."""
-    from pic.engine.prepare import last_run  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
+    from pic.engine.drive import idle_run  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
 
     engine, situation = deploying.read_and_plan(options, environment, everything=options.full)
     engine.obstacles().refuse(engine.stack)
@@ -114,7 +114,7 @@ def up(options: argparse.Namespace, environment: Mapping[str, str], record: Reco
     # Most scheduled runs end here: they have nothing to deploy and nothing to report.
     is_routine = not (options.full or options.wait or _needs_attention(situation))
     warn = partial(common.say, options)
-    if is_routine and (result := last_run.result_if_idle(engine, situation, warn)):
+    if is_routine and (result := idle_run.result_if_idle(engine, situation, warn)):
         record.situation, record.result = situation, result
         logs.end_progress()
         print(deploying.idle_line(sum(it.level is Level.WARNING for it in situation.plan.notices)))

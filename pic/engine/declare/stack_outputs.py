@@ -4,9 +4,7 @@ from collections.abc import Awaitable, Callable, Collection, Mapping
 
 import pulumi
 
-from pic.core.errors import EngineError
 from pic.engine.declare import scope
-from pic.engine.drive.engine import Engine
 from pic.engine.prepare import last_run, state_memory
 from pic.planning.changes import Changes
 from pic.report import event_texts, hosts_output
@@ -101,12 +99,3 @@ async def vouching(
         if failed != frozenset():
             export({DIGEST: ""})
     return failed
-
-
-def shown(engine: Engine, names: Collection[str] = BOOKKEEPING) -> Mapping[str, object]:
-    """Return the outputs that a preview or a refresh keeps as the last deployment stored them."""
-    try:
-        outputs = engine.outputs() or {}
-    except EngineError:
-        return {}
-    return {name: value for name, value in outputs.items() if name in names}

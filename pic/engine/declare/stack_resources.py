@@ -1,4 +1,4 @@
-"""Declares a situation to the engine: asks the guard, registers, and exports the outputs.
+"""Declares a final plan to the engine: registers its resources, and exports the outputs.
 
 `pulumi up` and `pic up` declare with the same functions, on the same stack and state. Nothing here
 reads the configuration or the command line, and all outputs leave through `Checks.export`.
@@ -25,6 +25,7 @@ from pic.engine.declare.hooks import EventShares, Hooks, event_shares
 from pic.engine.declare.registration import Order
 from pic.engine.outcome.events import UNREGISTERED
 from pic.engine.prepare import last_run, unread
+from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.names import BUCKET_TYPE
 from pic.model.notices import Level, Notice
 from pic.model.plan import RECORD_TYPE
@@ -35,7 +36,7 @@ from pic.report import text as text_report
 from pic.run import failing
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
-from pic.settings.parse import Settings, Unpublish
+from pic.settings.parse import Unpublish
 from pic.targets import registry as targets
 from pic.targets.base.hooks import Owners, RunContext
 from pic.targets.base.interface import Declarations
@@ -149,14 +150,13 @@ async def _register_alone(batch: Batch) -> None:
     await registration.register(batch)
 
 
-def begun(situation: Situation, warn: failing.Warn) -> Situation:
-    """Do `failing.begin` for a program, unless the guard will refuse its changes."""
-    is_refused = guard.refusals_of(situation.changes, situation.settings)
-    return situation if is_refused else failing.begin(situation, warn)
+def begun(final: FinalPlan, warn: failing.Warn) -> FinalPlan:
+    """Do `failing.begin` for a program, unless the guard refuses its changes."""
+    return final if final.refused else failing.begin(final, warn)
 
 
 def declare(
-    situation: Situation,
+    situation: FinalPlan,
     hooks: Hooks,
     checks: Checks = NO_CHECKS,
     shown: Mapping[str, object] = MappingProxyType({}),
@@ -186,12 +186,12 @@ def declare(
 
 
 def guarded(
-    situation: Situation, declared: Sequence[Declarations], hooks: Hooks, checks: Checks
+    situation: FinalPlan, declared: Sequence[Declarations], hooks: Hooks, checks: Checks
 ) -> list[Batch]:
-    """Show the notices, ask the guard, and then declare the providers; raises as `declare` does."""
-    settings, changes = situation.settings, situation.changes
+    """Show the notices and any refusal, and declare the providers; raises as `declare` does."""
+    settings = situation.settings
     _log_notices([*situation.config.remarks, *situation.plan.notices], checks)
-    _ask_guard(changes, settings, checks)
+    _stop_if_refused(situation, checks)
     shares = _event_shares(situation, _owners(situation))
     if settings.events and shares.message:
         checks.info(shares.message)
@@ -228,7 +228,7 @@ def _batch(
 
 
 async def register(
-    situation: Situation, batches: Sequence[Batch], hooks: Hooks, checks: Checks
+    situation: FinalPlan, batches: Sequence[Batch], hooks: Hooks, checks: Checks
 ) -> None:
     """Register what `guarded` has returned, and report on it."""
     order = _order(batches, situation.changes)
@@ -349,10 +349,10 @@ def _log_notices(notices: Sequence[Notice], checks: Checks) -> None:
         checks.warn(text_report.more_notices(len(ordered) - most))
 
 
-def _ask_guard(changes: Changes, settings: Settings, checks: Checks) -> None:
-    """Ask the guard. A preview only warns about what a real run would refuse."""
+def _stop_if_refused(final: FinalPlan, checks: Checks) -> None:
+    """Raise the guard's refusal. A preview only warns about what a real run would refuse."""
     try:
-        guard.check(changes, settings)
+        final.raise_refusal(guard.BY_PULUMI)
     except RefusedError as error:
         if not pulumi.runtime.is_dry_run():
             raise

@@ -13,13 +13,14 @@ from pic.engine.drive import bulk_deletion
 from pic.engine.drive.engine import Engine
 from pic.engine.drive.passes import Tell, counted, declaring, releasing
 from pic.engine.outcome.events import Outcome
-from pic.engine.prepare import final_plan, kept_resources, repair, unread
+from pic.engine.prepare import kept_resources, repair, unread
+from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.plan import Plan, Record
 from pic.model.register import Register, RegisterStatus
 from pic.planning import changes as comparing
 from pic.planning.changes import Changes
 from pic.planning.ownership import departures, twins
-from pic.run.situation import Situation, with_details
+from pic.run.situation import Situation, with_details, with_own_records
 from pic.settings.targets import capabilities
 from pic.targets.base import register
 
@@ -137,11 +138,10 @@ class Destruction:
         if not strays:
             return Outcome()
         self.tell(f"importing {counted(len(strays))} that the state does not have")
-        # Nothing is made here, so no host waits.
         # The digest has fixed whose hosts go, so the state must not make more of them ours.
-        situation = replace(
-            final_plan.complete(self.situation, state, remembers=False), withheld={}
-        )
+        situation = kept_resources.withhold(with_own_records(self.situation, state), state)
+        # Nothing is made here, so no host waits.
+        situation = replace(situation, withheld={})
         situation = with_details(situation, removal.removed)
         unread.refuse(situation.unread_targets, self.given_up)
         # What is deleted already must not come back.
@@ -162,4 +162,4 @@ class Destruction:
             plan=plan,
             changes=Changes(removal.stack, removal.cluster_id),
         )
-        return declaring(importing).run(self.engine.up)
+        return declaring(FinalPlan.of(importing, state)).run(self.engine.up)

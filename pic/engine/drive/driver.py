@@ -11,7 +11,7 @@ from pic.backend.state import StackState
 from pic.core.errors import EngineError
 from pic.core.json_values import Raw
 from pic.engine.declare import scope
-from pic.engine.drive import migration
+from pic.engine.drive import idle_run, migration
 from pic.engine.drive.destruction import Destruction, full_removal
 from pic.engine.drive.engine import Engine
 from pic.engine.drive.passes import (
@@ -22,8 +22,8 @@ from pic.engine.drive.passes import (
     result_of,
 )
 from pic.engine.outcome.events import DeployResult
-from pic.engine.prepare import final_plan, last_run, state_memory, unread
-from pic.engine.prepare.last_run import unchanged
+from pic.engine.prepare import last_run, unread
+from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.plan import Plan
 from pic.planning.guard import refusals as guard
 from pic.planning.guard.refusals import UP_AGAIN
@@ -32,14 +32,14 @@ from pic.run.situation import Situation
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT, short_name
 
-__all__ = ["UP_AGAIN", "destroy", "full_removal", "preview", "unchanged", "up"]
+__all__ = ["UP_AGAIN", "destroy", "full_removal", "preview", "up"]
 
 DESTROY_AGAIN = "pic destroy --acknowledge {}"
 
 
 def up(
     engine: Engine,
-    situation: Situation,
+    final: FinalPlan,
     tell: Tell,
     *,
     full: bool = False,
@@ -48,8 +48,8 @@ def up(
     """Make the cluster and the targets match the plan.
 
     Args:
-        engine: The engine of the stack.
-        situation: What the run has read.
+        engine: The engine of the stack. The caller holds `Engine.exclusive`.
+        final: The plan, made with the state as it is now.
         tell: Gets the progress.
         full: Whether the engine gets all resources, however few differ.
         warn: Gets each problem that does not fail the run. By default, `tell` gets those too.
@@ -57,43 +57,30 @@ def up(
     Raises:
         PicError: The guard refuses, the stack is locked, or the engine cannot do its work.
     """
-    warn = warn or tell
-    engine.obstacles().refuse(engine.stack)
-    guard.check(situation.changes, situation.settings, UP_AGAIN)
-    with engine.exclusive():
-        outputs = engine.outputs()
-        state, situation = _remembering(engine, situation, outputs)
-        full = full or last_run.is_due(situation, outputs or {})
-        if outputs is not None and not full and unchanged(situation, outputs):
-            return last_run.end_idle(situation, outputs, warn)
-        if outputs and scope.is_large(situation):
-            _ = engine.version
-        import_ahead()
-        if outputs is None:
-            engine.create()
-        # An interrupted first run leaves resources, but no outputs.
-        if state is None:
-            state = StackState() if outputs is None else engine.state()
-        state.obstacles.refuse(engine.stack)
-        state = migration.released(engine, situation, state, tell)
-        try:
-            # `_remembering` has merged the state already, for the check for changes.
-            complete = final_plan.complete(
-                situation, None if outputs is None else state, remembers=False, imports=True
-            )
-            guard.check(complete.changes, complete.settings, UP_AGAIN)
-            result = _recorded(Passes(engine, complete, tell, full), state, outputs or {})
-        finally:
-            _prune(engine, situation.settings, warn)
-        if state.pending and not result.failures and not result.error:
-            _drop_pending(engine, warn)
-        return result
+    warn, outputs = warn or tell, final.state.outputs
+    final.state.obstacles.refuse(engine.stack)
+    final.raise_refusal(UP_AGAIN)
+    full = full or last_run.is_due(final, outputs)
+    if not full and last_run.unchanged(final, outputs):
+        return idle_run.end_idle(final, outputs, warn)
+    if outputs and scope.is_large(final):
+        _ = engine.version
+    import_ahead()
+    if not final.has_state:
+        engine.create()
+    state = migration.released(engine, final, final.state, tell)
+    try:
+        result = _recorded(Passes(engine, final, tell, full), state, outputs)
+    finally:
+        _prune(engine, final.settings, warn)
+    if state.pending and not result.failures and not result.error:
+        _drop_pending(engine, warn)
+    return result
 
 
 def _recorded(passes: Passes, state: StackState, outputs: Raw) -> DeployResult:
     """Run the passes between the two updates of the record of writes."""
-    situation = replace(passes.situation, reported_warnings=last_run.reported_warnings(outputs))
-    situation = failing.begin(situation, failing.LOG, keeps_reasons=True)
+    situation = failing.begin(passes.situation, failing.LOG, keeps_reasons=True)
     full = passes.full or not situation.settings.full_hours
     result = replace(passes, situation=situation, full=full).run(state, outputs)
     # After an error, a host may only have been imported.
@@ -113,22 +100,6 @@ def _drop_pending(engine: Engine, warn: Tell) -> None:
             "pic could not clear the pending creations of a killed run from the state, and tries"
             f" again in the next run: {error}"
         )
-
-
-def _remembering(
-    engine: Engine, situation: Situation, outputs: Raw | None
-) -> tuple[StackState | None, Situation]:
-    """Read the state and plan again with it, if the register leaves a question open.
-
-    Raises:
-        RefusedError: The guard refuses what the state shows.
-    """
-    if outputs is None or not last_run.needs_state(situation, outputs):
-        return None, situation
-    state = engine.state()
-    complete = state_memory.with_state(situation, state, outputs)
-    guard.check(complete.changes, complete.settings, UP_AGAIN)
-    return state, complete
 
 
 def destroy(
@@ -176,7 +147,7 @@ def destroy(
             # A target that was given up has no hosts any more.
             snapshot = replace(situation.snapshot, unread={})
             destroyed = replace(situation, snapshot=snapshot, plan=Plan(), changes=removal)
-            last_run.write_back(destroyed, warn)
+            idle_run.write_back(destroyed, warn)
         return replace(result, unread_targets={})
 
 

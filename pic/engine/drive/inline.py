@@ -12,6 +12,7 @@ from pic.engine.declare.scope import Scope
 from pic.engine.declare.stack_resources import bind, declare, keep, release
 from pic.engine.drive.automation import PARALLEL
 from pic.engine.outcome.events import Outcome
+from pic.engine.prepare.final_plan import FinalPlan
 from pic.run.situation import Situation
 from pic.targets import registry as targets
 from pic.targets.base.interface import Declarations
@@ -57,7 +58,7 @@ class Program:
             raise
 
 
-def declaring(situation: Situation, only: Scope | None = None) -> Program:
+def declaring(situation: FinalPlan, only: Scope | None = None) -> Program:
     """Return the program that declares a plan, or only a part of it."""
 
     def body(hooks: Hooks) -> None:

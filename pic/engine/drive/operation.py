@@ -4,54 +4,20 @@ import contextlib
 import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import UTC, datetime, timedelta
-from pathlib import Path
-from typing import Protocol
+from datetime import UTC, datetime
 
 from pic.backend import (
     locks,
     run_records,
     stores,
 )
-from pic.backend.command import Command, CommandResult, checked
+from pic.backend.command import checked
 from pic.backend.run_records import Recording
-from pic.cluster.pinned import Pinned
 from pic.core import logs
 from pic.core.errors import EngineError, LockedError
 from pic.engine.drive import automation, private_kubeconfig
+from pic.engine.drive.stack import Stack
 from pic.engine.outcome.events import Outcome
-
-
-class Stack(Protocol):
-    """What an operation needs of an `Engine`, which describes these members."""
-
-    root: Path
-    stack: str
-    environment: Mapping[str, str]
-    on_progress: Callable[[Outcome], None]
-    command: Command
-    steal_after: timedelta | None
-    runtime_folder: Path
-    kubeconfig: Pinned | None
-    hosts: int
-    contexts: frozenset[str]
-
-    @property
-    def backend(self) -> str:
-        """The URL of the backend."""
-
-    @property
-    def key(self) -> str:
-        """What identifies the stack on this machine."""
-
-    def run_cli(self, *arguments: str) -> CommandResult:
-        """Run a command of the CLI for this stack."""
-
-    def check_whole(self, complaint: str) -> None:
-        """Raise an error if the CLI complains about the passphrase or a damaged state."""
-
-    def check_interrupted(self) -> None:
-        """Raise an error if a signal has stopped the CLI."""
 
 
 @dataclass

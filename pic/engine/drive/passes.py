@@ -19,6 +19,7 @@ from pic.engine.declare import scope
 from pic.engine.drive.engine import Engine
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.engine.prepare import kept_resources, last_run, repair
+from pic.engine.prepare.final_plan import FinalPlan
 from pic.model import plan as model
 from pic.model.plan import Plan
 from pic.planning.changes import Changes
@@ -43,7 +44,7 @@ class Passes:
     """
 
     engine: Engine
-    situation: Situation
+    situation: FinalPlan
     tell: Tell
     full: bool = False
     _since: str = ""
@@ -178,7 +179,7 @@ def _up_again(settings: Settings) -> str:
     return guard.UP_AGAIN.replace("{}", f"{first}{{}}")
 
 
-def preview(engine: Engine, situation: Situation) -> Outcome:
+def preview(engine: Engine, situation: FinalPlan) -> Outcome:
     """Ask the engine what it would do. This refuses nothing and changes nothing.
 
     Raises:
@@ -192,7 +193,7 @@ def counted(count: int) -> str:
     return "1 resource" if count == 1 else f"{count} resources"
 
 
-def declaring(situation: Situation, only: scope.Scope | None = None) -> "Program":
+def declaring(situation: FinalPlan, only: scope.Scope | None = None) -> "Program":
     """Return the program that declares a plan, or only a part of it."""
     from pic.engine.drive import inline  # noqa: PLC0415 - a fifth of a second, for Pulumi
 

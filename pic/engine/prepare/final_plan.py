@@ -1,77 +1,134 @@
-"""Completes a situation from the engine's state, for every way to run the engine.
+"""Makes the plan of a run final, with the state of its stack.
 
-`pic up`, `pic preview`, `pic destroy` and a plain `pulumi up` all call `complete` before they
-declare, so that they agree on what is ours and on what has to stay.
+`pic up`, `pic preview`, a plain `pulumi up` and the component all call `finalize`. The question at
+the terminal, the report and the engine take only its result, so they all see the same changes.
 """
 
 from collections.abc import Iterator
+from dataclasses import field, fields, replace
+from enum import Enum
+from typing import assert_never
 
 from pic.backend.state import StackState
-from pic.engine.prepare import (
-    forced_updates,
-    kept_resources,
-    last_run,
-    repair,
-    state_memory,
-    unread,
-)
+from pic.core.frozen import frozen
+from pic.engine.prepare import forced_updates, kept_resources, last_run, repair, state_memory
 from pic.model.plan import LiveResource
-from pic.planning.ownership import departures
+from pic.planning.guard import refusals as guard
+from pic.planning.ownership import registering
 from pic.run.situation import Situation, with_details, with_own_records
 
 
-def needs_state(situation: Situation) -> bool:
-    """Say whether the state may change what a run declares. Reading it takes time."""
-    changes, is_marked = situation.changes, repair.is_marked(situation.settings)
-    # Only the state proves a record without a marker whose address the register does not have.
-    is_unclear = any(
-        departures.is_unclear(record) or record.doubt or not (is_marked or record.ours)
-        for record in situation.snapshot.records or ()
-    )
-    return (
-        is_unclear
-        or bool(changes.going)
-        or any(it.removals for it in changes.parts)
-        or situation.lacks_hosts
-        or bool(unread.private_hosts(situation))
-        or last_run.needs_state(situation, {})
-        or forced_updates.needs_state(situation)
-        # A program does not have the outputs, which show that the register lacks a bucket.
-        or bool(changes.register)
-    )
+class Way(Enum):
+    """A way to run the engine.
+
+    PIC: pic drives it, and can add a pass that refreshes or imports.
+    PULUMI: Plain Pulumi runs pic's program once, after a refresh of everything.
+    COMPONENT: A user's program runs once, and has no hook before a deletion.
+    """
+
+    PIC = "pic"
+    PULUMI = "pulumi"
+    COMPONENT = "component"
 
 
-def complete(
-    situation: Situation,
-    state: StackState | None,
-    *,
-    remembers: bool = True,
-    refreshes: bool = False,
-    imports: bool = False,
-) -> Situation:
-    """Plan again with what only the state says is ours, and keep what must not be touched.
+@frozen
+class FinalPlan(Situation):
+    """A situation that includes what the state knows, and is not planned again.
 
-    The changes may differ afterwards, so the guard has to see them again.
+    Attributes:
+        state: The state that it was planned with; an empty one without `has_state`.
+        refused: What the sources ask for, if the guard refuses that as a whole.
+    """
+
+    state: StackState = field(default_factory=StackState, repr=False)
+    has_state: bool = False
+    refused: Situation | None = None
+
+    @classmethod
+    def of(cls, situation: Situation, state: StackState | None) -> "FinalPlan":
+        """Take a situation as it is. Besides `finalize`, only a destroy does that."""
+        values = {it.name: getattr(situation, it.name) for it in fields(Situation)}
+        return cls(**values, state=state or StackState(), has_state=state is not None)
+
+    @property
+    def requested(self) -> Situation:
+        """What a review shows: the changes that the sources ask for, refused or not."""
+        return self.refused or self
+
+    def is_based_on(self, state: StackState | None) -> bool:
+        """Say whether the state is still the one that this plan was made with."""
+        if state is None:
+            return not self.has_state
+        return self.has_state and state == self.state and state.inputs == self.state.inputs
+
+    def raise_refusal(self, command: str) -> None:
+        """Raise the guard's `RefusedError`, if there is one, with the command that lifts it."""
+        if self.refused:
+            guard.check(self.refused.changes, self.settings, command)
+
+
+def finalize(situation: Situation, state: StackState | None, way: Way) -> FinalPlan:
+    """Complete a plan from the state, and ask the guard about the result. This writes nothing.
 
     Args:
         situation: What the run has read and planned.
-        state: None if the stack has no state.
-        remembers: Whether the state stands in for a register that leaves a question open.
-        refreshes: As for `kept_resources.withhold`.
-        imports: Whether the run imports `repair.Strays`, for which it has to read them in full.
+        state: None if the stack does not exist yet, or if plain Pulumi's program cannot read it.
+        way: Who runs the engine.
 
     Raises:
-        RefusedError: The stack was renamed.
+        RefusedError: The stack was renamed, or its register cannot move.
     """
-    if remembers and state and last_run.needs_state(situation, state.outputs):
+    if state and last_run.register_has_gaps(situation, state.outputs):
         situation = state_memory.with_state(situation, state, state.outputs)
-    situation, state = with_own_records(situation, state), state or StackState()
-    strays = repair.strays(situation.changes, state) if imports else ()
+    requested = _fitted(situation, state, way)
+    final = FinalPlan.of(requested, state)
+    if guard.refusals_of(requested.changes, requested.settings):
+        return replace(final, refused=requested)
+    return final
+
+
+def _fitted(situation: Situation, state: StackState | None, way: Way) -> Situation:
+    """Fit a plan to the engine, which compares it with the state and not with what is live."""
+    if state is None and way is Way.PULUMI:
+        # A stack that runs a program exists. Its state is unread, which is not empty.
+        return situation
+    situation = with_own_records(situation, state)
+    state = state or StackState()
+    if situation.settings.migrates:
+        # The engine forgets the operator's objects before its first pass.
+        published = {name: it for name, it in state.resources.items() if it.published}
+        state = replace(state, resources=published)
     # This plans again, so it has to come before the steps that edit the plan.
+    strays = repair.strays(situation.changes, state)
     situation = with_details(situation, (*strays, *_may_lose_block(situation, state)))
     situation = forced_updates.with_locks(situation, state)
-    situation = kept_resources.withhold(situation, state, refreshes=refreshes)
-    return forced_updates.with_repairs(situation, state)
+    situation = kept_resources.withhold(situation, state, refreshes=way is Way.PULUMI)
+    situation = forced_updates.with_repairs(situation, state)
+    if way is not Way.PULUMI:
+        situation = replace(situation, reported_warnings=last_run.reported_warnings(state.outputs))
+    return _with_strays(situation, state, way)
+
+
+def _with_strays(situation: Situation, state: StackState, way: Way) -> Situation:
+    """Provide for what has to go, and which the engine cannot delete since the state lacks it."""
+    strays = repair.Strays.of(situation.changes, state, situation.settings)
+    if not strays:
+        return situation
+    match way:
+        case Way.PIC:
+            # A pass of its own imports them first.
+            return situation
+        case Way.COMPONENT:
+            # This run imports them, and the next one deletes them.
+            return replace(situation, plan=strays.imported_by(situation.plan, state))
+        case Way.PULUMI:
+            # They stay until `pic up` runs.
+            remarks = (*situation.config.remarks, *strays.notices())
+            stored = situation.memory.stored
+            plan = registering.with_records_left(situation.plan, stored, strays.records)
+            return replace(situation, config=replace(situation.config, remarks=remarks), plan=plan)
+        case _:
+            assert_never(way)
 
 
 def _may_lose_block(situation: Situation, state: StackState) -> Iterator[LiveResource]:

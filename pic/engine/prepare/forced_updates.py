@@ -17,12 +17,6 @@ from pic.run.situation import Situation
 from pic.targets import registry as targets
 
 
-def needs_state(situation: Situation) -> bool:
-    """Say whether a plan has a host that the functions below are about."""
-    is_updated = any(it.live.published for it in situation.changes.updated)
-    return is_updated or any(_locked(situation))
-
-
 def _locked(situation: Situation) -> Iterator[tuple[Resource, LiveResource]]:
     lives = {it.key: it for it in situation.snapshot.live if it.lock_ids and not it.policy.shared}
     for resource in situation.plan.resources:

@@ -1,25 +1,17 @@
-"""Compares a run with the last deployment, by the stack outputs alone.
+"""Compares a run with the last deployment, by the stack outputs alone."""
 
-Most scheduled runs have nothing to deploy. They end here, and load nothing that drives the engine.
-"""
-
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from datetime import timedelta
 
-from pic.cluster import write_backs
 from pic.core.json_values import Raw, integer, mapping, sequence, text
-from pic.engine.drive.engine import Engine
-from pic.engine.outcome.events import DeployResult
 from pic.model.plan import record_id
 from pic.model.register import (
     RegisterStatus,
     moment,
     timestamp,
 )
-from pic.planning.guard import refusals as guard
-from pic.planning.guard.refusals import UP_AGAIN
 from pic.planning.ownership.memory import OwnerKind
-from pic.run import failing, fingerprint
+from pic.run import fingerprint
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
 
@@ -27,32 +19,6 @@ from pic.settings.parse import Settings
 # full one was.
 SERIALS, SINCE = "register", "targetedSince"
 _DOUBTFUL = frozenset({OwnerKind.STRANGER, OwnerKind.FOREIGN})
-
-Tell = Callable[[str], None]
-
-
-def result_if_idle(engine: Engine, situation: Situation, tell: Tell) -> DeployResult | None:
-    """End a run for which the outputs show that it has nothing to deploy; None for any other.
-
-    Raises:
-        PicError: The guard refuses, the stack is locked, or the backend cannot be read.
-    """
-    outputs = None if situation.changes.needs_run else engine.prefetched_outputs()
-    if outputs is None or needs_state(situation, outputs) or is_due(situation, outputs):
-        return None
-    if not unchanged(situation, outputs):
-        return None
-    guard.check(situation.changes, situation.settings, UP_AGAIN)
-    with engine.exclusive():
-        return end_idle(situation, outputs, tell)
-
-
-def end_idle(situation: Situation, outputs: Raw, tell: Tell) -> DeployResult:
-    """Do the bookkeeping of a run that has nothing to deploy."""
-    write_back(situation, tell)
-    failing.end(situation, {}, (), failing.LOG, is_whole=True)
-    due = full_at(outputs.get(SINCE), situation.settings)
-    return DeployResult(situation.changes, None, situation.unread_targets, full_at=due)
 
 
 def unchanged(situation: Situation, outputs: Raw) -> bool:
@@ -73,8 +39,8 @@ def unchanged(situation: Situation, outputs: Raw) -> bool:
     return is_repaired and deployment == wanted
 
 
-def needs_state(situation: Situation, outputs: Raw) -> bool:
-    """Say whether the register leaves open what is ours, so that the state has to say it."""
+def register_has_gaps(situation: Situation, outputs: Raw) -> bool:
+    """Say whether the register is unread or stale, or lacks something that may be ours."""
     snapshot = situation.snapshot
     memory = situation.memory
     stored = memory.stored
@@ -113,13 +79,6 @@ def is_due(situation: Situation, outputs: Raw) -> bool:
     """Say whether targeted passes have gone unchecked for `pic:fullHours`."""
     due = full_at(outputs.get(SINCE), situation.settings)
     return bool(due) and moment(due) <= moment(situation.snapshot.now)
-
-
-def write_back(situation: Situation, tell: Tell) -> None:
-    """Repair what pic writes to Ingresses; in a deployment the program does that."""
-    removed = situation.changes.removed
-    if stale := write_backs.stale(situation.snapshot, situation.plan, situation.settings, removed):
-        write_backs.write(situation.transport, stale, tell)
 
 
 def reported_warnings(outputs: Raw) -> tuple[str, ...]:

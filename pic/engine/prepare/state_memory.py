@@ -1,7 +1,6 @@
 """Reads from the engine's state what the register does not say, and plans again with it.
 
-The state knows which objects the stack made, and it is where tenants cannot write. Reading it takes
-time, so pic reads it only where the register leaves a question open.
+The state knows which objects the stack made, and it is where tenants cannot write.
 """
 
 from collections.abc import Iterator, Mapping

@@ -67,7 +67,7 @@ def test_everything_else_changes_nothing(
 
     code, out, _ = run_pic(capsys, "up", NO_COLOR="1")
 
-    assert (code, out, engine.log) == (1, "", [])
+    assert (code, out, engine.log) == (1, "", ["state"])
     assert says(err.getvalue(), HOST, "pic up --yes")
 
 
@@ -234,6 +234,25 @@ def test_an_approval_does_not_cover_what_changes_while_the_question_is_open(
 
     assert run_pic(capsys, "up")[0] == 8
     assert [it.host for it in deployed[0].changes.held] == [OLD]
+
+
+def test_pic_plans_and_asks_again_if_another_run_deploys_during_the_question(
+    root, capsys, engines, api, monkeypatch
+):
+    engines(engine := FakeEngine(root, {}))
+    err = at_terminal(monkeypatch)
+
+    def deploy():
+        assert engine.log.count("exclusive") == engine.log.count("done")
+        engine.stored_outputs = {"digest": "of the other run"}
+        fill_cluster(api, [ingress("web", HOST, OLD)])
+
+    monkeypatch.setattr("sys.stdin", Hesitant(deploy))
+
+    assert run_pic(capsys, "up")[0] == 0
+    first, second, _ = err.getvalue().split("Deploy?")
+    assert (OLD in first, OLD in second) == (False, True)
+    assert [it for it in engine.log if it[0] == "up"] == [("up", {HOST: "", OLD: ""})]
 
 
 def test_many_held_changes_are_one_question(

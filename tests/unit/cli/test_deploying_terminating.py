@@ -85,7 +85,7 @@ def test_20_up_tells_what_is_still_being_deleted_when_it_has_nothing_to_do(
     engines(engine)
 
     assert prints(run_pic(capsys, "up"), 0, "HeldByFinalizer", f"prod/{NAME}", HOST, FINALIZER)
-    assert engine.log == ["exclusive", "outputs", "done"]
+    assert engine.log == ["exclusive", "state", "done"]
 
 
 def test_20_a_preview_declares_what_the_state_has_of_an_object_that_is_going(

@@ -8,11 +8,11 @@ import pytest
 
 from pic.backend import state as states
 from pic.engine.declare import scope, stack_outputs
-from pic.engine.drive import driver
 from pic.engine.outcome.events import Outcome, host_of
 from pic.model.plan import Resource
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
+from tests.support import driving
 from tests.support.deployed import CLUSTER, TYPE, URN, A, B, C, make_live, make_situation, wanted
 from tests.support.driving import ignore
 from tests.support.fakes import FakeEngine
@@ -64,9 +64,9 @@ def targets(situation: Situation, stored: dict[str, Any], *refreshed: str) -> li
 def test_the_engine_gets_what_is_created_changed_and_removed(tmp_path: Path) -> None:
     engine = engine_of(tmp_path, deployment())
 
-    result = driver.up(engine, planning(wanted(A, sso=True), wanted(C)), ignore)
+    result = driving.up(engine, planning(wanted(A, sso=True), wanted(C)), ignore)
 
-    assert engine.log[3:] == [("targets", A, B, C), ("up", {A: "", C: ""}), "done"]
+    assert engine.log[2:] == [("targets", A, B, C), ("up", {A: "", C: ""}), "done"]
     assert result.full_at == TOMORROW
 
 
@@ -116,10 +116,10 @@ def test_another_engine_and_the_setting_take_a_full_pass(
 ) -> None:
     engine = engine_of(tmp_path, deployment() | {"manifest": {"version": version}})
 
-    result = driver.up(engine, planning(wanted(A), full_hours=hours), ignore)
+    result = driving.up(engine, planning(wanted(A), full_hours=hours), ignore)
 
     everything = {it.host: "" for it in (wanted(A), *STANDING)}
-    assert (engine.log[3:], result.full_at) == ([("up", everything), "done"], "")
+    assert (engine.log[2:], result.full_at) == ([("up", everything), "done"], "")
 
 
 def test_a_full_pass_is_due_after_a_day_and_reports_what_it_did_not_expect(tmp_path: Path) -> None:
@@ -127,7 +127,7 @@ def test_a_full_pass_is_due_after_a_day_and_reports_what_it_did_not_expect(tmp_p
     recent = engine_of(tmp_path, deployment(targetedSince=NOW))
     old = engine_of(tmp_path, deployment(targetedSince="2026-11-27T12:00:00Z"), surprise)
 
-    early, due = (driver.up(engine, planning(*BEFORE), ignore) for engine in (recent, old))
+    early, due = (driving.up(engine, planning(*BEFORE), ignore) for engine in (recent, old))
 
     assert (early.outcome, early.full_at) == (None, TOMORROW)
     assert (due.unexpected, due.full_at) == ((B,), "")

@@ -17,6 +17,7 @@ from pic.engine.prepare import repair
 from pic.model.plan import LiveResource
 from pic.run import fingerprint
 from pic.settings.parse import Settings
+from tests.support import driving
 from tests.support import engine as mocks
 from tests.support.deployed import (
     CLUSTER,
@@ -42,11 +43,11 @@ def test_a_run_without_changes_starts_no_engine(tmp_path: Path) -> None:
     situation = unchanged_situation(A)
     engine = FakeEngine(tmp_path, outputs_of(situation))
 
-    result = driver.up(engine, situation, ignore)
+    result = driving.up(engine, situation, ignore)
 
     assert result == DeployResult(situation.changes)
     assert result.failures == ()
-    assert engine.log == ["exclusive", "outputs", "done"]
+    assert engine.log == ["exclusive", "state", "done"]
 
 
 def test_the_conditions_do_not_depend_on_the_order_of_a_setting() -> None:
@@ -76,9 +77,9 @@ def test_a_deployment_under_other_conditions_is_declared_again(
     situation = unchanged_situation(A)
     engine = FakeEngine(tmp_path, {**outputs_of(situation), **outputs}, make_state(wanted(A)))
 
-    assert driver.up(engine, situation, ignore) == DeployResult(situation.changes, DONE)
+    assert driving.up(engine, situation, ignore) == DeployResult(situation.changes, DONE)
     assert engine.log == [
-        *("exclusive", "outputs", "state"),
+        *("exclusive", "state"),
         *((operation, {A: ""}) for operation in passes),
         "done",
     ]
@@ -88,8 +89,8 @@ def test_a_new_stack_is_created_first(tmp_path: Path) -> None:
     situation, messages = make_situation((), (wanted(A), wanted(B))), list[str]()
     engine = FakeEngine(tmp_path, None)
 
-    assert driver.up(engine, situation, messages.append) == DeployResult(situation.changes, DONE)
-    assert engine.log == ["exclusive", "outputs", "create", ("up", {A: "", B: ""}), "done"]
+    assert driving.up(engine, situation, messages.append) == DeployResult(situation.changes, DONE)
+    assert engine.log == ["exclusive", "state", "create", ("up", {A: "", B: ""}), "done"]
     assert messages == ["deploying"]
 
 
@@ -99,10 +100,10 @@ def test_an_interrupted_first_run_leaves_resources_but_no_outputs(
     situation = make_situation((), (wanted(A),))
     engine = FakeEngine(tmp_path, {}, make_state(wanted(A)))
 
-    driver.up(engine, situation, ignore)
+    driving.up(engine, situation, ignore)
 
     assert engine.log == [
-        *("exclusive", "outputs", "state"),
+        *("exclusive", "state"),
         ("refresh", urn(A)),
         ("up", {A: ""}),
         "done",
@@ -121,8 +122,8 @@ def test_only_objects_that_others_changed_or_deleted_are_refreshed(tmp_path: Pat
     )
     messages: list[str] = []
 
-    assert driver.up(engine, situation, messages.append) == DeployResult(situation.changes, DONE)
-    assert engine.log[3:5] == [("refresh", urn(A), urn(C)), ("up", {A: "", B: "", C: ""})]
+    assert driving.up(engine, situation, messages.append) == DeployResult(situation.changes, DONE)
+    assert engine.log[2:4] == [("refresh", urn(A), urn(C)), ("up", {A: "", B: "", C: ""})]
     assert says(messages, 2)
 
 
@@ -130,11 +131,11 @@ def test_a_failed_refresh_ends_the_run(tmp_path: Path) -> None:
     situation = make_situation((edited(A),), (wanted(A),))
     engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)), FAILED_OUTCOME)
 
-    result = driver.up(engine, situation, ignore)
+    result = driving.up(engine, situation, ignore)
 
     assert result == DeployResult(situation.changes, FAILED_OUTCOME)
     assert [it.host for it in result.failures] == [A]
-    assert engine.log[3:] == [("refresh", urn(A)), "done"]
+    assert engine.log[2:] == [("refresh", urn(A)), "done"]
 
 
 class HookRecorder(FakeEngine):
@@ -156,9 +157,9 @@ def test_a_large_import_posts_no_events(tmp_path: Path, count: int, hooks: list[
     situation = unchanged_situation(*(f"h{at}.example.com" for at in range(count)))
     engine = HookRecorder(tmp_path, None)
 
-    driver.up(engine, situation, ignore)
+    driving.up(engine, situation, ignore)
 
-    assert engine.log == ["exclusive", "outputs", "create", *hooks, "done"]
+    assert engine.log == ["exclusive", "state", "create", *hooks, "done"]
 
 
 def test_a_second_digest_is_acknowledged_next_to_the_first(tmp_path: Path) -> None:
@@ -168,24 +169,24 @@ def test_a_second_digest_is_acknowledged_next_to_the_first(tmp_path: Path) -> No
     stale = {**outputs_of(situation), "deployed": {"pic": "0.0.1"}}
     engine = FakeEngine(tmp_path, stale, make_state(wanted(A)), replacing(A))
 
-    error = refusal(lambda: driver.up(engine, situation, ignore))
+    error = refusal(lambda: driving.up(engine, situation, ignore))
 
     assert f"pic up --acknowledge {first},{error.digest}" in str(error)
     both = replace(STRICT, acknowledge=f"{first},{error.digest}")
     engine = FakeEngine(tmp_path, stale, make_state(wanted(A)), replacing(A))
-    result = driver.up(engine, make_situation(live, (wanted(A), wanted(B)), both), ignore)
+    result = driving.up(engine, make_situation(live, (wanted(A), wanted(B)), both), ignore)
     assert result.outcome == DONE
 
 
-def test_a_refusal_comes_before_any_use_of_the_engine(tmp_path: Path) -> None:
+def test_a_refusal_comes_before_any_pass_of_the_engine(tmp_path: Path) -> None:
     situation = make_situation((make_live(wanted(A)),), ())
     changes = replace(situation.changes, no_host_survives=True)
     situation = replace(situation, changes=changes)
     engine = FakeEngine(tmp_path, outputs_of(situation))
 
-    error = refusal(lambda: driver.up(engine, situation, ignore))
+    error = refusal(lambda: driving.up(engine, situation, ignore))
 
-    assert (error.digest, engine.log) == (situation.changes.digest, [])
+    assert (error.digest, engine.log) == (situation.changes.digest, ["exclusive", "state"])
     assert f"pic up --acknowledge {situation.changes.digest}" in str(error)
 
 
@@ -201,7 +202,7 @@ def test_a_run_in_which_the_engine_would_do_more_than_the_plan_is_refused(tmp_pa
     now = fingerprint.conditions(situation)["plugin"]
     messages: list[str] = []
 
-    error = refusal(lambda: driver.up(engine, situation, messages.append))
+    error = refusal(lambda: driving.up(engine, situation, messages.append))
 
     digest = replace(situation.changes, removed=(make_live(wanted(A)),)).digest
     plugin = {re.escape(str(now)): "<plugin>"}
@@ -209,13 +210,13 @@ def test_a_run_in_which_the_engine_would_do_more_than_the_plan_is_refused(tmp_pa
     assert says(error, *facts, f"pic up --acknowledge {digest}", varying=plugin)
     assert error.digest == digest
     assert says(messages, "4.0", now, varying=plugin)
-    assert engine.log[3:] == [("preview", {A: "", B: ""})]
+    assert engine.log[2:] == [("preview", {A: "", B: ""})]
 
     situation = unchanged_situation(A, B, settings=replace(STRICT, acknowledge=digest))
     engine = FakeEngine(
         tmp_path, outputs_of(situation, plugin="4.0"), make_state(wanted(A)), replacing(A)
     )
-    assert driver.up(engine, situation, ignore) == DeployResult(situation.changes, DONE)
+    assert driving.up(engine, situation, ignore) == DeployResult(situation.changes, DONE)
 
 
 @pytest.mark.parametrize(
@@ -229,8 +230,8 @@ def test_a_run_in_which_the_engine_would_do_little_more_than_the_plan_continues(
         tmp_path, outputs_of(situation, plugin="4.0"), make_state(wanted(A), wanted(B)), outcome
     )
 
-    assert driver.up(engine, situation, ignore) == DeployResult(situation.changes, DONE)
-    assert engine.log[3:] == [("preview", {A: ""}), ("up", {A: ""}), "done"]
+    assert driving.up(engine, situation, ignore) == DeployResult(situation.changes, DONE)
+    assert engine.log[2:] == [("preview", {A: ""}), ("up", {A: ""}), "done"]
 
 
 def test_an_object_that_the_state_does_not_have_is_imported_before_its_deletion(
@@ -242,8 +243,8 @@ def test_an_object_that_the_state_does_not_have_is_imported_before_its_deletion(
         list[str](),
     )
 
-    assert driver.up(engine, situation, messages.append) == DeployResult(situation.changes, DONE)
-    assert engine.log[3:] == [("up", {A: "", B: "prod/pic-b"}), ("up", {A: ""}), "done"]
+    assert driving.up(engine, situation, messages.append) == DeployResult(situation.changes, DONE)
+    assert engine.log[2:] == [("up", {A: "", B: "prod/pic-b"}), ("up", {A: ""}), "done"]
     assert says(messages, 1)
 
 
@@ -251,15 +252,15 @@ def test_a_failed_import_ends_the_run(tmp_path: Path) -> None:
     situation = make_situation((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),))
     engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)), FAILED_OUTCOME)
 
-    assert driver.up(engine, situation, ignore) == DeployResult(situation.changes, FAILED_OUTCOME)
-    assert engine.log[3:] == [("up", {A: "", B: "prod/pic-b"}), "done"]
+    assert driving.up(engine, situation, ignore) == DeployResult(situation.changes, FAILED_OUTCOME)
+    assert engine.log[2:] == [("up", {A: "", B: "prod/pic-b"}), "done"]
 
 
 def test_a_preview_refuses_nothing_and_warns(tmp_path: Path) -> None:
     situation = make_situation((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),), STRICT)
     engine = FakeEngine(tmp_path, {})
 
-    assert driver.preview(engine, situation) == DONE
+    assert driver.preview(engine, driving.final(situation)) == DONE
     assert engine.log == [("preview", {A: ""})]
 
 
@@ -271,7 +272,7 @@ def test_a_removal_of_a_planned_object_is_unplanned() -> None:
     ) == (make_live(wanted(A)),)
 
 
-@pytest.mark.parametrize("action", [driver.up, driver.destroy])
+@pytest.mark.parametrize("action", [driving.up, driver.destroy])
 def test_every_run_prunes_the_history(tmp_path: Path, action: Callable[..., DeployResult]) -> None:
     folder = tmp_path / ".pulumi" / "history" / "pic" / "prod"
     for moment in (1, 2, 3):

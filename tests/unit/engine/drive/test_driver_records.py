@@ -22,6 +22,7 @@ from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.targets.registry import build_plan
+from tests.support import driving
 from tests.support.deployed import CLUSTER, OURS, STACK, A, B
 from tests.support.driving import IdentityTransport, ignore
 from tests.support.fakes import DONE, FakeEngine, outputs_of
@@ -98,7 +99,7 @@ def test_a_record_that_an_interrupted_run_left_is_imported_and_then_deleted(tmp_
     situation, messages = make_situation((own_record(A), own_record(B)), A), list[str]()
     engine = make_engine(tmp_path, situation, make_state(A))
 
-    assert driver.up(engine, situation, messages.append) == DeployResult(situation.changes, DONE)
+    assert driving.up(engine, situation, messages.append) == DeployResult(situation.changes, DONE)
     assert steps(engine) == [
         ("up", {f"{A}/A": f"{A}/A", f"{B}/A": f"{B}/A"}),
         ("up", {f"{A}/A": f"{A}/A"}),
@@ -111,7 +112,7 @@ def test_without_markers_no_record_is_imported_for_deletion(tmp_path: Path) -> N
     situation = make_situation((own_record(A), own_record(B)), A, settings=settings)
     engine = make_engine(tmp_path, situation, make_state(A))
 
-    driver.up(engine, situation, ignore)
+    driving.up(engine, situation, ignore)
 
     assert steps(engine) == [("up", {f"{A}/A": f"{A}/A"})]
 
@@ -135,7 +136,7 @@ def test_without_markers_the_records_of_the_state_are_ours(tmp_path: Path) -> No
     situation = unmarked(A, wanted=A, settings=replace(SETTINGS, pihole_api=PiholeApi.DNS_LOCAL))
     engine = make_engine(tmp_path, situation, make_state(A))
 
-    driver.up(engine, situation, ignore)
+    driving.up(engine, situation, ignore)
 
     assert (situation.plan.records, steps(engine)) == ((), [("up", {f"{A}/A": f"{A}/A"})])
 
@@ -145,7 +146,7 @@ def test_without_markers_the_guard_holds_the_records_of_the_state(tmp_path: Path
     situation = unmarked(A, B, wanted=A, settings=strict)
     engine = make_engine(tmp_path, situation, make_state(A, B))
 
-    result = driver.up(engine, situation, ignore)
+    result = driving.up(engine, situation, ignore)
 
     assert [(held.host, held.verdict) for held in result.changes.held] == [
         (f"{B}/A", Verdict.REMOVED)
@@ -159,7 +160,7 @@ def test_without_markers_no_run_removes_every_record_of_the_state(tmp_path: Path
     engine = make_engine(tmp_path, situation, make_state(A, B))
 
     with pytest.raises(RefusedError) as caught:
-        driver.up(engine, situation, ignore)
+        driving.up(engine, situation, ignore)
     assert says(caught.value, 2, A, B)
     assert steps(engine) == []
 
@@ -169,7 +170,7 @@ def test_24_without_a_state_an_annotated_record_is_imported_as_it_is(tmp_path: P
     situation = unmarked(A, wanted=A, settings=local, legacy=True)
     engine = FakeEngine(tmp_path, None, make_state())
 
-    driver.up(engine, situation, ignore)
+    driving.up(engine, situation, ignore)
 
     assert steps(engine) == [("up", {f"{A}/A": f"{A}/A"})]
 
@@ -179,7 +180,7 @@ def test_24_with_a_state_an_annotation_counts_no_more(tmp_path: Path) -> None:
     situation = unmarked(A, wanted=A, settings=local, legacy=True)
     engine = make_engine(tmp_path, situation, make_state())
 
-    driver.up(engine, situation, ignore)
+    driving.up(engine, situation, ignore)
 
     assert steps(engine) == [("up", {})]
 
@@ -190,7 +191,7 @@ def test_24_a_new_stack_neither_imports_nor_deletes_records_of_an_earlier_versio
     situation = unmarked(A, B, wanted=A, legacy=True)
     engine = make_engine(tmp_path, situation, make_state())
 
-    driver.up(engine, situation, ignore)
+    driving.up(engine, situation, ignore)
 
     assert (situation.plan.records[0].host, steps(engine)) == (A, [("up", {})])
 
@@ -199,7 +200,7 @@ def test_24_the_records_of_an_earlier_version_in_the_state_stay_ours(tmp_path: P
     situation = unmarked(A, B, wanted=A, legacy=True)
     engine = make_engine(tmp_path, situation, make_state(A, B))
 
-    result = driver.up(engine, situation, ignore)
+    result = driving.up(engine, situation, ignore)
 
     assert [live.host for live in result.changes.records.removed] == [B]
     assert steps(engine) == [("up", {f"{A}/A": f"{A}/A"})]
@@ -211,7 +212,7 @@ def test_24_the_guard_holds_the_records_of_an_earlier_version_in_the_state(
     strict = replace(SETTINGS, max_removals=0, max_removal_ratio=0)
     situation = unmarked(A, B, wanted=A, settings=strict, legacy=True)
 
-    result = driver.up(make_engine(tmp_path, situation, make_state(A, B)), situation, ignore)
+    result = driving.up(make_engine(tmp_path, situation, make_state(A, B)), situation, ignore)
 
     assert [(held.host, held.verdict) for held in result.changes.held] == [
         (f"{B}/A", Verdict.REMOVED)
@@ -231,7 +232,7 @@ def test_a_record_that_others_deleted_is_refreshed(tmp_path: Path) -> None:
     situation = make_situation((), A)
     engine = make_engine(tmp_path, situation, make_state(A))
 
-    driver.up(engine, situation, ignore)
+    driving.up(engine, situation, ignore)
 
     assert steps(engine) == [("refresh", f"urn::{RECORD_TYPE}::{A}/A"), ("up", {f"{A}/A": ""})]
 
@@ -252,7 +253,7 @@ def test_records_move_to_another_pihole_in_two_passes(tmp_path: Path) -> None:
         Outcome({"create": ["two"]}),
     )
 
-    result = driver.up(engine, situation, ignore)
+    result = driving.up(engine, situation, ignore)
 
     declared = {f"{A}/A": ""}
     assert steps(engine) == [
@@ -269,7 +270,7 @@ def test_a_failure_of_another_pihole_ends_the_run(tmp_path: Path, passes: int) -
     failed = Outcome(failed_urns=["urn::x"])
     engine, situation = moved_pihole(tmp_path, *[Outcome()] * (passes - 1), failed)
 
-    assert driver.up(engine, situation, ignore).outcome == failed
+    assert driving.up(engine, situation, ignore).outcome == failed
     assert len(steps(engine)) == passes + 1
 
 
@@ -277,7 +278,7 @@ def test_without_changes_only_the_annotations_are_repaired(tmp_path: Path) -> No
     situation = make_situation((own_record(A),), A, managed="old.example.com")
     engine = FakeEngine(tmp_path, outputs_of(situation))
 
-    result = driver.up(engine, situation, ignore)
+    result = driving.up(engine, situation, ignore)
 
     assert (result, result.all_failures) == (DeployResult(situation.changes), ())
     assert (steps(engine), written_annotations(situation)) == ([], [{MANAGED_HOSTS: A}])
@@ -297,7 +298,7 @@ def test_a_pihole_that_does_not_answer_is_in_the_result(tmp_path: Path, same: bo
         else make_engine(tmp_path, situation, make_state(A))
     )
 
-    result = driver.up(engine, situation, ignore)
+    result = driving.up(engine, situation, ignore)
 
     assert result == DeployResult(situation.changes, None if same else DONE, {"pihole": NO_ANSWER})
     assert (result.failures, result.all_failures) == (

@@ -11,7 +11,7 @@ from pic.model.ingress import Owner
 from pic.model.plan import LiveRecord, Record
 from pic.planning.changes import Changes, Move, RecordChanges, RecordUpdate, Update
 from pic.targets.base.hooks import RunContext
-from tests.support import engine
+from tests.support import driving, engine
 from tests.support.deployed import OURS, A, B, C, make_live, make_situation, make_state, urn, wanted
 from tests.support.driving import FAILED_OUTCOME, ignore, situation_to_destroy
 from tests.support.events import failure_event, message_event
@@ -27,7 +27,7 @@ def run_with_stray(root: Path, *outcomes: Outcome, kind: type[FakeEngine]) -> De
     """Deploy where C is new, and an interrupted run has left B."""
     situation = make_situation((make_live(wanted(A)), make_live(wanted(B))), (wanted(A), wanted(C)))
     made = kind(root, outputs_of(situation), make_state(wanted(A)), *outcomes)
-    return driver.up(made, situation, ignore)
+    return driving.up(made, situation, ignore)
 
 
 def test_25_the_result_has_what_an_adopting_pass_and_the_deployment_did(tmp_path: Path) -> None:

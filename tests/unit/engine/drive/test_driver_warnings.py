@@ -5,13 +5,13 @@ from pathlib import Path
 from typing import Any
 
 from pic.engine.declare.hooks import Hooks
-from pic.engine.drive import driver
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan
 from pic.report import event_texts
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
+from tests.support import driving
 from tests.support import engine as mocks
 from tests.support.deployed import CLUSTER, A, UnusedTransport, make_state, wanted
 from tests.support.driving import ignore
@@ -53,9 +53,9 @@ def test_a_new_warning_alone_is_posted_and_stored_in_the_outputs(tmp_path: Path)
     outputs = {**outputs_of(before), "told": event_texts.digests(before.warnings)}
     engine = FakeEngine(tmp_path, outputs, make_state(wanted(A)))
 
-    driver.up(engine, after, ignore)
+    driving.up(engine, after, ignore)
 
-    assert engine.log == ["exclusive", "outputs", "state", ("up", {A: ""}), "done"]
+    assert engine.log == ["exclusive", "state", ("up", {A: ""}), "done"]
     assert api.messages == ["two"]
 
 
@@ -65,9 +65,9 @@ def test_reported_warnings_need_no_engine(tmp_path: Path) -> None:
         tmp_path, {**outputs_of(situation), "told": event_texts.digests(situation.warnings)}
     )
 
-    driver.up(engine, situation, ignore)
+    driving.up(engine, situation, ignore)
 
-    assert engine.log == ["exclusive", "outputs", "done"]
+    assert engine.log == ["exclusive", "state", "done"]
 
 
 def test_with_events_off_a_warning_needs_no_engine(tmp_path: Path) -> None:
@@ -75,9 +75,9 @@ def test_with_events_off_a_warning_needs_no_engine(tmp_path: Path) -> None:
     situation = warned(EventRecorder(), "one", settings=quiet)
     engine = FakeEngine(tmp_path, outputs_of(situation))
 
-    driver.up(engine, situation, ignore)
+    driving.up(engine, situation, ignore)
 
-    assert engine.log == ["exclusive", "outputs", "done"]
+    assert engine.log == ["exclusive", "state", "done"]
 
 
 def test_hooks_without_a_context_post_nothing() -> None:

@@ -10,6 +10,7 @@ from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Resource
 from pic.targets.base.interface import Declaration
+from tests.support import driving
 from tests.support.deployed import A, B, C, make_live, make_situation, make_state, wanted
 from tests.support.driving import ignore
 from tests.support.fakes import DONE, FakeEngine, outputs_of
@@ -42,7 +43,7 @@ def test_23_a_host_whose_object_is_going_stays_declared_as_it_was(tmp_path: Path
         kept={"pangolin": [kept(wanted(A))]},
     )
     engine = FakeEngine(tmp_path, outputs_of(situation), state)
-    result = driver.up(engine, situation, ignore)
+    result = driving.up(engine, situation, ignore)
     [failure] = result.failures
     assert (failure.host, failure.target, result.all_failures) == (A, "pangolin", (failure,))
     assert says(failure.message, *WAITS)
@@ -60,7 +61,7 @@ def test_20_an_object_that_nothing_asks_for_stays_declared_and_fails_nothing(
     assert kept_resources.withhold(situation, state) == replace(
         situation, kept={"pangolin": [kept(wanted(A))]}
     )
-    assert driver.up(engine, situation, ignore).failures == ()
+    assert driving.up(engine, situation, ignore).failures == ()
 
 
 def test_20_an_object_that_the_state_does_not_have_is_not_declared() -> None:
@@ -112,7 +113,7 @@ def test_09_an_object_with_other_labels_stays_declared_and_fails_no_run(tmp_path
         config=replace(situation.config, remarks=(notice,)),
         kept={"pangolin": [kept(wanted(A)), kept(wanted(C))]},
     )
-    assert driver.up(FakeEngine(tmp_path, {}, state), situation, ignore).failures == ()
+    assert driving.up(FakeEngine(tmp_path, {}, state), situation, ignore).failures == ()
 
 
 def test_09_an_object_with_other_labels_is_not_kept_for_a_host_that_is_planned() -> None:

@@ -63,11 +63,11 @@ def ours(host: str, *, managed: bool = True) -> LiveResource:
 def test_the_state_is_read_where_the_register_is_not_the_one_that_was_written_last(
     registers: dict[str, Register] | None, outputs: dict[str, int], *, needed: bool
 ) -> None:
-    assert last_run.needs_state(situation(registers), {"register": outputs}) is needed
+    assert last_run.register_has_gaps(situation(registers), {"register": outputs}) is needed
 
 
 def test_without_a_register_the_state_is_not_read_for_nothing() -> None:
-    assert not last_run.needs_state(situation(None, settings=Settings()), {})
+    assert not last_run.register_has_gaps(situation(None, settings=Settings()), {})
 
 
 @pytest.mark.parametrize(
@@ -84,7 +84,7 @@ def test_without_a_register_the_state_is_not_read_for_nothing() -> None:
 def test_the_state_is_read_for_an_object_that_pic_wrote_and_does_not_remember(
     live: LiveResource, *, needed: bool
 ) -> None:
-    assert last_run.needs_state(situation({STACK: KNOWN}, live), {}) is needed
+    assert last_run.register_has_gaps(situation({STACK: KNOWN}, live), {}) is needed
 
 
 def test_the_outputs_have_the_serial_of_each_bucket() -> None:
@@ -128,7 +128,7 @@ def test_an_object_that_the_state_knows_is_ours_although_the_register_does_not_h
 
     after = state_memory.with_state(before, state, {})
 
-    assert last_run.needs_state(before, {})
+    assert last_run.register_has_gaps(before, {})
     assert [live.host for live in after.changes.removed] == [B]
 
 

@@ -14,7 +14,7 @@ from pic.engine import drift
 from pic.engine.declare import stack_outputs
 from pic.engine.drive import driver, inline
 from pic.engine.outcome.events import Outcome
-from pic.engine.prepare import final_plan, kept_resources, last_run, repair, state_memory
+from pic.engine.prepare import kept_resources, last_run, repair, state_memory
 from pic.model.notices import Reason
 from pic.model.plan import PUBLIC_TYPE, LiveResource
 from pic.model.published import Published
@@ -24,6 +24,7 @@ from pic.run import fingerprint
 from pic.run.situation import Situation, with_details
 from pic.targets.pangolin_api import state as public_state
 from pic.targets.pangolin_api.target import PangolinApi
+from tests.support import driving
 from tests.support import engine as mocks
 from tests.support.api import ingress
 from tests.support.fakes import FakeEngine
@@ -87,7 +88,7 @@ def test_a_lost_register_is_completed_from_the_state(publisher: Publisher) -> No
     publisher.ingresses(ingress("late", HOST, namespace="team"), older)
     situation = publisher.situation()
 
-    assert last_run.needs_state(situation, {})
+    assert last_run.register_has_gaps(situation, {})
     complete = state_memory.with_state(situation, state, {})
 
     assert [it.namespace for it in situation.plan.resources] == ["team"]
@@ -207,8 +208,7 @@ def test_hosts_are_kept_as_the_state_has_them_while_pangolin_does_not_answer(
     publisher.server.die("a test")
     silent = publisher.situation()
 
-    assert final_plan.needs_state(silent)
-    kept = final_plan.complete(silent, state).kept
+    kept = driving.final(silent, state).kept
 
     assert {name: [it.name for it in declared] for name, declared in kept.items()} == {
         "pangolin-api": [HOST]
@@ -217,8 +217,8 @@ def test_hosts_are_kept_as_the_state_has_them_while_pangolin_does_not_answer(
     for stored in (last, {}):
         withheld = kept_resources.withhold(silent, replace(state, outputs=stored))
         assert stack_outputs.hosts(withheld, ()) == stored
-    assert driver.unchanged(silent, outputs)
-    assert not driver.unchanged(silent, {**outputs, "deployed": {}})
+    assert last_run.unchanged(silent, outputs)
+    assert not last_run.unchanged(silent, {**outputs, "deployed": {}})
 
 
 def test_a_deep_read_counts_only_once_its_run_has_ended(publisher: Publisher) -> None:
@@ -226,8 +226,8 @@ def test_a_deep_read_counts_only_once_its_run_has_ended(publisher: Publisher) ->
     situation = publisher.situation()
     outputs = stack_outputs.of(situation)
 
-    assert driver.unchanged(situation, outputs)
-    assert not driver.unchanged(situation, outputs | {"deepRead": "2020-01-01T00:00:00Z"})
+    assert last_run.unchanged(situation, outputs)
+    assert not last_run.unchanged(situation, outputs | {"deepRead": "2020-01-01T00:00:00Z"})
 
 
 def test_a_resource_with_another_marker_is_left_alone(publisher: Publisher) -> None:
@@ -272,7 +272,7 @@ def test_a_run_reads_a_stray_whole_before_it_imports_it(publisher: Publisher) ->
     publisher.ingresses(ingress("web", HOST))
     engine = FakeEngine(publisher.folder, None)
 
-    driver.up(engine, publisher.situation(), lambda _: None)
+    driving.up(engine, publisher.situation(), lambda _: None)
 
     passes = [entry[1] for entry in engine.log if isinstance(entry, tuple)]
     assert [it.get(OTHER) for it in passes] == [str(publisher.id_of(OTHER)), None]
@@ -291,7 +291,7 @@ def test_a_destruction_that_cannot_read_a_stray_starts_no_pass(publisher: Publis
 
 
 def test_a_run_in_which_a_host_fails_leaves_no_digest(publisher: Publisher) -> None:
-    program = inline.declaring(publisher.situation())
+    program = inline.declaring(driving.final(publisher.situation()))
 
     assert mocks.run(program).outputs["digest"]
     assert mocks.run(program, faults=mocks.Faults(fails=HOST)).outputs["digest"] == ""

@@ -11,7 +11,7 @@ from pic.core.errors import PangolinError, TargetError
 from pic.engine import drift
 from pic.engine.declare import revocations, scope
 from pic.engine.outcome.events import Outcome
-from pic.engine.prepare import final_plan, kept_resources, repair, unread
+from pic.engine.prepare import kept_resources, repair, unread
 from pic.model.plan import PUBLIC_TYPE
 from pic.pangolin_api import plugin
 from pic.planning.changes import Update
@@ -19,7 +19,7 @@ from pic.run.situation import with_details
 from pic.targets.pangolin_api import declaration
 from pic.targets.pangolin_api.client import private
 from pic.targets.pangolin_api.provider import operations, resource
-from tests.support import secrets
+from tests.support import driving, secrets
 from tests.support.api import ingress
 from tests.support.pangolin_client import raising
 from tests.support.publishing import HOST, publishing, settings_for
@@ -112,9 +112,8 @@ def test_private_hosts_stay_as_the_state_has_them_while_their_list_is_forbidden(
     publisher.server.forbid(private.LIST)
     publisher.ingresses(*asked, ingress("shop", OTHER))
     situation = publisher.situation()
-    assert final_plan.needs_state(situation)
 
-    complete = final_plan.complete(situation, state)
+    complete = driving.final(situation, state)
 
     (hosts,) = (it.resources for it in scope.declarations(complete) if it.token == PUBLIC_TYPE)
     assert [(it.name, it.inputs) for it in hosts] == [
@@ -132,7 +131,7 @@ def test_what_a_take_over_has_only_imported_is_forgotten_without_a_word(publishe
     imported = replace(state.resources[HOST], unclaimed=True)
     state = replace(state, resources={**state.resources, HOST: imported})
 
-    complete = final_plan.complete(publisher.situation(), state)
+    complete = driving.final(publisher.situation(), state)
 
     assert (dict(complete.kept), complete.config.remarks) == ({}, ())
     assert kept_resources.untaken(complete, state) == [URN + HOST]
@@ -178,7 +177,7 @@ def test_a_component_does_not_replace_a_private_host_that_it_cannot_list(publish
     child = {"urn": f"{URN}public/{HOST}", "type": PUBLIC_TYPE, "replacementTrigger": "0"}
     past = Past("urn", children=[{**child, "inputs": state.resources[HOST].inputs}], state=state)
     publisher.server.forbid(private.LIST)
-    situation = final_plan.complete(publisher.situation(), state)
+    situation = driving.final(publisher.situation(), state)
 
     declared = repairing.counted(scope.declarations(situation), situation, past)
 
@@ -193,7 +192,7 @@ def test_a_repair_moves_a_resource_back_to_its_host_without_a_refresh(publisher)
     moved = {"subdomain": "store", "domainId": publisher.server.domain_id}
     publisher.server.ask("POST", f"/resource/{last.published}", moved)
 
-    (declared,) = scope.declarations(final_plan.complete(situation, state))[-1].resources
+    (declared,) = scope.declarations(driving.final(situation, state))[-1].resources
 
     assert [*resource.differences(last.inputs, declared.inputs)] == [("repairs", False)]
     link = operations.Link(lambda: publisher.client)

@@ -1,0 +1,231 @@
+"""Reads, edits and locks the state of one stack, in its backend or through the CLI."""
+
+import contextlib
+import json
+import os
+from collections.abc import Callable, Collection, Iterator, Mapping
+from concurrent.futures import Future, ThreadPoolExecutor
+from dataclasses import dataclass, field
+from datetime import timedelta
+from functools import cached_property
+from pathlib import Path
+
+from pic.backend import (
+    checkpoint,
+    location,
+    obstacles,
+    passphrase,
+    state,
+    stores,
+)
+from pic.backend.command import Command, CommandResult, checked
+from pic.backend.obstacles import Obstacles
+from pic.backend.state import StackState
+from pic.cluster.pinned import Pinned
+from pic.core import private_folder
+from pic.core.errors import EngineError, InterruptedRunError, LockedError
+from pic.core.file_lock import try_lock
+from pic.core.json_values import MalformedError, Raw, mapping
+from pic.engine.drive import private_kubeconfig
+from pic.engine.outcome.events import Outcome
+
+NO_STACK = 6  # the exit code of the CLI if the backend has no such stack
+# The outputs of a stack, which are None if the backend has no such stack, and its obstacles.
+_Summary = tuple[Raw | None, Obstacles]
+
+
+@dataclass
+class Stack:
+    """One stack of the project in a folder, and the options of the operations on it.
+
+    Attributes:
+        root: The folder of Pulumi.yaml.
+        environment: The environment of this process.
+        on_progress: Gets the outcome so far, during an operation.
+        steal_after: The age from which a lock of an unknown owner counts as abandoned; None never
+            removes such a lock.
+        kubeconfig: The only way to a cluster that an operation gets; None leaves it to the
+            environment.
+        message: What the history of the stack says about each deployment; empty leaves that to
+            the CLI.
+        hosts: The size of the stack, which decides how much memory an operation may use.
+        runtime_folder: Where runs keep their locks and records, the same for all of this user.
+        contexts: The contexts that the providers in the state name, once the state was read.
+    """
+
+    root: Path
+    stack: str
+    environment: Mapping[str, str]
+    on_progress: Callable[[Outcome], None] = lambda _: None
+    command: Command = field(default_factory=Command)
+    steal_after: timedelta | None = None
+    runtime_folder: Path = field(default_factory=private_folder.path)
+    kubeconfig: Pinned | None = None
+    message: str = ""
+    hosts: int = 0
+    contexts: frozenset[str] = frozenset()
+    _prefetched: "Future[_Summary] | None" = None
+
+    def prefetch_outputs(self) -> None:
+        """Start to read the stack's outputs in the background."""
+        self._prefetched = ThreadPoolExecutor(1).submit(self._summary)
+
+    def outputs(self) -> Raw | None:
+        """Return the stack's outputs; None when the backend has no such stack.
+
+        Raises:
+            EngineError: The backend cannot be read.
+        """
+        prefetched, self._prefetched = self._prefetched, None
+        return (prefetched.result() if prefetched else self._summary())[0]
+
+    def prefetched_outputs(self) -> Raw | None:
+        """Return the outputs as `outputs` does, and keep them for its next call."""
+        return self._prefetched.result()[0] if self._prefetched else self.outputs()
+
+    def obstacles(self) -> Obstacles:
+        """Return what keeps pic from running the engine, as far as names show it.
+
+        This takes no time after `prefetch_outputs`. The whole state shows all obstacles.
+
+        Raises:
+            EngineError: The backend cannot be read.
+        """
+        return (self._prefetched.result() if self._prefetched else self._summary())[1]
+
+    def _summary(self) -> _Summary:
+        if checkpoint.is_absent(self.backend, self.stack):
+            return None, Obstacles()
+        content = self._checkpoint()
+        outputs = checkpoint.outputs(content)
+        if outputs is not None and obstacles.is_plain(content, outputs):
+            return outputs, Obstacles()
+        found = self._state_in(content)
+        return (found.outputs, found.obstacles) if found else (None, Obstacles())
+
+    def state(self) -> StackState:
+        """Return the state of the stack; an empty one if the backend has no such stack.
+
+        Raises:
+            EngineError: The backend cannot be read.
+        """
+        return self.find_state() or StackState()
+
+    def find_state(self) -> StackState | None:
+        """Return the state of the stack; None if the backend has no such stack."""
+        return self._state_in(self._checkpoint())
+
+    def exported(self) -> Raw | None:
+        """Return the whole state as JSON; None if the backend has no such stack.
+
+        Raises:
+            EngineError: The backend cannot be read.
+        """
+        return self._exported(self._checkpoint())
+
+    def _exported(self, content: bytes) -> Raw | None:
+        if (exported := checkpoint.export(content)) is not None:
+            return exported
+        if checkpoint.is_absent(self.backend, self.stack):
+            return None
+        answer = self.run_cli("stack", "export")
+        return None if answer.code == NO_STACK else _json(checked(answer).stdout)
+
+    def _state_in(self, content: bytes) -> StackState | None:
+        exported = self._exported(content)
+        if exported is None:
+            return None
+        try:
+            found = state.read(exported)
+        except MalformedError as error:
+            raise EngineError(f"the state of stack {self.stack} cannot be read: {error}") from error
+        self.contexts = found.contexts
+        return found
+
+    def _checkpoint(self) -> bytes:
+        return checkpoint.read(self.backend, self.stack, self.environment) or b""
+
+    @cached_property
+    def version(self) -> "Future[str]":
+        """The version of the CLI, which is asked in the background from the first use on."""
+        return ThreadPoolExecutor(1).submit(lambda: str(self.command.version))
+
+    def forget(self, urns: Collection[str]) -> None:
+        """Remove resources from the state; what they stand for stays as it is.
+
+        Raises:
+            EngineError: The backend refuses.
+        """
+        exported = _json(checked(self.run_cli("stack", "export")).stdout)
+        # The file has what the state has, so only this user may read it.
+        with private_kubeconfig.written(json.dumps(state.without(exported, urns))) as path:
+            checked(self.run_cli("stack", "import", "--file", str(path)))
+
+    def create(self) -> None:
+        """Create the stack in the backend.
+
+        Raises:
+            EngineError: The backend refuses.
+        """
+        checked(self.run_cli("stack", "init", "--no-select"))
+
+    @contextlib.contextmanager
+    def exclusive(self) -> Iterator[None]:
+        """Keep other runs of pic of this user away from this stack, whatever their checkout.
+
+        Raises:
+            LockedError: Another run has the stack.
+            SettingsError: The folder of the lock is not private.
+        """
+        path = private_folder.prepare(self.runtime_folder) / f"{self.key}.lock"
+        flags = os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW | os.O_CLOEXEC
+        with os.fdopen(os.open(path, flags, 0o600), "r+") as file:
+            if not try_lock(file.fileno()):
+                owner = file.read().strip() or "unknown"
+                raise LockedError(
+                    f"another pic on this machine (pid {owner}) is deploying stack {self.stack}."
+                    " Wait for that run to finish"
+                )
+            file.truncate(0)
+            print(os.getpid(), file=file, flush=True)
+            yield
+
+    @cached_property
+    def backend(self) -> str:
+        """The URL of the backend."""
+        return location.backend_url(self.root, self.environment)
+
+    @property
+    def key(self) -> str:
+        """What identifies the stack on this machine, whatever its checkout."""
+        return stores.stack_key(self.backend, self.stack)
+
+    def run_cli(self, *arguments: str) -> CommandResult:
+        """Run a command of the CLI for this stack."""
+        command = [*arguments, "--stack", self.stack]
+        answer = self.command.run(command, str(self.root), {"PULUMI_SKIP_UPDATE_CHECK": "true"})
+        self.check_interrupted()
+        if answer.code != 0:
+            self.check_whole(answer.stderr)
+        return answer
+
+    def check_whole(self, complaint: str) -> None:
+        """Raise a clearer error if the CLI complains about the passphrase or a damaged state."""
+        if passphrase.is_missing(complaint, self.environment):
+            raise EngineError(f"stack {self.stack} has a passphrase: the {passphrase.MISSING}")
+        if diagnosis := obstacles.diagnosis(self.stack, complaint):
+            raise EngineError(": ".join(diagnosis))
+
+    def check_interrupted(self) -> None:
+        """Raise an error if a signal has stopped the CLI."""
+        if self.command.interrupted:
+            raise InterruptedRunError(
+                "interrupted: the engine has stopped and saved what was done. Run again to finish"
+            )
+
+
+def _json(answer: str) -> Raw:
+    try:
+        return mapping(json.loads(answer or "{}"), "the answer of pulumi")
+    except (ValueError, MalformedError) as error:
+        raise EngineError(f"pulumi did not answer with JSON: {error}") from error
