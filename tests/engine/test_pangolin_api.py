@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 import pytest
 
+from bench.pangolin import MOST_REQUESTS
 from dev.controlplane import ControlPlane
 from dev.pangolin_api import Fault, Pangolin
 from dev.toolchain import Toolchain
@@ -45,15 +46,16 @@ def test_a_run_sends_few_requests(public: PublicStage) -> None:
     assert requests(public) == [LIST]
 
     stage.ingress("web", "www", paths=("/docs",), annotations=SSO)
-    assert requests(public) == [
+    login = [
         LIST,
         *("GET /resource/1", "GET /resource/1/targets"),
         OPENAPI,
         # The provider reads the resource itself, so that it never writes on an earlier reading.
         *("GET /resource/1", "GET /resource/1/targets"),
         *("POST /resource/1", LIST),
-        *("PUT /resource/1/target", "DELETE /target/1"),
     ]
+    assert requests(public) == [*login, "PUT /resource/1/target", "DELETE /target/1"]
+    assert len(login) <= MOST_REQUESTS, "make bench-pangolin would miss its goal"
     assert (public.reach("www"), public.reach("www", "/docs")) == ("nothing", "login")
 
     stage.ingress("shop", "shop")
