@@ -78,6 +78,8 @@ class Store:
         private: The private resources, each with `siteIds`, `roleIds`, `userIds` and `clientIds`.
         links: The share links.
         served: What Traefik served before a sticky TCP port made its configuration unreadable.
+        random: Picks what a real Pangolin picks at random.
+        nice_ids: The niceId that each resource got at its creation, with the resource's id.
     """
 
     def __init__(self) -> None:
@@ -97,8 +99,9 @@ class Store:
         self.clients: dict[int, Row] = {}
         self.links: dict[int, Row] = {}
         self.served: tuple[Route, ...] = ()
+        self.nice_ids: dict[str, int] = {}
         self._last: dict[str, int] = {}
-        self._random = random.Random(7)  # noqa: S311 - names and ports, no secrets
+        self.random = random.Random(7)  # noqa: S311 - names and ports, no secrets
 
     @property
     def rules(self) -> dict[int, Row]:
@@ -303,8 +306,10 @@ class Store:
 
     def port(self) -> int:
         """Pick the port at which newt listens."""
-        return self._random.randint(40_000, 65_534)
+        return self.random.randint(40_000, 65_534)
 
     def _nice_id(self, number: int) -> str:
         words = ("amber", "brisk", "calm", "dusty", "eager", "frosty", "gentle", "hollow")
-        return f"{'-'.join(self._random.choices(words, k=2))}-{number}"
+        nice_id = f"{'-'.join(self.random.choices(words, k=2))}-{number}"
+        self.nice_ids[nice_id] = number
+        return nice_id

@@ -9,6 +9,7 @@ from dev.pangolin_api.real import KEY, ORG, URL, Real, UnfitError
 from tests.support.pangolin_api import HOST, Caller, Witness
 from tests.support.pangolin_client import client_of, wanted
 from tests.support.pangolin_server import serve
+from tests.support.wording import says
 
 
 @pytest.fixture
@@ -63,6 +64,15 @@ def test_tests_see_the_names_that_the_simulated_one_has(acme: Real) -> None:
             assert {**real[1], **hidden} == {**expected[1], **hidden}
         assert Caller(server)("GET", "/nonsense")[0] == 404
         assert server.store.rules == {}
+
+
+@pytest.mark.parametrize("is_real", [False, True])
+def test_an_expected_text_has_no_nice_id_that_the_server_has_picked(acme, is_real):
+    with serve(acme if is_real else None) as server:
+        picked = server.store.resource("home", fullDomain="a.example.com")
+        chosen = server.store.resource("home", fullDomain="b.example.com", niceId="by-hand")
+
+        assert says([picked["niceId"], chosen["niceId"]], "by-hand")
 
 
 def test_an_id_that_no_test_has_seen_is_the_id_of_nothing(real: Pangolin, acme: Real) -> None:

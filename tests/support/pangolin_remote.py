@@ -58,6 +58,7 @@ class RemoteStore:
         self._secrets: dict[int, dict[str, str]] = {}
         self._links: list[dict[str, Any]] = []
         self.served = ()
+        self.nice_ids: dict[str, int] = {}
 
     def answer(self, request: Request) -> Answer:
         if request.method == "GET":
@@ -69,6 +70,9 @@ class RemoteStore:
             self._secrets.setdefault(int(number), {})[COLUMNS[part]] = secret_of(request.json) or ""
         if answer.status < 300 and part == "access-token":
             self._links.append(data_of(answer))
+        if answer.status < 300 and part in ("resource", "public-resource"):
+            created = data_of(answer)
+            self.nice_ids[created["niceId"]] = created["resourceId"]
         return answer
 
     def links_of(self, resource: int) -> list[dict[str, Any]]:

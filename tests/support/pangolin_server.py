@@ -11,6 +11,7 @@ from dev.pangolin_api.messages import Answer, Request
 from dev.pangolin_api.real import Real
 from dev.pangolin_api.relay import Relay
 from tests.support.pangolin_remote import RemoteStore
+from tests.support.wording import mask_nice_ids
 
 REAL = Real.of(os.environ)
 # Runs a test with the argument `version` on each profile; of a real Pangolin, on its own.
@@ -30,6 +31,7 @@ class RealPangolin(Pangolin):
         self._relay = Relay(self._real)
         self._remote = RemoteStore(self._relay, self.key, self.version)
         self._api, self.store = self._relay, self._remote  # type: ignore[assignment]
+        mask_nice_ids(self._remote.nice_ids)
         return super().__enter__()
 
     def __exit__(
@@ -66,7 +68,12 @@ def serve(real: Real | None = REAL, *, version: Version | None = None, **fields:
         fields: What else the test wants of it.
     """
     if real is None:
-        return Pangolin(version=version or NEWEST, **fields)
+        server = Pangolin(version=version or NEWEST, **fields)
+        # A real server picks other names and ports each time. So does this one, so that a test
+        # which relies on them fails in CI too.
+        server.store.random.seed()
+        mask_nice_ids(server.store.nice_ids)
+        return server
     if version and version != real.version:
         pytest.skip(f"this is about Pangolin {label(version)}, not {label(real.version)}")
     fixed = [name for name in ("pace", "licensed", "postgres", "dashboard") if fields.get(name)]

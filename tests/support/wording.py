@@ -21,6 +21,7 @@ TESTS = Path(__file__).parent.parent
 EXPECTED = TESTS / "expected"
 
 _request: ContextVar[pytest.FixtureRequest] = ContextVar("request")
+_NICE_IDS = pytest.StashKey[list[Mapping[str, int]]]()
 
 
 class _Expected(AmberSnapshotExtension):
@@ -56,6 +57,16 @@ def says(
     return True
 
 
+def mask_nice_ids(picked: Mapping[str, int]) -> None:
+    """Keep the niceIds that a Pangolin picks out of the expected texts of the running test.
+
+    Args:
+        picked: The id of the resource for each niceId. The server adds to it during the test.
+    """
+    if request := _request.get(None):
+        request.node.stash.setdefault(_NICE_IDS, []).append(picked)
+
+
 def _has(text: str, fact: object) -> bool:
     """Say whether a text contains a fact. The number 5 is not in "15", nor in "0.5"."""
     if isinstance(fact, int):
@@ -65,7 +76,13 @@ def _has(text: str, fact: object) -> bool:
 
 def _of_this_run(request: pytest.FixtureRequest) -> dict[str, str]:
     temporary = request.getfixturevalue("tmp_path_factory").getbasetemp()
+    nice_ids = {
+        rf"(?<![\w-]){re.escape(nice_id)}(?![\w-])": f"<niceId {number}>"
+        for picked in request.node.stash.get(_NICE_IDS, [])
+        for nice_id, number in picked.items()
+    }
     return {
+        **nice_ids,
         re.escape(str(temporary)) + r"/[\w-]+": "<tmp>",
         re.escape(sys.executable): "<python>",
         re.escape(str(TESTS.parent)) + r"(?![\w-])": "<checkout>",
