@@ -160,7 +160,7 @@ def write_stack_file(  # noqa: PLR0913 - the last three are optional
         of_target = review.problems or review.unchecked
         why = _no_target(file.stack) if lacks_target else needed or of_target
         return _unwritten(file.stack, {**overrides, **chosen}, why)
-    chosen.update(_register(with_tunnels, ask, is_asked=is_asked))
+    chosen.update(_register(transport, with_tunnels, ask, is_asked=is_asked))
     values: dict[str, object] = {**overrides, "clusterId": cluster_id}
     if not settings.stack_id:
         values["stackId"] = secrets.token_hex(8)
@@ -178,8 +178,7 @@ def write_stack_file(  # noqa: PLR0913 - the last three are optional
     # Last, so that an error of the cluster leaves no file behind.
     file.merge(values)
     lines = [f"wrote {file.display_path}", *(f"  pic:{key}: {it}" for key, it in values.items())]
-    if chosen.get("registerNamespace") == register.DEFAULT:
-        lines += _register_advice(file.stack)
+    lines += register.advice(chosen.get("registerNamespace", ""), file.stack)
     if needed and not settings.cluster_id:
         # A stack that was bound before may have hosts, and moving those is a migration.
         needed = [*needed, *_other_target(file.stack)]
@@ -194,11 +193,13 @@ def _other_target(stack: str) -> Sequence[str]:
     )
 
 
-def _register(settings: Settings, ask: Ask, *, is_asked: bool) -> Mapping[str, str]:
+def _register(
+    transport: Transport, settings: Settings, ask: Ask, *, is_asked: bool
+) -> Mapping[str, str]:
     """Return the setting for the register, unless the stack has it or it stays open."""
     if settings.register_namespace:
         return {}
-    namespace = settings.tunnel_namespace or register.choose(settings, ask, is_asked=is_asked)
+    namespace = register.choose(transport, settings, ask, is_asked=is_asked)
     return {"registerNamespace": namespace} if namespace else {}
 
 
@@ -252,15 +253,6 @@ def _missing_register(transport: Transport, settings: Settings, stack: str) -> I
         )
     elif (finding := register.examine(transport, namespace, stack)).is_failure:
         yield f"{finding.message}: {finding.remedy}"
-
-
-def _register_advice(stack: str) -> Sequence[str]:
-    return (
-        "",
-        f"pic records who owns which host in ConfigMaps in {register.DEFAULT}.",
-        "To use another namespace, run this before the first pic up:",
-        f"  pic init --stack {stack} --register-namespace NAMESPACE",
-    )
 
 
 def _result(

@@ -1,10 +1,17 @@
 """Chooses the namespace of the register, and checks that the cluster has it."""
 
-from pic.cluster.listing import CORE, StatusError, Transport
+from collections.abc import Sequence
+from dataclasses import replace
+
+from pic.cluster.listing import CORE, StatusError, Transport, read_register
+from pic.cluster.mailbox import USUAL_NAMESPACE
+from pic.cluster.review_access import is_allowed
 from pic.core.errors import ClusterError
-from pic.core.json_values import mapping, sequence
+from pic.core.json_values import mapping, maps, sequence
 from pic.report.findings import Finding, failed, passed, skipped
+from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import Settings
+from pic.settings.permissions import Permission
 from pic.targets.base.setup import Ask, setting
 
 NAME = "register"
@@ -13,14 +20,72 @@ DEFAULT = "kube-system"
 QUESTION = """pic records which namespace owns which host in ConfigMaps, called the register.
 Only the platform team should be able to write them.
 Namespace for the register: """
+BINDINGS = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings"
+_DEPLOYING_ACCOUNTS = ("pic-up", "pic-watch")
 
 
-def choose(settings: Settings, ask: Ask, *, is_asked: bool = False) -> str:
-    """Return the namespace for a stack that names none, nor one of tunnels; empty if it is open."""
-    if settings.capabilities.objects and not is_asked:
+def choose(transport: Transport, settings: Settings, ask: Ask, *, is_asked: bool = False) -> str:
+    """Return the namespace for a stack that names none; empty if it is open."""
+    if _suits_shipped_roles(transport, settings):
+        default = USUAL_NAMESPACE
+    elif settings.tunnel_namespace:
+        return settings.tunnel_namespace
+    elif settings.capabilities.objects and not is_asked:
         # It follows the tunnels, once their namespace is known.
         return setting(ask, QUESTION, "registerNamespace")
-    return setting(ask, f"{QUESTION}[{DEFAULT}] ", "registerNamespace") or DEFAULT
+    else:
+        default = DEFAULT
+    return setting(ask, f"{QUESTION}[{default}] ", "registerNamespace") or default
+
+
+def advice(namespace: str, stack: str) -> Sequence[str]:
+    """Return how to move a register that pic's roles do not reach."""
+    if namespace in ("", USUAL_NAMESPACE):
+        return ()
+    return (
+        "",
+        f"pic records who owns which host in ConfigMaps in {namespace}.",
+        f"Its roles for pipelines and pods allow that only in the namespace {USUAL_NAMESPACE}.",
+        "If you will use those roles, run this before the first pic up:",
+        f"  kubectl create namespace {USUAL_NAMESPACE}",
+        f"  pic init --stack {stack} --register-namespace {USUAL_NAMESPACE}",
+    )
+
+
+def _suits_shipped_roles(transport: Transport, settings: Settings) -> bool:
+    """Say whether the register belongs where the roles of deploy/ may write it."""
+    if settings.cluster_id and settings.tunnel_namespace:
+        return False  # The register of this stack is beside its tunnels already.
+    other = settings.tunnel_namespace or DEFAULT
+    if not _may_write(transport, USUAL_NAMESPACE):
+        return False
+    if not _may_write(transport, other):
+        return True
+    if not any(_is_bound(transport, account) for account in _DEPLOYING_ACCOUNTS):
+        return False
+    # Stacks respect each other's hosts only if their registers share a namespace.
+    found = read_register(transport, replace(settings, register_namespace=other))
+    return found.get(CONFIG_MAP) == []
+
+
+def _may_write(transport: Transport, namespace: str) -> bool:
+    permission = Permission("", "configmaps", "create", "to write the register", namespace)
+    return is_allowed(transport, permission)
+
+
+def _is_bound(transport: Transport, account: str) -> bool:
+    """Say whether a shipped account is known to have its role for the whole cluster.
+
+    A tenant might create a namespace with the usual name, but cannot create this binding.
+    """
+    try:
+        binding = mapping(transport.get(f"{BINDINGS}/{account}-cluster"), "the binding")
+    except StatusError as error:
+        if error.status in (403, 404):
+            return False
+        raise ClusterError(f"cannot read ClusterRoleBinding {account}-cluster: {error}") from error
+    subjects = maps(binding.get("subjects"), "subjects")
+    return any(it.get("namespace") == USUAL_NAMESPACE for it in subjects)
 
 
 def examine(transport: Transport, namespace: str, stack: str | None) -> Finding:

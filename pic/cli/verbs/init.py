@@ -68,7 +68,9 @@ def add(verbs: common.Verbs) -> None:
         "--register-namespace",
         metavar="NAMESPACE",
         help="the namespace in which pic records who owns which host. Only the platform team should"
-        " be able to write there (default: kube-system, or the namespace of an operator's tunnels)",
+        " be able to write there. pic's roles expect the namespace pic, which is the default for a"
+        " first stack once they are applied (default otherwise: kube-system, or the namespace of"
+        " an operator's tunnels)",
     )
     verb.add_argument(
         "--tenants",

@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from pic.cli import bind
-from pic.cli.setup.register import QUESTION
+from pic.cli.setup.register import BINDINGS, QUESTION
 from pic.cluster.listing import CORE, IDENTITY, PANGOLIN, StatusError
 from pic.core.errors import ClusterError, SettingsError
 from pic.settings.parse import parse
@@ -36,6 +36,8 @@ class Cluster:
             return {"metadata": {"uid": THIS_CLUSTER}}
         if path.startswith(f"{CORE}/namespaces/"):
             return {"metadata": {}}
+        if path.startswith(BINDINGS):
+            raise StatusError(404, "not found")
         if path == PANGOLIN:
             return {"resources": [{"name": name} for name in answer(self.kinds)]}
         assert path == f"{PANGOLIN}/pangolintunnels?limit=500"

@@ -1,0 +1,100 @@
+"""Tests that `pic init` puts a new register where the shipped roles can write it."""
+
+import pytest
+import yaml
+
+from dev.workspace import ROOT
+from pic.cli.setup import register
+from pic.cluster import listing
+from pic.cluster.review_access import REVIEWS_PATH
+from pic.core.errors import ClusterError
+from pic.settings.parse import Settings
+from tests.support.api import CLUSTER, Answer, config_maps, live_object, serving
+from tests.support.wording import says
+
+UP = f"{register.BINDINGS}/pic-up-cluster"
+
+
+def allow(api, answers):
+    api.set_answers(REVIEWS_PATH, *(Answer({"status": {"allowed": it}}) for it in answers))
+
+
+def set_registers(api, namespace, *items):
+    listed = Answer({"kind": "ConfigMapList", "metadata": {}, "items": items})
+    api.set_answers(f"{listing.CORE}/namespaces/{namespace}/configmaps", listed)
+
+
+def apply_roles(api, account="up"):
+    """Serve the bindings of an account, and return where its role allows the register."""
+    objects = list(yaml.safe_load_all((ROOT / f"deploy/roles/{account}/roles.yaml").read_text()))
+    for body in objects:
+        if body["kind"] == "ClusterRoleBinding":
+            api.set_answers(f"{register.BINDINGS}/{body['metadata']['name']}", Answer(body))
+    role = next(it for it in objects if it["metadata"]["name"].endswith("-register"))
+    return role["metadata"]["namespace"]
+
+
+@pytest.fixture
+def api():
+    with serving() as api:
+        allow(api, [True])
+        set_registers(api, "kube-system")
+        set_registers(api, "net")
+        yield api
+
+
+@pytest.fixture
+def choose(api, tmp_path):
+    transport = listing.connect(Settings(), {"KUBECONFIG": api.kubeconfig(tmp_path / "config")})
+    return lambda **given: register.choose(
+        transport, Settings(**given), lambda _: "", is_asked=True
+    )
+
+
+@pytest.mark.parametrize("account", ["up", "watch"])
+def test_a_new_stack_follows_the_roles_once_the_cluster_has_them(api, choose, account):
+    assert (choose(), choose(tunnel_namespace="net")) == ("kube-system", "net")
+
+    allowed = apply_roles(api, account)
+
+    assert choose() == choose(tunnel_namespace="net") == allowed
+
+
+def test_a_bound_stack_keeps_its_register_beside_its_tunnels(api, choose):
+    apply_roles(api)
+
+    assert choose(tunnel_namespace="net", cluster_id=CLUSTER) == "net"
+
+
+def test_a_new_stack_joins_the_registers_that_exist_or_may_exist(api, choose):
+    apply_roles(api)
+    set_registers(api, "kube-system", *config_maps(live_object("app.example.com")))
+    api.refuse(f"{listing.CORE}/namespaces/net/configmaps", 403, "forbidden")
+
+    assert (choose(), choose(tunnel_namespace="net")) == ("kube-system", "net")
+
+
+@pytest.mark.parametrize(
+    ("in_pic", "in_system", "expected"),
+    [(True, False, "pic"), (False, True, "kube-system"), (True, True, "kube-system")],
+)
+def test_a_limited_account_chooses_where_it_may_write(api, choose, in_pic, in_system, expected):
+    api.refuse(UP, 403, "forbidden")
+    allow(api, [in_pic, in_system])
+
+    assert choose() == expected
+
+
+def test_roles_in_another_namespace_do_not_count(api, choose):
+    api.set_answers(UP, Answer({"subjects": [{"name": "pic-up", "namespace": "platform"}]}))
+
+    assert choose() == "kube-system"
+
+
+def test_a_failed_request_chooses_nothing(api, choose):
+    api.refuse(UP, 400, "broken")
+
+    with pytest.raises(ClusterError) as raised:
+        choose()
+
+    assert says(raised.value, "pic-up-cluster", "broken")
