@@ -172,6 +172,12 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
     )
 
 
+def leaves_a_backend(live: Live, wanted: Wanted) -> bool:
+    """Say whether a resource leads to an address that it should no longer lead to."""
+    addresses = {it.ip for it in wanted.targets}
+    return any(it.fields.get("ip") not in addresses for it in live.targets)
+
+
 def protection(live: Live, wanted: Wanted) -> Raw:
     """Return the fields by which a block or a first login arrives, whatever else fails."""
     fields: dict[str, object] = {}
@@ -295,8 +301,7 @@ class _Access:
     """
 
     def __init__(self, live: Live, wanted: Wanted, *, moves: bool) -> None:
-        self._live = live
-        self._wanted = wanted
+        self._live, self._wanted = live, wanted
         self._is_ruled = _is_on(live, RULED, wanted.rules)
         has_whitelist = _is_on(live, WHITELIST, wanted.emails)
         wants_whitelist = has_whitelist if wanted.emails is None else bool(wanted.emails)
@@ -307,14 +312,17 @@ class _Access:
         self._had_login, has_login = had.has_login, wanted.declared.over(had).has_login
         is_replaced = not (self._before & self._after or change.staying)
         is_replaced &= self._had_login and has_login
-        is_bare = is_replaced and bool(change.going or change.coming)
+        # In a move, the Secret of one namespace must never stand before the backend of the other.
+        is_mixed = self._had_login != has_login and leaves_a_backend(live, wanted)
+        is_bare = (is_replaced or is_mixed) and bool(change.going or change.coming)
         is_left = live.fields.get("name") == naming.changing(wanted.host)
         self.needs_block = bool(live.targets) and (is_bare or is_left)
         # The locks that come and go before the targets change; the others do so afterwards.
         self._locks, self._early = change, locks.LockChange(change.staying, _NONE, _NONE)
         if not self._had_login:
             self._between = self._after
-            self._early = change
+            if not is_bare:
+                self._early = change
         elif is_bare or not has_login:
             self._between = self._before
         else:

@@ -129,6 +129,7 @@ class Update:
             first.locks
             and first.locks.keys() == {name for name, stamp in wanted.locks.items() if stamp}
             and bool(first.flag(SSO)) == wanted.sso
+            and not steps.leaves_a_backend(first, wanted)
         )
         if self._is_lock_refused and is_rotation and not first.flag(BLOCK):
             with contextlib.suppress(PangolinError):

@@ -111,7 +111,12 @@ def test_the_only_lock_is_replaced_behind_a_block_that_has_arrived(version, name
         (
             locked(),
             locked("password", targets=(OTHER,)),
-            ["password", lag.ACCESS, "target", "target"],
+            [BLOCKS, lag.ACCESS, "target", "target", lag.ROUTES, "password", REOPENS],
+        ),
+        (
+            locked("password"),
+            locked(gone="password", targets=(OTHER,)),
+            [BLOCKS, lag.ACCESS, "target", "target", lag.ROUTES, "no password", REOPENS],
         ),
         (
             locked("password", sso=True),
