@@ -107,6 +107,7 @@ def _head(bucket: Bucket) -> dict[str, object]:
 
 def _host_value(entry: HostEntry) -> dict[str, object]:
     usual = usual_name(entry.namespace, entry.source, entry.host)
+    move = entry.last_move
     return _present(
         namespace=entry.namespace,
         name="" if entry.name == usual else entry.name,
@@ -117,6 +118,9 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         form=entry.form,
         tenants=" ".join(entry.tenants),
         shared=" ".join(entry.shared),
+        gateways=" ".join(entry.gateways),
+        lastMove=move and {"namespace": move.namespace, "backends": " ".join(move.backends)},
+        held=" ".join(entry.held),
         movedFrom=entry.moved_from,
         formerUid=entry.former_uid,
         access=access.as_json(entry.access),
@@ -135,6 +139,7 @@ def _record_value(entry: RecordEntry) -> dict[str, object]:
         ip=entry.ip,
         namespace=entry.namespace,
         source=entry.source,
+        held=" ".join(entry.held),
         since=entry.since,
         serial=entry.serial,
         gone=entry.gone,

@@ -42,6 +42,19 @@ class GoneBy(StrEnum):
 
 
 @frozen
+class LastMove:
+    """The move of a resource in Pangolin to another namespace, which takes several requests.
+
+    Attributes:
+        namespace: The namespace that had the host.
+        backends: The backends that the move ends, each as `address:port`.
+    """
+
+    namespace: str
+    backends: tuple[str, ...] = ()
+
+
+@frozen
 class HostEntry(HostOrPort):
     """What pic remembers of a public host.
 
@@ -64,6 +77,9 @@ class HostEntry(HostOrPort):
         former_uid: The object that this one replaced in a move. It is ours until it is gone.
         shared: The Ingresses that its ingress controller may expose with it although they have not
             agreed, each as `namespace/name`. `*` stands for those that pic does not read.
+        gateways: The Gateways that it was published through, each as `namespace/name`.
+        last_move: How it came to its namespace; None once it has changed after that.
+        held: A mark for each kind of change that a limit holds (`guard.hold_marks`).
     """
 
     host: str
@@ -86,6 +102,9 @@ class HostEntry(HostOrPort):
     withheld: bool = False
     former_uid: str = ""
     shared: tuple[str, ...] = ()
+    gateways: tuple[str, ...] = ()
+    last_move: LastMove | None = None
+    held: tuple[str, ...] = ()
 
     @property
     def declared(self) -> AccessPolicy:
@@ -112,7 +131,7 @@ class RecordEntry:
     Attributes:
         record: The id of the record, such as `app.example.com/A`.
         namespace: The namespace of the Ingress that asks for it.
-        source: As in `HostEntry`, like `since`, `serial`, `gone` and `gone_by`.
+        source: As in `HostEntry`, like `since`, `serial`, `gone`, `gone_by` and `held`.
     """
 
     record: str
@@ -123,6 +142,7 @@ class RecordEntry:
     serial: int = 0
     gone: str = ""
     gone_by: GoneBy | None = None
+    held: tuple[str, ...] = ()
 
     @property
     def host(self) -> str:

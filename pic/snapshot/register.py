@@ -21,6 +21,7 @@ from pic.model.register import (
     Bucket,
     GoneBy,
     HostEntry,
+    LastMove,
     RecordEntry,
     Register,
     RegisterStatus,
@@ -248,7 +249,16 @@ def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
         unmanaged=unmanaged.from_json(mapping(value.get("unmanaged"), "unmanaged")),
         withheld=value.get("withheld") is True,
         former_uid=text(value.get("formerUid")),
+        gateways=tuple(text(value.get("gateways")).split()),
+        last_move=_last_move(mapping(value.get("lastMove"), "lastMove")),
+        held=tuple(text(value.get("held")).split()),
     )
+
+
+def _last_move(value: Raw) -> LastMove | None:
+    if not value:
+        return None
+    return LastMove(text(value.get("namespace")), tuple(text(value.get("backends")).split()))
 
 
 def _records(host: str, value: Raw) -> Iterator[RecordEntry]:
@@ -264,6 +274,7 @@ def _records(host: str, value: Raw) -> Iterator[RecordEntry]:
                 serial=integer(entry.get("serial")) or 0,
                 gone=text(entry.get("gone")),
                 gone_by=_gone_by(entry),
+                held=tuple(text(entry.get("held")).split()),
             )
 
 
