@@ -416,6 +416,13 @@ class Reason(StrEnum):
         " TCP or UDP port, annotate the Service. If the object is not meant for pic, remove pic's"
         " annotations, or set the annotation enabled to false.",
     )
+    OPENED_UNAPPROVED = _warning(
+        "OpenedUnapproved",
+        "The host loses a protection, and pic does not hold that change, because pic:tenants is"
+        " one and pic:maxWeakened is not set.",
+        "If that was a mistake, restore the annotation. To have such changes held, set"
+        " pic:maxWeakened to 0. To allow them without this warning, set it to a higher number.",
+    )
     ORGANIZATION_NOT_FOUND = _warning(
         "OrganizationNotFound",
         "The organisation of the tunnel does not exist.",

@@ -63,6 +63,7 @@ class Trail:
         moved_from: The namespace that lost a host by such a move and still asks for it, by host.
         closed_ports: Namespace and name of each port whose Service asks for protection or is off.
         perhaps_wanted: The live DNS records that an Ingress may want whose hosts pic cannot read.
+        gateways: The Gateways through which a namespace claims a host, by namespace and host.
     """
 
     def __init__(self) -> None:
@@ -75,6 +76,7 @@ class Trail:
         self.moved_from: dict[str, str] = {}
         self.closed_ports: set[tuple[str, str]] = set()
         self.perhaps_wanted: set[str] = set()
+        self.gateways: dict[tuple[str, str], set[str]] = defaultdict(set)
         self._stops: dict[str, tuple[Stop, Collection[Key]]] = {}
 
     def refuse(self, ingress: Ingress, host: str, problem: "Problem") -> None:

@@ -49,7 +49,14 @@ def _restricted(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
 
 def plan_for(config: StackConfig, snapshot: Snapshot, trail: Trail | None = None) -> Plan:
     """Return what should exist; the trail gets the decisions."""
-    return targets.build_plan(snapshot, config.settings, config.label, config.ownership, trail)
+    return targets.build_plan(
+        snapshot,
+        config.settings,
+        config.label,
+        config.ownership,
+        trail,
+        closes_only=config.closes_only,
+    )
 
 
 def changes_for(config: StackConfig, snapshot: Snapshot, plan: Plan) -> Changes:

@@ -167,6 +167,14 @@ def with_memory(situation: Situation, memory: StateMemory) -> Situation:
     return _planned_again(situation, planning.decided(situation.config, snapshot))
 
 
+def only_closings(situation: Situation) -> Situation:
+    """Plan a refused run again, with nothing but its blocks and first logins."""
+    # No approved change is deployed, so no digest may be used up.
+    settings = replace(situation.settings, acknowledge="")
+    config = replace(situation.config, settings=settings, closes_only=True)
+    return _planned_again(replace(situation, config=config), situation.snapshot)
+
+
 def with_details(situation: Situation, lives: Iterable[LiveResource]) -> Situation:
     """Read some live resources whole and plan again, so that a run can declare them as they are."""
     ids = frozenset(live.published for live in lives if live.shallow)

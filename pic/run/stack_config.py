@@ -31,6 +31,7 @@ class StackConfig:
         label: The value of the stack label.
         remarks: Notices about the settings themselves.
         sources: The only Ingresses and HTTPRoutes that count; None for all.
+        closes_only: As in `PlanRequest`.
     """
 
     settings: Settings
@@ -38,6 +39,7 @@ class StackConfig:
     ownership: Ownership
     remarks: tuple[Notice, ...]
     sources: frozenset[Ref] | None = None
+    closes_only: bool = False
 
 
 def stack_label(stack: str) -> str:

@@ -72,15 +72,18 @@ def inactive(settings: Settings) -> list[str]:
     return [str(name) for name in ENTRIES if name not in named.active(settings.targets)]
 
 
-def build_plan(
+def build_plan(  # noqa: PLR0913 - the parts of a request, and the trail
     snapshot: Snapshot,
     settings: Settings,
     stack: str,
     ownership: Ownership,
     trail: Trail | None = None,
+    *,
+    closes_only: bool = False,
 ) -> Plan:
     """Return the plan of all active targets; the trail gets its decisions."""
-    request = PlanRequest(snapshot, settings, stack, recall(snapshot, ownership, settings))
+    memory = recall(snapshot, ownership, settings)
+    request = PlanRequest(snapshot, settings, stack, memory, closes_only)
     return planning.build(request, active(settings), trail)
 
 

@@ -147,8 +147,10 @@ def test_the_password_of_a_renamed_host_is_read_back_under_the_name_that_it_has(
     # Its rules go in the same run, so the access is checked before the host gets its name back.
     ruled = Apply("red/a", annotations={"rules": "- pass cidr 10.0.0.0/8\n- deny country NL"})
     history = [ruled, Apply("blue/a", annotations=PASSWORD), Up(), Apply("red/a"), Rename("a")]
-    history.append(Up(acknowledge="all"))
+    history += [Up(acknowledge="all"), Up(acknowledge="all")]
 
     trace = replaying.replay(history).trace
 
-    assert {line.split()[-1] for line in trace if line.startswith("  exit code")} == {"0"}
+    # The digest for the end of the rules in one namespace does not end them in the other.
+    codes = [line.split()[-1] for line in trace if line.startswith("  exit code")]
+    assert [it for it in codes if it != "0"] == ["8"]

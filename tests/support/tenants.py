@@ -1,18 +1,22 @@
 """Builds small clusters in which namespaces compete for hosts, and plans them with a register."""
 
 from collections.abc import Iterable
+from dataclasses import replace
+from unittest.mock import ANY
 
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, Owner, PathType, Rule, ServiceBackend
 from pic.model.names import labels, object_name
-from pic.model.notices import Held, Verdict, digest_of
+from pic.model.notices import Held, Verdict, acknowledging
 from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Snapshot, Spec, TunnelRef
 from pic.model.register import HostEntry, RecordEntry, Register
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.trail import Trail
 from pic.settings.parse import Settings, TargetName
+from pic.snapshot.register import read as read_registers
 from pic.targets.registry import build_plan
+from tests.support.api import config_maps_of
 from tests.support.memories import CLUSTER, NOW, OURS, STACK_ID, register
 
 STACK = "pic.prod"
@@ -113,11 +117,30 @@ def held(
     reason: str,
     namespace: str | None = None,
 ) -> Held:
-    """Return a held change of what an entry remembers."""
+    """Return a held change of what an entry remembers, with any digest."""
     name = entry.host if isinstance(entry, HostEntry) else entry.record
-    digest = digest_of(CLUSTER, STACK, name, verdict, *change, entry.serial, entry.since)
     place = entry.namespace if namespace is None else namespace
-    return Held(name, verdict, place, *change, reason, digest)
+    return Held(name, verdict, place, *change, reason, ANY)
+
+
+def digest(snapshot: Snapshot, settings: Settings | None = None) -> str:
+    """Return the digest that a review shows for all that is held."""
+    return acknowledging(plan(snapshot, settings).held)
+
+
+def deployed(snapshot: Snapshot, planned: Plan) -> Snapshot:
+    """Return a cluster that has the objects, the records and the register of a plan."""
+    objects = (
+        LiveResource(*it.key, f"uid-of-{it.host}", it.host, it.labels, it.owners, it.spec)
+        for it in planned.resources
+    )
+    records = tuple(LiveRecord(it.host, it.ip, ours=True) for it in planned.records)
+    return replace(
+        snapshot,
+        live=tuple(objects),
+        records=None if snapshot.records is None else records,
+        registers=read_registers(config_maps_of(planned.register)),
+    )
 
 
 def places(plan: Plan) -> dict[str, str]:

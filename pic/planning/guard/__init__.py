@@ -1,7 +1,8 @@
-"""Judges a plan: holds single changes for an acknowledgement, or refuses the run.
+"""Judges a plan: holds single changes for an approval, or refuses the run.
 
-`judge` holds single changes of `subjects`, which are hosts and DNS records. It asks `removals` how
-many may go, and `protection` which hosts would be weakened. `shadowing` finds new names that pic
-itself depends on. `holding` says what to declare meanwhile. `refusals` stops a whole run.
-`register_room` leaves out what the register could not remember.
+`judge` has the steps in their order. `verdicts` finds the changes of `subjects`, which are hosts
+and DNS records, that need an approval. `digests` names each, and `approvals` says which of them
+pass. `holding` declares the others as they are, `hold_marks` keeps them held, and `closings` adds
+the blocks and first logins. `refusals` stops a whole run, of which `refused_run` leaves only the
+closings. `register_room` leaves out what the register could not remember.
 """

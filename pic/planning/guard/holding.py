@@ -6,20 +6,19 @@ is never an error: the host is *withheld*, which means blocked, or not published
 """
 
 from collections.abc import Sequence
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 
 from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, Access
-from pic.model.notices import Verdict
-from pic.model.plan import LiveResource, Resource
+from pic.model.notices import Notice, Reason, Verdict
+from pic.model.plan import LiveResource, Record, Resource
 from pic.model.policy import AccessPolicy, Part
 from pic.model.widening import restrict, widenings
-from pic.planning.guard.subjects import Change, Host
+from pic.planning.guard.subjects import REMOVALS, Change, DnsRecord, Host, Hosts
 from pic.planning.hosts import private, weakening
 from pic.planning.ownership.inventory import live_form
 from pic.planning.ownership.registering import Withheld
-
-_REMOVALS = frozenset({Verdict.REMOVED, Verdict.OUTSIDE})
+from pic.planning.trail import NoticeLog
 
 
 @frozen
@@ -35,17 +34,90 @@ class Hold:
     withheld: Withheld | None = None
 
 
+@dataclass
+class Draft:
+    """What a run declares, while the guard works on it.
+
+    Attributes:
+        resources: By host, like `withheld`.
+        records: By their id.
+        untouched: The hosts and records whose entry in the register stays exactly as it is.
+    """
+
+    resources: dict[str, Resource]
+    records: dict[str, Record]
+    withheld: dict[str, Withheld] = field(default_factory=dict)
+    untouched: set[str] = field(default_factory=set)
+
+    def put(self, host: str, result: Hold) -> None:
+        """Replace what becomes of a host."""
+        self.resources.pop(host, None)
+        self.withheld.pop(host, None)
+        if result.resource:
+            self.resources[host] = result.resource
+        if result.withheld:
+            self.withheld[host] = result.withheld
+
+    def hold(self, waiting: Sequence[Change]) -> None:
+        """Take out the changes that wait."""
+        of_hosts: dict[str, list[Change]] = {}
+        # What moves away may have to stay, as a removal.
+        for change in sorted(waiting, key=lambda it: not it.vacates):
+            if isinstance(change.subject, Host):
+                of_hosts.setdefault(change.subject.id, []).append(change)
+            else:
+                self._hold_record(change, change.subject)
+        for host, changes in of_hosts.items():
+            self.put(host, hold(changes))
+
+    def _hold_record(self, change: Change, subject: DnsRecord) -> None:
+        """Plan a record as it is. One that is gone is not made again."""
+        if subject.live is None or change.vacates:
+            self.records.pop(subject.id, None)
+            return
+        # A record that would also move stays with the namespace whose address it has.
+        keeps_owners = change.verdict is Verdict.RETARGETED and not subject.claim()
+        owners = self.records[subject.id].owners if keeps_owners else ()
+        self.records[subject.id] = Record(subject.live.host, subject.live.ip, owners, held=True)
+
+    def block_unfinished_moves(self, hosts: Hosts, notices: NoticeLog) -> None:
+        """Block each host that has to stay as it is, with parts of two namespaces."""
+        for resource in [it for it in self.resources.values() if it.held and not it.port]:
+            host = hosts.live(resource.host)
+            if host is None or not host.is_moving:
+                continue
+            locks = {*resource.spec.access.locks, *host.ending}
+            if locks or host.has_former_backend:
+                self.put(host.id, _between_namespaces(resource, host, sorted(locks)))
+                message = (
+                    f"{host.id} is blocked, because its move to namespace {host.namespace} was"
+                    " interrupted. pic finishes the move once the host has no other problem"
+                )
+                notices.put(Notice(Reason.HOST_FAILED, host.about, message, host.id))
+
+
+def _between_namespaces(resource: Resource, host: Host, locks: Sequence[str]) -> Hold:
+    """Block a host, and end the passwords that may belong to either namespace."""
+    policy = replace(resource.spec.policy, blocked=True)
+    for lock in locks:
+        # Should someone lift the block, visitors still meet a login.
+        policy = replace(policy.setting(Part(lock), None), sso=True)
+    blocked = replace(resource, spec=resource.spec.with_policy(policy))
+    return Hold(blocked, Withheld(blocked, host.approved))
+
+
 def hold(changes: Sequence[Change]) -> Hold:
     """Return what becomes of a host, given all changes of it that wait."""
     hosts = {it.verdict: it.subject for it in changes if isinstance(it.subject, Host)}
-    if removed := next((hosts[it] for it in _REMOVALS if it in hosts), None):
-        return _as_it_is(removed)
+    if removed := next((hosts[it] for it in REMOVALS if it in hosts), None):
+        return as_it_is(removed)
     host = next(iter(hosts.values()))
     resource, live = host.planned, host.live
     if resource is None or Verdict.SHADOWING in hosts or any(it.vacates for it in changes):
         return Hold(None)
-    if hosts.keys() & {Verdict.MOVED, Verdict.SHARED} and resource.namespace != host.namespace:
-        return _as_it_is(host)
+    if resource.namespace != host.namespace and hosts.keys() != {Verdict.WEAKENED}:
+        # A move is one step. The access of the new namespace must not open the old backend.
+        return as_it_is(host)
     parts = frozenset(part for it in changes for part in it.parts)
     wanted = weakening.after(resource, host.current)
     limit = wanted.taking(host.approved, parts)
@@ -59,7 +131,7 @@ def hold(changes: Sequence[Change]) -> Hold:
     return _restricted(resource, host, limit, wanted)
 
 
-def _as_it_is(host: Host) -> Hold:
+def as_it_is(host: Host) -> Hold:
     """Keep a host in its live form. Someone may have edited it, so what was approved counts."""
     if host.live is None:
         return Hold(None)
@@ -115,6 +187,8 @@ def _writable(
     pic reads a Secret only while a source names it, and never gives one to another namespace.
     """
     is_own = host.entry.namespace == resource.namespace and not host.entry.withheld
+    if host.is_moving:
+        is_own = False  # the password in Pangolin may still be that of the former namespace
     in_place = weakening.surviving(resource, host.current).locks if is_own else {}
     for lock, stamp in policy.locks.items():
         if stamp and stamp != wanted.locks.get(lock) and lock not in in_place:

@@ -6,109 +6,162 @@ claimed it: a claim that waits changes nothing. So one held subject stops no oth
 holds something still does the rest.
 """
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 from typing import TYPE_CHECKING
 
+from pic.core.frozen import frozen
 from pic.model import unmanaged
-from pic.model.notices import Held, Notice, Reason, Ref, Verdict, digest_of, digest_of_all
+from pic.model.notices import Held, Notice, Reason, Verdict
 from pic.model.plan import Plan, Record, Resource, record_id
 from pic.model.policy import OPEN
-from pic.model.register import GoneBy, HostEntry, RecordEntry, Register, moment, timestamp
-from pic.model.widening import widenings
-from pic.planning.changes import between
-from pic.planning.guard import holding, protection, removals, shadowing
-from pic.planning.guard.removals import Removal
-from pic.planning.guard.subjects import (
-    Change,
-    Difference,
-    DnsRecord,
-    Host,
-    Hosts,
-    Records,
-    Subject,
-    is_outside,
-)
-from pic.planning.hosts import api_host, weakening
+from pic.model.register import GoneBy, Register, moment, timestamp
+from pic.planning.guard import closings, hold_marks, protection, refused_run, removals
+from pic.planning.guard.approvals import SETTING, Approvals
+from pic.planning.guard.digests import Digests
+from pic.planning.guard.holding import Draft
+from pic.planning.guard.subjects import REMOVALS, Change, DnsRecord, Hosts, Records, ids_of
+from pic.planning.guard.verdicts import Verdicts
+from pic.planning.hosts import weakening
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.ownership.registering import Registrar, Withheld
-from pic.planning.trail import NoticeLog, Trail
-from pic.settings.ports import allows
+from pic.planning.ownership.registering import Registrar
+from pic.planning.trail import NoticeLog
 
 if TYPE_CHECKING:
     from pic.planning.guard.sharing import Sharing
 
-_REMOVALS = (Verdict.REMOVED, Verdict.OUTSIDE)
-_SETTING = Ref("Setting", "", "acknowledge")
 _WITHHELD = ". pic cannot keep the old protection, so the host is {} until you approve"
 
 
 def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
     """Return the plan with what needs an acknowledgement as it is, and with the next register."""
-    inventory, trail = Inventory(request.snapshot.live, request.memory), notices.trail
-    resources = {resource.host: resource for resource in plan.resources}
-    resources |= _unmoved(trail.handovers, resources, inventory, notices)
-    records = {record_id(record): record for record in plan.records}
-    hosts = Hosts(request, inventory, dict(resources))
-    of_pihole = Records(request, dict(records), trail.perhaps_wanted)
-    kinds: list[Hosts | Records] = [hosts, of_pihole]
+    guard = _Guard(request, plan, notices)
+    decision = guard.decide()
+    draft = guard.declare(decision)
+    register = guard.remember(decision, draft)
+    return guard.report(decision, draft, register)
 
-    of_hosts, of_records = (_Verdicts(request, inventory, it, trail) for it in kinds)
-    sharing = _sharing(request, inventory, hosts)
-    shared, offers = ([*sharing.changes()], sharing.offers()) if sharing else ([], {})
-    found = [*of_hosts.changes(), *of_records.changes(), *shared]
-    given = set(request.settings.acknowledge.split(","))
-    given -= {"", *trail.handovers.values(), *offers.values()}
-    passing = _passing(request, found, given, trail.handovers)
-    if given and not (of_hosts.nothing_survives or of_records.nothing_survives):
-        passing += _named_by_run(request, plan, found, given)
-    if moved := {it.subject.id for it in passing if it.vacates}:
-        # What may move is not removed, so it does not count against the other removals.
-        of_hosts, of_records = (_Verdicts(request, inventory, it, trail, moved) for it in kinds)
-        found = [*of_hosts.changes(), *of_records.changes(), *shared]
-    acknowledged = {_digest(request, it) for it in passing}
-    waiting = [it for it in found if _digest(request, it) not in acknowledged]
 
-    withheld = _hold(waiting, resources, records)
-    resources = sharing.settled(resources, passing, notices) if sharing else resources
-    waiting = [_with_fate(it, withheld, resources) for it in waiting]
-    resources = {host: _with_unmanaged(it, hosts) for host, it in resources.items()}
-    resources = protection.expressed(request, resources, notices)
-    for change in waiting:
-        notices.put(_notice(change))
-    reasons = {
-        **dict.fromkeys(hosts.collected(resources), GoneBy.KUBERNETES),
-        **{it.id: GoneBy.OWNER for it in of_hosts.gone if of_hosts.is_free(it)},
-        **{it.id: GoneBy.OWNER for it in of_records.gone if of_pihole.yields(it)},
-        **{it.subject.id: GoneBy.ACKNOWLEDGED for it in passing if it.verdict in _REMOVALS},
-    }
-    yielded = [it.id for it in of_hosts.gone if hosts.yields(it)]
-    memory = request.memory.continuing(resources.keys() | withheld.keys(), yielded)
-    registrar = replace(
-        _registrar(replace(request, memory=memory), inventory, _ids(waiting), _ids(passing)),
-        moved_from=notices.trail.moved_from,
-        withheld=withheld,
-        leaving=hosts.leaving(resources),
-    )
-    register = registrar.register(resources, _registered(request, records), reasons)
-    held = (
-        _held(request, it, register if it.subject.id in registrar.used else None) for it in waiting
-    )
-    judged = Plan(
-        resources=tuple(resources[host] for host in sorted(resources)),
-        records=tuple(records[name] for name in sorted(records)),
-        held=tuple(sorted(held, key=lambda it: (it.host, it.verdict))),
-        register=register,
-        no_host_survives=of_hosts.nothing_survives,
-        no_record_survives=of_records.nothing_survives,
-        next_change=_next_change(request, waiting),
-        asked={it: hosts.planned[it].spec.access for it in hosts.planned.keys() & _ids(waiting)},
-    )
-    if given:
-        _report_unused(request, judged, given, notices)
-    return judged
+@frozen
+class _Decision:
+    """Which changes of a plan pass, and which wait.
+
+    Attributes:
+        passing: The changes that a digest of this run approves.
+        offers: The warnings about shared hosts, which have a digest and hold nothing.
+    """
+
+    of_hosts: Verdicts
+    of_records: Verdicts
+    passing: Sequence[Change]
+    waiting: Sequence[Change]
+    offers: Sequence[Change]
+
+
+class _Guard:
+    """The steps of `judge`, and what they share."""
+
+    def __init__(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> None:
+        self._request, self._plan, self._notices = request, plan, notices
+        self._trail = trail = notices.trail
+        self._inventory = Inventory(request.snapshot.live, request.memory)
+        self._asked = {resource.host: resource for resource in plan.resources}
+        unmoved = _unmoved(trail.handovers, self._asked, self._inventory, notices)
+        self._hosts = Hosts(request, self._inventory, self._asked | unmoved)
+        records = {record_id(record): record for record in plan.records}
+        self._records = Records(request, records, trail.perhaps_wanted)
+        self._sharing = _sharing(request, self._inventory, self._hosts)
+        self._digests = Digests(request)
+        self._approvals = Approvals(request, self._digests, trail.handovers)
+
+    def decide(self) -> _Decision:
+        """Find what needs an approval, and which of it the digests of this run approve."""
+        of_hosts, of_records = self._verdicts()
+        shared = list(self._sharing.changes()) if self._sharing else []
+        offers = list(self._sharing.offers()) if self._sharing else []
+        found = [*of_hosts.changes, *of_records.changes, *shared]
+        passing = self._approvals.of_held(found) + self._approvals.of_offers(offers)
+        if not (of_hosts.nothing_survives or of_records.nothing_survives):
+            passing += self._approvals.of_first_release(found, self._plan)
+        if moved := ids_of(it for it in passing if it.vacates):
+            # What may move is not removed, so it does not count against the other removals.
+            of_hosts, of_records = self._verdicts(moved)
+            found = [*of_hosts.changes, *of_records.changes, *shared]
+        approved = {self._digests.of(it) for it in passing}
+        waiting = [it for it in found if self._digests.of(it) not in approved]
+        return _Decision(of_hosts, of_records, passing, waiting, offers)
+
+    def _verdicts(self, moved: Collection[str] = ()) -> tuple[Verdicts, Verdicts]:
+        return (
+            Verdicts(self._request, self._hosts, self._trail, moved),
+            Verdicts(self._request, self._records, self._trail, moved),
+        )
+
+    def declare(self, decision: _Decision) -> Draft:
+        """Leave out what waits. Whatever keeps a host as it is, what closes it still arrives."""
+        request, hosts, notices = self._request, self._hosts, self._notices
+        draft = Draft(dict(hosts.planned), dict(self._records.planned))
+        draft.hold(decision.waiting)
+        if request.closes_only:
+            refused_run.restrict(draft, request, hosts, self._trail)
+        closings.add(draft, request, hosts, self._asked, self._trail)
+        draft.block_unfinished_moves(hosts, notices)
+        resources = draft.resources
+        if self._sharing:
+            resources = self._sharing.settled(resources, decision.passing, notices)
+        resources = {host: _with_unmanaged(it, hosts) for host, it in resources.items()}
+        return replace(draft, resources=protection.expressed(request, resources, notices))
+
+    def remember(self, decision: _Decision, draft: Draft) -> Register | None:
+        """Return the next register."""
+        request, hosts, of_hosts = self._request, self._hosts, decision.of_hosts
+        approved = ids_of(it for it in decision.passing if it.verdict in REMOVALS)
+        reasons = {
+            **dict.fromkeys(hosts.collected(draft.resources), GoneBy.KUBERNETES),
+            **{it.id: GoneBy.OWNER for it in of_hosts.gone if of_hosts.is_free(it)},
+            **{it.id: GoneBy.OWNER for it in decision.of_records.gone if self._records.yields(it)},
+            **dict.fromkeys(approved, GoneBy.ACKNOWLEDGED),
+        }
+        yielded = [it.id for it in of_hosts.gone if hosts.yields(it)]
+        memory = request.memory.continuing(draft.resources.keys() | draft.withheld.keys(), yielded)
+        shown, used = ids_of([*decision.waiting, *decision.offers]), ids_of(decision.passing)
+        registrar = replace(
+            _registrar(replace(request, memory=memory), self._inventory, shown, used),
+            moved_from=self._trail.moved_from,
+            gateways=self._trail.gateways,
+            withheld=draft.withheld,
+            untouched=draft.untouched,
+            leaving=hosts.leaving(draft.resources),
+            marks=hold_marks.after(request, decision.waiting, draft),
+        )
+        return registrar.register(draft.resources, _registered(request, draft.records), reasons)
+
+    def report(self, decision: _Decision, draft: Draft, register: Register | None) -> Plan:
+        """Add the notices, and return the judged plan."""
+        request, notices, resources = self._request, self._notices, draft.resources
+        # A used digest raises the serial, which the other digests of its subject name.
+        digests = self._digests.after(register, ids_of(decision.passing))
+        waiting = [_with_fate(it, draft.withheld, resources) for it in decision.waiting]
+        for change in waiting:
+            notices.put(_notice(change))
+        protection.report_opened(request, decision.of_hosts.opened, resources, notices)
+        if self._sharing:
+            self._sharing.warn(decision.offers, resources, digests, notices)
+        held, planned = [_held(it, digests.of(it)) for it in waiting], self._hosts.planned
+        judged = Plan(
+            resources=tuple(resources[host] for host in sorted(resources)),
+            records=tuple(draft.records[name] for name in sorted(draft.records)),
+            held=tuple(sorted(held, key=lambda it: (it.host, it.verdict))),
+            register=register,
+            no_host_survives=decision.of_hosts.nothing_survives and not request.closes_only,
+            no_record_survives=decision.of_records.nothing_survives and not request.closes_only,
+            next_change=_next_change(request, waiting),
+            asked={it: planned[it].spec.access for it in planned.keys() & ids_of(waiting)},
+        )
+        self._approvals.report_unused(judged, notices)
+        return judged
 
 
 def _sharing(request: PlanRequest, inventory: Inventory, hosts: Hosts) -> "Sharing | None":
@@ -119,244 +172,9 @@ def _sharing(request: PlanRequest, inventory: Inventory, hosts: Hosts) -> "Shari
     return Sharing(request, inventory, hosts)
 
 
-class _Verdicts:
-    """Decides about the subjects of one kind: each limit counts hosts and records separately.
-
-    Attributes:
-        gone: What pic would remove. That includes what waits to move, unless it is `permitted`.
-        nothing_survives: Whether that is all that is live, and no Ingress of it keeps anything.
-    """
-
-    def __init__(
-        self,
-        request: PlanRequest,
-        inventory: Inventory,
-        subjects: Hosts | Records,
-        trail: Trail,
-        permitted: Collection[str] = (),
-    ) -> None:
-        self._request, self._inventory, self._trail = request, inventory, trail
-        self._subjects, self._limits = subjects, request.memory.limits
-        self._moves = _beyond(self._moved(), self._limits.moves)
-        self._vacating = _ids(it for it in self._moves if it.vacates)
-        self._claimed = _ids(it for it in self._moves if it.subject.claim())
-        staying = subjects.planned.keys() - self._vacating.difference(permitted)
-        self.gone: list[Subject] = list(subjects.gone(staying))
-        self.nothing_survives = (
-            not all(map(self.is_free, self.gone))
-            and subjects.live_ids.isdisjoint(staying)
-            and not subjects.keep_a_source(staying)
-            and not self._are_dropped()
-        )
-
-    def _are_dropped(self) -> bool:
-        """Say whether the component's `ingresses` no longer ask for any removed host.
-
-        The removal is then intended: a wrong class or namespace leaves the hosts in `ingresses`.
-        """
-        snapshot = self._request.snapshot
-        asked = {host for source in snapshot.ingresses for host in source.hosts}
-        return snapshot.is_chosen and asked.isdisjoint(it.id.partition("/")[0] for it in self.gone)
-
-    def changes(self) -> list[Change]:
-        """Return every change that a limit does not let through."""
-        return [
-            *self._moves,
-            *shadowing.changes(self._request, self._subjects, _ids(self._moves)),
-            *self._weakened(),
-            *_beyond(self._retargeted(), self._limits.retargeted(self._subjects.count)),
-            # `pic.planning.guard.refusals` stops such a run as a whole.
-            *(() if self.nothing_survives else self._removed()),
-        ]
-
-    def is_free(self, subject: Subject) -> bool:
-        """Say whether no limit counts a removal: its owner wants it, or another stack has it."""
-        if self._is_api(subject):
-            return True
-        is_ephemeral = self._limits.is_ephemeral(subject.namespace or "")
-        is_wanted = self._subjects.is_disabled(subject) or self._is_closed(subject)
-        return is_ephemeral or is_wanted or self._subjects.yields(subject)
-
-    def _is_closed(self, subject: Subject) -> bool:
-        """Say whether a port goes in place of a block, which Pangolin does not have for ports."""
-        port, policy = subject.port, self._request.settings.port_policy
-        if port is None or not subject.namespace:
-            return False
-        is_protected = (subject.namespace, subject.id) in self._trail.closed_ports
-        return is_protected or not allows(policy, subject.namespace, port)
-
-    def _is_api(self, subject: Subject) -> bool:
-        """Say whether it is the host of Pangolin's API, which no hold may keep published."""
-        return subject.id == api_host.of(self._request.settings)
-
-    def _moved(self) -> Iterator[Change]:
-        for subject in self._subjects.known.values():
-            if claim := subject.claim():
-                if self._request.settings.host_policy is None or subject.port:
-                    places, named, reason = claim
-                    reason = reason if subject.live else f"the name is still reserved, and {reason}"
-                    vacates = self._subjects.may_vacate(subject.id)
-                    yield Change(Verdict.MOVED, subject, places, reason, vacates, named)
-            elif tunnels := subject.other_tunnel():
-                reason = "the new tunnel is in another namespace"
-                yield Change(Verdict.MOVED, subject, tunnels, reason)
-
-    def _weakened(self) -> list[Change]:
-        hosts = self._subjects
-        if not isinstance(hosts, Hosts):
-            return []
-        entries = (it for it in hosts.entries if not it.gone)
-        changes = list(protection.weakened(self._request, hosts, self._claimed))
-        if not changes:
-            return []
-        protected = sum(bool(widenings(it.policy, OPEN)) for it in entries)
-        always = [it for it in changes if it.ignores_limit]
-        return _beyond(changes, self._limits.weakened(protected)) or always
-
-    def _retargeted(self) -> Iterator[Change]:
-        moving = _ids(self._moves)
-        for subject in self._subjects.known.values():
-            if subject.id not in moving and (addresses := subject.other_address()):
-                shown = subject.with_tunnels(addresses) if isinstance(subject, Host) else addresses
-                reason = self._subjects.RETARGETED
-                yield Change(Verdict.RETARGETED, subject, shown, reason, named=addresses)
-
-    def _removed(self) -> Iterator[Change]:
-        subjects, counted = self._subjects, {}
-        for subject in self.gone:
-            is_closed = self._is_api(subject) or self._is_closed(subject)
-            if is_outside(subject.namespace, self._request.settings) and not is_closed:
-                reason = f"pic:namespaces does not list {subject.namespace}"
-                yield _removal(Verdict.OUTSIDE, subject, reason)
-            elif not self.is_free(subject):
-                counted[subject.id] = subject
-        going = [Removal(it.id, it.namespace or "") for it in counted.values()]
-        memory = self._request.memory
-        for removal in removals.beyond_limits(
-            going, subjects.entries, memory, subjects.live_counts
-        ):
-            subject = counted[removal.name]
-            why = self._trail.departures.get(subject.live.key) if subject.live else None
-            reason = f"{why.text}, but {subjects.REMOVED}" if why else subjects.REMOVED
-            yield _removal(Verdict.REMOVED, subject, reason)
-
-
-def _removal(verdict: Verdict, subject: Subject, reason: str) -> Change:
-    return Change(verdict, subject, (subject.place, ""), reason, named=(subject.named_place, ""))
-
-
-def _beyond(changes: Iterable[Change], limit: float) -> list[Change]:
-    """Return all changes if they are more than the limit, or else none."""
-    listed = list(changes)
-    return listed if len(listed) > limit else []
-
-
-def _ids(changes: Iterable[Change]) -> set[str]:
-    return {change.subject.id for change in changes}
-
-
-def _digest(
-    request: PlanRequest,
-    change: Change,
-    token: Difference | None = None,
-    entry: HostEntry | RecordEntry | None = None,
-) -> str:
-    stack = (request.snapshot.cluster_id, request.memory.ownership.stack)
-    name, entry = change.subject.id, entry or change.subject.entry
-    return digest_of(
-        *stack, name, change.verdict, *token or change.token, entry.serial, entry.since
-    )
-
-
-def _held(request: PlanRequest, change: Change, register: Register | None) -> Held:
-    """Return a change that waits.
-
-    Args:
-        request: What the plan is made for.
-        change: The change.
-        register: The next register, if this run uses up another digest of the same subject.
-    """
-    name = change.subject.id
-    entry = (register.hosts.get(name) or register.records.get(name)) if register else None
-    namespace, digest = change.subject.entry.namespace, _digest(request, change, entry=entry)
+def _held(change: Change, digest: str) -> Held:
+    name, namespace = change.subject.id, change.subject.entry.namespace
     return Held(name, change.verdict, namespace, *change.difference, change.reason, digest)
-
-
-def _passing(
-    request: PlanRequest, changes: Sequence[Change], given: set[str], taken: Collection[str]
-) -> list[Change]:
-    """Return the changes that some digests approve, and take those digests out of `given`."""
-    digests = [_digest(request, it) for it in changes]
-    earlier = [_digest(request, it, it.earlier) for it in changes]
-    of_all = given & {digest_of_all(set(digests)), digest_of_all(set(earlier))}
-    passing = [
-        it
-        for it, *own in zip(changes, digests, earlier, strict=True)
-        if of_all
-        or given.intersection(own)
-        or (it.verdict is Verdict.MOVED and it.subject.id in taken)
-    ]
-    given.difference_update(digests, earlier, of_all)
-    return passing
-
-
-def _named_by_run(
-    request: PlanRequest, plan: Plan, changes: Sequence[Change], given: set[str]
-) -> list[Change]:
-    """Return the changes that a digest of the first release approves, which held nothing."""
-    run = between(request.snapshot, plan, request.stack, request.memory)
-    if run.earlier_digest not in given:
-        return []
-    removed = {it.host for it in run.removed} | set(map(record_id, run.records.removed))
-    named = {
-        Verdict.REMOVED: removed,
-        Verdict.OUTSIDE: removed,
-        Verdict.MOVED: {it.live.host for it in run.moved},
-        Verdict.WEAKENED: {it.host for it in run.weakened},
-    }
-    # That release had no register. An entry that has changed since was not in its report.
-    unused = [it for it in changes if it.subject.entry.serial <= 1]
-    approved = [it for it in unused if it.subject.id in named.get(it.verdict, ())]
-    if approved:
-        given.remove(run.earlier_digest)
-    return approved
-
-
-def _report_unused(request: PlanRequest, plan: Plan, given: set[str], notices: NoticeLog) -> None:
-    run = between(request.snapshot, plan, request.stack, request.memory)
-    for digest in sorted(given - {run.digest, run.earlier_digest}):
-        message = (
-            f"{digest} matches no held change. The digest was already used, or the change is now a"
-            " different one"
-        )
-        notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, _SETTING, message))
-
-
-def _hold(
-    waiting: Sequence[Change], resources: dict[str, Resource], records: dict[str, Record]
-) -> dict[str, Withheld]:
-    """Plan the subjects of some changes without them, and return the hosts that are withheld."""
-    of_hosts: dict[str, list[Change]] = {}
-    # What moves away may have to stay, as a removal.
-    for change in sorted(waiting, key=lambda it: not it.vacates):
-        if isinstance(change.subject, Host):
-            of_hosts.setdefault(change.subject.id, []).append(change)
-        else:
-            _hold_record(change, change.subject, records)
-    holds = {host: holding.hold(changes) for host, changes in of_hosts.items()}
-    for host, hold in holds.items():
-        resources.pop(host, None)
-        resources.update({host: hold.resource} if hold.resource else {})
-    return {host: hold.withheld for host, hold in holds.items() if hold.withheld}
-
-
-def _hold_record(change: Change, subject: DnsRecord, records: dict[str, Record]) -> None:
-    """Plan a record as it is. One that is gone is not made again."""
-    if subject.live and not change.vacates:
-        owners = records[subject.id].owners if change.verdict is Verdict.RETARGETED else ()
-        records[subject.id] = Record(subject.live.host, subject.live.ip, owners, held=True)
-    else:
-        records.pop(subject.id, None)
 
 
 def _with_fate(change: Change, withheld: Collection[str], declared: Collection[str]) -> Change:
@@ -394,7 +212,7 @@ def _unmoved(
             f"{taken[host]} does not move {host}, because the new namespace cannot expose the"
             f" host: {why}"
         )
-        notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, _SETTING, message))
+        notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, SETTING, message))
         if lives := inventory.ours_for(host):
             staying[host] = live_form(lives[0])
     return staying
@@ -460,7 +278,7 @@ def _next_change(request: PlanRequest, waiting: Sequence[Change]) -> str:
 def _moments(request: PlanRequest, waiting: Sequence[Change]) -> Iterator[datetime]:
     memory = request.memory
     hosts, records = memory.register.hosts, memory.register.records
-    for name in _ids(it for it in waiting if it.verdict is Verdict.MOVED):
+    for name in ids_of(it for it in waiting if it.verdict is Verdict.MOVED):
         entry = memory.entry(name) or memory.last_record(name)
         if entry and entry.gone:
             yield moment(entry.gone) + memory.limits.move_after

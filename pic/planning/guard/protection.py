@@ -173,6 +173,28 @@ def _difference(found: Sequence[Widening]) -> Difference:
     return stays, ", ".join(it.token for it in found)
 
 
+def report_opened(
+    request: PlanRequest,
+    opened: Sequence[Change],
+    declared: Mapping[str, Resource],
+    notices: NoticeLog,
+) -> None:
+    """Warn of each host that a run opens only because `pic:maxWeakened` is not set."""
+    if request.settings.max_weakened is not None or request.closes_only:
+        return
+    for change in opened:
+        host, planned = change.subject.id, change.subject.planned
+        if not isinstance(planned, Resource) or host not in declared:
+            continue
+        if declared[host].namespace != planned.namespace:
+            continue  # its move is held, so it keeps its access
+        message = (
+            f"{host} lets more visitors in without an approval, because pic:tenants is one and"
+            " pic:maxWeakened is not set. To hold such changes, set pic:maxWeakened to 0"
+        )
+        notices.put(Notice(Reason.OPENED_UNAPPROVED, change.subject.about, message, host))
+
+
 def expressed(
     request: PlanRequest, resources: Mapping[str, Resource], notices: NoticeLog
 ) -> dict[str, Resource]:

@@ -33,20 +33,23 @@ class Refusal:
     acknowledgeable: bool = True
 
 
-def check(changes: Changes, settings: Settings, command: str = BY_PULUMI) -> None:
+def check(
+    changes: Changes, settings: Settings, command: str = BY_PULUMI, *, closed: Sequence[str] = ()
+) -> None:
     """Allow the changes or refuse them.
 
     Args:
         changes: What the run would do.
         settings: The settings, which contain the limits and the acknowledgement.
         command: The command that lets the changes through, with `{}` for their digest.
+        closed: The hosts that the run has closed in spite of the refusal.
 
     Raises:
         RefusedError: The guard refuses. The message has every reason, its numbers and the next
             step.
     """
     if refusals := refusals_of(changes, settings):
-        text = message(refusals, changes, settings, command)
+        text = message(refusals, changes, settings, command, closed=closed)
         raise RefusedError(text, digest=_digest(refusals, changes))
 
 
@@ -54,6 +57,12 @@ def refusals_of(changes: Changes, settings: Settings) -> list[Refusal]:
     """Return every reason to refuse the changes that is not acknowledged."""
     refusals = [*_identity(changes.cluster_id, settings), *_stack(changes), *_losses(changes)]
     return _unacknowledged(refusals, changes, settings)
+
+
+def allows_closings(changes: Changes, settings: Settings) -> bool:
+    """Say whether a run is refused only for removing everything, so that it may close hosts."""
+    refusals = refusals_of(changes, settings)
+    return bool(refusals) and all(it.acknowledgeable for it in refusals)
 
 
 def check_unplanned(
@@ -94,17 +103,25 @@ def _unacknowledged(refusals: list[Refusal], changes: Changes, settings: Setting
 
 
 def message(
-    refusals: Sequence[Refusal], changes: Changes, settings: Settings, command: str = BY_PULUMI
+    refusals: Sequence[Refusal],
+    changes: Changes,
+    settings: Settings,
+    command: str = BY_PULUMI,
+    *,
+    closed: Sequence[str] = (),
 ) -> str:
     """Return the whole refusal, with the next step."""
     lines = [refusal.message for refusal in refusals]
     if all(refusal.acknowledgeable for refusal in refusals):
         if settings.acknowledge:
             lines.append(f"The digest {settings.acknowledge} approves other changes.")
-        lines.append(
-            "Nothing was changed. If this is intended, approve exactly these changes:"
-            f" {command.format(changes.digest)}"
-        )
+        advice = "Nothing was changed. If this is intended, approve exactly these changes"
+        if closed:
+            advice = (
+                f"pic has deployed only the protection of {_listed(closed)}. If the removal is"
+                " intended, approve it"
+            )
+        lines.append(f"{advice}: {command.format(changes.digest)}")
     else:
         lines.append("Nothing was changed.")
     return "\n".join(lines)

@@ -13,6 +13,7 @@ from pic.model.plan import Resource
 from pic.model.policy import declared
 from pic.model.register import HostEntry
 from pic.model.widening import widenings
+from pic.planning.guard.digests import Digests
 from pic.planning.guard.subjects import Change, Host, Hosts
 from pic.planning.hosts import weakening
 from pic.planning.hosts.controllers.serving import Served, Serving
@@ -46,20 +47,18 @@ class Sharing:
                 reason = f"the ingress controller would also expose {' and '.join(new.values())}"
                 yield Change(Verdict.SHARED, subject, (_STAYS, ", ".join(new)), reason)
 
-    def offers(self) -> dict[str, str]:
-        """Return the digest that accepts the strangers of each host that already exposes some."""
-        stack = self._request.snapshot.cluster_id, self._request.memory.ownership.stack
-        return {
-            host: digest_of(*stack, host, Verdict.SHARED, *new)
-            for host, planned in self._hosts.planned.items()
-            if self._is_served(planned)
-            and (new := self._unapproved(planned, self._strangers(planned)))
-        }
+    def offers(self) -> Iterator[Change]:
+        """Yield each host that already exposes strangers. An approval only ends the warning."""
+        for host, planned in self._hosts.planned.items():
+            if not self._is_served(planned):
+                continue
+            if new := self._unapproved(planned, self._strangers(planned)):
+                yield Change(Verdict.SHARED, self._hosts.known[host], ("", ", ".join(new)), "")
 
     def settled(
         self, resources: Mapping[str, Resource], passing: Iterable[Change], notices: NoticeLog
     ) -> dict[str, Resource]:
-        """Return the hosts with the strangers that are accepted, and warn of the others.
+        """Return the hosts with the strangers that are accepted.
 
         Args:
             resources: What the run declares, once the guard has held what waits.
@@ -72,17 +71,29 @@ class Sharing:
             if (live := self._hosts.current(resource))
         }
         settled = {**resources, **dict(self._serving.closed(resources, lives, notices))}
-        offers, given = self.offers(), self._request.settings.acknowledge.split(",")
         approved = {it.subject.id for it in passing if it.verdict is Verdict.SHARED}
-        approved |= {host for host, digest in offers.items() if digest in given}
         for host, resource in settled.items():
             if not (strangers := self._strangers(resource)):
                 continue
             new = {} if host in approved else self._unapproved(resource, strangers)
             settled[host] = replace(resource, shared=tuple(sorted(strangers.keys() - new.keys())))
-            if new and host in offers and not resource.spec.http.block_access:
-                notices.put(self._warning(resource, new, offers[host]))
         return settled
+
+    def warn(
+        self,
+        offers: Iterable[Change],
+        settled: Mapping[str, Resource],
+        digests: Digests,
+        notices: NoticeLog,
+    ) -> None:
+        """Warn of the strangers that visitors can reach, and that nobody has accepted."""
+        for offer in offers:
+            resource = settled.get(offer.subject.id)
+            if resource is None or resource.spec.http.block_access:
+                continue
+            strangers = self._strangers(resource)
+            if new := {name: it for name, it in strangers.items() if name not in resource.shared}:
+                notices.put(self._warning(resource, new, digests.of(offer)))
 
     def _warning(self, resource: Resource, new: Mapping[str, str], digest: str) -> Notice:
         host = resource.host

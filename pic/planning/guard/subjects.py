@@ -5,7 +5,7 @@ forms of each kind differ, and in which words. Digests are made of these words, 
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property
 from operator import attrgetter
 
@@ -13,14 +13,14 @@ from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import LOCKS
 from pic.model.backends import Backend
-from pic.model.ingress import Grant, Ingress, is_granted, services_at
+from pic.model.ingress import Ingress
 from pic.model.notices import Ref, Verdict
 from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, record_id
 from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
 from pic.planning.hosts import protections, rivals, weakening
-from pic.planning.ownership import conflicts, departures
+from pic.planning.ownership import conflicts, departures, moves
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import entry_of_live, tunnel_of
@@ -30,6 +30,7 @@ from pic.settings.parse import Settings
 
 # What stays and what would come in its place, as a report shows them.
 Difference = tuple[str, str]
+REMOVALS = (Verdict.REMOVED, Verdict.OUTSIDE)
 _ADDRESS = attrgetter("ip", "port")
 
 
@@ -42,7 +43,6 @@ class Host:
         objects: `live`, and what else protects the host: one that is going, or is taken over.
         is_confirmed: Whether its last write is known to be complete.
         ending: The locks that an unconfirmed write was to end, and that the entry no longer has.
-        grants: The ReferenceGrants of the cluster.
     """
 
     id: str
@@ -53,7 +53,6 @@ class Host:
     objects: tuple[LiveResource, ...] = ()
     is_confirmed: bool = True
     ending: frozenset[str] = frozenset()
-    grants: tuple[Grant, ...] = ()
 
     @property
     def port(self) -> Port | None:
@@ -66,11 +65,21 @@ class Host:
         return next((it for it in self.objects if not it.going), None)
 
     @property
+    def is_moving(self) -> bool:
+        """Whether a run has begun to move it to its namespace, and may not have finished."""
+        return moves.is_unfinished(self.entry, self.live, is_confirmed=self.is_confirmed)
+
+    @property
+    def has_former_backend(self) -> bool:
+        """Whether it still leads to a backend of the namespace that it has moved from."""
+        return moves.has_former_backend(self.entry, self.live)
+
+    @property
     def approved(self) -> AccessPolicy:
         """Who may get in without another acknowledgement."""
         policy = weakening.approved(self.entry, self.objects, is_confirmed=self.is_confirmed)
         # To keep these for a hold would put the old namespace's password before the new backend.
-        for lock in self.ending if self.ending and self._finishes_a_move() else ():
+        for lock in self.ending if self.is_moving else ():
             policy = policy.setting(Part(lock), None)
         return policy
 
@@ -124,28 +133,14 @@ class Host:
         """Return the addresses if a live one is gone, or the tunnel has another name."""
         if self.live is None or self.planned is None or self.planned.held:
             return None
-        if self._finishes_a_move():
-            return None
+        if self.has_former_backend:
+            return None  # its move has passed the guard, and only has to be finished
         old, new = self.live.spec, self.planned.spec
         was, will = old.tunnel, new.tunnel
         renamed = was and will and was.name != will.name and not {*was.sites} <= {*will.sites}
         if renamed or not {*map(_ADDRESS, old.targets)} <= {*map(_ADDRESS, new.targets)}:
             return _addresses(old.targets), _addresses(new.targets)
         return None
-
-    def _finishes_a_move(self) -> bool:
-        """Say whether a failed move has left the host at a backend of its former namespace.
-
-        To hold its address would put the login of the new namespace before that backend. Only a
-        resource in Pangolin itself moves in place, and Pangolin knows no namespaces. So the sign is
-        a live backend that the namespace may not use.
-        """
-        live, planned, namespace = self.live, self.planned, self.entry.namespace
-        if self.is_confirmed or live is None or planned is None or not live.published:
-            return False
-        old, new = (services_at(to.ip for to in it.spec.targets) for it in (live, planned))
-        comes_home = namespace in {it.namespace for it in new} - {it.namespace for it in old}
-        return comes_home and not all(is_granted(it, namespace, self.grants) for it in old)
 
     def with_tunnels(self, addresses: Difference) -> Difference:
         """Add the names of both tunnels to the addresses, if they differ."""
@@ -218,8 +213,8 @@ class Change:
 
     Attributes:
         vacates: Whether the subject goes while the change is held, as its namespace gave it up.
-        named: What the digest names in place of `difference`, whose words may change.
-        earlier: What the digest of an earlier release names, which acknowledges it too.
+        named: What a digest of release 0.2 names in place of `difference`.
+        earlier: The same for the releases before that.
         parts: The parts of the host's access that do not open while it is held.
         is_loss: Whether it is the end of a login or a block, and no other weakening.
         ignores_limit: Whether it is held however many changes of its kind the settings allow.
@@ -238,8 +233,13 @@ class Change:
 
     @property
     def token(self) -> Difference:
-        """What its digest names."""
+        """What its digest in release 0.2 names."""
         return self.named or self.difference
+
+
+def ids_of(changes: Iterable[Change]) -> set[str]:
+    """Return the hosts and the ids of the records that some changes are about."""
+    return {change.subject.id for change in changes}
 
 
 class Hosts:
@@ -287,6 +287,15 @@ class Hosts:
             if live.host and live.host not in staying and not self._is_collected(live):
                 entry = self._memory.entry(live.host) or entry_of_live(live)
                 yield self._host(entry, live, None)
+
+    def live(self, host: str) -> Host | None:
+        """Return a host with its live object, whether it is planned or not; None without one."""
+        lives = self._inventory.ours_for(host)
+        if not lives:
+            return None
+        if host in self.known:
+            return self.known[host]
+        return self._host(self._memory.entry(host) or entry_of_live(lives[0]), lives[0], None)
 
     def with_a_past(self, resource: Resource) -> Host | None:
         """Return a planned host that has or had protection to compare with; None for a new one."""
@@ -366,8 +375,7 @@ class Hosts:
         ended = self._memory.ended(host)
         unnamed = (it for it in LOCKS if it not in entry.access.locks)
         ending = frozenset(it for it in unnamed if getattr(ended, it) is not None)
-        grants = self._snapshot.grants
-        return Host(host, entry, live, planned, stack, objects, is_confirmed, ending, grants)
+        return Host(host, entry, live, planned, stack, objects, is_confirmed, ending)
 
     def _others(self, host: str, planned: Resource | None) -> list[LiveResource]:
         inventory = self._inventory

@@ -8,6 +8,7 @@ acknowledgement can (`offers_of`).
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from pic.core.frozen import frozen
 from pic.model import unmanaged
@@ -38,11 +39,13 @@ class Offer:
         namespace: Where the host would go.
         change: Both namespaces, each with the protection of the host there.
         digest: Acknowledges exactly this move.
+        earlier: Its digest in releases before 0.3.
     """
 
     namespace: str
     change: str
     digest: str
+    earlier: str
 
     @property
     def advice(self) -> str:
@@ -74,8 +77,12 @@ def offers_of(
             named = _MOVE.format(
                 old, protections.token(entry.declared), home, protections.token(asked)
             )
-            digest = digest_of(*stack, entry.host, Verdict.MOVED, named, entry.serial, entry.since)
-            yield Offer(home, change, digest)
+            subject, version = (*stack, entry.host, Verdict.MOVED), (entry.serial, entry.since)
+            has_sso = access_merge.has_sso([it.options for it in usable])
+            sources = sorted({it.ingress.about.title for it in usable})
+            result = change, protections.in_full(asked), has_sso, sources
+            digest = digest_of(*subject, *result, *version)
+            yield Offer(home, change, digest, digest_of(*subject, named, *version))
 
 
 def _asked(claims: Sequence[Claim], *, by_default: bool) -> AccessPolicy:
@@ -139,6 +146,7 @@ def _of_several(
     )
     left = entry.moved_from if entry else ""
     advice = {it.namespace: it.advice for it in offers}
+    offers += [replace(it, digest=it.earlier) for it in offers]
     if taken := next((it for it in offers if it.digest in given), None):
         notices.trail.handovers[host] = taken.digest
         notices.trail.moved_from[host] = first

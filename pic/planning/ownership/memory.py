@@ -519,12 +519,14 @@ class PlanRequest:
         stack: The value of the stack label of new objects, before it is shortened to fit a label:
             `<project>.<stack>`.
         memory: What pic remembers of its hosts, and so which live objects are ours.
+        closes_only: Whether the run is refused, so that it may only close hosts.
     """
 
     snapshot: Snapshot
     settings: Settings
     stack: str
     memory: Memory
+    closes_only: bool = False
 
 
 class Planner(Protocol):

@@ -27,6 +27,7 @@ from pic.model.register import (
     bucket_of,
     expired,
 )
+from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, OwnerKind, PlanRequest
 from pic.planning.trail import NoticeLog
@@ -36,7 +37,7 @@ from pic.settings.parse import Settings
 Entry = TypeVar("Entry", HostEntry, RecordEntry)
 _UNREAD = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
 # What pic has only observed is no change of an entry, so it voids no digest.
-_OBSERVED = ("role_ids", "unmanaged", "former_uid")
+_OBSERVED = ("role_ids", "unmanaged", "former_uid", "gateways", "last_move", "held")
 # What an entry says, without its time and its serial.
 _CONTENT = {
     kind: attrgetter(
@@ -72,10 +73,12 @@ class Registrar:
         keeps_hosts: Whether the hosts stay as they are, since Pangolin did not answer.
         keeps_protection: Whether to remember logins and blocks, since the CRD cannot keep them.
         pihole: The URL of the Pi-hole that this run has read; empty if it has read none.
-        moved_from: As in `Trail`.
+        moved_from: As in `Trail`, like `gateways`.
         withheld: The hosts whose entry is not what is declared.
         leaving: The protection that each live host has which the run removes.
         role_ids: The id of each role of the organisation, by its name.
+        untouched: The hosts and records whose entry stays as it is.
+        marks: The marks of the changes that a limit holds, by host or record.
     """
 
     memory: Memory
@@ -92,6 +95,9 @@ class Registrar:
     withheld: Mapping[str, Withheld] = field(default_factory=dict)
     leaving: Mapping[str, AccessPolicy] = field(default_factory=dict)
     role_ids: Mapping[str, int] = field(default_factory=dict)
+    gateways: Mapping[tuple[str, str], Collection[str]] = field(default_factory=dict)
+    untouched: Collection[str] = ()
+    marks: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
 
     def register(
         self,
@@ -116,11 +122,19 @@ class Registrar:
         planned |= {
             host: self._withheld(it, host in resources) for host, it in self.withheld.items()
         }
-        hosts = dict(self._after(known, planned, reasons))
+        hosts = {
+            host: moves.without_idle_write(self._marked(host, entry), known.get(host))
+            for host, entry in self._after(known, planned, reasons)
+        }
         if self.keeps_hosts:
             hosts = {**self.memory.stored.hosts, **self.memory.carried.hosts}
-        entries = dict(self._after(old.records, dict(self._records(records)), reasons))
+        after = self._after(old.records, dict(self._records(records)), reasons)
+        entries = {name: self._marked(name, entry) for name, entry in after}
         return self._with_buckets(hosts, entries)
+
+    def _marked(self, name: str, entry: Entry) -> Entry:
+        marks = self.marks.get(name, ())
+        return entry if marks == entry.held else replace(entry, held=marks)
 
     def _given_up(self, resources: Mapping[str, Resource]) -> Iterator[tuple[str, HostEntry]]:
         """Yield the hosts that go now while another namespace waits for them.
@@ -171,7 +185,15 @@ class Registrar:
             unmanaged=replace(others, enabled=False) if is_disabled else others,
             former_uid=self._former_uid(resource),
             shared=resource.shared,
+            gateways=self._gateways(resource),
+            last_move=moves.recorded(resource, self.inventory.ours_for(host), self.memory),
         )
+
+    def _gateways(self, resource: Resource) -> tuple[str, ...]:
+        old = self.memory.register.hosts.get(resource.host)
+        if resource.held and old and old.gateways:
+            return old.gateways
+        return tuple(sorted(self.gateways.get((resource.namespace, resource.host), ())))
 
     def _former_uid(self, resource: Resource) -> str:
         """The register is written before a move, so it has to vouch for both objects."""
@@ -232,6 +254,8 @@ class Registrar:
         self, old: Mapping[str, Entry], new: Mapping[str, Entry], reasons: Mapping[str, GoneBy]
     ) -> Iterator[tuple[str, Entry]]:
         for name, entry in new.items():
+            if name in self.untouched:
+                continue
             before = self._known(old.get(name))
             if name in self.used:
                 yield name, self._next(self._continued(before, entry), before)
@@ -242,7 +266,9 @@ class Registrar:
             else:
                 yield name, self._continued(before, entry)
         for name, entry in old.items():
-            if name not in new:
+            if name in self.untouched:
+                yield name, entry
+            elif name not in new:
                 yield name, self._gone(entry, reasons.get(name, GoneBy.PIC))
 
     def _lapsed(self, entry: HostEntry | RecordEntry) -> HostEntry | None:

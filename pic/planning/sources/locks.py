@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping
 
 from pic.model.access import Access
 from pic.model.ingress import Ingress
+from pic.model.names import STACK_ID_LABEL
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
 from pic.model.secrets import Secret, Stamp
@@ -35,10 +36,13 @@ def _sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:
     asking = [it for it in snapshot.ingresses if not _KEYS.isdisjoint(it.annotations)]
     for selected in selection.select(asking, snapshot.classes, settings, NoticeLog()):
         yield selected.ingress
+    # An Ingress that has lost its class can still give a password to the host that it had.
+    ours = (it for it in snapshot.live if it.labels.get(STACK_ID_LABEL) == settings.stack_id)
+    owning = {owner.about for live in ours for owner in live.sources}
     for source in asking:
         enabled = annotations.switch(source.annotations, f"{PREFIX}enabled")
         opts_in = selection.controller_of(source, settings) and selection.opts_in(source)
-        if opts_in or (source.route and enabled is not Switch.OFF):
+        if opts_in or ((source.route or source.about in owning) and enabled is not Switch.OFF):
             yield source
     yield from (it.head for it in snapshot.gateways if not it.parent)
 

@@ -10,7 +10,7 @@ from dataclasses import field
 
 from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, Access
-from pic.model.notices import Verdict
+from pic.model.notices import Reason, Verdict
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.policy import Part
 from pic.model.published import Published
@@ -142,6 +142,9 @@ def _unclear(
     by_host = {it.host: it for it in by_key.values() if memory.kind_of(it) in _OURS}
     # A login that the guard keeps may be that of a shared policy, which the list does not show.
     weakened = {it.host for it in plan.held if it.verdict is Verdict.WEAKENED}
+    # The digest of a move names the protection that the host would lose, such as a block.
+    contested = {it.host for it in plan.notices if it.reason is Reason.HOST_CONFLICT}
+    judged = weakened | contested
     if everything:
         ours = [live for live in by_key.values() if live.labels]
         return tuple(sorted(live.published for live in ours))
@@ -150,7 +153,7 @@ def _unclear(
             live.published
             for resource in plan.resources
             if (live := by_key.get(resource.key) or by_host.get(resource.host))
-            and (resource.host in weakened or _is_unclear(resource, live, memory))
+            and (resource.host in judged or _is_unclear(resource, live, memory))
         )
     )
 

@@ -205,7 +205,9 @@ class RouteClaims:
         problems = (*selected.options.problems, *annotations.slips(source))
         for problem in (*problems, *selected.blocked.values()):
             self._notices.add(source, problem)
-        return self._claims.of(selected)
+        for claim in self._claims.of(selected):
+            self._trail.gateways[source.home, claim.host].add(selected.class_name)
+            yield claim
 
     def _selected(self, route: _Route, door: Door, by_host: ByHost) -> Selected:
         """Return a route as an Ingress of one Gateway would say it."""

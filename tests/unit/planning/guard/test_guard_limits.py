@@ -14,6 +14,7 @@ from tests.support.tenants import (
     PIHOLE,
     RECENTLY,
     cluster,
+    digest,
     held,
     ingress,
     live,
@@ -26,7 +27,6 @@ from tests.support.wording import says
 
 A, B, C = "a.example.com", "b.example.com", "c.example.com"
 OWNED = entry(A, sso=True)
-WEAK = held(Verdict.WEAKENED, OWNED, ("login", "public"), "")
 LIMIT = ("prod/web", "pic:maxRemovals", "pic:removalWindow")
 
 
@@ -116,8 +116,8 @@ def test_17_removals_one_by_one_count_like_removals_at_once() -> None:
 
 
 def test_18_a_used_digest_never_works_again() -> None:
-    settings = settled(acknowledge=WEAK.digest)
     world = cluster([ingress(A)], [live(A, sso=True)], [OWNED])
+    settings = settled(acknowledge=digest(world))
 
     first = plan(world, settings)
     assert (first.held, first.notices) == ((), ())
@@ -128,7 +128,7 @@ def test_18_a_used_digest_never_works_again() -> None:
     again = plan(cluster([ingress(A, sso="true")], [live(A)], first.register), settings)
     assert again.register is not None
     third = plan(cluster([ingress(A)], [live(A, sso=True)], again.register), settings)
-    assert [it.digest for it in third.held] != [WEAK.digest]
+    assert [it.digest for it in third.held] != [settings.acknowledge]
     assert [(it.verdict, it.host) for it in third.held] == [(Verdict.WEAKENED, A)]
     assert Reason.ACKNOWLEDGEMENT_UNUSED in {notice.reason for notice in third.notices}
     assert bucket_of(A) in third.register.buckets if third.register else False

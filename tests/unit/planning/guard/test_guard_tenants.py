@@ -18,6 +18,7 @@ from tests.support.memories import NOW, OURS, entry, register
 from tests.support.tenants import (
     RECENTLY,
     cluster,
+    digest,
     held,
     ingress,
     live,
@@ -62,7 +63,7 @@ def test_01_a_host_that_its_owner_gives_up_goes_although_another_namespace_claim
     entries = [OWNED, replace(entry(B), name=stays.name)]
     world = cluster([ingress(B, name="other"), ATTACKER], lives, entries)
 
-    for settings in (settled(), settled(acknowledge=MOVE.digest)):
+    for settings in (settled(), settled(acknowledge=digest(world))):
         expected = {B: "prod", A: "evil"} if settings.acknowledge else {B: "prod"}
         assert places(plan(world, settings)) == expected
     assert unworded(plan(world).held) == (MOVE,)
@@ -71,7 +72,7 @@ def test_01_a_host_that_its_owner_gives_up_goes_although_another_namespace_claim
     limited = plan(world, settled(max_removals=0, max_removal_ratio=0.0))
     assert places(limited) == {A: "prod", B: "prod"}
     assert [it.verdict for it in limited.held] == [Verdict.MOVED, Verdict.REMOVED]
-    acknowledged = settled(acknowledge=MOVE.digest, max_removals=0, max_removal_ratio=0.0)
+    acknowledged = settled(acknowledge=digest(world), max_removals=0, max_removal_ratio=0.0)
     assert (places(plan(world, acknowledged)), plan(world, acknowledged).held) == (
         {A: "evil", B: "prod"},
         (),
@@ -106,7 +107,7 @@ def test_01_a_policy_or_an_acknowledgement_or_enough_time_permits_the_move() -> 
     policy = settled(host_policy={"evil": (A,)})
 
     assert places(plan(waiting, policy)) == {A: "evil"}
-    assert places(plan(waiting, settled(acknowledge=MOVE.digest))) == {A: "evil"}
+    assert places(plan(waiting, settled(acknowledge=digest(waiting)))) == {A: "evil"}
     assert places(plan(waiting, settled(move_after=timedelta(hours=12)))) == {A: "evil"}
     assert places(plan(waiting, settled(move_after=timedelta(hours=13)))) == {}
     assert places(plan(waiting, settled(max_moves=1))) == {A: "evil"}
@@ -194,8 +195,8 @@ def test_07_hosts_outside_the_namespaces_stay_until_their_removal_is_acknowledge
     assert (places(planned), unworded(planned.held)) == ({A: "prod", B: "team"}, (outside,))
     assert says(sentences(planned.held), "pic:namespaces", "team")
     assert [notice.reason for notice in planned.notices] == [Reason.LEFT_OUTSIDE]
-    digest = settled(namespaces=("prod",), acknowledge=outside.digest)
-    assert places(plan(world, digest)) == {A: "prod"}
+    approved = settled(namespaces=("prod",), acknowledge=planned.held[0].digest)
+    assert places(plan(world, approved)) == {A: "prod"}
 
 
 def test_07_a_plan_in_which_no_live_host_survives_is_marked_and_holds_no_removal() -> None:
@@ -232,7 +233,7 @@ def test_08_a_tunnel_in_another_namespace_is_a_move() -> None:
     assert unworded(planned.held) == (move,)
     assert says(sentences(planned.held))
     assert [resource.spec.tunnel for resource in planned.resources] == [before.spec.tunnel]
-    acknowledged = plan(world, replace(settings, acknowledge=move.digest))
+    acknowledged = plan(world, replace(settings, acknowledge=planned.held[0].digest))
     assert [it.spec.tunnel and it.spec.tunnel.namespace for it in acknowledged.resources] == [
         "evil"
     ]

@@ -164,7 +164,7 @@ def test_16_a_record_that_moves_without_a_policy_is_held() -> None:
     assert says(notice.message, f"{A}/A", "lab", OTHER, "evil/nas", planned.held[0].reason)
     for free in (
         settings(host_policy={"evil": (A,)}),
-        settings(acknowledge=move.digest),
+        settings(acknowledge=planned.held[0].digest),
         settings(max_moves=1),
         settings(tenants=Tenants.ONE),
     ):

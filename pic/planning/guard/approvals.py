@@ -1,0 +1,87 @@
+"""Says which changes the digests of a run approve, and reports the digests that approve none."""
+
+from collections.abc import Mapping, Sequence
+
+from pic.model.notices import Notice, Reason, Ref, Verdict, digest_of_all
+from pic.model.plan import Plan, record_id
+from pic.planning.changes import Changes, between
+from pic.planning.guard.digests import Digests
+from pic.planning.guard.subjects import Change
+from pic.planning.ownership.memory import PlanRequest
+from pic.planning.trail import NoticeLog
+
+SETTING = Ref("Setting", "", "acknowledge")
+
+
+class Approvals:
+    """The digests that a run was given.
+
+    Args:
+        request: What the plan is made for.
+        digests: Names the changes.
+        handovers: As in `Trail`.
+    """
+
+    def __init__(
+        self, request: PlanRequest, digests: Digests, handovers: Mapping[str, str]
+    ) -> None:
+        self._request, self._digests, self._handovers = request, digests, handovers
+        self._given = set(request.settings.acknowledge.split(",")) - {""}
+        self._unused = self._given - set(handovers.values())
+
+    def of_held(self, changes: Sequence[Change]) -> list[Change]:
+        """Return the changes that are approved by their own digest, or by the one for all."""
+        if not self._given:
+            return []
+        forms = [(self._digests.of(it), *self._digests.earlier(it)) for it in changes]
+        is_all = self._use(*(digest_of_all(set(it)) for it in zip(*forms, strict=True)))
+        approved = []
+        for change, digests in zip(changes, forms, strict=True):
+            is_handed_over = (
+                change.verdict is Verdict.MOVED and change.subject.id in self._handovers
+            )
+            if self._use(*digests) or is_all or is_handed_over:
+                approved.append(change)
+        return approved
+
+    def of_offers(self, offers: Sequence[Change]) -> list[Change]:
+        """Return the accepted warnings about shared hosts. The digest for all has none of them."""
+        digests = self._digests
+        return [it for it in offers if self._use(digests.of(it), digests.earlier_offer(it))]
+
+    def of_first_release(self, changes: Sequence[Change], asked: Plan) -> list[Change]:
+        """Return what a digest of the first release approves, which named a whole run."""
+        if not self._unused:
+            return []
+        run = self._changes(asked)
+        removed = {it.host for it in run.removed} | set(map(record_id, run.records.removed))
+        named = {
+            Verdict.REMOVED: removed,
+            Verdict.OUTSIDE: removed,
+            Verdict.MOVED: {it.live.host for it in run.moved},
+            Verdict.WEAKENED: {it.host for it in run.weakened},
+        }
+        # That release had no register. An entry that has changed since was not in its report.
+        unchanged = [it for it in changes if it.subject.entry.serial <= 1]
+        approved = [it for it in unchanged if it.subject.id in named.get(it.verdict, ())]
+        return approved if approved and self._use(run.earlier_digest) else []
+
+    def report_unused(self, judged: Plan, notices: NoticeLog) -> None:
+        """Warn of each digest that approves no change, and is not that of the whole run."""
+        if not self._unused:
+            return
+        run = self._changes(judged)
+        for digest in sorted(self._unused - {run.digest, run.earlier_digest}):
+            message = (
+                f"{digest} matches no held change. The digest was already used, or the change is"
+                " now a different one"
+            )
+            notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, SETTING, message))
+
+    def _use(self, *digests: str) -> bool:
+        """Say whether the run was given one of some digests, which then counts as used."""
+        self._unused.difference_update(digests)
+        return not self._given.isdisjoint(digests)
+
+    def _changes(self, plan: Plan) -> Changes:
+        return between(self._request.snapshot, plan, self._request.stack, self._request.memory)

@@ -1,0 +1,120 @@
+"""Makes the digest of a change that needs an approval.
+
+A digest names the subject, the verdict, what the report shows, and the result: the namespace, the
+whole access, and the routes of a shared host. It also names the serial of the subject's entry in
+the register. An approval raises that serial, so a digest works once. Nothing of another host is in
+it, and nothing that a review cannot know.
+"""
+
+from collections import defaultdict
+from collections.abc import Collection, Mapping
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from pic.model import names
+from pic.model.notices import digest_of
+from pic.model.plan import Resource
+from pic.model.register import HostEntry, RecordEntry, Register
+from pic.planning.guard.subjects import REMOVALS, Change, Host, Subject
+from pic.planning.hosts import protections
+from pic.planning.ownership.memory import PlanRequest
+
+if TYPE_CHECKING:
+    from pic.planning.hosts.controllers.serving import Serving
+
+Entry = HostEntry | RecordEntry
+
+
+class Digests:
+    """The digests of one plan.
+
+    Args:
+        request: What the plan is made for.
+        entries: The entries whose serial counts in place of the present one, by subject.
+    """
+
+    def __init__(self, request: PlanRequest, entries: Mapping[str, Entry] | None = None) -> None:
+        self._request, self._entries = request, entries or {}
+        self._stack = request.snapshot.cluster_id, request.memory.ownership.stack
+
+    def after(self, register: Register | None, used: Collection[str]) -> "Digests":
+        """Return the digests that are valid once a run has used some of those of a subject."""
+        if register is None or not used:
+            return self
+        entries: dict[str, Entry] = {**register.hosts, **register.records}
+        return Digests(self._request, {name: entries[name] for name in used if name in entries})
+
+    def of(self, change: Change) -> str:
+        """Return the digest of a change."""
+        subject = change.subject
+        if change.verdict in REMOVALS:
+            # A block may reach the host while it waits, so its protection does not count.
+            result = [subject.namespace, _instance(subject)]
+        else:
+            result = [change.difference, self._result(subject)]
+        entry = self._entry(subject)
+        return digest_of(
+            *self._stack, subject.id, change.verdict, result, entry.serial, entry.since
+        )
+
+    def earlier(self, change: Change) -> tuple[str, str]:
+        """Return the digests that release 0.2 and the releases before it gave a held change."""
+        entry = change.subject.entry
+        subject = *self._stack, change.subject.id, change.verdict
+        return (
+            digest_of(*subject, *change.token, entry.serial, entry.since),
+            digest_of(*subject, *(change.earlier or change.token), entry.serial, entry.since),
+        )
+
+    def earlier_offer(self, offer: Change) -> str:
+        """Return the digest that release 0.2 gave the warning about a shared host."""
+        strangers = offer.difference[1].split(", ")
+        return digest_of(*self._stack, offer.subject.id, offer.verdict, *strangers)
+
+    def _entry(self, subject: Subject) -> Entry:
+        if subject.id in self._entries:
+            return self._entries[subject.id]
+        if subject.live or subject.entry.since:
+            return subject.entry
+        # A name whose reservation has ended is new again, but its first digest stays used.
+        register = self._request.memory.register
+        return register.hosts.get(subject.id) or register.records.get(subject.id) or subject.entry
+
+    def _result(self, subject: Subject) -> list[object]:
+        planned = subject.planned
+        if planned is None:
+            return []
+        if not isinstance(planned, Resource):
+            return [[it.namespace for it in planned.owners[:1]], planned.ip]
+        return [planned.namespace, protections.in_full(planned.spec.policy), self._routes(planned)]
+
+    def _routes(self, planned: Resource) -> list[str]:
+        """Return the sources that a visitor reaches, if a host has several or leads to a proxy."""
+        routes = set(planned.tenants)
+        for namespace in planned.tenants:
+            routes.update(self._http_routes.get((namespace, planned.host), ()))
+        if len(planned.owners) > 1:
+            routes.update(it.about.title for it in planned.owners)
+        if self._request.settings.controllers:
+            routes.update(map(str, self._serving.at(planned)))
+        return sorted(routes)
+
+    @cached_property
+    def _http_routes(self) -> Mapping[tuple[str, str], list[str]]:
+        found = defaultdict(list)
+        for source in self._request.snapshot.ingresses:
+            for host in source.hosts if source.route else ():
+                found[source.namespace, names.normalised(host)].append(source.about.title)
+        return found
+
+    @cached_property
+    def _serving(self) -> "Serving":
+        from pic.planning.hosts.controllers import serving  # noqa: PLC0415 - few runs need it
+
+        return serving.Serving(self._request)
+
+
+def _instance(subject: Subject) -> object:
+    if isinstance(subject, Host) and subject.live:
+        return subject.live.uid
+    return subject.place

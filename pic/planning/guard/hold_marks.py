@@ -1,0 +1,59 @@
+"""Keeps a change held once a limit has held it.
+
+A limit counts the changes of one run. Without a mark in the register, the approval of one change,
+or a few new hosts, would bring the others under the limit. A mark has the verdict and the setting
+of its limit, such as `weakened:5`, so that it ends when someone changes that setting.
+"""
+
+from collections.abc import Sequence
+
+from pic.model.notices import Verdict
+from pic.planning.guard.holding import Draft
+from pic.planning.guard.subjects import Change
+from pic.planning.ownership.memory import Memory, PlanRequest
+from pic.settings.parse import Settings, Tenants
+
+
+def is_marked(change: Change, memory: Memory) -> bool:
+    """Say whether an earlier run has held such a change of its subject, under the same limit."""
+    name, register = change.subject.id, memory.register
+    entry = register.hosts.get(name) or register.records.get(name)
+    return entry is not None and _mark(change.verdict, memory.limits.settings) in entry.held
+
+
+def after(
+    request: PlanRequest, waiting: Sequence[Change], draft: Draft
+) -> dict[str, tuple[str, ...]]:
+    """Return the marks that hosts and records have after a run."""
+    register = request.memory.register
+    marks: dict[str, set[str]] = {}
+    for entries in (register.hosts, register.records):
+        for name, entry in entries.items():
+            if entry.held and not _is_decided(name, request, draft):
+                marks[name] = set(entry.held)
+    for change in waiting:
+        if mark := _mark(change.verdict, request.settings):
+            marks.setdefault(change.subject.id, set()).add(mark)
+    return {name: tuple(sorted(marks[name])) for name in marks}
+
+
+def _is_decided(name: str, request: PlanRequest, draft: Draft) -> bool:
+    """Say whether a run follows the sources of a subject. If not, it cannot see a change undone."""
+    if name in draft.resources:
+        return not draft.resources[name].held
+    if name in draft.records and request.snapshot.records is not None:
+        return not draft.records[name].held
+    return False
+
+
+def _mark(verdict: Verdict, settings: Settings) -> str:
+    """Return the mark of a verdict; empty if its limit lets nothing through anyway."""
+    if verdict is Verdict.RETARGETED:
+        return f"{verdict}:{settings.max_retargeted}"
+    if verdict is Verdict.MOVED and settings.max_moves:
+        return f"{verdict}:{settings.max_moves}"
+    if verdict is not Verdict.WEAKENED:
+        return ""
+    if settings.max_weakened is None and settings.tenants is Tenants.ONE:
+        return f"{verdict}:{settings.max_removals}/{settings.max_removal_ratio:g}"
+    return f"{verdict}:{settings.max_weakened}" if settings.max_weakened else ""

@@ -1,0 +1,57 @@
+"""Reduces a run that is refused for removing everything to what closes a host."""
+
+from dataclasses import replace
+
+from pic.model.plan import Plan, Record, record_id
+from pic.planning.changes import between
+from pic.planning.guard import closings
+from pic.planning.guard.holding import Draft, Hold, as_it_is
+from pic.planning.guard.subjects import Host, Hosts
+from pic.planning.ownership import departures
+from pic.planning.ownership.memory import PlanRequest
+from pic.planning.trail import Trail
+
+
+def restrict(draft: Draft, request: PlanRequest, hosts: Hosts, trail: Trail) -> None:
+    """Keep each live host and record as it is, but for blocks and first logins. Create nothing."""
+    changing, register = _changing(draft, request), request.memory.register
+    for name in {*draft.resources, *draft.withheld, *register.hosts, *hosts.live_ids} - {""}:
+        host = hosts.live(name)
+        if host is None:
+            draft.put(name, Hold(None))
+            draft.untouched.add(name)
+        elif (host.namespace, name) in trail.closed_ports:
+            draft.put(name, Hold(None))  # Pangolin has no block for a port
+        elif name in changing:
+            draft.put(name, _kept(host, draft))
+    draft.records = _live_records(draft, request)
+    draft.untouched.update(register.records, draft.records)
+
+
+def _changing(draft: Draft, request: PlanRequest) -> frozenset[str]:
+    plan, has_owners = Plan(tuple(draft.resources.values())), request.settings.owner_references
+    changes = between(
+        request.snapshot, plan, request.stack, request.memory, owner_references=has_owners
+    )
+    return changes.names
+
+
+def _kept(host: Host, draft: Draft) -> Hold:
+    kept, planned = as_it_is(host), draft.resources.get(host.id)
+    if kept.resource is None or kept.withheld or host.live is None:
+        return kept
+    if planned is None or planned.namespace != host.namespace:
+        return kept
+    resource = closings.closed(kept.resource, host.live, planned.spec.policy)
+    if withheld := draft.withheld.get(host.id):
+        return Hold(resource, replace(withheld, resource=resource))
+    return Hold(resource)
+
+
+def _live_records(draft: Draft, request: PlanRequest) -> dict[str, Record]:
+    if request.snapshot.records is None:
+        # Without an answer of Pi-hole, the register says what the last run has declared.
+        entries = (it for it in request.memory.register.records.values() if not it.gone)
+        return {it.record: Record(it.host, it.ip, (), held=True) for it in entries}
+    live = departures.counted(request.snapshot.records, draft.records)
+    return {record_id(it): Record(it.host, it.ip, (), held=True) for it in live}

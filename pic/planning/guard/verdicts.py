@@ -1,0 +1,152 @@
+"""Finds the changes of a plan that need an approval, and gives each its verdict."""
+
+from collections.abc import Collection, Iterable, Iterator
+
+from pic.model.notices import Verdict
+from pic.model.policy import OPEN
+from pic.model.widening import widenings
+from pic.planning.guard import hold_marks, protection, removals, shadowing
+from pic.planning.guard.removals import Removal
+from pic.planning.guard.subjects import Change, Host, Hosts, Records, Subject, ids_of, is_outside
+from pic.planning.hosts import api_host
+from pic.planning.ownership.memory import PlanRequest
+from pic.planning.trail import Trail
+from pic.settings.ports import allows
+
+
+class Verdicts:
+    """Decides about the subjects of one kind: each limit counts hosts and records separately.
+
+    Attributes:
+        gone: What pic would remove. That includes what waits to move, unless it is `permitted`.
+        nothing_survives: Whether that is all that is live, and no Ingress of it keeps anything.
+        opened: The weakenings that the limit lets through.
+        changes: Every change that a limit does not let through.
+    """
+
+    def __init__(
+        self,
+        request: PlanRequest,
+        subjects: Hosts | Records,
+        trail: Trail,
+        permitted: Collection[str] = (),
+    ) -> None:
+        self._request, self._trail = request, trail
+        self._subjects, self._limits = subjects, request.memory.limits
+        self._moves = self._beyond(self._moved(), self._limits.moves)
+        self._vacating = ids_of(it for it in self._moves if it.vacates)
+        self._claimed = ids_of(it for it in self._moves if it.subject.claim())
+        staying = subjects.planned.keys() - self._vacating.difference(permitted)
+        self.gone: list[Subject] = list(subjects.gone(staying))
+        self.nothing_survives = (
+            not all(map(self.is_free, self.gone))
+            and subjects.live_ids.isdisjoint(staying)
+            and not subjects.keep_a_source(staying)
+            and not self._are_dropped()
+        )
+        self.opened: list[Change] = []
+        self.changes = self._changes()
+
+    def _are_dropped(self) -> bool:
+        """Say whether the component's `ingresses` no longer ask for any removed host.
+
+        The removal is then intended: a wrong class or namespace leaves the hosts in `ingresses`.
+        """
+        snapshot = self._request.snapshot
+        asked = {host for source in snapshot.ingresses for host in source.hosts}
+        return snapshot.is_chosen and asked.isdisjoint(it.id.partition("/")[0] for it in self.gone)
+
+    def _changes(self) -> list[Change]:
+        return [
+            *self._moves,
+            *shadowing.changes(self._request, self._subjects, ids_of(self._moves)),
+            *self._weakened(),
+            *self._beyond(self._retargeted(), self._limits.retargeted(self._subjects.count)),
+            # `pic.planning.guard.refusals` stops such a run as a whole.
+            *(() if self.nothing_survives else self._removed()),
+        ]
+
+    def is_free(self, subject: Subject) -> bool:
+        """Say whether no limit counts a removal: its owner wants it, or another stack has it."""
+        if self._is_api(subject):
+            return True
+        is_ephemeral = self._limits.is_ephemeral(subject.namespace or "")
+        is_wanted = self._subjects.is_disabled(subject) or self._is_closed(subject)
+        return is_ephemeral or is_wanted or self._subjects.yields(subject)
+
+    def _is_closed(self, subject: Subject) -> bool:
+        """Say whether a port goes in place of a block, which Pangolin does not have for ports."""
+        port, policy = subject.port, self._request.settings.port_policy
+        if port is None or not subject.namespace:
+            return False
+        is_protected = (subject.namespace, subject.id) in self._trail.closed_ports
+        return is_protected or not allows(policy, subject.namespace, port)
+
+    def _is_api(self, subject: Subject) -> bool:
+        """Say whether it is the host of Pangolin's API, which no hold may keep published."""
+        return subject.id == api_host.of(self._request.settings)
+
+    def _moved(self) -> Iterator[Change]:
+        for subject in self._subjects.known.values():
+            if claim := subject.claim():
+                if self._request.settings.host_policy is None or subject.port:
+                    places, named, reason = claim
+                    reason = reason if subject.live else f"the name is still reserved, and {reason}"
+                    vacates = self._subjects.may_vacate(subject.id)
+                    yield Change(Verdict.MOVED, subject, places, reason, vacates, named)
+            elif tunnels := subject.other_tunnel():
+                reason = "the new tunnel is in another namespace"
+                yield Change(Verdict.MOVED, subject, tunnels, reason)
+
+    def _weakened(self) -> list[Change]:
+        hosts = self._subjects
+        if not isinstance(hosts, Hosts):
+            return []
+        entries = (it for it in hosts.entries if not it.gone)
+        changes = list(protection.weakened(self._request, hosts, self._claimed))
+        if not changes:
+            return []
+        protected = sum(bool(widenings(it.policy, OPEN)) for it in entries)
+        held = self._beyond(changes, self._limits.weakened(protected))
+        waiting = ids_of(held)
+        self.opened = [it for it in changes if it.subject.id not in waiting]
+        return held
+
+    def _beyond(self, changes: Iterable[Change], limit: float) -> list[Change]:
+        """Return all changes if they exceed the limit, or else those that it does not decide."""
+        listed, memory = list(changes), self._request.memory
+        if len(listed) > limit:
+            return listed
+        return [it for it in listed if it.ignores_limit or hold_marks.is_marked(it, memory)]
+
+    def _retargeted(self) -> Iterator[Change]:
+        # The approval of a move covers the backends of the new namespace.
+        moving = ids_of(self._moves) | self._trail.handovers.keys()
+        for subject in self._subjects.known.values():
+            if subject.id not in moving and (addresses := subject.other_address()):
+                shown = subject.with_tunnels(addresses) if isinstance(subject, Host) else addresses
+                reason = self._subjects.RETARGETED
+                yield Change(Verdict.RETARGETED, subject, shown, reason, named=addresses)
+
+    def _removed(self) -> Iterator[Change]:
+        subjects, counted = self._subjects, {}
+        for subject in self.gone:
+            is_closed = self._is_api(subject) or self._is_closed(subject)
+            if is_outside(subject.namespace, self._request.settings) and not is_closed:
+                reason = f"pic:namespaces does not list {subject.namespace}"
+                yield _removal(Verdict.OUTSIDE, subject, reason)
+            elif not self.is_free(subject):
+                counted[subject.id] = subject
+        going = [Removal(it.id, it.namespace or "") for it in counted.values()]
+        memory = self._request.memory
+        for removal in removals.beyond_limits(
+            going, subjects.entries, memory, subjects.live_counts
+        ):
+            subject = counted[removal.name]
+            why = self._trail.departures.get(subject.live.key) if subject.live else None
+            reason = f"{why.text}, but {subjects.REMOVED}" if why else subjects.REMOVED
+            yield _removal(Verdict.REMOVED, subject, reason)
+
+
+def _removal(verdict: Verdict, subject: Subject, reason: str) -> Change:
+    return Change(verdict, subject, (subject.place, ""), reason, named=(subject.named_place, ""))

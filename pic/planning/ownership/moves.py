@@ -1,0 +1,57 @@
+"""Records the move of a resource in Pangolin, and says whether it is finished.
+
+The register gives the host to its new namespace before the first request. Pangolin knows no
+namespaces, so after a failure only this record tells that backend or password are still the old
+ones. An object of an operator needs no record, since its move replaces it whole.
+"""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from pic.model.plan import LiveResource, Resource, Spec
+from pic.model.register import HostEntry, LastMove
+from pic.planning.ownership.memory import Memory
+
+
+def recorded(resource: Resource, lives: Sequence[LiveResource], memory: Memory) -> LastMove | None:
+    """Return the move that a run begins or continues for a host; None for none."""
+    if not lives or not lives[0].published:
+        return None
+    live, entry = lives[0], memory.register.hosts.get(resource.host)
+    ending = tuple(sorted(_backends(live.spec) - _backends(resource.spec)))
+    if live.namespace != resource.namespace:
+        return LastMove(live.namespace, ending)
+    if entry is None or entry.last_move is None:
+        return None
+    if not is_unfinished(entry, live, is_confirmed=memory.is_confirmed(entry.host)):
+        return None
+    if resource.held:
+        return entry.last_move
+    # The new namespace may have asked for one of the old backends since.
+    former = set(entry.last_move.backends) - _backends(resource.spec)
+    return replace(entry.last_move, backends=tuple(sorted(former)))
+
+
+def is_unfinished(entry: HostEntry, live: LiveResource | None, *, is_confirmed: bool) -> bool:
+    """Say whether a host may still have a backend or a password of its former namespace."""
+    if entry.last_move is None or live is None:
+        return False
+    return not is_confirmed or has_former_backend(entry, live)
+
+
+def has_former_backend(entry: HostEntry, live: LiveResource | None) -> bool:
+    """Say whether a host leads to a backend that its move was to end."""
+    if entry.last_move is None or live is None:
+        return False
+    return not _backends(live.spec).isdisjoint(entry.last_move.backends)
+
+
+def without_idle_write(new: HostEntry, old: HostEntry | None) -> HostEntry:
+    """Return the old entry if the new one only drops a finished move, which is worth no run."""
+    if old and old.last_move and new == replace(old, last_move=None):
+        return old
+    return new
+
+
+def _backends(spec: Spec) -> set[str]:
+    return {f"{target.ip}:{target.port}" for target in spec.targets}

@@ -1,0 +1,108 @@
+"""What a limit has held stays held until it is approved or undone, or the limit changes."""
+
+from dataclasses import replace
+
+import pytest
+
+from pic.model.notices import Reason
+from pic.planning.dns.requests import REGISTER
+from pic.settings.parse import Tenants
+from tests.support.tenants import PIHOLE, cluster, deployed, ingress, plan, settled
+from tests.support.wording import says
+
+HOSTS = [f"h{at}.example.com" for at in range(6)]
+OTHER = ingress("other.example.com", name="other")
+BEFORE = ingress(*HOSTS, sso="true")
+# The settings, the change that exceeds their limit of five, and the setting of that limit.
+CASES = {
+    "one team": ({"tenants": Tenants.ONE}, ingress(*HOSTS), "max_removals"),
+    "weakened": ({"max_weakened": 5}, ingress(*HOSTS), "max_weakened"),
+    "moved": ({"max_moves": 5}, ingress(*HOSTS, namespace="team", sso="true"), "max_moves"),
+    "retargeted": (
+        {"max_retargeted": 5},
+        ingress(*HOSTS, sso="true", tunnel_name="edge"),
+        "max_retargeted",
+    ),
+}
+each_limit = pytest.mark.parametrize(("fields", "changed", "limit"), CASES.values(), ids=CASES)
+
+
+class Stack:
+    def __init__(self, **fields):
+        self.fields, self.world = fields, cluster(records=[] if "targets" in fields else None)
+
+    def up(self, *ingresses, **fields):
+        """Deploy, and return the digests of what is held, by host."""
+        world = replace(self.world, ingresses=(*ingresses, OTHER))
+        self.plan = plan(world, settled(**self.fields | fields))
+        self.world = deployed(world, self.plan)
+        return {it.host: it.digest for it in self.plan.held}
+
+
+def with_five_held(fields, changed):
+    stack = Stack(**fields)
+    stack.up(BEFORE)
+    held = stack.up(changed)
+    stack.up(changed, acknowledge=held.pop(HOSTS[0]))
+    return stack, held
+
+
+@each_limit
+def test_the_others_wait_after_one_approval_until_the_limit_changes(fields, changed, limit):
+    stack, held = with_five_held(fields, changed)
+    register = stack.plan.register
+
+    assert (len(held), stack.up(changed), stack.plan.register) == (5, held, register)
+    assert stack.up(changed, **{limit: 6}) == {}
+
+
+@pytest.mark.parametrize("case", ["one team", "retargeted"])
+def test_new_hosts_release_nothing(case):
+    fields, changed, _ = CASES[case]
+    stack, held = with_five_held(fields, changed)
+    new = ingress(*(f"n{at}.example.com" for at in range(40)), name="new", sso="true")
+
+    assert stack.up(changed, new) == stack.up(changed, new) == held
+
+
+@pytest.mark.parametrize("case", ["weakened", "retargeted"])
+def test_a_passing_error_releases_nothing(case):
+    fields, changed, _ = CASES[case]
+    stack, held = with_five_held(fields, changed)
+
+    stack.up(ingress(*HOSTS, backend_scheme="ftp"))
+
+    assert stack.up(changed).keys() == held.keys()
+
+
+def test_a_change_that_was_undone_counts_anew():
+    stack, _ = with_five_held({"max_weakened": 5}, ingress(*HOSTS))
+
+    stack.up(BEFORE)
+
+    assert stack.up(ingress(*HOSTS[:5], sso="true"), ingress(HOSTS[5], name="open")) == {}
+
+
+def test_the_other_records_wait_after_one_approval():
+    asking = replace(BEFORE, annotations={REGISTER: "true"})
+    stack = Stack(targets=PIHOLE, max_retargeted=5, pihole_target_ip="192.0.2.2")
+    stack.up(asking, pihole_target_ip="192.0.2.1")
+    held = stack.up(asking)
+
+    stack.up(asking, acknowledge=held.pop(f"{HOSTS[0]}/A"))
+
+    assert (len(held), stack.up(asking)) == (5, held)
+
+
+def test_a_run_says_so_when_it_opens_a_host_because_no_limit_is_set():
+    def notices(**fields):
+        stack = Stack(tenants=Tenants.ONE, **fields)
+        stack.up(ingress(HOSTS[0], sso="true"))
+        assert stack.up(ingress(HOSTS[0])) == {}
+        return stack.plan.notices
+
+    [notice] = notices()
+
+    assert notice.reason is Reason.OPENED_UNAPPROVED
+    assert says(notice.message, HOSTS[0], "pic:tenants", "pic:maxWeakened")
+    assert notices(max_weakened=1) == ()
