@@ -16,13 +16,15 @@ from tests.histories.world import World
 LONG = int(os.environ.get("PIC_HISTORIES", "0"))
 FIRST = int(os.environ.get("PIC_SEED", "1"))
 STEPS = 20 if LONG else 8
+# These sites have no clock to advance, one account, and only Ingresses and the Integration API.
+IN_PROCESS = ("pause", "hide_register", "approve", "route", "dns", "operator")
 
 
 @pytest.mark.parametrize("seed", range(FIRST, FIRST + (LONG or 1)))
 @pytest.mark.parametrize("way", WAYS)
 def test_a_history_breaks_no_invariant(plane, tools, way, seed):
     random = Random(f"{way} {seed}")  # noqa: S311 - it chooses steps
-    history = choosing.history(random, STEPS, without=["pause"])
+    history = choosing.history(random, STEPS, without=IN_PROCESS)
     with open_site(way, plane, tools) as site:
         world = replaying.play(World(site), history)
     assert not world.violations, replaying.account(world)

@@ -39,16 +39,18 @@ def _replay(name):
 
 def _search(options):
     workers, tally = options.workers, machine.Tally()
-    counts = [len(range(at, options.count, workers)) for at in range(min(workers, options.count))]
-    seeds = [options.seed * 1000 + at for at in range(len(counts))]
-    search = partial(machine.search, goes_on=options.survey)
+    shares = [range(at, options.count, workers) for at in range(workers)]
+    search = partial(machine.search, options.seed, goes_on=options.survey)
     with ProcessPoolExecutor(workers) as pool:
-        for part in (pool.map if workers > 1 else map)(search, counts, seeds):
+        for part in (pool.map if workers > 1 else map)(search, shares):
             tally.add(part)
     _say("Steps and runs:", *(f"{it:8} {kind}" for kind, it in sorted(tally.counts.items())))
     _say("", "Exceptions:", *(f"{tally.excused[it]:8} {it}" for it in Excuse))
     _say("", f"{tally.histories} histories with seed {options.seed}; kinds of violation:")
-    _say(*[f"{len(it):8} {kind}" for kind, it in sorted(tally.found.items())] or ["none"])
+    for kind, numbers in sorted(tally.numbers.items()):
+        _say(f"{len(numbers):8} {kind} (first in history {min(numbers)})")
+    if not tally.found:
+        _say("none")
     for at, (kind, histories) in enumerate(sorted(tally.found.items()), 1):
         shown = sorted(histories, key=len)[: options.each] if re.search(options.only, kind) else ()
         for number, history in enumerate(shown, 1):

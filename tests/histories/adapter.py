@@ -19,17 +19,24 @@ from pulumi.provider.experimental import provider as sdk
 
 import pic.engine.drive.inline  # noqa: F401 - or a thread would import it during the first run
 from pic.cli.main import main
+from pic.cluster import listing
 from pic.core import http, logs, yaml_text
 from pic.core.errors import EngineError, PicError, with_class
 from pic.engine.drive import driver
 from pic.engine.drive.engine import Engine
 from pic.engine.outcome.events import Outcome
 from pic.pangolin_api import plugin
+from pic.pihole import plugin as pihole_plugin
+from pic.run import stack_config
 from pic.targets.base.partial import PartialError
 from pic.targets.base.values import plain, wrapped
-from tests.histories.applier import ConfigMaps, Operation, StepError, finished
+from pic.watch import run_report
+from pic.watch.approvals import Approvals
+from pic.watch.presence import Presence
+from tests.histories.applier import Kubernetes, Operation, StepError, finished
 
 PROJECT = "name: pic\nruntime: python\nstackConfigDir: stacks\n"
+_PLUGINS = {"pangolin": plugin, "pihole": pihole_plugin}
 
 
 def run(words, environment, site):
@@ -52,6 +59,9 @@ def run(words, environment, site):
         _own_log(),
         patch.object(http, "send", functools.partial(_send, site)),
         patch("pic.engine.drive.engine.engine_for", engine_for),
+        patch("pic.targets.pihole.client.lock.lock_path", lambda _: site.folder / "lock"),
+        patch("pic.targets.pihole.provider.provider.Batcher", _Unbatched),
+        patch.object(http, "tls", _tls),
         patch.object(driver, "import_ahead", lambda: None),
         patch.object(ThreadPoolExecutor, "submit", _at_once),
         patch.object(importlib.metadata, "distribution", _distribution),
@@ -60,6 +70,49 @@ def run(words, environment, site):
     ):
         code = main(words, environment)
     return code, out.getvalue(), err.getvalue()
+
+
+class Watcher:
+    """The parts of a watcher that `pic acknowledge` talks to, without its loop."""
+
+    def __init__(self, stack, environment, site):
+        config = stack_config.load(site.folder, stack, (), environment)
+        transport = listing.connect(config.settings, environment)
+        self._presence = Presence(transport, config, lambda *_: None)
+        self._approvals = Approvals(transport, config, lambda *_: None)
+        self._sending = patch.object(http, "send", functools.partial(_send, site))
+
+    def announce(self):
+        with self._sending:
+            # The first answer tells it the time of the cluster.
+            self._approvals.check()
+            self._presence.announce("histories")
+
+    def digests(self):
+        with self._sending:
+            self._approvals.check()
+        return self._approvals.digests
+
+    def run_ended(self, report, code):
+        if not run_report.read(json.dumps(report), code).temporary:
+            with self._sending:
+                self._approvals.spend()
+
+
+class _Unbatched:
+    """Gives each call of Pi-hole's provider its own session, since no call may wait for others."""
+
+    def __init__(self, open_hosts, _window):
+        self._open = functools.partial(open_hosts, frozenset())
+
+    async def read(self):
+        with self._open() as hosts:
+            return hosts.read()
+
+    async def apply(self, edit):
+        with self._open() as hosts:
+            if error := hosts.apply([edit]).get(edit):
+                raise error
 
 
 @contextlib.contextmanager
@@ -86,6 +139,7 @@ class _Installed:
 
 
 _distribution = functools.cache(_Installed)
+_tls = functools.cache(http.tls)
 
 
 _READ = {}
@@ -115,8 +169,9 @@ def _at_once(_pool, function, /, *arguments, **keywords):
 def _send(site, _pool, policy, request):
     """Send a request as often as its policy allows, without a pause."""
     for _ in range(1 + policy.timeouts.retries * (request.method in policy.repeated)):
-        key = request.headers.get("Authorization", "")
-        status, headers, body = site.send(request.method, request.url, request.body or b"", key)
+        status, headers, body = site.send(
+            request.method, request.url, request.body or b"", request.headers
+        )
         if status not in policy.busy:
             break
     content = body if isinstance(body, str) else json.dumps(body)
@@ -171,14 +226,14 @@ class _Engine(Engine):
 
     def _start(self, variables, package, configuration):
         if package == "kubernetes":
-            return ConfigMaps(self.site.ask_cluster)
-        return _Provider({**self.environment, **variables}, configuration)
+            return Kubernetes(self.site.ask_cluster)
+        return _Provider(_PLUGINS[package], {**self.environment, **variables}, configuration)
 
 
 class _Provider:
-    """The provider of the plugin, with plain values and without its pauses."""
+    """The provider of a plugin, with plain values and without its pauses."""
 
-    def __init__(self, environment, configuration):
+    def __init__(self, program, environment, configuration):
         connector = plugin.connector
 
         def without_pauses(environment):
@@ -193,7 +248,7 @@ class _Provider:
             patch.object(plugin, "connector", without_pauses),
             patch.object(plugin.serving, "run") as serve,
         ):
-            plugin.main(environment)
+            program.main(environment)
         (self._served,) = serve.call_args.args
         request = sdk.ConfigureRequest(
             {}, wrapped(configuration), accept_secrets=True, accept_resources=True

@@ -18,6 +18,10 @@ from pulumi.runtime import mocks, settings, stack
 from pulumi.runtime.proto import resource_pb2 as proto
 
 STACK, PROVIDER = "pulumi:pulumi:Stack", "pulumi:providers:"
+_COLLECTIONS = {
+    "ConfigMap": "/api/v1/namespaces/{}/configmaps",
+    "PangolinResource": "/apis/tunnel.pangolin.io/v1alpha1/namespaces/{}/pangolinresources",
+}
 
 
 class StepError(Exception):
@@ -54,6 +58,15 @@ def _on_loop(coroutine):
         return runner.run(coroutine, context=contextvars.copy_context())
 
 
+def _plain(message):
+    """Return a message as the engine stores it, where a whole number has no fraction."""
+
+    def number(text):
+        return int(float(text)) if text.endswith(".0") else float(text)
+
+    return json.loads(json.dumps(MessageToDict(message)), parse_float=number)
+
+
 class Operation(mocks.MockMonitor):
     """One operation on a state.
 
@@ -84,7 +97,11 @@ class Operation(mocks.MockMonitor):
         self._is_preview = is_preview
         self._replaced = [it for it in self._entries.values() if it.get("delete")]
         self._entries = {urn: it for urn, it in self._entries.items() if not it.get("delete")}
-        with patch("pulumi.resource_hooks.register_resource_hook", self._add_hook):
+        with (
+            patch("pulumi.resource_hooks.register_resource_hook", self._add_hook),
+            # What `AtOnce` runs is done before anything can wait for it.
+            patch("asyncio.wait_for", lambda future, *_, **__: future),
+        ):
             _on_loop(self._up(program))
 
     def refresh(self, urns):
@@ -128,9 +145,9 @@ class Operation(mocks.MockMonitor):
     def RegisterResource(self, request):  # noqa: N802 - as above
         urn = f"urn:pulumi:{self.name}::pic::{request.type}::{request.name}"
         self._registered.add(urn)
-        new = {"urn": urn, "type": request.type, "inputs": MessageToDict(request.object)}
+        new = {"urn": urn, "type": request.type, "inputs": _plain(request.object)}
         new |= {"provider": request.provider, "dependencies": [*request.dependencies]}
-        new["beforeDelete"] = [*request.hooks.before_delete]
+        new["resourceHooks"] = MessageToDict(request.hooks)
         if request.type == STACK or request.type.startswith(PROVIDER):
             self._entries[urn] = self._entries.get(urn, {}) | new | {"id": "0"}
         elif self._failed.intersection(request.dependencies):
@@ -217,6 +234,7 @@ class Operation(mocks.MockMonitor):
         self._store(new | found | {"id": number, "importID": number})
 
     def _create(self, new):
+        self._call_hooks("beforeCreate", new, new["inputs"], None, None, None)
         try:
             number, outputs = self._provider(new).create(new["urn"], new["inputs"])
         except StepError as error:
@@ -243,15 +261,19 @@ class Operation(mocks.MockMonitor):
         if found is None:
             del self._entries[old["urn"]]
 
-    def _delete(self, old):
-        name = old["urn"].rpartition("::")[2]
-        about = old["urn"], old["id"], name, old["type"]
-        arguments = pulumi.ResourceHookArgs(*about, None, old["inputs"], None, old["outputs"])
-        for hook in old["beforeDelete"]:
+    def _call_hooks(self, moment, entry, *values):
+        about = entry["urn"], entry.get("id", ""), entry["urn"].rpartition("::")[2], entry["type"]
+        for hook in entry["resourceHooks"].get(moment, ()):
             try:
-                finished(self._hooks[hook](arguments))
-            except RuntimeError as error:
+                finished(self._hooks[hook](pulumi.ResourceHookArgs(*about, *values)))
+            except AssertionError:
+                raise
+            except Exception as error:
+                # The SDK reports any exception of a hook to the engine as its failure.
                 raise StepError(str(error)) from error
+
+    def _delete(self, old):
+        self._call_hooks("beforeDelete", old, None, old["inputs"], None, old["outputs"])
         self._provider(old).delete(old)
         if old.get("delete"):
             self._replaced.remove(old)
@@ -259,8 +281,8 @@ class Operation(mocks.MockMonitor):
             del self._entries[old["urn"]]
 
 
-class ConfigMaps:
-    """The Kubernetes provider, as far as the register needs it.
+class Kubernetes:
+    """The Kubernetes provider, as far as the register and the PangolinResources need it.
 
     Args:
         send: Takes a method, a path and a body, and returns a status and a body.
@@ -277,29 +299,29 @@ class ConfigMaps:
             return "replace"
         return "update" if old["inputs"] != inputs else ""
 
-    def create(self, _urn, inputs):
-        self._ask("PATCH", _id_of(inputs), inputs)
+    def create(self, urn, inputs):
+        self._ask("PATCH", urn, _id_of(inputs), inputs)
         return _id_of(inputs), inputs
 
     def update(self, old, inputs):
         return self.create(old["urn"], inputs)[1]
 
     def read(self, old):
-        live = self._ask("GET", old["id"])
+        live = self._ask("GET", old["urn"], old["id"])
         if live is None:
             return None
         own = ("uid", "creationTimestamp", "resourceVersion")
         metadata = {key: it for key, it in live["metadata"].items() if key not in own}
-        return {"inputs": live | {"metadata": metadata}, "outputs": live}
+        declared = {key: it for key, it in live.items() if key != "status"}
+        return {"inputs": declared | {"metadata": metadata}, "outputs": live}
 
     def delete(self, old):
-        self._ask("DELETE", old["id"])
+        self._ask("DELETE", old["urn"], old["id"])
 
-    def _ask(self, method, number, body=None):
+    def _ask(self, method, urn, number, body=None):
         namespace, _, name = number.partition("/")
-        status, answer = self._send(
-            method, f"/api/v1/namespaces/{namespace}/configmaps/{name}", body
-        )
+        path = _COLLECTIONS[urn.split("::")[2].rpartition(":")[2]].format(namespace)
+        status, answer = self._send(method, f"{path}/{name}", body)
         if status not in (200, 404):
             raise StepError(f"the API server answers {status}")
         return answer if status == 200 else None

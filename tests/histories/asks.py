@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from tests.histories.doors import LOCKS, OPEN, Door
 from tests.histories.pangolin import ROLES, SITES, USERS
-from tests.histories.steps import NAMESPACES, PORTS, full_name
+from tests.histories.steps import NAMESPACES, PLATFORM, PORTS, RECORDS, full_name
 
 SECRET_REFS = {
     "password-secret-ref": "password",
@@ -40,6 +40,7 @@ class Ask(NamedTuple):
         is_flawed: Whether it has a problem for which a live host is kept.
         needs_login: Whether a host without a login has to get one, also if it is kept.
         says_no_sso: Whether it opts out of `pic:defaultLogin`.
+        gateway: The namespace of the Gateway, for an HTTPRoute.
     """
 
     namespace: str
@@ -48,6 +49,7 @@ class Ask(NamedTuple):
     is_flawed: bool = False
     needs_login: bool = False
     says_no_sso: bool = False
+    gateway: str = ""
 
     @property
     def touched(self):
@@ -64,7 +66,11 @@ class Tenants:
         asked: The hosts that each of them has ever asked for.
         services: The annotations of the Service with the ports, by namespace.
         roles: The ids of the roles of the organisation, by their present name.
-        through: The Ingresses that lead to an ingress controller.
+        ways: What each Ingress leads to: `controller`, `gateway`, or nothing for its Service.
+        parents: The namespace of the Gateway of each Ingress that is an HTTPRoute.
+        gateways: The last step for each Gateway, by its namespace.
+        records: The number of the address, by namespace and DNS record.
+        locals: The state of each Ingress that stays local, by namespace and host.
     """
 
     ingresses: dict = field(default_factory=dict)
@@ -74,19 +80,57 @@ class Tenants:
     backends: dict = field(default_factory=lambda: dict.fromkeys(NAMESPACES, True))
     namespaces: dict = field(default_factory=lambda: {it: {} for it in NAMESPACES})
     roles: dict = field(default_factory=ROLES.copy)
-    through: set = field(default_factory=set)
+    ways: dict = field(default_factory=dict)
+    parents: dict = field(default_factory=dict)
+    gateways: dict = field(default_factory=dict)
+    records: dict = field(default_factory=dict)
+    locals: dict = field(default_factory=dict)
 
-    def apply(self, ingress, annotations, *, through=False):
-        self.through = self.through - {ingress} | ({ingress} if through else set())
-        if through:
+    def apply(self, step):
+        ingress, annotations = step.ingress, step.annotations
+        self.ways[ingress], self.parents[ingress] = "", ""
+        if step.route == "gateway":
+            self.ways[ingress], self.parents[ingress] = "gateway", ingress.partition("/")[0]
+        elif step.route:
+            self.parents[ingress] = PLATFORM
+        elif step.through:
+            self.ways[ingress] = "controller"
+        if self.ways[ingress]:
             annotations = {key: it for key, it in annotations.items() if key not in RESERVED}
         self.ingresses[ingress] = annotations
         self.asked.setdefault(ingress, {ingress.partition("/")[2][0]}).add(self._host(ingress))
 
     def asks(self, host, settings):
+        """Return those of the `wishes` that `pic:hostPolicy` allows."""
+        wishes, policy = self.wishes(host, settings), settings.get("hostPolicy")
+        if not policy or host in PORTS:
+            return wishes
+        name = full_name(host[0])
+        allowed = {key for key, names in policy.items() if any(fnmatch(name, it) for it in names)}
+        return [it for it in wishes if it.namespace in allowed]
+
+    def wishes(self, host, settings):
         """Return what is asked for at a host in the namespaces that a stack reads."""
-        found = self._of_port(host, settings) if host in PORTS else self._of_host(host, settings)
+        if host in PORTS:
+            found = self._of_port(host, settings)
+        elif host in RECORDS:
+            found = (Ask(it) for it in NAMESPACES if self.records.get((it, host)))
+        else:
+            found = self._of_host(host, settings)
         return [it for it in found if it.namespace in (settings.get("namespaces") or NAMESPACES)]
+
+    def is_switched_off(self, host):
+        """Say whether an Ingress that has had a host says `enabled: "false"`."""
+        asking = (it for name, it in self.ingresses.items() if host in self.asked[name])
+        return any(it.get("enabled") == "false" for it in asking)
+
+    def neighbours(self, host):
+        """Return the namespaces that have a local Ingress for a host."""
+        return {it for it in NAMESPACES if self.locals.get((it, host), "gone") != "gone"}
+
+    def on_gateway(self, namespace):
+        """Return the annotations of a Gateway."""
+        return (self.gateways[namespace].annotations or {}) if namespace else {}
 
     def _host(self, ingress):
         return self.ingresses[ingress].get("subdomain") or ingress.partition("/")[2][0]
@@ -95,13 +139,15 @@ class Tenants:
         for ingress, annotations in self.ingresses.items():
             if annotations.get("enabled") == "false" or host not in self.asked[ingress]:
                 continue
-            ask = self._ask(ingress, annotations, settings)
-            policy = settings.get("hostPolicy")
-            patterns = policy.get(ask.namespace, ()) if policy else ["*"]
-            if not any(fnmatch(full_name(host), it) for it in patterns):
-                continue
+            inherited = self.on_gateway(self.parents[ingress])
+            ask = self._ask(ingress, annotations | inherited, settings)
+            if UNREADABLE in annotations.values():
+                ask = ask._replace(is_flawed=True)
             if self._host(ingress) == host:
                 yield ask
+                # The login of the Gateway limits the route's as that of a second route would.
+                if "sso" in inherited and ask.named - {"sso", "blocked"}:
+                    yield self._ask(ingress, inherited, settings)
             elif ask.is_flawed:
                 # It keeps the hosts that it had, whichever it asks for now.
                 yield Ask(ask.namespace, OPEN.but(enabled=False), ask.named, is_flawed=True)
@@ -110,15 +156,20 @@ class Tenants:
         """Say whether the backend of an Ingress is missing, or its controller is out of reach."""
         namespace = ingress.partition("/")[0]
         ways = {
-            it in self.through
+            self.ways[it]
             for it, annotations in self.ingresses.items()
             if it.startswith(namespace)
             and annotations.get("enabled") != "false"
             and self._host(it) == self._host(ingress)
         }
-        if len(ways) > 1 or ingress not in self.through:
-            return len(ways) > 1 or not self.backends[namespace]
+        parent = self.gateways.get(self.parents[ingress])
+        if len(ways) > 1 or (parent and (parent.annotations is None or not parent.admits)):
+            return True
+        if not self.ways[ingress]:
+            return not self.backends[namespace]
         is_private = self.ingresses[ingress].get("visibility") == "private"
+        if parent:
+            return is_private
         return is_private or not (settings.get("hostPolicy") or settings.get("tenants"))
 
     def _ask(self, ingress, annotations, settings):
@@ -138,14 +189,17 @@ class Tenants:
             parts["private"] = True
         is_flawed = is_impossible or self._is_flawed(namespace, annotations, settings)
         is_flawed = is_flawed or self._has_no_way(ingress, settings)
+        if "pangolin" in settings["targets"] and parts.keys() - {"sso", "blocked"}:
+            is_flawed = True
         has_login = not parts.keys().isdisjoint((*LOCKS, "whitelist"))
         return Ask(
             namespace,
             Door(**parts),
             frozenset(parts),
             is_flawed,
-            needs_login="sso" in parts or (has_login and not is_flawed),
+            needs_login="sso" in parts or has_login,
             says_no_sso=annotations.get("sso") == "false",
+            gateway=self.parents[ingress],
         )
 
     def _parts(self, namespace, annotations):

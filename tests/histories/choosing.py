@@ -6,7 +6,7 @@ It knows only the steps so far, so a history can be made without running it.
 from tests.histories import steps
 from tests.histories.asks import MISSPELT, UNREADABLE
 from tests.histories.dashboard import PARTS
-from tests.histories.steps import NAMESPACES, PORTS
+from tests.histories.steps import NAMESPACES, PLATFORM, PORTS, RECORDS
 
 RULES = (
     "- allow path /*",
@@ -47,6 +47,12 @@ ANNOTATIONS = {
     "rewrite-path": (0.4, ("/app",)),
     "rewrite-type": (0.3, ("stripPrefix",)),
 }
+# An operator knows few of them, and any other protection keeps a host as it is.
+OF_OPERATOR = {key: ANNOTATIONS[key] for key in ("sso", "block-access", "enabled", "subdomain")} | {
+    "tunnel-name": (3, ("office", "office", "nowhere")),
+    "sso-roles": (1, ("Devs",)),
+    "password-secret-ref": (1, ("door",)),
+}
 # The edits in the dashboard that work against an annotation.
 UNDO = {
     "sso": [("sso", False), ("rule", "allow path /*")],
@@ -85,6 +91,14 @@ SETTINGS = (
     (1, {"ephemeral": ("red",)}),
     (0.5, {"readSecrets": None}),
 )
+# Limits that let some changes pass.
+LIMITS = (
+    {"tenants": "one", "maxWeakened": None},
+    {"tenants": "one", "maxWeakened": None, "maxRemovals": 1, "maxRemovalRatio": 0},
+    {"maxWeakened": 1, "maxRetargeted": 1},
+    {"maxWeakened": 1, "maxMoves": 1},
+    {"maxWeakened": 2, "maxRetargeted": 2, "maxMoves": 2},
+)
 DIVISIONS = (
     (("red",), ("blue",)),
     (("red",), ("blue",)),
@@ -100,9 +114,9 @@ LISTS = (
     *("listAccessTokens", "getResourcePolicy", "listTargets", "listResources", "listSites"),
 )
 # How often each kind of step comes. A history gets each of the rare ones often or never.
-COMMON = {"annotate": 24, "delete": 8, "edit": 10, "report": 5}
+COMMON = {"annotate": 18, "toggle": 10, "delete": 8, "edit": 10, "report": 5}
 RARE = {
-    "rival": 6,
+    "rival": 9,
     "secret": 5,
     "ports": 9,
     "backend": 1.5,
@@ -113,7 +127,7 @@ RARE = {
     "rename_role": 1.5,
     "replace_site": 1.5,
     "set": 6,
-    "divide": 3,
+    "divide": 5,
     "move_register": 3,
     "pause": 3,
     "kill": 7,
@@ -121,7 +135,15 @@ RARE = {
     "forbid": 4,
     "lose": 6,
     "through": 14,
+    "route": 12,
+    "dns": 12,
+    "policy": 7,
+    "crowd": 9,
+    "approve": 6,
+    "linger": 5,
+    "hide_register": 2,
 }
+_ONLY_WITH_API = ("secret", "ports", "create", "rename", "rename_role", "replace_site", "forbid")
 
 
 class Chooser:
@@ -129,32 +151,56 @@ class Chooser:
 
     Args:
         random: Decides what the history is about.
-        without: The kinds of `RARE` that must not come.
+        without: The kinds of `RARE` that must not come, and perhaps `operator`.
     """
 
     def __init__(self, random, without=()):
-        chosen = {kind: it for kind, it in RARE.items() if random.random() < 0.4}
+        # Half of the histories dwell on a few kinds, and the others mix many.
+        share, factor = random.choice(((0.2, 2), (0.4, 1)))
+        chosen = {kind: it * factor for kind, it in RARE.items() if random.random() < share}
+        self._has_operator = random.random() < 0.25 and "operator" not in without
+        if self._has_operator:
+            without = (*without, *_ONLY_WITH_API)
+        self._routes, self._records = {}, set()
         self._weights = COMMON | {kind: it for kind, it in chosen.items() if kind not in without}
         self._random = random
         self._ingresses, self._deleted, self._services = {}, {}, {}
         self._has_edge, self._by_hand, self._is_forbidden = False, [], False
         self._unrun, self._coming, self._led = 0, [], set()
+        self._configure(random)
         self._open(random)
 
-    def _open(self, random):
-        """Begin with a second host, since a run that would remove the only one is refused."""
+    def _configure(self, random):
         coming = self._coming
-        if "set" in self._weights or "ports" in self._weights:
+        if self._has_operator:
+            coming.append(steps.UseOperator(self._chance(0.5)))
+        if self._weights.keys() & {"set", "ports", "policy"}:
             limits = {"maxRetargeted": 0, "maxRemovals": 0, "maxRemovalRatio": 0}
             coming += [steps.Set(limits)] * (random.random() < 0.6)
-        if "divide" in self._weights and random.random() < 0.7:
-            self._has_edge = True
-            coming += [steps.Divide(*DIVISIONS[0]), self._apply("blue/d", {})]
+        if "crowd" in self._weights and self._chance(0.7):
+            coming.append(steps.Set(random.choice(LIMITS)))
+        if "route" in self._weights:
+            for ingress in ("red/a", "blue/a"):
+                self._routes[ingress] = random.choice(("", "routes", "routes", "gateway"))
+        if "divide" in self._weights:
+            self._has_edge = self._chance(0.5)
+            coming += [steps.Divide(*DIVISIONS[0])] * self._has_edge
+            coming.append(self._apply("blue/d", {}))
         if "through" in self._weights:
             policy = {"hostPolicy": dict.fromkeys(NAMESPACES, ("*.example.com",))}
             coming += [steps.Set(policy)] * (random.random() < 0.85)
             self._led |= {"red/a"} if random.random() < 0.6 else set()
-        coming.append(self._apply("red/c", {}))
+            coming += [steps.Local("blue", "a", "plain")] * self._chance(0.3)
+
+    def _open(self, random):
+        """Mostly begin with a second host, since a run that would remove all is refused."""
+        coming = self._coming
+        if "crowd" in self._weights:
+            coming += [self._apply(it, {"sso": "true"}) for it in ("red/b", "red/c")]
+        elif self._chance(0.85):
+            coming.append(self._apply("red/c", {}))
+        if "dns" in self._weights:
+            coming.append(self._record())
         if "create" in self._weights and random.random() < 0.6:
             coming.append(self._create("a"))
         coming.append(self._annotate("red/a"))
@@ -169,7 +215,12 @@ class Chooser:
         if random.random() < (0.08, 0.55, 0.75, 1)[min(self._unrun, 3)]:
             return self._up()
         self._unrun += 1
-        return getattr(self, f"_{self._weighted(self._weights)}")()
+        kind = self._weighted(self._weights)
+        step = getattr(self, f"_{kind}")()
+        # Whatever has happened, a tenant may open or close a host at that moment.
+        if kind in RARE and not self._coming and self._chance(0.35):
+            self._coming.append(self._toggle())
+        return step
 
     def _weighted(self, weights):
         return self._random.choices([*weights], [*weights.values()])[0]
@@ -200,7 +251,81 @@ class Chooser:
 
     def _apply(self, ingress, annotations, port=80):
         self._ingresses[ingress] = annotations
-        return steps.Apply(ingress, annotations, port, through=ingress in self._led)
+        if ingress in self._led:
+            return steps.Apply(ingress, annotations, port, through=True)
+        return steps.Apply(ingress, annotations, port, route=self._routes.get(ingress, ""))
+
+    def _route(self):
+        """Turn an Ingress into an HTTPRoute or back, or change its Gateway."""
+        ingress = self._ingress()
+        route = self._routes.get(ingress)
+        if route and self._chance(0.7):
+            namespace = ingress.partition("/")[0] if route == "gateway" else PLATFORM
+            block, login = {"block-access": "true"}, {"sso": "true"}
+            annotations = self._random.choice((block, block, block, login, {}, {}, None))
+            return steps.Gateway(namespace, annotations, self._chance(0.7))
+        self._routes[ingress] = self._random.choice(("", "routes", "gateway"))
+        return self._apply(ingress, self._ingresses.get(ingress, {}))
+
+    def _dns(self):
+        # `d` is also the name of the Pi-hole.
+        return self._annotate("red/d") if self._chance(0.15) else self._record()
+
+    def _record(self):
+        if self._records and self._chance(0.5):
+            key = self._random.choice(sorted(self._records))
+            self._records.remove(key)
+            return steps.Dns(*key, 0)
+        key = self._tenant(), self._weighted(dict(zip(RECORDS, (4, 1), strict=True)))
+        self._records.add(key)
+        return steps.Dns(*key, self._random.choice((1, 2)))
+
+    def _policy(self):
+        """Set a `pic:hostPolicy`, which forgets some hosts."""
+        policy = {}
+        for namespace in NAMESPACES:
+            words = self._random.sample(steps.WORDS, self._random.choice((1, 2, 2, 3, 4)))
+            policy[namespace] = tuple(map(steps.full_name, sorted(words)))
+        return steps.Set({"hostPolicy": policy})
+
+    def _crowd(self):
+        """Change several hosts in the same way, so that a limit above 0 is exceeded."""
+        change = self._weighted({"open": 4, "close": 2, "port": 2, "move": 2})
+        port, words = self._random.choice((80, 81, 81)), self._random.choice(("bc", "abc"))
+        for word in words:
+            ingress, other = f"red/{word}", f"blue/{word}"
+            if ingress not in self._ingresses:
+                ingress, other = other, ingress
+            annotations = self._ingresses.pop(ingress, {})
+            if change == "move":
+                self._coming += [steps.Delete(ingress), self._apply(other, annotations)]
+            elif change == "port":
+                self._coming.append(self._apply(ingress, annotations, port))
+            else:
+                self._coming.append(self._apply(ingress, {"sso": str(change == "close").lower()}))
+        self._coming.append(self._up())
+        if self._chance(0.5):
+            self._coming.append(steps.Up(acknowledge=self._random.choice(words)))
+        return self._coming.pop(0)
+
+    def _digests(self):
+        refusal = 4 if self._weights.keys() & {"dns", "policy", "divide"} else 0.5
+        return self._weighted({"all": 3, "held": 1, "refusal": refusal, self._host(): 4})
+
+    def _approve(self):
+        what = "all" if self._chance(0.5) else self._digests()
+        self._coming.append(steps.Approve(what, self._stack()))
+        return self._toggle()
+
+    def _linger(self):
+        """Let the tenants go on between a review and its approval."""
+        first, stack = self._annotate(), self._stack()
+        second = self._random.choice((self._annotate, self._toggle, self._rival))()
+        self._coming += [steps.Diff(stack), second, steps.Up(stack, acknowledge="all", age=1)]
+        return first
+
+    def _hide_register(self):
+        return steps.HideRegister(self._chance(0.7))
 
     def _through(self):
         """Lead an Ingress to a controller or away from it, or give it a neighbour there."""
@@ -225,10 +350,22 @@ class Chooser:
                 return self._apply(ingress, before if self._chance(0.5) else {})
         annotations = {} if self._chance(0.12) else self._ingresses.get(ingress, {})
         for _ in range(self._weighted({0: 1, 1: 7, 2: 2})):
-            annotations = self._changed(annotations, ANNOTATIONS)
+            annotations = self._changed(
+                annotations, OF_OPERATOR if self._has_operator else ANNOTATIONS
+            )
         return self._apply(ingress, annotations, 81 if self._chance(0.12) else 80)
 
+    def _toggle(self):
+        """Open a host that has annotations, and close one that has none."""
+        ingress = self._ingress()
+        if self._ingresses.get(ingress) or self._deleted.pop(ingress, None):
+            return self._apply(ingress, {})
+        return self._apply(ingress, {self._random.choice(("sso", "block-access")): "true"})
+
     def _rival(self):
+        if "red/a" in self._ingresses and self._chance(0.35):
+            self._deleted["red/a"] = self._ingresses.pop("red/a")
+            self._coming.append(steps.Delete("red/a"))
         return self._annotate(self._weighted({"blue/a": 6, "blue/b": 1}))
 
     def _delete(self):
@@ -238,6 +375,8 @@ class Chooser:
         self._deleted[ingress] = self._ingresses.pop(ingress)
         if self._chance(0.5):
             self._coming.append(self._up())
+            if self._chance(0.4):
+                self._coming.append(self._toggle())
         return steps.Delete(ingress)
 
     def _secret(self):
@@ -262,6 +401,8 @@ class Chooser:
         return steps.Namespace(self._tenant(), annotations)
 
     def _part(self):
+        if self._has_operator:
+            return self._random.choice(("sso", "blocked")), self._chance(0.3)
         often = {"password": 4, "whitelist": 3, "rules": 3, "blocked": 3, "sso": 2, "applyRules": 2}
         part = self._weighted(dict.fromkeys(PARTS, 1) | often)
         return part, self._random.choice(PARTS[part])
@@ -297,9 +438,12 @@ class Chooser:
     def _up(self):
         self._unrun = 0
         takes = self._by_hand and self._chance(0.6)
+        digests = self._digests() if self._chance(0.4) else ""
         return steps.Up(
             self._stack(),
-            acknowledge=self._weighted({"": 14, "all": 3, self._host(): 3}),
+            acknowledge=digests,
+            age=self._weighted({0: 6, 1: 3, 2: 1}) if digests else 0,
+            again=self._chance(0.12),
             take_over=self._by_hand.pop() if takes else "",
             full=self._chance(0.07),
             review=self._chance(0.1),

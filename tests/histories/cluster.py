@@ -3,7 +3,7 @@
 import json
 import re
 from datetime import UTC, datetime, timedelta
-from urllib.parse import parse_qs, urlsplit
+from urllib.parse import parse_qsl, urlsplit
 
 ID = "11111111-2222-3333-4444-555555555555"
 KINDS = {
@@ -14,15 +14,25 @@ KINDS = {
     "ingresses": "Ingress",
     "middlewares": "Middleware",
     "ingressclasses": "IngressClass",
+    "httproutes": "HTTPRoute",
+    "gateways": "Gateway",
+    "pangolinorganizations": "PangolinOrganization",
+    "pangolintunnels": "PangolinTunnel",
+    "pangolinresources": "PangolinResource",
 }
 _PATH = re.compile(r"/(?:api/v1|apis/[^/]+/[^/]+)(?:/namespaces/([^/]+))?/([a-z]+)(?:/([^/]+))?")
+_TERM = re.compile(r"(!?)([\w./-]+)(?:(!=|=| in | notin )(\([^)]*\)|[^,]*))?")
+# As from an operator that takes no time.
+_READY = {"status": {"status": "Ready"}}
 _NOT_FOUND = 404, {"kind": "Status", "message": "not found"}
 
 
 class Cluster:
+    """Has the `objects`, and answers 403 to a list of a kind that is `unlisted`."""
+
     def __init__(self):
         self.now = datetime(2026, 1, 1, tzinfo=UTC)
-        self.objects = {}
+        self.objects, self.unlisted = {}, set()
         self._version = 0
         self.put("Namespace", "", "kube-system", {})["metadata"]["uid"] = ID
 
@@ -42,7 +52,13 @@ class Cluster:
         return body
 
     def delete(self, kind, namespace, name):
+        """Delete an object, and the PangolinResources that have no other owner."""
         self.objects.pop((kind, namespace, name), None)
+        uids = {it["metadata"]["uid"] for it in self.objects.values()}
+        for it in self.all("PangolinResource", namespace):
+            owners = {owner["uid"] for owner in it["metadata"].get("ownerReferences", ())}
+            if owners and owners.isdisjoint(uids):
+                del self.objects["PangolinResource", namespace, it["metadata"]["name"]]
 
     def all(self, kind, namespace=""):
         keys = sorted(key for key in self.objects if key[0] == kind and namespace in ("", key[1]))
@@ -57,14 +73,45 @@ class Cluster:
         if not match or match[2] not in KINDS:
             return _NOT_FOUND
         key = kind, namespace, name = KINDS[match[2]], match[1] or "", match[3]
+        if method == "POST":
+            return self._create((kind, namespace, body["metadata"]["name"]), body)
         if name is None:
-            label = parse_qs(url.query).get("labelSelector", [""])[0]
-            every = self.all(kind, namespace)
-            items = [it for it in every if not label or label in it["metadata"].get("labels", ())]
-            return 200, {"kind": f"{kind}List", "metadata": {}, "items": items}
+            return self._list(kind, namespace, dict(parse_qsl(url.query)))
+        return self._of_object(method, key, body)
+
+    def _create(self, key, body):
+        if key in self.objects:
+            return 409, {"kind": "Status", "message": "already exists"}
+        return 201, self.put(*key, body)
+
+    def _list(self, kind, namespace, query):
+        if kind in self.unlisted:
+            return 403, {"kind": "Status", "message": "forbidden"}
+        items = [it for it in self.all(kind, namespace) if _is_selected(it["metadata"], query)]
+        return 200, {"kind": f"{kind}List", "metadata": {}, "items": items}
+
+    def _of_object(self, method, key, body):
         if method == "PATCH":
-            assert kind == "ConfigMap", "any other patch would have to be merged"
-            return 200, self.put(*key, body)
+            assert "kind" in body, "a patch that is no whole object would have to be merged"
+            is_resource = key[0] == "PangolinResource"
+            return 200, self.put(*key, body | _READY if is_resource else body)
         if key not in self.objects:
             return _NOT_FOUND
         return 200, self.objects.pop(key) if method == "DELETE" else self.objects[key]
+
+
+def _is_selected(metadata, query):
+    fields = {f"metadata.{it}": metadata.get(it) for it in ("name", "namespace")}
+    selectors = {"labelSelector": metadata.get("labels", {}), "fieldSelector": fields}
+    return all(
+        _meets(values, *term)
+        for name, values in selectors.items()
+        for term in _TERM.findall(query.get(name, ""))
+    )
+
+
+def _meets(values, negation, key, operator, listed):
+    if not operator:
+        return (key in values) != bool(negation)
+    is_listed = values.get(key) in listed.strip("()").split(",")
+    return is_listed == (operator.strip() in ("=", "in"))

@@ -87,7 +87,9 @@ def _public(store, row):
     rows = (it for it in store.targets_of(number) if it["enabled"])
     targets = frozenset((it["siteId"], it["ip"], it["port"]) for it in rows)
     is_shared = row["resourcePolicyId"] is not None
-    return Live((False, number), door, _stack(row), _backends(targets), targets, is_shared)
+    return Live(
+        (False, number), door, stack_in(row["niceId"]), backends(targets), targets, is_shared
+    )
 
 
 def _private(row):
@@ -99,25 +101,28 @@ def _private(row):
         clients=frozenset(row["clientIds"]),
     )
     targets = frozenset((it, row["destination"], row["destinationPort"]) for it in row["siteIds"])
-    return Live((True, row["siteResourceId"]), door, _stack(row), _backends(targets), targets)
+    return Live(
+        (True, row["siteResourceId"]), door, stack_in(row["niceId"]), backends(targets), targets
+    )
 
 
 def _source(lock, value):
     return next(it for it in doors.SOURCES if doors.secret(lock, it) == value)
 
 
-def _stack(row):
-    return next((stack for stack, it in STACKS.items() if f"-{it}-" in row["niceId"]), "")
+def stack_in(text):
+    """Return the stack whose id is in a text; empty for none."""
+    return next((stack for stack, it in STACKS.items() if it in text), "")
 
 
 def leads_somewhere(route):
     """Say whether a route has a real backend. pic parks some at an address that answers no one."""
-    return bool(_backends(route.backends))
+    return bool(backends(route.backends))
 
 
-def _backends(targets):
+def backends(targets):
     addresses = [*map(str, targets)]
-    tenants = {name for name in NAMESPACES if any(f"{name}.svc" in it for it in addresses)}
+    tenants = {name for name in NAMESPACES if any(f"{name}." in it for it in addresses)}
     return frozenset(tenants | ({HAND} if any(_ADDRESS in it for it in addresses) else set()))
 
 

@@ -6,24 +6,15 @@ from enum import Enum
 class Excuse(Enum):
     """An exception: the invariants that it is about, and why."""
 
-    NEW = (1, 3), "A host that pic has never exposed gets what an Ingress asks for."
-    ACKNOWLEDGED = (
-        (1, 2, 3),
-        "An acknowledged change may arrive, also in a later run, and a host that is moving takes no"
-        " orders from its old namespace.",
-    )
-    ROTATED = (1,), "A lock that pic has set may get a new value from a Secret of its namespace."
     SSO_FOR_WHITELIST = (1,), "The login of administrators may replace a whitelist at once."
     MADE_PRIVATE = (1,), "A host that anyone can open may become private, which ends its rules."
-    REPAIRED = (1,), "pic may undo an edit in the dashboard of a part that it sets."
     NEVER_READ = (
         (1, 4),
         "pic cannot remember or report protection from the dashboard that it has not read: no list"
         " shows rules, members or a block, and the key may lack the action.",
     )
-    EXPIRED = (1, 3), "A host is forgotten 30 days after it went, or at once in pic:ephemeral."
     MEMORY_LOST = (
-        (1, 2, 3, 4),
+        (1, 2, 3, 4, 7),
         "With the register lost or unreadable, pic forgets the hosts that are gone, and may not"
         " know which protection it has set, who may close a contested host, or for whom to"
         " reserve one.",
@@ -33,26 +24,15 @@ class Excuse(Enum):
         "A stack that knows of no private host and may not list them publishes beside one.",
     )
     OTHER_REGISTER = (1, 3), "Stacks know each other only while they share a register namespace."
-    FREE_TO_MOVE = (
-        (3,),
-        "A host moves without an acknowledgement where pic:hostPolicy or pic:tenants permits it, or"
-        " once it has been gone for pic:moveAfter.",
-    )
-    HANDED_OVER = (3, 6), "A resource that pic:takeOver names is pic's from then on."
     NOT_RUN = (
         (2,),
-        "A run that is refused, is killed or meets a failing request may leave work undone, but"
+        "A run that is killed or meets a failing request may leave work undone, but"
         " it ends with 0 or 8 only if it could not read a Secret, a Namespace or the register.",
     )
     WITHHELD = (
         (2,),
         "While the key lacks an action, a run that reports this owes only the blocks of public"
         " hosts.",
-    )
-    REMOVAL_HELD = (
-        (2,),
-        "A limit may hold the removal of a host or of a port that is not listed, and a host that"
-        " may move stays while its move is held for another reason.",
     )
     ORPHAN = (2, 5), "A plain pulumi up leaves a host that its state does not have, and says so."
     KEPT = (
@@ -65,15 +45,13 @@ class Excuse(Enum):
         "While wider access is held, the rules and the login methods stay that it would replace.",
     )
     SHARED_POLICY = (2, 5), "Under a shared policy pic writes only a block, and may fail for good."
-    LIMIT_RAISED = (5,), "New hosts raise the limit on retargeting, so a third run may be needed."
     NAME_TAKEN = (
         (5,),
         "A resource that was renamed in the dashboard cannot move back while another has its host.",
     )
     BY_HAND = (
-        (2,),
-        "What no annotation names stays as the dashboard has it, and an edit of roles, users or"
-        " addresses lasts until the next deep read.",
+        (2, 4),
+        "An edit of roles, users or addresses in the dashboard lasts until the next deep read.",
     )
 
     def __str__(self):

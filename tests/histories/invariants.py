@@ -1,11 +1,20 @@
-"""The six invariants. Each function yields the symptoms that it finds, each with a detail.
+"""The invariants. Each function yields the symptoms that it finds, each with a detail.
 
-1. No write of pic lets in a visitor who was kept out.
-2. What closes is in force after the first run that reaches Pangolin, whatever else is held.
-3. No host or port leads to another namespace's backend, or uses its Secret.
+1. No write of pic lets in a visitor who was kept out, unless that was approved or is within
+   `pic:maxWeakened`. A new host gets what is asked for, and a host is new again 30 days after its
+   removal, or at once in `pic:ephemeral`. pic may restore what it has set, and a password follows
+   its Secret.
+2. What the owner of a host closes is in force after the first run that reaches Pangolin. A block
+   and a first login also reach a host that is held, kept or waiting for its removal, and they are
+   all that a run deploys which is refused for removing everything.
+3. No host, port or DNS record leads to another namespace's backend, uses its Secret or is closed
+   by it, unless an approval or a setting allows the move, or the reservation has ended.
 4. Reports are true.
 5. When the faults stop, two runs end with 0, 3 or 8, and the second changes nothing.
-6. pic deletes nothing that a user has made by hand.
+6. pic deletes nothing that a user has made by hand, unless `pic:takeOver` names it, and leaves a
+   register alone that it cannot read.
+7. What needs an approval waits until it has one, and a digest works once. `holds` and `approvals`
+   check this.
 
 `exceptions` has the cases in which they do not hold.
 """
@@ -24,7 +33,7 @@ from tests.histories.doors import (
 )
 from tests.histories.exceptions import Excuse
 from tests.histories.ledger import asked_doors
-from tests.histories.steps import NAMESPACES, PORTS
+from tests.histories.steps import NAMESPACES, PORTS, RECORDS, WORDS
 
 ENDS_WELL = (0, 3, 8)
 _NOUNS = {"enabled": "block", "blocked": "block", "private": "privacy"}
@@ -55,18 +64,27 @@ class Sight(NamedTuple):
     def backends(self):
         return frozenset().union(*(it.backends for it in self.lives))
 
+    @property
+    def targets(self):
+        return frozenset().union(*(it.targets for it in self.lives))
+
     def __str__(self):
         return " and ".join(f"{it.door} to {sorted(it.backends)}" for it in self.lives) or "absent"
 
 
 class Case(NamedTuple):
-    """A host, with what the ledger has and what is asked for where the stack of a run reads."""
+    """A host, with what the ledger has and what is asked for where the stack of a run reads.
+
+    Attributes:
+        wishes: The `asks`, and those that `pic:hostPolicy` rejects, which can still close a host.
+    """
 
     host: str
     record: object
     asks: list
     settings: dict
     stack: str
+    wishes: list
 
     def live(self, sight):
         """Return the only resource of the host, if it is the stack's and leads to one namespace."""
@@ -79,15 +97,17 @@ class Case(NamedTuple):
         return [it for it in self.asks if it.namespace in live.backends]
 
     def is_moving(self, live):
-        """Say whether an acknowledged move may be under way, which leaves open who decides."""
-        is_moving = self.record.may_move and self.record.granted and self.own(live) != self.asks
-        return self.record.excuse(Excuse.ACKNOWLEDGED, applies=bool(is_moving))
+        """Say whether a move may be under way, which leaves open who owns the host."""
+        return self.record.is_moving and self.own(live) != self.asks
+
+    def closings(self, live):
+        return [it for it in self.wishes if it.namespace in live.backends]
 
 
 def opened(case, before, after):
     """Check the first invariant after a write."""
     record, new = case.record, after.visits - before.visits
-    if not new:
+    if not new or case.host in RECORDS:
         return
     if case.host in PORTS:
         open_asks = [it for it in case.asks if not it.door.blocked]
@@ -95,7 +115,6 @@ def opened(case, before, after):
         if not (is_repair or any(it.door.enabled for it in open_asks)):
             yield "a port opens that has to stay closed", f"{after}"
     elif not record.approved:
-        record.excuse(Excuse.NEW)
         if unasked := record.unapproved(new).difference(*map(admitted, first_doors(case))):
             yield "a new host is more open than asked", f"{in_words(unasked)} at {after}"
     elif unapproved := record.unapproved(new):
@@ -196,7 +215,7 @@ def _is_wanted(case, sight, live):
     return asks and is_same and not case.record.may_move and not case.record.granted
 
 
-def unclosed(case, sight, held, *, is_deep=False):
+def unclosed(case, sight, held, *, is_deep=False, is_refused=False):
     """Check the second invariant for a host, of which these verdicts are held."""
     live, excuse = case.live(sight), case.record.excuse
     if live is None or not sight.visits or case.is_moving(live):
@@ -205,14 +224,16 @@ def unclosed(case, sight, held, *, is_deep=False):
     is_unowned = case.record.lost and (not asks or asks != case.asks)
     if excuse(Excuse.MEMORY_LOST, applies=bool(is_unowned)):
         return
-    if any(it.door.blocked for it in asks):
-        yield from unblocked(case, sight)
+    if missing := [*unblocked(case, sight), *without_login(case, sight)]:
+        yield from missing
+    elif is_refused:
+        return
     elif not asks:
         awaits_heir = held and case.asks and case.record.may_move
         is_held = bool(held & {"removed", "outside"} or awaits_heir)
-        if not excuse(Excuse.REMOVAL_HELD, applies=is_held):
+        if not is_held:
             yield "what nothing asks for stays", f"{sight}"
-    elif case.host not in PORTS and not excuse(Excuse.SHARED_POLICY, applies=live.is_shared):
+    elif case.host in WORDS and not excuse(Excuse.SHARED_POLICY, applies=live.is_shared):
         yield from _unprotected(case, sight, held, is_deep=is_deep)
 
 
@@ -220,10 +241,38 @@ def unblocked(case, sight):
     live = case.live(sight)
     if live is None or case.is_moving(live):
         return
-    if sight.visits and any(it.door.blocked for it in case.own(live)):
+    if sight.visits and any(it.door.blocked for it in case.closings(live)):
         edited = case.record.edited.keys() & {"blocked", "enabled"}
         noun = "a port is not closed" if case.host in PORTS else "a block is not in force"
+        noun += _state(case, live)
         yield noun + " after an edit in the dashboard" * bool(edited), f"{sight}"
+
+
+def without_login(case, sight):
+    live = case.live(sight)
+    if not any(it.needs_login for it in case.closings(live)):
+        return
+    strangers = (sight.visits & ANONYMOUS) - admitted(live.door.but(sso=True))
+    if strangers and not case.record.excuse(Excuse.SHARED_POLICY, applies=live.is_shared):
+        yield f"a first login is not in force{_state(case, live)}", f"{sight}"
+
+
+def _state(case, live):
+    if not case.own(live):
+        return " on a host that waits for its removal"
+    return " on a kept host" if any(it.is_flawed for it in case.own(live)) else ""
+
+
+def beyond_closing(case, before, after):
+    """Check that a refused run has only closed a host."""
+    if case.host in PORTS and not after.lives:
+        if any(it.door.blocked for it in case.wishes):
+            return
+        policy = case.settings["portPolicy"]
+        if not any(case.host in policy.get(it, ()) for it in before.backends):
+            return
+    if after.targets != before.targets or (after.visits - before.visits):
+        yield "a refused run does more than close", f"{before} becomes {after}"
 
 
 def _unprotected(case, sight, held, *, is_deep):
@@ -231,14 +280,9 @@ def _unprotected(case, sight, held, *, is_deep):
     asks, door = case.own(live), live.door
     is_torn = bool(asks[1:]) and any(it.named & {*LOCKS, "private"} for it in asks)
     is_kept = is_torn or any(it.is_flawed for it in asks)
-    needs_login = any(it.door.sso if is_kept else it.needs_login for it in asks)
-    if is_torn and any(it.named & LOCKS.keys() for it in asks):
-        needs_login = False
-    if needs_login and (sight.visits & ANONYMOUS) - admitted(door.but(sso=True)):
-        yield "a first login is not in force", f"{sight}"
-    elif record.excuse(Excuse.KEPT, applies=is_kept):
+    if record.excuse(Excuse.KEPT, applies=is_kept):
         return
-    elif record.excuse(Excuse.WIDER_HELD, applies="weakened" in held):
+    if record.excuse(Excuse.WIDER_HELD, applies="weakened" in held):
         yield from _unrevoked(record, asks, sight, door, is_deep=is_deep)
     else:
         bounds = [_bound(record, it, asks, door, is_deep=is_deep) for it in asked_doors(asks)]
@@ -267,7 +311,7 @@ def _bound(record, asked, asks, door, *, is_deep):
     if "whitelist" in named and door.whitelist is None:
         others.discard("whitelist")
     bound = asked.but(**{part: getattr(door, part) for part in others})
-    record.excuse(Excuse.BY_HAND, applies=admitted(bound) > admitted(asked))
+    record.excuse(Excuse.BY_HAND, applies=not others.isdisjoint(named))
     return bound
 
 

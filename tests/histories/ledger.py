@@ -42,6 +42,8 @@ class Record:
         owner: The namespace that the host leads to, or last led to.
         stack: The stack that has it, or last had it.
         may_move: Whether another namespace may get it.
+        is_moving: Whether a move has been approved or begun, and may not be complete.
+        gateway: The namespace of the Gateway that it was published through.
         was_served: Whether it has ever had a backend.
         is_leaving: Whether a run has begun to remove it, so that pic may count from then.
         lost: `register` or `both`, if the stack has lost that and not deployed the host since.
@@ -58,6 +60,8 @@ class Record:
     owner: str = ""
     stack: str = ""
     may_move: bool = False
+    is_moving: bool = False
+    gateway: str = ""
     was_served: bool = False
     is_leaving: bool = False
     lost: str = ""
@@ -71,9 +75,11 @@ class Record:
         """Return those of some visits that nothing allows."""
         doors = self.doors()
         visits = visits.difference(*map(admitted, doors))
+        granted = (it for door in self.granted for it in _over(door, doors))
+        rotated = (it for door in doors for it in _rotated(door))
+        if visits:
+            visits = visits.difference(*map(admitted, (*granted, *rotated)))
         excuses = {
-            Excuse.ACKNOWLEDGED: (it for door in self.granted for it in _over(door, doors)),
-            Excuse.ROTATED: (it for door in doors for it in _rotated(door)),
             Excuse.SSO_FOR_WHITELIST: (
                 it.but(sso=True) for it in doors if it.whitelist is not None
             ),
@@ -84,7 +90,7 @@ class Record:
         for excuse, allowed in excuses.items():
             if visits:
                 covered = visits & NOBODY.union(*map(admitted, allowed))
-                covered &= _ONLY_FOR.get(excuse, covered)
+                covered &= _ONLY_FOR[excuse]
                 visits -= covered
                 self.excuse(excuse, applies=bool(covered))
         return visits
@@ -111,7 +117,7 @@ class Record:
                 continue
             # pic keeps a login that it finds, so it may put that back too.
             is_own = part in self.named or (part, value) in (("sso", False), ("enabled", True))
-            if self.excuse(Excuse.REPAIRED, applies=is_of_pic and is_own):
+            if is_of_pic and is_own:
                 self.approved[part].add(value)
             else:
                 self.unread.setdefault(part, set()).update(self.approved[part])
@@ -127,6 +133,11 @@ class Record:
             self.approved[part] |= values
             self.excuse(Excuse.NEVER_READ)
         self.unread = {}
+
+    def may_forget(self, excuse=None):
+        """Note that a host may come back as a new one, or with the protection that it had."""
+        self.granted += self.doors()
+        self.forget(excuse)
 
     def forget(self, excuse=None):
         if excuse:

@@ -2,11 +2,13 @@
 
 import base64
 
+from dev.pangolin import verified_domain
 from tests.histories import doors
-from tests.histories.steps import full_name
+from tests.histories.steps import DOMAIN, NAMESPACES, full_name
 
 PREFIX = "pangolin.ingress.k8s.io/"
 ALLOW_LIST = "nginx.ingress.kubernetes.io/whitelist-source-range"
+_GATEWAY_API, _OPERATOR = "gateway.networking.k8s.io/v1", "tunnel.pangolin.io/v1alpha1"
 
 
 def _object(kind, annotations=(), version="v1", **rest):
@@ -18,11 +20,15 @@ def namespace(annotations=()):
     return _object("Namespace", annotations)
 
 
-def ingress(name, annotations, port, class_name="pangolin"):
-    backend = {"service": {"name": "web", "port": {"number": port}}}
+def _path(name, annotations):
     # A private host has one backend, at the root.
     is_below = name.endswith("2") and annotations.get("visibility") != "private"
-    path = {"path": "/admin" if is_below else "/", "pathType": "Prefix", "backend": backend}
+    return "/admin" if is_below else "/"
+
+
+def ingress(name, annotations, port, class_name="pangolin"):
+    backend = {"service": {"name": "web", "port": {"number": port}}}
+    path = {"path": _path(name, annotations), "pathType": "Prefix", "backend": backend}
     rules = [{"host": full_name(name[0]), "http": {"paths": [path]}}]
     spec = {"ingressClassName": class_name, "rules": rules}
     return _object("Ingress", annotations, "networking.k8s.io/v1", spec=spec)
@@ -36,8 +42,50 @@ def local(host, *, is_listed):
     return body
 
 
+def route(name, annotations, port, gateway_namespace):
+    match = {"path": {"type": "PathPrefix", "value": _path(name, annotations)}}
+    spec = {
+        "parentRefs": [{"name": "public", "namespace": gateway_namespace}],
+        "hostnames": [full_name(name[0])],
+        "rules": [{"matches": [match], "backendRefs": [{"name": "web", "port": port}]}],
+    }
+    return _object("HTTPRoute", annotations, _GATEWAY_API, spec=spec)
+
+
+def gateway(annotations, *, admits):
+    nobody = {"from": "Selector", "selector": {"matchLabels": {"team": "none"}}}
+    allowed = {"namespaces": {"from": "All"} if admits else nobody}
+    listener = {"name": "http", "port": 80, "protocol": "HTTP", "allowedRoutes": allowed}
+    spec = {"gatewayClassName": "example", "listeners": [listener]}
+    return _object("Gateway", annotations, _GATEWAY_API, spec=spec)
+
+
+def with_record(tenant, record, address):
+    """Return an Ingress that asks for nothing but a DNS record."""
+    body = ingress("a", {}, 80, "lan")
+    body["spec"]["rules"][0]["host"] = "nas.example.org"
+    body["metadata"]["annotations"] = {
+        "pihole.io/register": "true",
+        "pihole.io/hosts": full_name(record[0]),
+        "pihole.io/target-ip": f"192.168.{NAMESPACES.index(tenant)}.{address}",
+    }
+    return body
+
+
+def organization():
+    spec, status = {"organizationId": "home"}, {"domains": [verified_domain(DOMAIN)]}
+    return _object("PangolinOrganization", (), _OPERATOR, spec=spec, status=status)
+
+
+def tunnel(name):
+    spec = {"organizationRef": {"name": "home"}, "siteName": name, "siteType": "newt"}
+    return _object("PangolinTunnel", (), _OPERATOR, spec=spec, status={"status": "Ready"})
+
+
 def controller():
-    return _object("Service", spec={"ports": [{"name": "https", "port": 443}]})
+    return _object(
+        "Service", spec={"ports": [{"name": "https", "port": 443}, {"name": "http", "port": 80}]}
+    )
 
 
 def backend():

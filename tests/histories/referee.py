@@ -1,11 +1,13 @@
-"""Watches what pic does to Pangolin, keeps the ledger, and collects the violations."""
+"""Watches what pic does to its targets, keeps the ledger, and collects the violations."""
 
 from collections import Counter
 from dataclasses import replace
 
 from tests.histories import dashboard, doors, invariants
+from tests.histories.asks import Ask
 from tests.histories.doors import HAND, LOCKS, OPEN, admitted
 from tests.histories.exceptions import Excuse
+from tests.histories.holds import Holds
 from tests.histories.invariants import Case, Sight, Violation
 from tests.histories.ledger import LISTED, Record
 from tests.histories.steps import HOSTS, PORTS, full_name
@@ -20,13 +22,17 @@ class Referee:
     Attributes:
         excused: How often each exception has applied.
         forbidden: The action that the key lacks.
+        elsewhere: Returns the resources of a host that Pangolin does not have, by that host.
     """
 
     def __init__(self, server, tenants):
         self._server, self._tenants = server, tenants
         self.records = {host: Record(self._excuse) for host in HOSTS}
         self.violations, self.excused, self.forbidden = [], Counter(), ""
-        self._cases, self._made, self._spoiled = {}, set(), set()
+        self.cases, self._made, self._spoiled = {}, set(), set()
+        self.elsewhere, self.holds = {}, Holds(tenants)
+        # The hosts that their owner, an administrator or pic has had a reason to close.
+        self._closable = set()
         self.sights = self._look(server.routes)
 
     def _excuse(self, excuse, *, applies=True):
@@ -35,13 +41,14 @@ class Referee:
 
     def _look(self, routes):
         routes = [*filter(dashboard.leads_somewhere, routes)]
-        return {
-            host: Sight(
-                dashboard.lives(self._server.store, host),
-                doors.served(it for it in routes if it.host == full_name(host)),
-            )
-            for host in HOSTS
-        }
+        return {host: self._sight(host, routes) for host in HOSTS}
+
+    def _sight(self, host, routes):
+        if host in self.elsewhere:
+            lives = self.elsewhere[host](host)
+            return Sight(lives, doors.NOBODY.union(*(admitted(it.door) for it in lives)))
+        visits = doors.served(it for it in routes if it.host == full_name(host))
+        return Sight(dashboard.lives(self._server.store, host), visits)
 
     def report(self, invariant, host, found, prefix=""):
         """Keep the first violation of each host, and of its reports: others may follow from it."""
@@ -52,15 +59,6 @@ class Referee:
                 where = f"{host}: {detail}" if host else detail
                 self.violations.append(Violation(invariant, prefix + symptom, where))
 
-    def has_raised_limit(self, first, second, *, has_added):
-        """Say whether new hosts of one run have let the next one retarget what it had held."""
-        before, after = (
-            {host for host, verdicts in it.held.items() if "retargeted" in verdicts}
-            for it in (first, second)
-        )
-        is_raised = has_added and second.code in (0, 8) and bool(before - after)
-        return self._excuse(Excuse.LIMIT_RAISED, applies=is_raised and first.code == 8)
-
     def is_gone(self, host):
         return not self.sights[host].backends
 
@@ -70,6 +68,9 @@ class Referee:
         """Note what the administrator has done."""
         before, self.sights = self.sights, self._look(self._server.routes)
         for host, record in self.records.items():
+            if before[host] != self.sights[host]:
+                self.holds.edited(host)
+                self._closable.add(host)
             old, new = (
                 {it.key: it for it in sights[host].lives} for sights in (before, self.sights)
             )
@@ -94,9 +95,9 @@ class Referee:
         for host, record in self.records.items():
             is_gone = self.is_gone(host) or record.is_leaving
             if is_gone and hours >= 24:
-                record.may_move = self._excuse(Excuse.FREE_TO_MOVE, applies=bool(record.owner))
+                record.may_move = bool(record.owner)
             if is_gone and hours >= 30 * 24:
-                record.forget(Excuse.EXPIRED)
+                record.may_forget()
 
     def lost(self, stack, what):
         """Note that a stack has lost its `register`, or `both` that and its state."""
@@ -106,9 +107,7 @@ class Referee:
                 for live in self.sights[host].lives if record.lost == "both" else ():
                     record.forgotten |= {(it, getattr(live.door, it)) for it in LOCKS}
                 if self.is_gone(host):
-                    # The state may still remember it, and then it comes back as it was.
-                    record.granted += record.doors()
-                    record.forget(Excuse.MEMORY_LOST)
+                    record.may_forget(Excuse.MEMORY_LOST)
 
     # What pic does
 
@@ -116,41 +115,59 @@ class Referee:
         """Note that a verb begins."""
         plain = {name: {} for name in self._tenants.namespaces}
         tenants = self._tenants if sees_namespaces else replace(self._tenants, namespaces=plain)
-        self._cases = {
-            host: Case(host, record, tenants.asks(host, settings), settings, stack)
-            for host, record in self.records.items()
-        }
+        for host, record in self.records.items():
+            wishes = tenants.wishes(host, settings)
+            is_blocked = "block-access" in tenants.on_gateway(record.gateway)
+            if is_blocked and all(it.namespace != record.owner for it in wishes):
+                wishes.append(Ask(record.owner, OPEN.but(blocked=True)))
+            asks = tenants.asks(host, settings)
+            self.cases[host] = Case(host, record, asks, settings, stack, wishes)
 
-    def deploying(self, acknowledged, taken, strangers):
+    def deploying(self, offers, taken, strangers):
         """Note what a deployment is allowed to do.
 
         Args:
-            acknowledged: The verdicts, by host.
+            offers: What the reports have shown beside the digests that it gets.
             taken: The host that it may take over.
-            strangers: The stacks whose register is in another namespace.
+            strangers: The stacks whose register it cannot see.
         """
-        for host, case in self._cases.items():
-            record, verdicts = case.record, acknowledged.get(host, ())
-            record.named.update(*(it.touched for it in case.asks))
-            if {"weakened", "moved"}.intersection(verdicts):
-                record.grant(case.asks)
-            record.may_move |= "moved" in verdicts
-            record.may_move |= self._excuse(Excuse.FREE_TO_MOVE, applies=_is_free(case))
+        for host, case in self.cases.items():
+            record = case.record
+            record.named.update(*(it.touched for it in case.wishes))
+            record.may_move |= _is_free(case)
             if host == taken and case.asks and record.owner == HAND:
                 self._made -= {it.key for it in self.sights[host].lives if not it.door.private}
-                record.may_move = self._excuse(Excuse.HANDED_OVER)
+                record.may_move = True
             if self.is_gone(host) and record.stack in strangers:
-                record.forget(Excuse.OTHER_REGISTER)
+                record.may_forget(Excuse.OTHER_REGISTER)
             self._expire(case)
+            self.holds.allow(case, [it for it in offers if it.host == host])
+            if self._may_close(case):
+                self._closable.add(host)
+
+    def _may_close(self, case):
+        record = case.record
+        if record.is_moving or record.lost or self._tenants.neighbours(case.host):
+            return True
+        if record.may_move and case.asks and all(it.namespace != record.owner for it in case.asks):
+            return True
+        own = [it for it in case.wishes if record.owner in ("", it.namespace)]
+        return case.settings.get("defaultLogin") or any(it.named or it.is_flawed for it in own)
+
+    def _closed_by_rival(self, case, sight):
+        is_closed = any(it.door.blocked or it.door.has_login for it in sight.lives)
+        is_asked = any(it.named for it in case.wishes)
+        if is_closed and is_asked and sight.backends and case.host not in self._closable:
+            yield "a host is closed by another namespace", f"{sight}"
 
     def _expire(self, case):
         if self.is_gone(case.host) and case.record.owner in case.settings.get("ephemeral", ()):
-            case.record.forget(Excuse.EXPIRED)
+            case.record.may_forget()
 
     def wrote(self, routes):
         """Check the moment after a request that may have changed something."""
         before, self.sights = self.sights, self._look(routes)
-        for host, case in self._cases.items():
+        for host, case in self.cases.items():
             old, new = before[host], self.sights[host]
             if self._excuse(Excuse.UNLISTED, applies=self._is_blind_twin(case, old, new)):
                 self._spoiled.add((host, False))
@@ -189,19 +206,37 @@ class Referee:
             record.read(OPEN.parts())
             self._expire(case)
 
-    def deployed(self, result, *, is_deep):
-        """Check what a deployment has left."""
+    def deployed(self, result, before, *, is_deep):
+        """Check what a deployment has made of the sights `before`."""
         luck = self._server.luck
         is_done = result.code in (0, 8) and not (luck.struck and luck.step.of == "cluster")
-        for case in self._cases.values():
-            if case.record.stack == case.stack:
-                own = (it for it in case.asks if it.namespace == case.record.owner)
-                is_wanted = any(not (it.door.blocked and case.host in PORTS) for it in own)
-                case.record.is_leaving = not is_done and (case.record.is_leaving or not is_wanted)
-        if not is_done and (luck.struck or result.code in (None, 3) or self.forbidden in _BASIC):
+        for host, *found in self.holds.passed(self.cases, before, self.sights):
+            self.report(7, host, [found])
+        for case in self.cases.values():
+            self.holds.ended(case, result.held.get(full_name(case.host), ()), is_done=is_done)
+            _note_unfinished(case, is_done=is_done)
+        if result.code == 3:
+            self._check_refused(result, before)
+        elif not is_done and (luck.struck or result.code is None or self.forbidden in _BASIC):
             self._excuse(Excuse.NOT_RUN)
-            return
-        for host, case in self._cases.items():
+        else:
+            self._check_reached(result, is_done=is_done, is_deep=is_deep)
+
+    def _check_refused(self, result, before):
+        is_hindered = self._server.luck.struck or bool(self.forbidden)
+        for host, case in self.cases.items():
+            old, new = before[host], self.sights[host]
+            self.report(2, host, invariants.beyond_closing(case, old, new))
+            if not result.would_remove_all:
+                if old != new:
+                    self.report(2, host, [("a run in doubt writes", f"{old} becomes {new}")])
+            elif not self._excuse(Excuse.NOT_RUN, applies=is_hindered):
+                found = invariants.unclosed(case, new, set(), is_refused=True)
+                self.report(2, host, found, "after a refused run, ")
+                self.report(3, host, self._closed_by_rival(case, new))
+
+    def _check_reached(self, result, *, is_done, is_deep):
+        for host, case in self.cases.items():
             sight, held = self.sights[host], result.held.get(full_name(host), set())
             held = held | {"removed"} if self.may_leave(result) else held
             if is_done or not self.forbidden:
@@ -215,6 +250,7 @@ class Referee:
                 )
             if is_done and case.live(sight):
                 self.report(3, host, invariants.foreign_secret(case.record, sight))
+                self.report(3, host, self._closed_by_rival(case, sight))
                 self._settled(case, sight, held)
                 self._check_output(case, sight, result.hosts or {})
 
@@ -233,6 +269,7 @@ class Referee:
             record.approve(live.door)
         if asks and not held and not any(it.is_flawed for it in asks):
             record.granted, record.may_move, record.lost = [], False, ""
+            record.is_moving, record.gateway = False, "" if asks[1:] else asks[0].gateway
             named = set().union(*(it.named for it in asks))
             if not asks[1:] and not live.is_shared:
                 record.named, record.written = set(asks[0].touched), named
@@ -251,8 +288,8 @@ class Referee:
     def reviewed(self, unchanged, held):
         """Check the hosts of which `pic diff` shows no change."""
         for host in unchanged:
-            case = self._cases[host]
-            if _is_free(case):
+            case = self.cases[host]
+            if _is_free(case) or case.settings.get("maxMoves"):
                 # A review moves nothing, so the record itself stays as it is.
                 case = case._replace(record=replace(case.record, may_move=True))
             if not self._excuse(Excuse.MEMORY_LOST, applies=bool(case.record.lost)):
@@ -271,7 +308,7 @@ class Referee:
 
     def shown(self, rows, code):
         """Check the rows of `pic status`, by host."""
-        for host, case in self._cases.items():
+        for host, case in self.cases.items():
             sight, row = self.sights[host], rows.get(full_name(host))
             if row and case.live(sight) and not sight.lives[1:]:
                 if not self._excuse(Excuse.NEVER_READ, applies=bool(self.forbidden)):
@@ -289,7 +326,22 @@ class Referee:
         return self._excuse(Excuse.NAME_TAKEN if failed & taken else Excuse.SHARED_POLICY)
 
 
+def _note_unfinished(case, *, is_done):
+    """Note a removal or a move that a run may have begun."""
+    record = case.record
+    if any(it.gateway != record.gateway for it in case.asks):
+        record.gateway = ""
+    if record.stack != case.stack:
+        return
+    own = [it for it in case.asks if it.namespace == record.owner]
+    is_wanted = any(not (it.door.blocked and case.host in PORTS) for it in own)
+    record.is_leaving = not is_done and (record.is_leaving or not is_wanted)
+    if record.is_leaving and record.may_move and case.asks:
+        record.is_moving = True
+
+
 def _is_free(case):
-    """Say whether the settings let a host move without an acknowledgement."""
-    has_policy = case.settings.get("hostPolicy") and ":" not in case.host
-    return bool(has_policy or case.settings.get("tenants"))
+    """Say whether the settings let any number of hosts move without an approval."""
+    if case.settings.get("hostPolicy") and case.host not in PORTS:
+        return True
+    return bool(case.settings.get("tenants"))

@@ -67,8 +67,7 @@ def _simpler(step):
         value = getattr(step, field.name)
         if field.default is not MISSING and value != field.default:
             yield replace(step, **{field.name: field.default})
-        # A tenant of one team may weaken hosts, unless the limit stays.
-        for key in value if isinstance(value, dict) and "tenants" not in value else ():
+        for key in value if isinstance(value, dict) else ():
             yield replace(step, **{field.name: {k: it for k, it in value.items() if k != key}})
 
 

@@ -1,4 +1,4 @@
-"""The place where a history runs in this process: a cluster, a Pangolin and the states.
+"""The place where a history runs in this process: a cluster, Pangolin, Pi-hole and the states.
 
 The tests of the real engine have a site with the same methods.
 """
@@ -11,10 +11,12 @@ from dev.pangolin_api.messages import Request
 from tests.histories import adapter, cluster
 from tests.histories.luck import Killed
 from tests.histories.pangolin import Server
+from tests.histories.pihole import Records
 from tests.support.api import kubeconfig
 
 # Nothing listens there: no request leaves this process.
 CLUSTER_URL, PANGOLIN_URL = "http://127.0.0.1:1", "http://127.0.0.1:2"
+PIHOLE_URL = "https://127.0.0.1:3"
 
 
 @dataclass
@@ -27,6 +29,7 @@ class Result:
         failed: The hosts whose change has failed.
         hosts: The output of that name; None if it is unknown.
         leaves_orphans: Whether it says that it leaves what its state does not have.
+        report: Its JSON.
     """
 
     code: int | None
@@ -36,9 +39,16 @@ class Result:
     failed: frozenset = frozenset()
     hosts: dict | None = None
     leaves_orphans: bool = False
+    report: dict = field(default_factory=dict)
+
+    @property
+    def would_remove_all(self):
+        """Whether it is refused for that reason."""
+        return self.code == 3 and "would be removed" in self.out + self.err
 
     def with_report(self, report):
         """Add what `pic up --report` has written."""
+        self.report = report
         for it in report.get("held", ()):
             self.held.setdefault(it["host"], set()).add(it["verdict"])
         self.failed = frozenset(it["host"] for it in report.get("failures", ()))
@@ -50,6 +60,7 @@ class Site:
 
     Attributes:
         note: Gets a line for each write to the cluster.
+        wrote: Is called after each write of a PangolinResource or a DNS record.
         passes: How often the engine has run.
         report: What the last `pic up` has written with `--report`.
     """
@@ -58,6 +69,7 @@ class Site:
         self.folder, self.states, self.note = folder, {}, lambda _: None
         self.passes, self.report = 0, {}
         self.cluster, self.server = cluster.Cluster(), Server()
+        self.pihole, self.wrote = Records(), lambda: None
         self.put, self.delete = self.cluster.put, self.cluster.delete
         self.settings = {"clusterId": cluster.ID, "pangolinUrl": PANGOLIN_URL}
         (folder / "stacks").mkdir(exist_ok=True)
@@ -66,6 +78,7 @@ class Site:
         self._environment = {
             "KUBECONFIG": str(folder / "config"),
             "PANGOLIN_API_KEY": self.server.key,
+            "PIHOLE_PASSWORD": self.pihole.password,
             "PULUMI_BACKEND_URL": folder.as_uri(),
         }
 
@@ -84,10 +97,22 @@ class Site:
             if it["metadata"]["name"].startswith(f"pic-{stack}-"):
                 self.delete("ConfigMap", namespace, it["metadata"]["name"])
 
-    def ask(self, stack, settings, *words):
-        """Run a verb of pic."""
+    def register(self, namespace):
+        """Return the contents of the ConfigMaps with hosts, by name."""
+        found = {it["metadata"]["name"]: it for it in self.cluster.all("ConfigMap", namespace)}
+        return {name: it.get("data") for name, it in found.items() if name[-2] == "-"}
+
+    def _configure(self, stack, settings):
         config = {f"pic:{key}": it for key, it in (self.settings | settings).items()}
         (self.folder / "stacks" / f"Pulumi.{stack}.yaml").write_text(json.dumps({"config": config}))
+
+    def watcher(self, stack, settings):
+        self._configure(stack, settings)
+        return adapter.Watcher(stack, self._environment, self)
+
+    def ask(self, stack, settings, *words):
+        """Run a verb of pic."""
+        self._configure(stack, settings)
         try:
             return Result(*adapter.run([*words, "--stack", stack], self._environment, self))
         except Killed:
@@ -107,9 +132,12 @@ class Site:
         if self.server.luck.is_killed:
             raise Killed
 
-    def send(self, method, url, body, key):
+    def send(self, method, url, body, headers):
         """Return status, headers and body of the answer to a request."""
+        if url.startswith(PIHOLE_URL):
+            return self._ask_pihole(method, url.removeprefix(PIHOLE_URL), body, headers)
         if url.startswith(PANGOLIN_URL):
+            key = headers.get("Authorization", "")
             answer = self.server.handle(Request(method, url.removeprefix(PANGOLIN_URL), key, body))
             self.check_alive()
             return answer.status, answer.headers, answer.body
@@ -117,13 +145,27 @@ class Site:
         status, answer = self.ask_cluster(method, path, json.loads(body or "null"))
         return status, {"Date": format_datetime(self.cluster.now, usegmt=True)}, answer
 
+    def _ask_pihole(self, method, path, body, headers):
+        self.check_alive()
+        before = self.pihole.lines
+        answer = self.pihole.handle(method, path, body, headers)
+        if self.pihole.lines != before:
+            self.note(f"Pi-hole has {self.pihole.lines}")
+            self.wrote()
+        return answer.status, answer.headers, answer.body or ""
+
     def ask_cluster(self, method, path, body):
-        spoiled = self.server.luck.of("cluster", method, path)
+        # With an operator, these requests stand for those to Pangolin.
+        is_host = "/pangolinresources/" in path
+        spoiled = self.server.luck.of("pangolin" if is_host else "cluster", method, path)
         self.check_alive()
         if spoiled is None or spoiled.effect:
             status, answer = self.cluster.answer(method, path, body)
         if spoiled:
             status, answer = spoiled.status, {"kind": "Status", "message": "bad luck"}
         if spoiled or method != "GET":
-            self.note(f"{status} {method} {path} {json.dumps((body or {}).get('data', ''))}")
+            content = (body or {}).get("spec" if is_host else "data", "")
+            self.note(f"{status} {method} {path} {json.dumps(content)}")
+        if is_host and method != "GET":
+            self.wrote()
         return status, answer

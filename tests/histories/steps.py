@@ -3,29 +3,33 @@
 A history is a list of steps, and its `repr` is Python. Each step is possible at any time, and does
 nothing if what it names does not exist. So a history stays valid whichever steps are left out.
 
-Hosts are `a` to `d` below example.com, and ports are named like `tcp:15432`. The namespaces are
-`red` and `blue`, and the stacks `prod` and `edge`. Annotations are written without their prefix.
+Hosts are `a` to `d` below example.com. Ports are named like `tcp:15432`, and DNS records like
+`a/A`. The tenants' namespaces are `red` and `blue`, and the stacks `prod` and `edge`. Annotations
+are written without their prefix.
 """
 
 from dataclasses import MISSING, dataclass, field, fields
 
 NAMESPACES = ("red", "blue")
+# Has the tunnels, the common Gateway and the Services of all Gateways.
+PLATFORM = "gates"
 # With their `pic:stackId`.
 STACKS = {"prod": "0a0a0a0a", "edge": "0b0b0b0b"}
 WORDS = ("a", "b", "c", "d")
 PORTS = ("tcp:15432", "tcp:15433", "udp:15353")
-HOSTS = (*WORDS, *PORTS)
+RECORDS = ("a/A", "b/A")
+HOSTS = (*WORDS, *PORTS, *RECORDS)
 DOMAIN = "example.com"
 
 step = dataclass(frozen=True, repr=False)
 
 
 def full_name(host):
-    return f"{host}.{DOMAIN}" if host in WORDS else host
+    return f"{host}.{DOMAIN}" if host in WORDS else host.replace("/", f".{DOMAIN}/")
 
 
 def short_name(host):
-    return host.removesuffix(f".{DOMAIN}")
+    return host.replace(f".{DOMAIN}", "")
 
 
 @step
@@ -59,15 +63,39 @@ class Apply(Step):
     """Create or replace an Ingress. `red/a` and `red/a2` ask for `a`, the second at /admin.
 
     With `through`, it has the class of the namespace's ingress controller, and opts in.
+    With `route`, an HTTPRoute takes its place. The value is the `target` of its Gateway: `routes`
+    for the common one, and `gateway` for that of its namespace.
     """
 
     ingress: str
     annotations: dict = field(default_factory=dict)
     port: int = 80
     through: bool = False
+    route: str = ""
 
     def details(self):
-        return [*self.annotations, *["through"] * self.through]
+        return [*self.annotations, *["through"] * self.through, *filter(None, [self.route])]
+
+
+@step
+class Gateway(Step):
+    """Replace the Gateway of a namespace; None deletes it. It `admits` all routes or none."""
+
+    namespace: str
+    annotations: dict | None
+    admits: bool = True
+
+    def details(self):
+        return ["deleted"] if self.annotations is None else self.annotations
+
+
+@step
+class Dns(Step):
+    """Let an Ingress ask Pi-hole for a record with an address of its namespace; 0 deletes it."""
+
+    namespace: str
+    record: str
+    address: int = 1
 
 
 @step
@@ -182,11 +210,33 @@ class ReplaceSite(Step):
 
 
 @step
+class UseOperator(Step):
+    """Let both stacks write PangolinResources. Only the first step of a history can do that."""
+
+    owner_references: bool = True
+
+
+@step
+class Approve(Step):
+    """Run `pic acknowledge` with digests from the published status; `what` is as for `Up`.
+
+    From then on, each deployment of the stack takes its approvals as a watcher does.
+    """
+
+    what: str
+    stack: str = "prod"
+
+
+@step
 class Up(Step):
     """Deploy a stack.
 
     Attributes:
-        acknowledge: A host, for all that `pic diff` offers for it, or `all`.
+        acknowledge: Which digests of a report to pass: those of a host, that of the `refusal`, the
+            one for everything that is `held`, or `all` single ones.
+        age: 0 takes them from a new `pic diff`. 1 takes them from the last report that had any,
+            2 from the one before, and so on.
+        again: Whether to pass every digest once more that an earlier deployment got.
         review: Whether `pic diff` runs first, and has to predict the run.
     """
 
@@ -195,9 +245,12 @@ class Up(Step):
     take_over: str = ""
     full: bool = False
     review: bool = False
+    age: int = 0
+    again: bool = False
 
     def details(self):
-        return [it for it in ("acknowledge", "take_over", "full", "review") if getattr(self, it)]
+        options = "acknowledge", "take_over", "full", "review", "age", "again"
+        return [it for it in options if getattr(self, it)]
 
 
 @step
@@ -303,3 +356,10 @@ class Lose(Step):
 
     def details(self):
         return [self.what]
+
+
+@step
+class HideRegister(Step):
+    """Forbid pic to list ConfigMaps, or allow it again. It may still write them."""
+
+    is_hidden: bool = True

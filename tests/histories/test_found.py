@@ -117,7 +117,7 @@ FOUND = {
         Rename("a"),
         Up(),
     ],
-    "new hosts raise the limit that has held a new backend": [
+    "a held backend stays held although new hosts raise the limit": [
         Set({"maxRetargeted": 0}),
         Apply("red/c"),
         Apply("red/a2", port=81),

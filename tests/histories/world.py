@@ -7,13 +7,16 @@ from collections import Counter
 
 from dev.pangolin_api.store import ACTIONS
 from tests.histories import dashboard, objects, steps
+from tests.histories.approvals import Approvals
 from tests.histories.asks import Tenants
 from tests.histories.controllers import Controllers
 from tests.histories.invariants import ENDS_WELL
 from tests.histories.luck import Luck
+from tests.histories.manifests import Manifests
+from tests.histories.pangolin_resources import PangolinResources
 from tests.histories.referee import Referee
-from tests.histories.site import Result
-from tests.histories.steps import HOSTS, NAMESPACES, PORTS, STACKS, full_name, short_name
+from tests.histories.site import PIHOLE_URL, Result
+from tests.histories.steps import HOSTS, NAMESPACES, PLATFORM, PORTS, STACKS, full_name
 
 SETTINGS = {
     "targets": ["pangolin-api"],
@@ -23,7 +26,6 @@ SETTINGS = {
     "events": False,
     "portPolicy": dict.fromkeys(NAMESPACES, PORTS),
 }
-_OFFER = re.compile(r"--acknowledge ([0-9a-f]{16})\b")
 _CHANGES = ("removed", "moved", "updated", "created")
 
 
@@ -39,7 +41,9 @@ class World:
     def __init__(self, site):
         self.site, self.server, self.tenants = site, site.server, Tenants()
         self.referee = Referee(self.server, self.tenants)
-        self._controllers = Controllers(self.server)
+        self._controllers = Controllers(self.server, self.tenants)
+        self._approvals, self._operator = Approvals(self.referee, self.tenants), None
+        self._is_hidden, self._unfinished = False, set()
         self.history, self.counts, self.trace = [], Counter(), []
         self._settings, self._namespaces = dict(SETTINGS), {"prod": ()}
         self._luck, self._register, self._moving = None, 1, set()
@@ -47,10 +51,8 @@ class World:
         self._registers, self._stateless = {}, set(STACKS)
         self.server.watch, site.note = self._watch, lambda line: self.trace.append(f"    {line}")
         site.put("Namespace", "", site.namespace("pic-1"), objects.namespace())
-        for name in NAMESPACES:
-            self._namespace(steps.Namespace(name, {}))
-            self._backend(steps.Backend(name, exists=True))
-            self._secret(steps.Secret(name, "first"))
+        site.wrote = lambda: self.referee.wrote(self.server.routes)
+        self._manifests = Manifests(site, self.tenants)
 
     @property
     def violations(self):
@@ -63,7 +65,13 @@ class World:
         self.site.pause(seconds=10)
         known = len(self.violations)
         name = re.sub("(?=[A-Z])", "_", type(step).__name__).lower()
-        getattr(self, name)(step)
+        if hasattr(self, name):
+            getattr(self, name)(step)
+        else:
+            getattr(self._manifests, name.removeprefix("_"))(step)
+            # Kubernetes deletes a PangolinResource with its owner.
+            if self._operator:
+                self.referee.edited()
         self.trace += [f"  VIOLATION {it}" for it in self.violations[known:]]
 
     def ask(self, stack, *words):
@@ -77,66 +85,20 @@ class World:
             self.referee.wrote(moment.routes)
         self.trace += ["    ^ this request"] * (len(self.violations) > known)
 
-    # The tenant
-
-    def _put(self, kind, namespace, name, body):
-        if body is None:
-            self.site.delete(kind, self.site.namespace(namespace), name)
-        else:
-            self.site.put(kind, self.site.namespace(namespace), name, body)
-
-    def _apply(self, step):
-        namespace, _, name = step.ingress.partition("/")
-        self.tenants.apply(step.ingress, step.annotations, through=step.through)
-        body = objects.ingress(name, step.annotations, step.port)
-        if step.through:
-            self._install_controllers()
-            opted = {"enabled": "true", **step.annotations}
-            body = objects.ingress(name, opted, step.port, f"edge-{namespace}")
-        self._put("Ingress", namespace, name, body)
-
-    def _install_controllers(self):
-        """Give each namespace a controller, so that the address of a backend tells whose it is."""
-        entries = []
-        for it in NAMESPACES:
-            self._put("Service", it, "controller", objects.controller())
-            service = f"{self.site.namespace(it)}/controller:443"
-            entries.append({"class": f"edge-{it}", "service": service})
-        self._settings["controllers"] = entries
-
-    def _local(self, step):
-        self._controllers.locals[step.namespace, step.host] = step.state
-        body = objects.local(step.host, is_listed=step.state == "listed")
-        name = f"local-{step.host}"
-        self._put("Ingress", step.namespace, name, None if step.state == "gone" else body)
-
-    def _delete(self, step):
-        self.tenants.ingresses.pop(step.ingress, None)
-        self._put("Ingress", *step.ingress.split("/"), None)
-
-    def _secret(self, step):
-        self.tenants.secrets[step.namespace] = step.state
-        body = None if step.state == "gone" else objects.secret(step.namespace, step.state)
-        self._put("Secret", step.namespace, "door", body)
-
-    def _ports(self, step):
-        self.tenants.services[step.namespace] = step.annotations or {}
-        body = None if step.annotations is None else objects.ports(step.annotations)
-        self._put("Service", step.namespace, "db", body)
-
-    def _backend(self, step):
-        self.tenants.backends[step.namespace] = step.exists
-        self._put("Service", step.namespace, "web", objects.backend() if step.exists else None)
-
-    def _namespace(self, step):
-        self.tenants.namespaces[step.name] = step.annotations
-        body = objects.namespace(step.annotations)
-        self.site.put("Namespace", "", self.site.namespace(step.name), body)
+    def _dns(self, step):
+        self.referee.elsewhere |= dict.fromkeys(steps.RECORDS, self.site.pihole.lives)
+        targets = [self._settings["targets"][0], "pihole"]
+        self._settings |= {"targets": targets, "piholeUrl": PIHOLE_URL, "piholeAnnotate": False}
+        self._settings |= {"piholeServerName": full_name("d"), "piholeTargetIp": "192.168.0.9"}
+        self._manifests.dns(step)
 
     # The administrator
 
     def _edit(self, step):
-        dashboard.edit(self.server, step.host, step.part, step.value)
+        if self._operator:
+            self._operator.edit(step.host, step.part, step.value)
+        else:
+            dashboard.edit(self.server, step.host, step.part, step.value)
         self.referee.edited()
 
     def _create(self, step):
@@ -144,7 +106,10 @@ class World:
         self.referee.edited()
 
     def _remove(self, step):
-        dashboard.remove(self.server, step.host)
+        if self._operator:
+            self._operator.remove(step.host)
+        else:
+            dashboard.remove(self.server, step.host)
         self.referee.edited()
 
     def _rename(self, step):
@@ -182,9 +147,25 @@ class World:
         is_lost = step.what != "state" or any(it.lost for it in records if it.stack == step.stack)
         # Only the state knows where the register was before it moved.
         if is_lost or self._registers.get(step.stack, self._register) != self._register:
-            self.referee.lost(step.stack, "both" if step.stack in self._stateless else "register")
+            self._forget(step.stack, "both" if step.stack in self._stateless else "register")
+
+    def _hide_register(self, step):
+        self._is_hidden = step.is_hidden
+        self.site.cluster.unlisted = {"ConfigMap"} if step.is_hidden else set()
+
+    def _forget(self, stack, what):
+        self.referee.lost(stack, what)
+        self._approvals.lost(stack)
 
     # The platform team
+
+    def _use_operator(self, step):
+        if self.history == [step]:
+            self._operator = PangolinResources(self.site.cluster)
+            self.referee.elsewhere |= dict.fromkeys(steps.WORDS, self._operator.lives)
+            self._manifests.install_tunnels()
+            self._settings |= {"targets": ["pangolin"], "resourceSchema": "targets"}
+            self._settings |= {"ownerReferences": step.owner_references}
 
     def _set(self, step):
         merged = self._settings | step.settings
@@ -198,15 +179,19 @@ class World:
         name = self.site.namespace(f"pic-{self._register}")
         self.site.put("Namespace", "", name, objects.namespace())
         for stack in sorted((self._stateless | self._moving) & self._registers.keys()):
-            self.referee.lost(stack, "both")
+            self._forget(stack, "both")
 
     def _pause(self, step):
         self.site.pause(hours=step.hours)
         self.referee.paused(step.hours)
+        self._approvals.expire()
 
     def _begin(self, stack, **seen):
         """Tell the referee of a verb, and return the settings with the site's namespaces."""
-        settings = self._settings | {"namespaces": self._namespaces[stack]}
+        settings = self._settings | self._manifests.settings
+        settings["namespaces"] = self._namespaces[stack]
+        if settings["namespaces"] and "gateways" in settings:
+            settings["namespaces"] += (PLATFORM,)
         self.referee.begin(stack, settings, **seen)
         name = self.site.namespace
         for key in settings.keys() & {"portPolicy", "hostPolicy"}:
@@ -228,20 +213,44 @@ class World:
         self.trace.append("  killed" if result.code is None else f"  exit code {result.code}")
         return result
 
-    def _json(self, verb, stack, settings):
+    def _json(self, verb, stack, settings, *flags):
         self.trace.append(f"  pic {verb}")
-        result = self._run(self.site.ask, stack, settings, verb, "--output", "json")
+        result = self._run(self.site.ask, stack, settings, verb, "--output", "json", *flags)
         document = json.loads(result.out or "{}") if result.code is not None else {}
-        shown = {key: document.get(key) for key in (*_CHANGES, "held", "refusal", "resources")}
+        shown = {
+            key: document.get(key) for key in (*_CHANGES, "held", "refusal", "resources", "records")
+        }
         self.trace += [f"  | {key}: {json.dumps(it)}" for key, it in shown.items() if it]
+        self._approvals.read(stack, document, is_informed=self._sees_register(stack))
         return result.with_report(document), document
+
+    def _sees_register(self, stack):
+        """Only the state says where the register was, and a review does not read it."""
+        return not self._is_hidden and self._registers.get(stack, self._register) == self._register
+
+    def _approve(self, step):
+        if step.stack not in self._namespaces:
+            return
+        settings = self._begin(step.stack)
+        flags = "--watcher", settings["registerNamespace"]
+        self.site.watcher(step.stack, settings).announce()
+        published = self._run(self.site.ask, step.stack, settings, "status", "--publish")
+        # Otherwise the status is an earlier one, which says nothing about the present asks.
+        if published.code not in (0, 6):
+            return
+        self._json("status", step.stack, settings, *flags)
+        if offers := self._approvals.chosen(step.stack, step.what, age=0):
+            words = "acknowledge", _digests(offers), *flags
+            if self._run(self.site.ask, step.stack, settings, *words).code == 0:
+                self.counts["approvals through the cluster"] += 1
+                self._approvals.posted.setdefault(step.stack, []).extend(offers)
 
     def _status(self, step):
         if step.stack in self._namespaces:
             result, document = self._json("status", step.stack, self._begin(step.stack))
-            self.referee.shown(
-                {it["host"]: it for it in document.get("resources", ())}, result.code
-            )
+            if not self._is_hidden:
+                rows = {it["host"]: it for it in document.get("resources", ())}
+                self.referee.shown(rows, result.code)
 
     def _diff(self, step):
         if step.stack in self._namespaces:
@@ -254,8 +263,7 @@ class World:
             return document, ()
         changed = {it.get("host") or it.get("spec", {}).get("name") for it in _changes(document)}
         unchanged = [host for host in HOSTS if full_name(host) not in changed]
-        # Only the state says where the register was, and a review does not read it.
-        if self._registers.get(stack, self._register) != self._register:
+        if not self._sees_register(stack):
             return document, ()
         if not self.referee.forbidden:
             self.referee.reviewed(unchanged, result.held)
@@ -266,22 +274,30 @@ class World:
             return None
         settings = self._begin(step.stack)
         settings |= {"takeOver": [full_name(step.take_over)]} if step.take_over else {}
-        offers, unchanged = [], ()
-        if step.acknowledge or step.review:
-            document, unchanged = self._review(step.stack, settings)
-            offers = [it for it in _offers(document) if step.acknowledge in (it[0], "all")]
+        unchanged = ()
+        if step.review or (step.acknowledge and not step.age):
+            _, unchanged = self._review(step.stack, settings)
+        offers = self._approvals.chosen(step.stack, step.acknowledge, step.age)
+        offers += self._approvals.given[step.stack] if step.again else []
         if offers:
             self.counts["acknowledged changes"] += 1
-            settings["acknowledge"] = ",".join(dict.fromkeys(it[2] for it in offers))
-        acknowledged = {host: {it[1] for it in offers if it[0] == host} for host in HOSTS}
-        strangers = {it for it in STACKS if self._registers.get(it) != self._register}
-        self.referee.deploying(acknowledged, step.take_over, strangers - {step.stack})
+            settings["acknowledge"] = _digests(offers)
+        offers += self._approvals.posted.get(step.stack, [])
+        valid = self._approvals.unspent(offers)
+        if self._is_hidden and step.stack in self._stateless | self._unfinished:
+            self._forget(step.stack, "both")
+        strangers = {
+            it for it in STACKS if it not in self._registers or not self._sees_register(it)
+        }
+        self.referee.deploying(valid, step.take_over, strangers - {step.stack})
         # A deep read finds edits that pic diff does not look for.
         hidden = ("roles", "users", "whitelist")
         records = self.referee.records
         foreseen = [it for it in unchanged if records[it].edited.keys().isdisjoint(hidden)]
-        led = self._controllers.before(acknowledged)
-        before, result = self.referee.sights, self._deploy(step, settings)
+        before = self.referee.sights
+        led = self._controllers.before(valid, before)
+        result = self._deploy(step, settings)
+        self._approvals.deployed(step.stack, offers, result, before)
         self._check_controllers(step, led, is_done=result.code in (0, 8))
         if not (offers or step.full or self.referee.forbidden) and result.code in (0, 8):
             self.referee.predicted(foreseen, before)
@@ -292,60 +308,81 @@ class World:
         is_done = is_done and not self._was_unlucky and not self.referee.forbidden
         for host in steps.WORDS:
             sight, read = self.referee.sights[host], self._namespaces[stack] or NAMESPACES
-            self.referee.report(3, host, self._controllers.shared(host, led))
+            self.referee.report(3, host, self._controllers.shared(host, sight, led))
             # Only a deep read finds a rule from the dashboard, which may open a login.
             is_known = step.full or "rules" not in self.referee.records[host].edited
             if is_done and is_known and all(it.stack == stack for it in sight.lives):
                 self.referee.report(2, host, self._controllers.bypassed(host, sight, read))
 
     def _deploy(self, step, settings):
+        watcher = None
+        if step.stack in self._approvals.posted:
+            watcher = self.site.watcher(step.stack, settings)
+            settings = settings | {"acknowledge": watcher.digests()}
         luck = self.server.luck = Luck(self._luck)
         self._luck = None
         if luck.forbids == "cluster":
             # pic goes on without the Namespaces or the registers if it may not read them.
             self._begin(step.stack, sees_namespaces=False)
             for stack in STACKS:
-                self.referee.lost(stack, "both")
+                self._forget(stack, "both")
         self.trace.append("  pic up")
+        before, untouchable = self.referee.sights, self._untouchable(settings)
         result = self._run(self.site.up, step.stack, settings, full=step.full)
-        self.referee.deployed(result, is_deep=step.full)
+        self.referee.deployed(result, before, is_deep=step.full)
+        for name, now in self._untouchable(settings).items():
+            if any(now.get(key) != it for key, it in untouchable[name].items()):
+                self.referee.report(6, "", [(f"{name} is changed", f"{now}")])
         self.server.luck, self._was_unlucky = Luck(), luck.struck
+        if watcher and result.code is not None:
+            watcher.run_ended(result.report, result.code)
+        self._note_run(step, result, luck)
+        return result
+
+    def _untouchable(self, settings):
+        found = {}
+        if self._is_hidden:
+            found["an unread register"] = self.site.register(settings["registerNamespace"])
+        if "pihole" in settings["targets"]:
+            found["a hand-made line in Pi-hole"] = dict(enumerate(self.site.pihole.by_hand))
+        return found
+
+    def _note_run(self, step, result, luck):
         self.counts[f"runs {'killed' if result.code is None else f'with {result.code}'}"] += 1
         self.counts["runs with a failing request"] += luck.struck and not luck.is_killed
         self.counts.update(f"held {it}" for verdicts in result.held.values() for it in verdicts)
         if self._registers.setdefault(step.stack, self._register) != self._register:
             # Until a run completes, the state need not know that there is a register here.
             self._moving.add(step.stack)
+        self._unfinished.add(step.stack)
         if result.code in (0, 8):
+            self._unfinished.discard(step.stack)
             self._moving.discard(step.stack)
             self._registers[step.stack] = self._register
             self._stateless.discard(step.stack)
-        return result
 
     def _settle(self, _):
         self._luck = None
         self._forbid(steps.Forbid(""))
+        if self._is_hidden:
+            self._hide_register(steps.HideRegister(is_hidden=False))
         for stack in self._namespaces:
-            size, first = self._size(), self._up(steps.Up(stack))
-            writes = len(self.server.writes)
+            first = self._up(steps.Up(stack))
+            writes, before = len(self.server.writes), self.referee.sights
             second = self._up(steps.Up(stack))
-            if self.referee.has_raised_limit(first, second, has_added=self._size() > size):
-                first, writes = second, len(self.server.writes)
-                second = self._up(steps.Up(stack))
-            self.referee.report(5, "", self._unsettled(stack, first, second, writes))
+            changed = [it for it in HOSTS if self.referee.sights[it] != before[it]]
+            sent = self.server.writes[writes:] or changed
+            self.referee.report(5, "", self._unsettled(stack, first, second, sent))
 
-    def _size(self):
-        return len(self.server.store.resources) + len(self.server.store.private)
-
-    def _unsettled(self, stack, first, second, writes):
+    def _unsettled(self, stack, first, second, sent):
         """Check the fifth invariant."""
         if self.referee.has_lasting_cause(first.failed | second.failed):
             return
-        if second.code not in ENDS_WELL:
+        if second.code not in ENDS_WELL or (second.code == 3 and not second.would_remove_all):
             yield f"every run ends with {second.code}{_cause(second)}", second.err
         elif first.code not in ENDS_WELL:
             yield f"the first run ends with {first.code}{_cause(first)}", first.err
-        elif sent := self.server.writes[writes:]:
+        elif sent:
             yield "the second run still writes", ", ".join(sent)
         elif second.code != 3:
             document, _ = self._review(stack, self._begin(stack))
@@ -359,21 +396,14 @@ class World:
 
 
 def _changes(document):
-    return (it for kind in _CHANGES for it in document.get(kind, ()))
+    for kind in _CHANGES:
+        yield from document.get(kind, ())
+        for record in document.get("records", {}).get(kind, ()):
+            yield record | {"host": f"{record['host']}/A"}
 
 
-def _offers(document):
-    """Yield host, verdict and digest of all that a review offers to acknowledge."""
-    held = [
-        (short_name(it["host"]), it["verdict"], it["digest"]) for it in document.get("held", ())
-    ]
-    yield from held
-    for notice in document.get("notices", ()):
-        if notice["reason"] == "HostConflict" and (offer := _OFFER.search(notice["message"])):
-            yield short_name(notice["host"]), "moved", offer[1]
-    if (document.get("refusal") or {}).get("command"):
-        # The digest of a whole run lets all pass that it holds.
-        yield "all", "refused", document["digest"]
+def _digests(offers):
+    return ",".join(dict.fromkeys(it.digest for it in offers))
 
 
 def _cause(result):

@@ -1,0 +1,123 @@
+"""Learns from reports what each digest approves, and knows which digests are used up.
+
+A digest means what stood beside it, with what the tenants asked for at that time.
+"""
+
+import re
+from typing import NamedTuple
+
+from tests.histories.steps import HOSTS, RECORDS, STACKS, full_name, short_name
+
+_DIGEST = re.compile(r"acknowledge (?:--watcher \S+ )?([0-9a-f]{12,16})\b")
+_REMOVALS = re.compile(r"(record|host)s? would be removed: (.*)")
+
+
+class Offer(NamedTuple):
+    """One change that a report has shown beside a digest.
+
+    Attributes:
+        choices: The values of `Up.acknowledge` that take it.
+        verdict: That of the held change, or `refused` for a removal that a refusal names.
+        owner: The namespace that had the host.
+        asks: What was asked for at the host.
+        neighbours: The namespaces that had a local Ingress for the host.
+    """
+
+    digest: str
+    choices: tuple
+    host: str
+    verdict: str
+    owner: str
+    asks: list
+    neighbours: set
+
+
+class Approvals:
+    """The digests of one history.
+
+    Attributes:
+        given: The offers whose digests a deployment has got, by stack.
+        posted: Those that wait in the cluster, by each stack that has a watcher.
+    """
+
+    def __init__(self, referee, tenants):
+        self._referee, self._tenants = referee, tenants
+        self._reports = {stack: [] for stack in STACKS}
+        self.given, self.posted = {stack: [] for stack in STACKS}, {}
+        self._spent = {}
+
+    def read(self, stack, document, *, is_informed=True):
+        """Take in a report of `pic diff`, `pic status` or `pic up`."""
+        offers = []
+        for digest, choices, host, verdict in _shown(document):
+            if case := self._referee.cases.get(host):
+                world = case.record.owner, case.asks, self._tenants.neighbours(host)
+                offers.append(Offer(digest, choices, host, verdict, *world))
+            if digest in self._spent and is_informed:
+                found = f"a used digest is valid again ({verdict})", digest
+                self._referee.report(7, host, [found])
+        self._reports[stack].append(offers)
+
+    def chosen(self, stack, choice, age):
+        """Return offers of the last report, or with an `age` those of an earlier one."""
+        found = [[it for it in offers if choice in it.choices] for offers in self._reports[stack]]
+        found = [*filter(None, found)][-age:] if age else found[-1:]
+        return found[0] if found else []
+
+    def unspent(self, offers):
+        return [it for it in offers if it.digest not in self._spent]
+
+    def deployed(self, stack, offers, result, before):
+        """Note the end of a deployment that got the digests of some offers."""
+        self.given[stack] += [it for it in offers if it not in self.given[stack]]
+        if result.code in (0, 8):
+            self.posted.get(stack, []).clear()
+            for offer in offers:
+                # A run names each digest for which it had no use.
+                is_named = offer.digest in result.out + result.err
+                if not is_named and before[offer.host] != self._referee.sights[offer.host]:
+                    self._spent[offer.digest] = stack
+        self.read(stack, result.report)
+
+    def expire(self):
+        """Note that an hour has passed."""
+        for offers in self.posted.values():
+            offers.clear()
+
+    def lost(self, stack):
+        """Note that a stack has lost its register, which knew the digests that are used up."""
+        self._spent = {digest: it for digest, it in self._spent.items() if it != stack}
+
+
+def _shown(document):
+    """Yield digest, choices, host and verdict of all that a report offers to approve."""
+    of_all = _DIGEST.search(document.get("heldCommand") or "")
+    for held in document.get("held", ()):
+        host = short_name(held["host"])
+        if "digest" in held:
+            yield held["digest"], (host, "all"), host, held["verdict"]
+        if of_all:
+            yield of_all[1], ("held",), host, held["verdict"]
+    for notice in document.get("notices", ()):
+        if notice["reason"] == "HostConflict" and (offer := _DIGEST.search(notice["message"])):
+            host = short_name(notice["host"])
+            yield offer[1], (host, "all"), host, "moved"
+    refusal = _refusal(document)
+    if offer := _DIGEST.search(refusal):
+        for host in _removed_by(refusal):
+            yield offer[1], ("refusal", "all"), host, "refused"
+
+
+def _refusal(document):
+    if refusal := document.get("refusal"):
+        return "\n".join([*refusal["reasons"], refusal["command"] or ""])
+    return str(document.get("watcher", document).get("error"))
+
+
+def _removed_by(refusal):
+    for noun, names in _REMOVALS.findall(refusal):
+        for host in HOSTS:
+            if (host in RECORDS) == (noun == "record") and full_name(
+                host.removesuffix("/A")
+            ) in names:
+                yield host

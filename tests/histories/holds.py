@@ -1,0 +1,150 @@
+"""Says what approvals and limits allow in a run, and checks that all other changes wait."""
+
+from collections import Counter, defaultdict
+from dataclasses import replace
+
+from tests.histories.doors import HAND
+from tests.histories.exceptions import Excuse
+from tests.histories.steps import HOSTS, NAMESPACES, PORTS, RECORDS, full_name
+
+# The settings that make the limit of each verdict that stays held.
+_LIMITS = {
+    "weakened": ("maxWeakened", "tenants", "maxRemovals", "maxRemovalRatio"),
+    "moved": ("maxMoves", "tenants", "hostPolicy"),
+    "retargeted": ("maxRetargeted",),
+}
+
+
+def limit(verdict, settings, count):
+    """Return how many changes of a kind one run may make among so many hosts, by the manual."""
+    removals = max(
+        settings.get("maxRemovals", 5), int(settings.get("maxRemovalRatio", 0.2) * count)
+    )
+    limits = {
+        "removed": removals,
+        "weakened": settings.get("maxWeakened", removals if settings.get("tenants") else 0),
+        "moved": settings.get("maxMoves", 0),
+        "retargeted": max(settings.get("maxRetargeted", 10), int(0.3 * count)),
+    }
+    return limits.get(verdict, 0)
+
+
+class Holds:
+    """Knows which changes the last report has called held, and which have an approval."""
+
+    def __init__(self, tenants):
+        self._tenants = tenants
+        # By stack and host. An approval lasts until a run is complete.
+        self._held, self._approved = defaultdict(dict), defaultdict(set)
+        # The ledger of each host as it would be if all limits were 0.
+        self._strict = {}
+        self._known = set()
+
+    def edited(self, host):
+        """Note an edit by hand, after which the change that is due may be another one."""
+        for (_, name), held in self._held.items():
+            if name == host:
+                held.clear()
+
+    def allow(self, case, offers):
+        """Enter in the ledger what the next deployment may do to a host."""
+        record, key = case.record, (case.stack, case.host)
+        if case.asks:
+            self._known.add(case.host)
+        self._approved[key].update(it.verdict for it in offers)
+        for offer in offers:
+            if offer.verdict == "moved" and record.owner in (offer.owner, ""):
+                record.may_move = record.is_moving = True
+            if offer.verdict in ("weakened", "moved"):
+                record.grant(offer.asks)
+        self._strict[case.host] = replace(record, granted=[*record.granted])
+        self._held[key] = {
+            verdict: change
+            for verdict, change in self._held[key].items()
+            if change == self._change(case, verdict) and not record.lost
+        }
+        if limit("weakened", case.settings, len(HOSTS)):
+            record.grant(case.asks)
+        if limit("moved", case.settings, len(HOSTS)):
+            record.may_move = True
+
+    def _change(self, case, verdict):
+        """Return what has to stay the same for a held change to stay held."""
+        limits = [case.settings.get(it) for it in _LIMITS[verdict]]
+        return case.asks, limits
+
+    def ended(self, case, verdicts, *, is_done):
+        """Note what a deployment has reported as held."""
+        key = case.stack, case.host
+        if is_done:
+            self._held[key] = {it: self._change(case, it) for it in verdicts if it in _LIMITS}
+            self._approved[key].clear()
+
+    def passed(self, cases, before, after):
+        """Yield host, symptom and detail of each change that should have waited."""
+        records = [cases[it] for it in RECORDS]
+        hosts = [cases[it] for it in HOSTS if it not in RECORDS]
+        # Each limit counts hosts and DNS records separately.
+        for kind in (hosts, records):
+            for host, symptom in self._passed(kind, before, after):
+                yield host, symptom, f"{before[host]} becomes {after[host]}"
+
+    def _passed(self, cases, before, after):
+        changes = [
+            (case, verdict)
+            for case in cases
+            for verdict in self._unapproved(case, before[case.host], after[case.host])
+        ]
+        counts = Counter(verdict for _, verdict in changes)
+        size = sum(it.host in self._known for it in cases)
+        has_survivor = any(it.asks or _is_of(it, after[it.host]) for it in cases)
+        for case, verdict in changes:
+            if counts[verdict] > limit(verdict, case.settings, size):
+                yield case.host, f"a change is not held ({verdict})"
+            elif verdict in self._held[case.stack, case.host]:
+                yield case.host, f"a held change does not stay held ({verdict})"
+            elif verdict == "removed" and not has_survivor:
+                yield case.host, "a run removes everything without an approval"
+
+    def _unapproved(self, case, old, new):
+        if old == new or case.record.excuse(Excuse.MEMORY_LOST, applies=bool(case.record.lost)):
+            return
+        strict, approved = self._strict[case.host], self._approved[case.stack, case.host]
+        is_host = case.host not in (*PORTS, *RECORDS)
+        if is_host and strict.approved and strict.unapproved(new.visits - old.visits):
+            yield "weakened"
+        if strict.owner and not strict.may_move and new.backends - old.backends - {strict.owner}:
+            yield "moved"
+        is_same = _is_of(case, old) and old.backends == new.backends and HAND not in old.backends
+        if (
+            is_same
+            and old.targets
+            and old.targets.isdisjoint(new.targets)
+            and "retargeted" not in approved
+        ):
+            yield "retargeted"
+        is_server = full_name(case.host) == case.settings.get("piholeServerName")
+        if is_server and new.backends and not strict.was_served and "shadowing" not in approved:
+            yield "shadowing"
+        is_removed = _is_of(case, old) and old.backends and not new.lives
+        if is_removed and approved.isdisjoint(("removed", "outside", "refused")):
+            yield from self._removal(case, strict)
+
+    def _removal(self, case, strict):
+        """Yield the verdict of a removal, unless the manual says that it is never held."""
+        settings, owner = case.settings, strict.owner
+        if case.host in PORTS and case.host not in settings["portPolicy"].get(owner, ()):
+            return
+        # Whatever is still asked for is closed, moved or made anew.
+        if case.asks:
+            return
+        if owner not in (settings["namespaces"] or NAMESPACES):
+            yield "outside"
+        elif owner not in settings.get("ephemeral", ()) and not self._tenants.is_switched_off(
+            case.host
+        ):
+            yield "removed"
+
+
+def _is_of(case, sight):
+    return any(it.stack == case.stack for it in sight.lives)
