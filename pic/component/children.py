@@ -48,6 +48,8 @@ class Children:
         self.errors: list[str] = []
         self._program, self._component, self._name = program, component, name
         self.warn, self.info = self._logger(pulumi.log.warn), self._logger(pulumi.log.info)
+        outside = program.outside
+        self.reader = Reader(outside.environment, self.warn, self.info, outside.connect)
 
     def _logger(self, log: Callable[[str, pulumi.Resource], None]) -> Callable[[str], None]:
         loop, context = asyncio.get_running_loop(), copy_context()
@@ -79,10 +81,9 @@ class Children:
         Raises:
             PicError: Something is wrong, unread or refused. Nothing is registered then.
         """
-        outside, past = self._program.outside, request.past
-        reader = Reader(outside.environment, self.warn, self.info, outside.connect)
+        past = request.past
         self._check_moved(past, ())
-        situation, record = await asyncio.to_thread(reader.plan, request)
+        situation, record = await asyncio.to_thread(self.reader.plan, request)
         plan = situation.plan
         asked = {it.host for it in plan.resources} | {it.host for it in plan.records}
         asked |= {it.host for it in plan.notices if it.host}

@@ -21,6 +21,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.engine.drive import selection
 from pic.model.names import BUCKET_TYPE, SERVICE
+from pic.model.notices import Ref
 from pic.report.component_words import reworded
 from pic.report.hosts_output import NAME as HOSTS
 
@@ -106,7 +107,10 @@ class _Deployment:
             return self._under_mocks(children, objects, awaited, values)
         cluster, clusters = await self._clusters(objects, awaited)
         past = await self._past(urn)
-        if selection.operation(self.program.outside.command_line()) in ("refresh", "destroy"):
+        operation = selection.operation(self.program.outside.command_line())
+        if operation == "destroy":
+            await asyncio.to_thread(children.reader.check_destroy, past, cluster)
+        if operation in ("refresh", "destroy"):
             await children.keep(past, cluster, objects.objects)
             return {HOSTS: {}, **past.outputs}
         # A source whose name is unknown may be any of the earlier ones.
@@ -115,10 +119,7 @@ class _Deployment:
         if is_blind or UNKNOWN in values.values() or not all(map(_is_known, clusters.values())):
             await children.keep(past, cluster, objects.objects)
             return _left_open(children, {HOSTS: {}, **past.outputs}, "its arguments")
-        sources = objects.sources | (frozenset() if objects.is_complete else earlier or frozenset())
-        sources |= objects.services(every=bool(values.get("portPolicy")))
-        if objects.has_unnamed_service:
-            sources |= {it for it in earlier or () if it.kind == SERVICE}
+        sources = _sources(objects, earlier, values)
         here = [it for it in awaited.objects if clusters[it.provider] == cluster]
         others = ((clusters[it.provider], it.ref) for it in objects.objects)
         request = Request(
@@ -167,6 +168,16 @@ class _Deployment:
         except EngineError as error:
             raise pasts.unreadable(str(error)) from error
         return pasts.of(urn, outputs, export)
+
+
+def _sources(objects: Given, earlier: frozenset[Ref] | None, values: Raw) -> frozenset[Ref]:
+    """Return the sources that count: the given ones, and earlier ones that may be among them."""
+    sources = objects.sources | objects.services(every=bool(values.get("portPolicy")))
+    if earlier and not objects.is_complete:
+        sources |= earlier
+    if earlier and objects.has_unnamed_service:
+        sources |= {it for it in earlier if it.kind == SERVICE}
+    return sources
 
 
 def _is_known(cluster: Cluster) -> bool:

@@ -14,11 +14,11 @@ from pic.component import previewing
 from pic.component.given import Cluster, Object
 from pic.component.past import Past
 from pic.core.clock import Clock
-from pic.core.errors import RefusedError, SettingsError, TargetError
+from pic.core.errors import ClusterError, RefusedError, SettingsError, TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.engine.drive import migration, private_kubeconfig
-from pic.engine.prepare import repair, unread
+from pic.engine.prepare import repair, unread, unread_register
 from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
 from pic.model.names import HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ref
@@ -111,6 +111,16 @@ class Reader:
         # An acknowledgement is for one run, and would make the verbs hide what is held.
         published = {key: value for key, value in values.items() if key != "acknowledge"}
         return final, replace(record, settings=published)
+
+    def check_destroy(self, past: Past, cluster: Cluster) -> None:
+        """Raise a `RefusedError` if a destroy would delete a register that pic may not list."""
+        if past.record is None or not past.state.buckets:
+            return
+        settings = stack_config.of_component(past.record).settings
+        # Whether a cluster that is gone stops a destroy is up to the user's provider.
+        with contextlib.suppress(ClusterError, SettingsError):
+            if not listing.read_register(self._connected(cluster, settings), settings):
+                raise unread_register.refusal(settings)
 
     def _gathered(self, config: StackConfig, transport: Transport, request: Request) -> Situation:
         past = request.past

@@ -46,6 +46,9 @@ def counted(
         if entry is None:
             return replace(new, trigger=_FIRST)
         last = _as_stored(entry)
+        if new.ignored:
+            # A register that pic may not list is not lost.
+            return replace(last, ignored=new.ignored)
         repairs = text(_annotations(last.inputs).get(REPAIRS_ANNOTATION))
         new = replace(new, inputs=_with_repairs(new.inputs, repairs), trigger=last.trigger)
         if token == RECORD_TYPE:

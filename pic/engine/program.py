@@ -29,7 +29,7 @@ from pic.engine.declare.hooks import Hooks
 from pic.engine.declare.stack_resources import Checks, begun, bind, declare, release
 from pic.engine.drive import migration, selection
 from pic.engine.drive.engine import Engine
-from pic.engine.prepare import kept_resources, unread
+from pic.engine.prepare import kept_resources, unread, unread_register
 from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
 from pic.model.names import BUCKET_TYPE
 from pic.model.register import Register
@@ -41,7 +41,7 @@ from pic.run import reading, settling, stack_config
 from pic.run import situation as situations
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
-from pic.settings.kinds import CONFIG_MAP
+from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 from pic.snapshot.register import read as read_registers
@@ -88,7 +88,7 @@ def run(
         transport = listing.connect_to(cluster)
         operation = selection.operation(words := processes.command_line())
         if environment.get(RELEASE) == "1" or operation == "destroy":
-            _destroy(config, transport, hooks, environment)
+            _destroy(config, transport, hooks, environment, new_engine)
         else:
             situation = _planned(config, transport, environment)
             if operation == "up" and pulumi.runtime.is_dry_run():
@@ -114,11 +114,21 @@ def run(
 
 
 def _destroy(
-    config: StackConfig, transport: Transport, hooks: Hooks, environment: Mapping[str, str]
+    config: StackConfig,
+    transport: Transport,
+    hooks: Hooks,
+    environment: Mapping[str, str],
+    new_engine: NewEngine,
 ) -> None:
     release(config, transport, hooks)
     unread.refuse(unread.probed(config, environment))
-    _refuse_shared(config, transport)
+    listed = listing.read_register(transport, config.settings)
+    if CONFIG_MAP in listed:
+        _refuse_shared(config, read_registers(listed[CONFIG_MAP]))
+    elif register_namespace(config.settings):
+        state = _find_state(new_engine)
+        if state is None or state.buckets:
+            raise unread_register.refusal(config.settings)
     pulumi.run(partial(_refuse_update, config.settings))
 
 
@@ -143,7 +153,7 @@ def _find_state(new_engine: NewEngine) -> StackState | None:
     return state
 
 
-def _refuse_shared(config: StackConfig, transport: Transport) -> None:
+def _refuse_shared(config: StackConfig, registers: Mapping[str, Register]) -> None:
     """Refuse a plain `pulumi destroy` that would delete records of another stack with our id.
 
     Raises:
@@ -152,7 +162,6 @@ def _refuse_shared(config: StackConfig, transport: Transport) -> None:
     settings = config.settings
     if not settings.capabilities.records:
         return
-    registers = read_registers(listing.read_register(transport, settings).get(CONFIG_MAP, ()))
     theirs = twins.records_of_twins(registers, config.ownership, settings)
     if shared := theirs.keys() & registers.get(config.label, Register()).records.keys():
         raise RefusedError(

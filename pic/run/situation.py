@@ -41,6 +41,7 @@ class Situation:
         withheld: The hosts that this run leaves out of the plan, with the live object whose
             deletion they wait for.
         kept: What this run declares exactly as the last one did, by target.
+        kept_register: The same for the ConfigMaps of a register that pic may not list.
         closer: How to look at what the reading left open.
         last_hosts: The output `hosts` of the last deployment, if Pangolin does not answer.
         trail: The decisions of the plan.
@@ -60,6 +61,7 @@ class Situation:
     last_hosts: object = None
     trail: Trail = field(default_factory=Trail, compare=False, repr=False)
     repairs: Mapping[str, str] = field(default_factory=dict)
+    kept_register: Sequence[Declaration] = ()
 
     @property
     def memory(self) -> Memory:

@@ -100,6 +100,39 @@ def test_without_the_verb_for_the_register_pic_says_that_it_remembers_nothing(st
     assert mentions(notice["message"], "ConfigMaps", stage.name, "docs/permissions.md")
 
 
+def test_a_register_that_pic_may_not_list_stays_as_it_is_in_every_run(stage, granting):
+    login, block = ({f"pangolin.ingress.k8s.io/{it}": "true"} for it in ("sso", "block-access"))
+    stage.ingress("web", "www")
+    stage.ingress("admin", "admin", annotations=login)
+    assert stage.pic("up").code == 0
+    # The register is newer than the state's copy, as after a killed run.
+    older = stage.state_file.read_text()
+    stage.ingress("web", "www", annotations=login)
+    assert stage.pic("up").code == 0
+    stage.state_file.write_text(older)
+    register = stage.cluster.all("ConfigMap", stage.name)
+    stage.delete_ingress("admin")
+    stage.ingress("admin", "admin")
+    stage.ingress("web", "www", "new", annotations=login | block)
+
+    answer = run(stage, granting([it for it in UP if it.resource != "configmaps"]), "up")
+    assert (answer.code, [it["host"] for it in answer.report["held"]]) == (8, [stage.host("admin")])
+    assert mentions(answer.err, "list ConfigMaps", stage.name)
+    assert stage.object("www")["spec"]["httpConfig"]["blockAccess"]
+
+    may_delete = granting(less(UP, "list-configmaps"))
+    assert run(stage, may_delete, "up", "--full").code == 8
+    assert stage.up(**may_delete.environment).code == 0
+    (digest,) = re.findall(r"--acknowledge (\w+)", run(stage, may_delete, "destroy").err)
+    assert run(stage, may_delete, "destroy", "--acknowledge", digest).code == 3
+    destroy = ("destroy", "--yes", "--skip-preview", "--run-program")
+    assert mentions(stage.pulumi(*destroy, **may_delete.environment).printed, "list ConfigMaps")
+    assert stage.cluster.all("ConfigMap", stage.name) == register
+
+    assert stage.pic("up").code == 8
+    assert any(stage.host("new") in it["data"] for it in stage.cluster.all("ConfigMap", stage.name))
+
+
 def test_the_doctor_misses_each_verb_of_the_account_up(stage, granting):
     account = granting([])
     settings = Settings(namespaces=(stage.name,), tunnel_namespace=stage.name)

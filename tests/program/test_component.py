@@ -537,3 +537,16 @@ def test_a_new_component_never_shares_the_identity_that_a_renamed_one_keeps() ->
 
     assert Past(URN, others=[renamed]).identity("infra.prod.public") == "infra.prod.public.2"
     assert Past(URN, record=renamed.record).identity("infra.prod.outer") == "infra.prod.public"
+
+
+def test_a_register_that_pic_may_not_list_is_neither_replaced_nor_destroyed(deployed):
+    [before] = (it for it in deployed.state if it["type"].endswith("ConfigMap"))
+    deployed.api.refuse(REGISTER, 403, "forbidden")
+
+    assert says(deployed.pulumi("destroy", one_host).error, "list ConfigMaps")
+    blocked = deployed.pulumi(
+        "up", lambda: expose(ingresses=[ingress("web", A, block_access="true")])
+    )
+
+    assert (blocked.error, blocked.entries[before["urn"]]) == ("", before)
+    assert blocked.children[f"public/{A}"]["inputs"]["spec"]["httpConfig"]["blockAccess"]

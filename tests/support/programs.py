@@ -6,6 +6,7 @@ from typing import TypeAlias
 from pic.backend.state import StackState, StateRecord, StateResource
 from pic.core.errors import EngineError
 from pic.engine.drive.engine import Engine
+from pic.model.names import BUCKET_LABEL
 from tests.support.api import CLUSTER, REMEMBERING
 from tests.support.deployed import urn
 from tests.support.engine import ProgramRun
@@ -23,12 +24,14 @@ class StateEngine(Engine):
         records: The hosts of the records in the state, without a marker.
         error: If not empty, the message of the error that reading the state raises.
         exists: Whether the stack exists.
+        config_maps: Those of the register in the state.
         stored: The outputs of the last deployment.
     """
 
     def __init__(self) -> None:
         self.keys: list[tuple[str, str]] = []
         self.records: list[str] = []
+        self.config_maps = []
         self.error = ""
         self.exists = True
         self.stored: dict[str, object] = {}
@@ -38,8 +41,11 @@ class StateEngine(Engine):
             raise EngineError(self.error)
         if not self.exists:
             return None
+        buckets = {it["metadata"]["labels"][BUCKET_LABEL]: it for it in self.config_maps}
         return StackState(
             {name: StateResource(urn(name), (space, name), {}) for space, name in self.keys},
             self.stored,
             records={f"{host}/A": StateRecord("urn", host, "") for host in self.records},
+            buckets={digit: digit for digit in buckets},
+            inputs=buckets,
         )

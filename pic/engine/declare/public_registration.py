@@ -57,6 +57,7 @@ def _options(batch: Batch, declaration: Declaration) -> pulumi.ResourceOptions:
         custom_timeouts=pulumi.CustomTimeouts(delete=declarations.delete_timeout),
         # Else the engine would create what exists already, and then delete it as the old resource.
         delete_before_replace=not declaration.creates_first,
+        ignore_changes=list(declaration.ignored),
         import_=declaration.import_id,
         replacement_trigger=declaration.trigger or None,
     )

@@ -96,6 +96,9 @@ async def register(batch: Batch) -> frozenset[str]:
     Raises:
         Exception: The engine refuses a registration or ends.
     """
+    if any(it.ignored for it in batch.declarations.resources):
+        # Only the public way has that option, and no large batch needs it.
+        return await public_registration.register(batch)
     return await chosen(os.environ.get(SWITCH) or "true")(batch)
 
 

@@ -49,7 +49,10 @@ def declarations(situation: Situation) -> list[Declarations]:
     """Return all that a run declares: the register, and what each target plans or keeps."""
     plan, snapshot, settings = situation.plan, situation.snapshot, situation.settings
     label = situation.config.label
-    declared = [register.declarations(plan, snapshot, settings, label)] if plan.register else []
+    declared = []
+    if plan.register or situation.kept_register:
+        buckets = register.declarations(plan, snapshot, settings, label)
+        declared.append(replace(buckets, resources=[*buckets.resources, *situation.kept_register]))
     moved = {move.resource.host for move in situation.changes.moved if not move.live.published}
     for target in targets.active(settings):
         planned = target.declare(plan, snapshot, settings)

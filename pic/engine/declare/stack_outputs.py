@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable, Collection, Mapping
 import pulumi
 
 from pic.engine.declare import scope
-from pic.engine.prepare import last_run, state_memory
+from pic.engine.prepare import last_run, state_memory, unread_register
 from pic.planning.changes import Changes
 from pic.report import event_texts, hosts_output
 from pic.run import fingerprint
@@ -46,6 +46,8 @@ def of(situation: Situation) -> dict[str, object]:
     if plan.register:
         buckets = plan.register.buckets.items()
         outputs[last_run.SERIALS] = {digit: bucket.serial for digit, bucket in buckets}
+    elif situation.kept_register:
+        outputs[last_run.SERIALS] = unread_register.due_serials(situation.kept_register)
     return outputs
 
 

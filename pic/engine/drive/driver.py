@@ -22,7 +22,7 @@ from pic.engine.drive.passes import (
     result_of,
 )
 from pic.engine.outcome.events import DeployResult
-from pic.engine.prepare import last_run, unread
+from pic.engine.prepare import last_run, unread, unread_register
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.plan import Plan
 from pic.planning.guard import refusals as guard
@@ -136,6 +136,8 @@ def destroy(
         state = engine.state()
         state.obstacles.refuse(engine.stack)
         unread.refuse(unread.unlisted(settings, state), given_up)
+        if state.buckets and unread_register.is_unread(situation):
+            raise unread_register.refusal(settings)
         try:
             passes = Destruction(engine, situation, tell, given_up).passes(removal, state)
             result = result_of(removal, situation, passes)

@@ -11,7 +11,14 @@ from typing import assert_never
 
 from pic.backend.state import StackState
 from pic.core.frozen import frozen
-from pic.engine.prepare import forced_updates, kept_resources, last_run, repair, state_memory
+from pic.engine.prepare import (
+    forced_updates,
+    kept_resources,
+    last_run,
+    repair,
+    state_memory,
+    unread_register,
+)
 from pic.model.plan import LiveResource
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership import registering
@@ -76,15 +83,29 @@ def finalize(situation: Situation, state: StackState | None, way: Way) -> FinalP
         way: Who runs the engine.
 
     Raises:
-        RefusedError: The stack was renamed, or its register cannot move.
+        RefusedError: The stack was renamed, its register cannot move, or neither the register nor
+            the state was read.
     """
-    if state and last_run.register_has_gaps(situation, state.outputs):
-        situation = state_memory.with_state(situation, state, state.outputs)
+    situation = _with_memory(situation, state, way)
     requested = _fitted(situation, state, way)
     final = FinalPlan.of(requested, state)
     if guard.refusals_of(requested.changes, requested.settings):
         return replace(final, refused=requested)
     return final
+
+
+def _with_memory(situation: Situation, state: StackState | None, way: Way) -> Situation:
+    """Let the state stand in for a register that is unread, lost or stale."""
+    is_unread = unread_register.is_unread(situation)
+    if state is None:
+        if is_unread and way is Way.PULUMI:
+            raise unread_register.refusal(situation.settings)
+        return situation
+    if is_unread:
+        situation = unread_register.kept(situation, state)
+    if situation.kept_register or last_run.register_has_gaps(situation, state.outputs):
+        return state_memory.with_state(situation, state, state.outputs)
+    return situation
 
 
 def _fitted(situation: Situation, state: StackState | None, way: Way) -> Situation:

@@ -456,8 +456,9 @@ def _missing(request: PlanRequest) -> Iterator[Notice]:
         case RegisterStatus.FORBIDDEN:
             yield _notice(
                 Reason.REGISTER_MISSING,
-                f"pic may not list ConfigMaps in namespace {namespace}, so it cannot remember who"
-                " owns a host. Grant that permission (docs/permissions.md)",
+                f"pic may not list ConfigMaps in namespace {namespace}, so it can neither read nor"
+                " update its record of who owns a host. A deployment uses the copy in the state."
+                " Grant that permission (docs/permissions.md)",
             )
         case RegisterStatus.ABSENT if request.snapshot.state and request.snapshot.state.moving:
             yield _notice(Reason.REGISTER_BEGUN, f"the register moves to namespace {namespace}")

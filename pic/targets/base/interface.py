@@ -122,6 +122,7 @@ class Declaration:
         creates_first: Its create removes what it replaces, so the engine does not delete first.
             With `--continue-on-error`, the engine hangs if a delete fails that it has put first.
         patience: For how many seconds the engine may end no step at all while this one waits.
+        ignored: The inputs whose changes the engine ignores.
     """
 
     name: str
@@ -131,6 +132,7 @@ class Declaration:
     trigger: str = ""
     creates_first: bool = False
     patience: float = 300
+    ignored: tuple[str, ...] = ()
 
 
 @frozen

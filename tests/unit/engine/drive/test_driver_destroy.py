@@ -6,7 +6,8 @@ from pathlib import Path
 from pic.backend.state import StackState
 from pic.engine.drive import driver, passes
 from pic.engine.outcome.events import DeployResult
-from tests.support.deployed import A, B, make_state, wanted
+from pic.settings.parse import Settings
+from tests.support.deployed import A, B, make_situation, make_state, wanted
 from tests.support.driving import FAILED_OUTCOME, ignore, refusal, situation_to_destroy
 from tests.support.fakes import DONE, FakeEngine, outputs_of, unchanged_situation
 from tests.support.wording import says
@@ -81,3 +82,13 @@ def test_a_destroy_on_another_cluster_deletes_nothing(tmp_path: Path) -> None:
     error = refusal(lambda: passes.releasing(other).run(engine.destroy))
 
     assert says(error, "cluster-1", "cluster-2", "pic:clusterId", "pic:context", "KUBECONFIG")
+
+
+def test_a_register_that_pic_may_not_list_is_not_destroyed(tmp_path):
+    situation = make_situation((), (), Settings(register_namespace="system"))
+    engine = FakeEngine(tmp_path, {}, StackState(buckets={"7": "urn"}))
+
+    error = refusal(lambda: driver.destroy(engine, situation, ignore))
+
+    assert says(error, "list ConfigMaps", "system")
+    assert engine.log == ["exclusive", "outputs", "state"]

@@ -1,0 +1,51 @@
+"""Protects a register that pic may not list: no run deletes or overwrites it.
+
+A deployment plans with the copy in the state, and declares that copy, for which the engine makes no
+write. A run that could not leave the register alone is refused.
+"""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from pic.backend.state import StackState
+from pic.core.errors import RefusedError
+from pic.model import names
+from pic.run.situation import Situation
+from pic.settings.kinds import register_namespace
+from pic.settings.parse import Settings
+from pic.snapshot import register
+from pic.targets.base.interface import Declaration
+
+
+def is_unread(situation: Situation) -> bool:
+    """Say whether the settings name a register that the run was not allowed to list."""
+    return situation.snapshot.registers is None and bool(register_namespace(situation.settings))
+
+
+def kept(situation: Situation, state: StackState) -> Situation:
+    """Return a situation that declares the ConfigMaps of the register as the state has them."""
+    declarations = tuple(
+        # A refresh may bring newer entries into the state after pic has read it.
+        Declaration(names.bucket_name(digit), inputs, ignored=("data",))
+        for digit, inputs in zip(state.buckets, state.config_maps, strict=True)
+    )
+    return replace(situation, kept_register=declarations)
+
+
+def due_serials(declarations: Sequence[Declaration]) -> dict[str, int]:
+    """Return the serials that kept buckets would have if the run had written them.
+
+    With these in the outputs, the first run that may list the register again finds it stale, and
+    adds from the state what was deployed meanwhile.
+    """
+    copies = register.read([it.inputs for it in declarations]).values()
+    return {digit: it.serial + 1 for copy in copies for digit, it in copy.buckets.items()}
+
+
+def refusal(settings: Settings) -> RefusedError:
+    """Return the error for a run that would delete the register."""
+    return RefusedError(
+        f"pic may not list ConfigMaps in namespace {register_namespace(settings)}, and does not"
+        " delete a register that it has not read. Nothing was changed. Grant that permission"
+        " (docs/permissions.md), and run again."
+    )
