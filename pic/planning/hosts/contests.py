@@ -45,7 +45,7 @@ class Offer:
     namespace: str
     change: str
     digest: str
-    earlier: str
+    earlier: str = ""
 
     @property
     def advice(self) -> str:
