@@ -76,4 +76,4 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: zoo, name: web}
     host: a.example.net
-    mentions: [--acknowledge, c7224b9a8146d361]
+    mentions: [--acknowledge, 7848b36f7027d6cc]

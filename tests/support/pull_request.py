@@ -22,7 +22,7 @@ _REVIEW = ("diff", "--manifests", "branch", "--base", "main")
 COMMANDS = {
     "plan": ("plan",),
     "review": _REVIEW,
-    "acknowledged": (*_REVIEW, "--config", "acknowledge=46cac5ca9444037e"),
+    "acknowledged": (*_REVIEW, "--config", "acknowledge=a818ef523e3b1c72"),
     "refused": (
         "diff",
         "--manifests",

@@ -38,7 +38,7 @@ def fitted(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
     resources = {it.host: it for it in plan.resources}
     records = {record_id(it): it for it in plan.records}
     registrar = Registrar(memory, inventory, request.settings, request.snapshot.cluster_id, {})
-    register = registrar.register(resources, records, {})
+    register = replace(registrar, gateways=notices.trail.gateways).register(resources, records, {})
     ingresses = {it.key: it for it in request.snapshot.ingresses}
     for entries in register.by_bucket().values() if register else ():
         for entry, old in _left_out(*_divided(request, inventory, entries, resources)):

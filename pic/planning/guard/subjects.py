@@ -79,8 +79,10 @@ class Host:
         """Who may get in without another acknowledgement."""
         policy = weakening.approved(self.entry, self.objects, is_confirmed=self.is_confirmed)
         # To keep these for a hold would put the old namespace's password before the new backend.
-        for lock in self.ending if self.is_moving else ():
-            policy = policy.setting(Part(lock), None)
+        # Of a move by release 0.2, the register has only `moved_from`.
+        if self.ending and (self.is_moving or self.entry.moved_from):
+            for lock in self.ending:
+                policy = policy.setting(Part(lock), None)
         return policy
 
     @property

@@ -108,8 +108,9 @@ class Verdicts:
             return []
         protected = sum(bool(widenings(it.policy, OPEN)) for it in entries)
         held = self._beyond(changes, self._limits.weakened(protected))
-        waiting = ids_of(held)
-        self.opened = [it for it in changes if it.subject.id not in waiting]
+        # The digest of a move has shown the access in the new namespace.
+        decided = ids_of(held) | self._trail.handovers.keys()
+        self.opened = [it for it in changes if it.subject.id not in decided]
         return held
 
     def _beyond(self, changes: Iterable[Change], limit: float) -> list[Change]:

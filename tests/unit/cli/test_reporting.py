@@ -36,8 +36,8 @@ BRANCH, MAIN = "branch", "main"
 WHOLE = ("--manifests", BRANCH, "--base", MAIN)
 EMPTY = ("--manifests", "deploy", "--base", MAIN)
 SETTINGS = Settings(tunnel_namespace="pangolin")
-DIGEST = "e8250a02e53e"
-HELD = "46cac5ca9444037e"
+DIGEST = "e488c2524ace"
+HELD = "a818ef523e3b1c72"
 LIVE = [f"{it}.example.com" for it in ("admin", "blog", "intern", "old", "shop")]
 CHANGED = [*LIVE, *(f"{it}.example.com" for it in ("new", "raw", "staff"))]
 FORMS = ("text", "markdown", "html", "json")
