@@ -23,6 +23,7 @@ from dev.controlplane import ControlPlane
 from dev.pangolin_api import V1_18, Pangolin
 from dev.pihole import PiHole
 from dev.workspace import ROOT, SHARED
+from tests.engine import release_interface
 from tests.engine.go_controller import create_go_object
 from tests.engine.records import IP, MANUAL
 from tests.engine.stage import APIS, Stage, open_stage
@@ -34,23 +35,6 @@ UNKNOWN = {"4dd666e": ("pic:stackId", "pic:registerNamespace", "pic:operatorLimi
 # In the order in which they refer to each other.
 KINDS = ("Ingress", "PangolinResource", "ConfigMap")
 DNS, LOGIN = {"pihole.io/register": "true"}, {"pangolin.ingress.k8s.io/sso": "true"}
-# Runs in the project of the release, and so imports its package.
-_INTERFACE = """
-import json
-from pic.cli import main, verbs
-from pic.model.notices import Reason
-from pic.planning.sources.annotations import NAMES
-from pic.settings.fields import FIELDS
-
-flags = {it: main.parser([it]).verb._option_string_actions for it in sorted(verbs.SUMMARIES)}
-interface = {
-    "verbs": {verb: " ".join(sorted(known)) for verb, known in flags.items()},
-    "settings": {field.key: " ".join(field.environment) for field in FIELDS},
-    "annotations": " ".join(sorted(NAMES)),
-    "reasons": " ".join(sorted(Reason)),
-}
-print(json.dumps(interface, indent=1))
-"""
 
 
 @dataclass(frozen=True)
@@ -64,6 +48,11 @@ class World:
     @property
     def stack_file(self) -> Path:
         return self.stage.workspace.path / "stacks" / f"Pulumi.{self.stage.name}.yaml"
+
+    @property
+    def source(self) -> Path:
+        """The checkout of the release that is being recorded."""
+        return (self.stage.workspace.path / "pic").resolve().parent
 
     @property
     def addresses(self) -> list[str]:
@@ -194,6 +183,10 @@ def _keep(old: World, folder: Path) -> None:
     shutil.copy(old.stack_file, folder / "stack.yaml")
 
 
+def write_json(path: Path, content: object) -> None:
+    path.write_text(json.dumps(content, indent=1) + "\n")
+
+
 def writes_to(pangolin: Pangolin) -> list[tuple[str, str, object]]:
     """Return the requests that give a new Pangolin the same contents."""
     writes = [it for it in pangolin.log if it.method != "GET" and it.status < 300]
@@ -214,8 +207,8 @@ def checkpoint_of(old: World) -> object:
 def _keep_interface(old: World, release: Path) -> None:
     """Keep what a release offers, and its reports on a snapshot with a change of each kind."""
     stage, project = old.stage, old.stage.workspace
-    offered = subprocess.check_output([project.python, "-c", _INTERFACE], cwd=project.path)
-    (release / "interface.json").write_bytes(offered)
+    write_json(release / "interface.json", release_interface.interface(project.python, old.source))
+    write_json(release / "chart.json", release_interface.chart(old.source))
     stage.ingress("web", "wiki")
     stage.ingress("shop", "shop")
     assert stage.pic("snapshot", "--out", str(release / "snapshot.json")).code == 0

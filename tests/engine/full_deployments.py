@@ -8,6 +8,7 @@ writes tests/releases/COMMIT/full-TARGET, which `tests.support.released` serves 
 - `world.json`: the cluster's objects with the register, Pi-hole's lines, the writes to Pangolin.
 - `diff.json`: what the release said of it, with every digest that waits.
 - `acknowledged.json`: what the release would do with each of these digests.
+- `watcher.json`, `failed.json`, `pod.json`: what `release_sequels` has recorded afterwards.
 """
 
 import base64
@@ -16,12 +17,20 @@ import re
 import shutil
 import sys
 from collections.abc import Sequence
-from pathlib import Path
 from typing import Any
 
 from pic.model.names import BUCKET_LABEL
 from pic.model.secrets import LABEL
-from tests.engine.deployments import DNS, RELEASES, World, checkpoint_of, running, writes_to
+from tests.engine import release_sequels
+from tests.engine.deployments import (
+    DNS,
+    RELEASES,
+    World,
+    checkpoint_of,
+    running,
+    write_json,
+    writes_to,
+)
 from tests.engine.records import IP
 from tests.support.hand_made import HandMade
 from tests.support.released import COLLECTIONS, USER, effect, pangolin_for
@@ -68,7 +77,7 @@ class _History:
         self.team, self.unlisted = self.stage.add_namespace(), self.stage.add_namespace()
         self.weakened = WEAKENED | (WEAKENED_IN_API if self.direct else {})
         # More than the 30 % of all hosts that a run may always lead elsewhere.
-        self.fleet = [f"fleet-{number}" for number in range(14 if self.direct else 6)]
+        self.fleet = [f"fleet-{number}" for number in range(15 if self.direct else 7)]
         self.stage.settings(targets=[target, "pihole"], piholeUrl=old.pihole.url, piholeTargetIp=IP)
 
     def ask(self, word: str, options: dict[str, str], namespace: str = "") -> None:
@@ -96,9 +105,41 @@ class _History:
         self.ask("returned", PASSWORD if self.direct else SSO)
         self.ask("outside", {}, self.unlisted)
         self.stage.ingress("fleet", *self.fleet)
+        self._prepare_controller()
         if self.direct:
             self._prepare_pangolin()
+            self.ask("guarded", {})
+            self.ask("remembered", {})
         self.up(0, *(["--config", f"takeOver={self.stage.host('taken')}"] if self.direct else []))
+
+    def _prepare_controller(self) -> None:
+        self.stage.cluster.apply("Service", self.home, "proxy", {"ports": [{"port": 443}]})
+        controller = {"class": "nginx", "service": f"{self.home}/proxy:443"}
+        # A controller needs one team or a host policy. These limits are those of several teams.
+        limits = {"maxWeakened": 0, "maxMoves": 0, "moveAfter": "24h"}
+        self.stage.settings(controllers=[controller], tenants="one", **limits)
+
+    def share(self, word: str) -> None:
+        """Ask for a host of the controller, which also serves an Ingress that has not agreed."""
+        self.stage.ingress(word, word, class_name="nginx", annotations={f"{PREFIX}enabled": "true"})
+        self.intrude(word, "internal")
+
+    def intrude(self, word: str, path: str) -> None:
+        self.stage.ingress(
+            f"{word}-{path}", word, namespace=self.team, paths=[f"/{path}"], class_name="nginx"
+        )
+
+    def approve(self) -> None:
+        """Let the register learn an approved Ingress, and protection from the dashboard."""
+        self.share("approved")
+        for number, row in list(self.old.pangolin.store.resources.items()):
+            if row["fullDomain"] in map(self.stage.host, ("guarded", "remembered")):
+                body = {"password": "made by hand"}
+                assert (
+                    self.old.pangolin.ask("POST", f"/resource/{number}/password", body).status < 300
+                )
+        (held,) = _diff(self.old)["held"]
+        self.up(0, "--full", "--acknowledge", held["digest"])
 
     def _prepare_pangolin(self) -> None:
         ports = ["tcp:15432-15433"]
@@ -122,6 +163,7 @@ class _History:
             self.stage.delete_ingress(word)
         if self.direct:
             self.ports(self.home, "15432:5432")
+            self.stage.delete_ingress("remembered")
         self.up(0)
 
     def hold(self) -> None:
@@ -135,8 +177,13 @@ class _History:
         for rule in fleet["rules"]:
             rule["http"]["paths"][0]["backend"]["service"]["port"]["number"] = 81
         self.stage.cluster.apply("Ingress", self.home, "fleet", fleet)
+        self.share("shared")
+        self.intrude("approved", "later")
+        self.ask("pihole", {})
+        self.stage.settings(piholeServerName=self.stage.host("pihole"))
         if self.direct:
             self.ports(self.team, "15433:5432")
+            self.ask("remembered", {})
         self.stage.settings(
             namespaces=[self.home, self.team], maxRemovals=0, maxRemovalRatio=0, maxRetargeted=0
         )
@@ -150,6 +197,7 @@ def record(commit: str, target: str) -> None:
     with running(commit, stack, pangolin_for(stack)) as old:
         history = _History(old, target)
         history.deploy()
+        history.approve()
         history.depart()
         history.hold()
         folder.mkdir(exist_ok=True)
@@ -160,13 +208,17 @@ def record(commit: str, target: str) -> None:
         effects = {
             it: effect(_diff(old, "--config", f"acknowledge={it}")) for it in digests + offers
         }
-        _write(folder / "diff.json", diff)
-        _write(folder / "acknowledged.json", effects)
-        _write(
+        write_json(folder / "diff.json", diff)
+        write_json(folder / "acknowledged.json", effects)
+        write_json(
             folder / "world.json", _world(old, json.loads((folder / "snapshot.json").read_text()))
         )
-        _write(folder / "checkpoint.json", checkpoint_of(old))
+        write_json(folder / "checkpoint.json", checkpoint_of(old))
         shutil.copy(old.stack_file, folder / "stack.yaml")
+        write_json(folder / "watcher.json", release_sequels.watcher(old))
+        if history.direct:
+            write_json(folder / "failed.json", release_sequels.failed_block(old))
+            write_json(folder / "pod.json", release_sequels.pod(old))
 
 
 def _diff(old: World, *flags: str) -> Any:
@@ -197,10 +249,6 @@ def _objects(old: World, kind: str) -> Sequence[object]:
     for body in objects if kind != "PangolinResource" else ():
         body["metadata"].pop("managedFields", None)
     return objects
-
-
-def _write(path: Path, content: object) -> None:
-    path.write_text(json.dumps(content, indent=1) + "\n")
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 """Opens with today's code what each release offered and wrote: the folders of tests/releases."""
 
+import inspect
 import json
 import re
 import subprocess
@@ -17,6 +18,7 @@ from pic.model.notices import Reason
 from pic.planning.sources.annotations import NAMES
 from pic.settings.fields import FIELDS
 from tests.support.json_keys import keys
+from tests.support.offered import pipeline_inputs
 
 RELEASES = sorted(path.parent for path in ROOT.glob("tests/releases/*/interface.json"))
 each_release = pytest.mark.parametrize("release", RELEASES, ids=lambda path: path.name)
@@ -35,6 +37,9 @@ def test_no_verb_flag_setting_annotation_or_reason_is_gone(release: Path) -> Non
         assert set(names.split()) <= variables[key], key
     assert set(old["annotations"].split()) <= set(NAMES)
     assert set(old["reasons"].split()) <= set(Reason)
+    arguments = inspect.signature(pic.Exposure.__init__).parameters
+    assert set(old.get("component", "").split()) <= set(arguments)
+    assert set(old.get("pipelines", "").split()) <= set(pipeline_inputs(ROOT))
 
 
 def meanings(word: str, flags: set[str]) -> set[str]:

@@ -53,15 +53,21 @@ def warned(diff):
     return {(it["reason"], it.get("host")) for it in diff["notices"] if it["level"] == "Warning"}
 
 
+def strangers(diff):
+    """Return the warnings that offer a digest for an Ingress at a live host of a controller."""
+    return [it["message"] for it in diff["notices"] if it["reason"] == Reason.SHARED_UNAPPROVED]
+
+
 def test_the_recording_has_a_change_of_each_verdict(world):
     old = world.json("diff.json")
 
     verdicts = {verdict for _, verdict in waiting(old)}
 
     assert verdicts >= {"weakened", "moved", "removed", "retargeted", "outside"}
+    assert verdicts >= {"shadowing", "shared"} or world.folder.parent.name == "5202fa0c"
     assert effect(old) == {}
     # One for each change, one for all, and the offer to move a host that its owner still asks for.
-    assert len(world.json("acknowledged.json")) == len(old["held"]) + 2
+    assert len(world.json("acknowledged.json")) == len(old["held"]) + 2 + len(strangers(old))
 
 
 @SOURCES
@@ -70,22 +76,28 @@ def test_there_is_nothing_to_do_and_nothing_new_is_held(world, pic, source):
 
     assert (changed(new, source), waiting(new), new["refusal"]) == ({}, waiting(old), None)
     assert warned(new) <= warned(old)
+    assert len(strangers(new)) == len(strangers(old))
+    assert not any("approved-internal" in it for it in strangers(new)), "its approval is stored"
     assert set(keys(old)) <= set(keys(new))
 
 
 @SOURCES
 def test_each_waiting_digest_acknowledges_its_change_and_no_other(world, pic, source):
     old = world.json("diff.json")
-    # The retargeted hosts are alike, and a live review of each would take long.
-    alike = [it["digest"] for it in old["held"] if it["verdict"] == "retargeted" and not source]
+    # A review for each digest would take long, so only one of each verdict is given alone.
+    alone = {it["verdict"]: it["digest"] for it in old["held"]}.values()
+    others = sorted({it["digest"] for it in old["held"]} - set(alone))
+    new = pic("diff", *source, "--config", f"acknowledge={','.join(others)}")
+    assert waiting(new) == waiting({"held": [it for it in old["held"] if it["digest"] in alone]})
     for digest, expected in world.json("acknowledged.json").items():
-        if digest in alike[1:]:
+        if digest in others:
             continue
         new = pic("diff", *source, "--config", f"acknowledge={digest}")
 
         rest = [it for it in old["held"] if digest not in it["digest"] + old["heldCommand"]]
         assert (changed(new, source), waiting(new)) == (expected, waiting({"held": rest})), digest
         assert Reason.ACKNOWLEDGEMENT_UNUSED not in {it["reason"] for it in new["notices"]}, digest
+        assert len(strangers(new)) == sum(digest not in it for it in strangers(old)), digest
 
 
 def test_the_state_agrees_with_all_that_is_live(world, pic, monkeypatch, tmp_path):

@@ -1,0 +1,132 @@
+"""Opens what a release has stored beside its register: see `tests/engine/release_sequels.py`."""
+
+import json
+from copy import deepcopy
+from datetime import datetime
+
+import pytest
+
+from dev.workspace import ROOT
+from pic.cluster import listing
+from pic.run import stack_config
+from pic.settings.parse import Settings
+from pic.settings.stack_file import StackFile
+from pic.watch import metrics
+from pic.watch.approvals import Approvals
+from tests.support.api import Answer
+from tests.support.fakes import run_pic
+from tests.support.released import effect, released
+from tests.support.stored import Stored
+
+
+def each_with(name):
+    folders = sorted(path.parent for path in ROOT.glob(f"tests/releases/*/*/{name}"))
+    assert folders, name
+    ids = [f"{it.parent.name}-{it.name}" for it in folders]
+    return pytest.mark.parametrize("world", folders, ids=ids, indirect=True)
+
+
+@pytest.fixture
+def world(request, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    with released(request.param, tmp_path) as world:
+        yield world
+
+
+@pytest.fixture
+def pic(world, capsys):
+    def pic(*words, code=0):
+        ended, out, err = run_pic(capsys, *words, "--output", "json", **world.variables)
+        assert ended == code, err
+        return json.loads(out)
+
+    return pic
+
+
+def store(world, plural, objects):
+    """Let the cluster have these objects, at the time when the last one was created."""
+    stored = Stored(world.api)
+    for body in objects:
+        namespace, name = body["metadata"]["namespace"], body["metadata"]["name"]
+        stored.objects[f"{listing.CORE}/namespaces/{namespace}/{plural}/{name}"] = deepcopy(body)
+    last = max(it["metadata"]["creationTimestamp"] for it in objects)
+    world.api.time = datetime.fromisoformat(last).timestamp()
+    return stored
+
+
+def values(document, path=()):
+    """Yield each value of a report with its path, except for the age, which varies."""
+    if isinstance(document, list):
+        document = dict(enumerate(document))
+    if not isinstance(document, dict):
+        yield path, document
+        return
+    for key in document.keys() - {"ageSeconds"}:
+        yield from values(document[key], (*path, key))
+
+
+@each_with("watcher.json")
+def test_a_published_status_opens_whole_and_no_metric_is_gone(world, pic):
+    old, where = world.json("watcher.json"), ("--watcher", world.stack)
+    store(world, "configmaps", old["objects"])
+
+    status, explained = pic("status", *where, code=old["code"]), pic("explain", old["host"], *where)
+
+    assert set(values(old["status"])) <= set(values(status))
+    assert set(values(old["explain"])) <= set(values(explained))
+    served = metrics.exposition(metrics.registry(lambda: metrics.MetricValues("1"))).decode()
+    assert set(old["metrics"]) <= set(served.split())
+
+
+@each_with("watcher.json")
+def test_the_next_watcher_takes_a_waiting_approval_once(world, pic):
+    old = world.json("watcher.json")
+    stored = store(world, "configmaps", old["objects"])
+    config = stack_config.of(world.stack, Settings(register_namespace=world.stack))
+    approvals = Approvals(listing.connect(Settings(), {"KUBECONFIG": "config"}), config)
+
+    assert approvals.check()
+
+    approved = effect(pic("diff", "--config", f"acknowledge={approvals.digests}"))
+    assert approved == {"updated": [old["host"]], "weakened": [old["host"]]}
+    assert (approvals.spend(), stored.named("approval")) == (True, {})
+
+
+@each_with("failed.json")
+def test_a_block_that_has_failed_is_still_due_and_keeps_its_reason(world, pic):
+    old, before = world.json("failed.json"), world.json("world.json")["objects"]
+    for kind, changed in old["changed"].items():
+        latest = {it["metadata"]["uid"]: it for it in (*before[kind], *changed)}
+        world.serve(kind, list(latest.values()))
+
+    assert effect(pic("diff")) == old["effect"] == {"updated": [f"web.{world.stack}.example"]}
+    assert old["reason"] in json.dumps(pic("status", code=6))
+
+
+@each_with("failed.json")
+def test_the_record_of_writes_reveals_a_password_that_was_replaced_by_hand(world, pic):
+    host, rows = f"password.{world.stack}.example", world.pangolin.store.resources
+    (number,) = (key for key, row in rows.items() if row["fullDomain"] == host)
+
+    world.pangolin.ask("POST", f"/resource/{number}/password", {"password": "another one"})
+
+    assert effect(pic("diff")) == {"updated": [host]}
+
+
+@each_with("pod.json")
+def test_the_next_pod_keeps_the_stack_the_site_and_the_secret_of_newt(world, tmp_path, capsys):
+    old = world.json("pod.json")
+    stored = store(world, "secrets", [old["secret"]])
+    assert world.pangolin.ask(*old["site"]).status == 201
+    writes = world.pangolin.writes
+    world.api.set_answers("/api/v1/", Answer({"message": "Healthy"}))
+    (tmp_path / "setup.json").write_text(json.dumps({**old["setup"], "endpoint": world.api.server}))
+    # pic reads a state in a folder itself, so the CLI only has to exist.
+    (tmp_path / "pulumi").touch(0o755)
+    machine = {"PULUMI_BACKEND_URL": f"file://{tmp_path}", "PATH": str(tmp_path)}
+
+    code, _, err = run_pic(capsys, "init", "--from-chart=setup.json", **world.variables, **machine)
+
+    assert code == 0, err
+    assert StackFile(tmp_path, "prod").settings() == old["settings"]
+    assert (list(stored.objects.values()), world.pangolin.writes) == ([old["secret"]], writes)
