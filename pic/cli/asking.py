@@ -43,7 +43,7 @@ class Dialogue:
 
     def approvals(self, final: FinalPlan) -> list[str]:
         """Show a plan, offer each held change, and return the digests that the user approves."""
-        if not _is_open_question(final):
+        if final.refused or not _is_open_question(final):
             return []
         self._show(final, final.plan, final.changes)
         return self._approved(final.changes.held)
@@ -53,12 +53,17 @@ class Dialogue:
 
         Raises:
             InterruptedRunError: The user does not say yes. Nothing was changed.
+            RefusedError: The same, for the closings of a refused run.
         """
         if not _is_open_question(final):
             return
         if not self.has_shown:
             self._show(final, final.plan, final.changes)
-        if final.changes and not self._agrees("Deploy?"):
+        question = (
+            "pic refuses the other changes. Deploy only these?" if final.refused else "Deploy?"
+        )
+        if final.changes and not self._agrees(question):
+            final.raise_refusal(guard.UP_AGAIN)
             raise InterruptedRunError(
                 "Nothing was deployed. To deploy without this question, run pic up --yes"
             )
@@ -136,4 +141,4 @@ class Dialogue:
 
 def _is_open_question(final: FinalPlan) -> bool:
     """Say whether there is something to decide. What the guard refuses as a whole is not."""
-    return bool(final.changes or final.changes.held) and not final.refused
+    return bool(final.changes or final.changes.held) and final.may_deploy

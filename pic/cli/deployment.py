@@ -12,12 +12,13 @@ from pic.cli.progress import Progress
 from pic.cluster import status, wait
 from pic.core import logs
 from pic.core.clock import Clock
-from pic.core.errors import HELD, FailedError
+from pic.core.errors import HELD, FailedError, TargetError
 from pic.engine.drive import driver
 from pic.engine.drive.engine import Engine
 from pic.engine.drive.passes import import_ahead
 from pic.engine.outcome.events import DeployResult
 from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
+from pic.planning.guard.refusals import UP_AGAIN
 from pic.run import probing, provenance, published_status, settling
 from pic.run.situation import Situation
 
@@ -76,7 +77,15 @@ def _agreed_plan(
 
 
 def _report(output: conclusion.Output, final: FinalPlan, result: DeployResult) -> None:
-    """Print what the run did, and raise what has failed."""
+    """Print what the run did, and raise what has failed or is refused."""
+    if final.refused:
+        try:
+            conclusion.conclude(output, final, result)
+        except (FailedError, TargetError) as error:
+            # The exit code is that of the refusal.
+            logs.log(logs.ERROR, str(error))
+        done = result.outcome.taken.difference(result.reasons) if result.outcome else ()
+        final.raise_refusal(UP_AGAIN, done)
     conclusion.say_if_none_exposed(final)
     conclusion.conclude(output, final, result)
 

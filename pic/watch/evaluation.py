@@ -27,7 +27,7 @@ from pic.planning.changes import Changes, FieldChange, RecordChanges
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint, reading
 from pic.run.reading import Closer, Reading
-from pic.run.situation import Situation, gather
+from pic.run.situation import Situation, gather, only_closings
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP, NAMESPACE
 from pic.snapshot import neighbours
@@ -314,8 +314,12 @@ def _evaluation(situation: Situation) -> Evaluation:
     lines = [situation.changes.digest, *(refusal.message for refusal in refusals)]
     removals = _removal_count(situation.changes)
     work = _work(situation, stale, deployment)
+    closes = False
+    if guard.allows_closings(situation.changes, situation.settings):
+        closings = only_closings(situation)
+        work, closes = _work(closings, (), deployment), bool(closings.changes)
     return Evaluation(
-        Verdict(in_sync, work, "\n".join(lines) if refusals else "", removals > 0),
+        Verdict(in_sync, work, "\n".join(lines) if refusals else "", removals > 0, closes),
         removals if refusals else 0,
         deployment,
     )

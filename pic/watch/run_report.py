@@ -70,8 +70,11 @@ def _rate_limited(failures: list[Raw]) -> list[Raw]:
 
 def _is_temporary(exit_code: int, classes: set[str]) -> bool:
     match exit_code:
-        case RefusedError.exit_code | SettingsError.exit_code:
+        case SettingsError.exit_code:
             return False
+        case RefusedError.exit_code:
+            # A refused run may have failed to close a host.
+            return bool(classes - {INVALID})
         case 0:
             # The deployment succeeded, but a target may not have answered when pic read it.
             return bool(classes - {INVALID})

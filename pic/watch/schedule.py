@@ -97,12 +97,14 @@ class Verdict:
         work: Identifies everything that a run would do.
         refusal: Identifies what the guard would refuse of it; empty if it would refuse nothing.
         removes: Whether a host or a record would go.
+        closes: Whether a run would close a host, although the guard refuses the rest.
     """
 
     in_sync: bool
     work: str = ""
     refusal: str = ""
     removes: bool = field(default=False, compare=False)
+    closes: bool = False
 
 
 @frozen
@@ -123,10 +125,10 @@ class RunSuppression:
     def covers(self, verdict: Verdict, *, resync: bool) -> bool:
         """Say whether a verdict gives no reason for a run.
 
-        A refusal holds until it becomes a different one. Work that a run could not do, or did
-        twice without effect, is retried at each resync.
+        A refusal holds until it becomes a different one, or a host has to close. Work that a run
+        could not do, or did twice without effect, is retried at each resync.
         """
-        if self.refusal:
+        if self.refusal and not verdict.closes:
             return verdict.refusal == self.refusal
         return verdict.work == self.work and not self.repeatable and not resync
 

@@ -65,7 +65,7 @@ def ingress(name, *words, login=False, annotations=(), service="shop", opts=IN_C
     if login:
         annotations["pangolin.ingress.k8s.io/sso"] = "true"
     if "pihole" in SETTINGS["targets"]:
-        annotations["pihole.io/register"] = "true"
+        annotations.setdefault("pihole.io/register", "true")
     backend = {"service": {"name": service, "port": {"number": 80}}}
     http = {"paths": [{"path": "/", "path_type": "Prefix", "backend": backend}]}
     rules = [{"host": host(word), "http": http} for word in words]

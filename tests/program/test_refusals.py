@@ -10,7 +10,7 @@ from pic.cluster.listing import CRD, IDENTITY, NETWORKING
 from pic.engine import program
 from pic.report.text import SHOWN_NOTICES
 from tests.support import engine
-from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
+from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object, mistyped
 from tests.support.engine import HOOKS
 from tests.support.programs import BOUND, RunProgram, StateEngine
 from tests.support.wording import says
@@ -29,6 +29,18 @@ def test_a_refused_run_registers_nothing(api: Api, run: RunProgram) -> None:
     assert isinstance(registered.error, pulumi.RunError)
     assert says(registered.error, A, "PIC_ACKNOWLEDGE=")
     assert (registered.resources, registered.outputs, registered.hooks) == ([], {}, HOOKS)
+
+
+def test_a_refused_run_blocks_a_host_before_it_fails_and_its_preview_only_warns(api, run):
+    blocked = mistyped(ingress("web", A, block_access="true"))
+    fill_cluster(api, [blocked, ingress("new", B)], live_object(A))
+
+    previewed, registered = run(preview=True), run()
+
+    assert (previewed.error, previewed.names, registered.names) == (None, *[["cluster", A]] * 2)
+    assert registered.resources[1]["object"]["spec"]["httpConfig"]["blockAccess"]
+    assert says(registered.error, f"protection of {A}", "PIC_ACKNOWLEDGE=")
+    assert registered.outputs["digest"] == ""
 
 
 def test_a_preview_of_a_refused_run_declares_everything_and_warns(

@@ -239,6 +239,11 @@ def ingress(name: str, *hosts: str, namespace: str = "prod", **annotations: str)
     }
 
 
+def mistyped(body):
+    """Return an Ingress with a class that pic does not serve."""
+    return {**body, "spec": {**body["spec"], "ingressClassName": "typo"}}
+
+
 def service(namespace: str = "prod") -> dict[str, Any]:
     return {
         "metadata": {"name": "web", "namespace": namespace},

@@ -42,6 +42,7 @@ from pic.targets.base.hooks import Owners, RunContext
 from pic.targets.base.interface import Declarations
 
 ALL_READ: Mapping[str, TargetError] = {}
+MAY_HAVE_SKIPPED = "Pulumi may have skipped steps of this run. Check the protection with pic diff"
 PREVIEW_STOPS = (
     "If one change is rejected, pulumi up stops in its preview and makes none of the others. To"
     " make them, run pic up, or pulumi up --run-program --skip-preview --continue-on-error"
@@ -152,7 +153,7 @@ async def _register_alone(batch: Batch) -> None:
 
 def begun(final: FinalPlan, warn: failing.Warn) -> FinalPlan:
     """Do `failing.begin` for a program, unless the guard refuses its changes."""
-    return final if final.refused else failing.begin(final, warn)
+    return failing.begin(final, warn) if final.may_deploy else final
 
 
 def declare(
@@ -239,7 +240,7 @@ async def register(
         await _preview(order, checks)
         checks.report(situation.changes)
         return
-    if checks.may_skip:
+    if checks.may_skip or situation.refused:
         # The next run must not take the plan, or the serials of its register, for deployed.
         checks.export({stack_outputs.DIGEST: ""})
     checks.check_cluster()
@@ -258,10 +259,21 @@ async def register(
     if checks.notes_failures:
         await asyncio.to_thread(_end, situation, failed, checks)
     checks.report(situation.changes)
-    if stale := _write_backs(situation, failed, checks):
-        await asyncio.to_thread(write_backs.write, situation.transport, stale, checks.warn)
-    if checks.notes_failures:
-        _fail_if_open(situation, checks)
+    await _conclude(situation, failed, checks)
+
+
+async def _conclude(final: FinalPlan, failed: Collection[str], checks: Checks) -> None:
+    """Write back to the Ingresses, and fail a program that has not done all that they ask for."""
+    if not final.refused and (stale := _write_backs(final, failed, checks)):
+        await asyncio.to_thread(write_backs.write, final.transport, stale, checks.warn)
+    if not checks.notes_failures:
+        # `pic up` reports both after the engine has ended.
+        return
+    try:
+        final.raise_refusal(guard.BY_PULUMI, final.changes.names.difference(failed))
+    except RefusedError as error:
+        checks.fail(f"{error}\n{MAY_HAVE_SKIPPED}" if checks.may_skip else str(error))
+    _fail_if_open(final, checks)
 
 
 def _write_backs(
@@ -350,10 +362,12 @@ def _log_notices(notices: Sequence[Notice], checks: Checks) -> None:
 
 
 def _stop_if_refused(final: FinalPlan, checks: Checks) -> None:
-    """Raise the guard's refusal. A preview only warns about what a real run would refuse."""
+    """Raise the guard's refusal, unless hosts have to close first. A preview only warns."""
     try:
         final.raise_refusal(guard.BY_PULUMI)
     except RefusedError as error:
-        if not pulumi.runtime.is_dry_run():
+        if pulumi.runtime.is_dry_run():
+            first = "only close the hosts that it shows, and " if final.only_closes else ""
+            checks.warn(f"`pulumi up` would {first}refuse this:\n{error}")
+        elif not final.may_deploy:
             raise
-        checks.warn(f"`pulumi up` would refuse this:\n{error}")

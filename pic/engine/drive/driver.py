@@ -47,6 +47,8 @@ def up(
 ) -> DeployResult:
     """Make the cluster and the targets match the plan.
 
+    If the plan only closes hosts, the caller reports the result and then raises the refusal.
+
     Args:
         engine: The engine of the stack. The caller holds `Engine.exclusive`.
         final: The plan, made with the state as it is now.
@@ -59,7 +61,8 @@ def up(
     """
     warn, outputs = warn or tell, final.state.outputs
     final.state.obstacles.refuse(engine.stack)
-    final.raise_refusal(UP_AGAIN)
+    if not final.may_deploy:
+        final.raise_refusal(UP_AGAIN)
     full = full or last_run.is_due(final, outputs)
     if not full and last_run.unchanged(final, outputs):
         return idle_run.end_idle(final, outputs, warn)

@@ -4,7 +4,7 @@
 the terminal, the report and the engine take only its result, so they all see the same changes.
 """
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import field, fields, replace
 from enum import Enum
 from typing import assert_never
@@ -22,7 +22,7 @@ from pic.engine.prepare import (
 from pic.model.plan import LiveResource
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership import registering
-from pic.run.situation import Situation, with_details, with_own_records
+from pic.run.situation import Situation, only_closings, with_details, with_own_records
 
 
 class Way(Enum):
@@ -45,11 +45,14 @@ class FinalPlan(Situation):
     Attributes:
         state: The state that it was planned with; an empty one without `has_state`.
         refused: What the sources ask for, if the guard refuses that as a whole.
+        only_closes: Whether this is the plan of a refused run that still blocks hosts, or gives
+            them their first login. Any other refused plan is only for previews.
     """
 
     state: StackState = field(default_factory=StackState, repr=False)
     has_state: bool = False
     refused: Situation | None = None
+    only_closes: bool = False
 
     @classmethod
     def of(cls, situation: Situation, state: StackState | None) -> "FinalPlan":
@@ -62,16 +65,27 @@ class FinalPlan(Situation):
         """What a review shows: the changes that the sources ask for, refused or not."""
         return self.refused or self
 
+    @property
+    def may_deploy(self) -> bool:
+        """Whether the guard lets the engine write this plan."""
+        return self.refused is None or self.only_closes
+
     def is_based_on(self, state: StackState | None) -> bool:
         """Say whether the state is still the one that this plan was made with."""
         if state is None:
             return not self.has_state
         return self.has_state and state == self.state and state.inputs == self.state.inputs
 
-    def raise_refusal(self, command: str) -> None:
-        """Raise the guard's `RefusedError`, if there is one, with the command that lifts it."""
+    def raise_refusal(self, command: str, done: Collection[str] = ()) -> None:
+        """Raise the guard's `RefusedError`, if there is one.
+
+        Args:
+            command: The command that lifts it, with `{}` for the digest.
+            done: The hosts that the engine has written.
+        """
         if self.refused:
-            guard.check(self.refused.changes, self.settings, command)
+            closed = sorted(self.changes.names.intersection(done))
+            guard.check(self.refused.changes, self.refused.settings, command, closed=closed)
 
 
 def finalize(situation: Situation, state: StackState | None, way: Way) -> FinalPlan:
@@ -88,10 +102,16 @@ def finalize(situation: Situation, state: StackState | None, way: Way) -> FinalP
     """
     situation = _with_memory(situation, state, way)
     requested = _fitted(situation, state, way)
-    final = FinalPlan.of(requested, state)
-    if guard.refusals_of(requested.changes, requested.settings):
-        return replace(final, refused=requested)
-    return final
+    if not guard.refusals_of(requested.changes, requested.settings):
+        return FinalPlan.of(requested, state)
+    if guard.allows_closings(requested.changes, requested.settings):
+        closings = _fitted(only_closings(situation), state, way)
+        if state and way is Way.PIC:
+            # In the other ways the program fails, after which the engine deletes nothing.
+            closings = kept_resources.with_unplanned(closings, state)
+        if closings.changes:
+            return replace(FinalPlan.of(closings, state), refused=requested, only_closes=True)
+    return replace(FinalPlan.of(requested, state), refused=requested)
 
 
 def _with_memory(situation: Situation, state: StackState | None, way: Way) -> Situation:

@@ -50,6 +50,26 @@ def withhold(situation: Situation, state: StackState, *, refreshes: bool = False
     return replace(situation, kept=kept) if shared else situation
 
 
+def with_unplanned(situation: Situation, state: StackState) -> Situation:
+    """Keep all that the state has and the plan lacks, so that the engine deletes nothing.
+
+    With a wrong `pic:namespaces`, the state has hosts that the run has not even listed.
+    """
+    plan = situation.plan
+    declared = {it.host for it in plan.resources}
+    declared.update(map(record_id, plan.records), _names(situation.kept))
+    more = dict(_kept(state, state.resources.keys() - declared))
+    more[targets.target_of(RECORD_TYPE)] = [
+        Declaration(name, {"host": record.host, "ip": record.ip})
+        for name, record in sorted(state.records.items())
+        if name not in declared
+    ]
+    kept = dict(situation.kept)
+    for target, declarations in more.items():
+        kept[target] = [*kept.get(target, ()), *declarations]
+    return replace(situation, kept=kept)
+
+
 def shared_records(situation: Situation, state: StackState) -> dict[str, LiveRecord]:
     """Return the records of the state that a stack with the same id has too, by their id."""
     doubted = (it for it in situation.snapshot.records or () if it.doubt not in ("", UNPROVEN))

@@ -29,6 +29,7 @@ from tests.support.api import (
     config_maps_of,
     fill_cluster,
     ingress,
+    mistyped,
     serving,
 )
 from tests.support.deployed import STACK
@@ -211,7 +212,13 @@ def test_an_evaluation_reports_what_the_guard_refuses(api: Api, evaluator: Evalu
     evaluation, _ = evaluator.evaluate()
 
     assert says(evaluation.verdict.refusal.splitlines()[1:], HOST)
-    assert evaluation.removals == 1
+    assert (evaluation.removals, evaluation.verdict.closes) == (1, False)
+
+    api.set_objects(f"{NETWORKING}/ingresses", mistyped(ingress("web", HOST, block_access="true")))
+    refill(evaluator)
+    blocked = evaluator.evaluate()[0].verdict
+    assert (blocked.closes, blocked.refusal) == (True, evaluation.verdict.refusal)
+    assert blocked.work != evaluation.verdict.work
 
 
 def test_a_namespace_that_begins_to_go_makes_a_new_plan(evaluator: Evaluator, api: Api) -> None:

@@ -45,6 +45,10 @@ def test_one_failure_that_can_be_retried_makes_the_run_temporary(failure_class: 
     assert read(6, ("invalid", None), (failure_class, None)) == RunReport(6, temporary=True)
 
 
+def test_a_refused_run_whose_closing_has_failed_is_retried():
+    assert read(3, ("temporary", None)) == RunReport(3, temporary=True)
+
+
 def test_invalid_objects_alone_are_not_retried() -> None:
     assert read(6, ("invalid", None), ("invalid", None)) == RunReport(6)
 

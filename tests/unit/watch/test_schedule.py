@@ -243,6 +243,17 @@ def test_a_changed_or_lifted_refusal_is_a_reason_for_a_run(verdict: Verdict) -> 
     assert decide(evaluated(changed(state, 6.0), 8.0, verdict), 8.0) == Decision(RUN)
 
 
+def test_a_closing_after_a_refusal_starts_a_run_and_is_retried_if_it_fails():
+    closing = replace(REFUSED, work="b", closes=True)
+    refused = run_end(evaluated(IDLE, 0.0, REFUSED), 5.0, RunReport(3))
+    due = evaluated(changed(refused, 6.0), 8.0, closing)
+    failed = run_end(due, 10.0, RunReport(3, temporary=True))
+
+    assert decide(due, 8.0) == Decision(RUN)
+    assert decide(evaluated(changed(failed, 11.0), 13.0, closing), 13.0) == Decision(WAIT, 40.0)
+    assert decide(evaluated(failed, 40.0, closing), 40.0) == Decision(RUN)
+
+
 def test_a_refusal_that_no_evaluation_predicted_waits_for_new_work_or_a_resync() -> None:
     state = run_end(evaluated(IDLE, 0.0, DIFFERS), 5.0, RunReport(3))
 
