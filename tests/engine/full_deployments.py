@@ -113,8 +113,9 @@ class _History:
         self.up(0, *(["--config", f"takeOver={self.stage.host('taken')}"] if self.direct else []))
 
     def _prepare_controller(self) -> None:
-        self.stage.cluster.apply("Service", self.home, "proxy", {"ports": [{"port": 443}]})
-        controller = {"class": "nginx", "service": f"{self.home}/proxy:443"}
+        port = 443 if self.direct else 80  # An operator reaches a controller only by plain HTTP.
+        self.stage.cluster.apply("Service", self.home, "proxy", {"ports": [{"port": port}]})
+        controller = {"class": "nginx", "service": f"{self.home}/proxy:{port}"}
         # A controller needs one team or a host policy. These limits are those of several teams.
         limits = {"maxWeakened": 0, "maxMoves": 0, "moveAfter": "24h"}
         self.stage.settings(controllers=[controller], tenants="one", **limits)
