@@ -1,7 +1,12 @@
 """Serves the provider of public hosts: `python -m pic.pangolin_api.plugin ENGINE_ADDRESS`."""
 
+import gc
 import os
 from collections.abc import Mapping
+
+if __name__ == "__main__":
+    # The imports make many objects and no garbage. `serving` turns the collector on again.
+    gc.disable()
 
 from pic.targets.base import serving
 from pic.targets.pangolin_api.client.client import Client, Server, connect

@@ -1,8 +1,13 @@
 """Serves the provider of DNS records: `python -m pic.pihole.plugin ENGINE_ADDRESS`."""
 
+import gc
 import os
 from collections.abc import Mapping
 from contextlib import AbstractContextManager
+
+if __name__ == "__main__":
+    # The imports make many objects and no garbage. `serving` turns the collector on again.
+    gc.disable()
 
 from pic.settings.parse import Settings
 from pic.targets.base import serving

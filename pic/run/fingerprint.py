@@ -7,7 +7,6 @@ equal and nothing has changed in the cluster. It never imports Pulumi.
 import hashlib
 from collections.abc import Iterable
 from dataclasses import replace
-from importlib.metadata import version
 
 from pic.core.version import installed_version
 from pic.model import serialise
@@ -16,6 +15,7 @@ from pic.report import event_texts
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
 from pic.targets import registry as targets
+from pic.targets.base import kubernetes
 
 DEEP_READ = "deepRead"
 
@@ -37,7 +37,7 @@ def conditions(situation: Situation) -> dict[str, object]:
     settings = situation.settings
     result: dict[str, object] = {
         "pic": installed_version(),
-        "plugin": version("pulumi-kubernetes"),
+        "plugin": kubernetes.plugin_version(),
         "cluster": situation.snapshot.cluster_id,
         "namespaces": ", ".join(sorted(settings.namespaces)) or "all",
         "targets": ", ".join(sorted(settings.targets)),

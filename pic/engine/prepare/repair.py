@@ -45,11 +45,18 @@ REMOVING_STEPS = (
 
 
 def declared_in_pangolin(situation: Situation) -> Mapping[str, Raw]:
-    """Return what a run declares in Pangolin itself, by Pulumi name."""
+    """Return what a run declares in Pangolin itself, of the hosts that `stale` asks about."""
     settings = situation.settings
     if not settings.capabilities.direct:
         return {}
-    declared = targets.of_hosts(settings).declare(situation.plan, situation.snapshot, settings)
+    changing = situation.changes.names
+    asked = (
+        it
+        for it in situation.plan.resources
+        if it.host in changing or it.spec.access.private or it.spec.access.locks
+    )
+    plan = replace(situation.plan, resources=tuple(asked))
+    declared = targets.of_hosts(settings).declare(plan, situation.snapshot, settings)
     return {declaration.name: declaration.inputs for declaration in declared.resources}
 
 

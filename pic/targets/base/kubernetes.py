@@ -1,10 +1,19 @@
 """Configures the Kubernetes provider, which the register and the operator's objects share."""
 
+from functools import cache
+from importlib.metadata import version
+
 from pic.settings.parse import Settings
 from pic.targets.base.interface import Provider
 
 # The provider allows 50 requests a second by default, which is slower than the engine.
 QPS, BURST = 1000, 2000
+
+
+@cache
+def plugin_version() -> str:
+    """Return the version of the plugin, which is that of its Python package."""
+    return version("pulumi-kubernetes")
 
 
 def provider(cluster_id: str, settings: Settings) -> Provider:

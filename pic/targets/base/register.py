@@ -1,7 +1,6 @@
 """Declares the register: one ConfigMap for each of its buckets that is not empty."""
 
 from dataclasses import replace
-from importlib.metadata import version
 
 from pic.core.errors import RefusedError
 from pic.model import bucket_data, names
@@ -39,7 +38,7 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings, stack: str)
     moving = snapshot.state.moving if snapshot.state else frozenset()
     return Declarations(
         names.BUCKET_TYPE,
-        version("pulumi-kubernetes"),
+        kubernetes.plugin_version(),
         kubernetes.provider(snapshot.cluster_id, settings),
         DELETE_TIMEOUT,
         [

@@ -129,4 +129,5 @@ def run_servicer(servicer: Any, cancel: Callable[[], Awaitable[None]]) -> None:
 
     # The engine waits for this process to end, and Python would first collect all its modules.
     gc.freeze()
+    gc.enable()
     asyncio.run(_serve(servicer, cancel, announce, os.getppid()))

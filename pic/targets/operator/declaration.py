@@ -1,7 +1,5 @@
 """Declares planned PangolinResources as resources of the Kubernetes provider."""
 
-from importlib.metadata import version
-
 from pic.model import serialise
 from pic.model.plan import API_VERSION, FIELD_MANAGER, KIND, OBJECT_TYPE, Plan, Resource
 from pic.settings.parse import Settings
@@ -22,7 +20,7 @@ def declarations(plan: Plan, cluster_id: str, settings: Settings) -> Declaration
     """Return the declarations of all PangolinResources of a plan."""
     return Declarations(
         TOKEN,
-        version("pulumi-kubernetes"),
+        kubernetes.plugin_version(),
         kubernetes.provider(cluster_id, settings),
         DELETE_TIMEOUT,
         [declaration(resource, settings) for resource in plan.resources],
