@@ -479,6 +479,7 @@ class Resource(HostOrPort):
         shared: As in `HostEntry`.
         unmanaged: The protection of others that its resource in Pangolin keeps.
         leaves: It is only imported so that the engine can delete it, and must get no other write.
+        keeps_rename: If someone has given it another host in the dashboard, it keeps that one.
     """
 
     host: str
@@ -494,6 +495,7 @@ class Resource(HostOrPort):
     shared: tuple[str, ...] = ()
     unmanaged: AccessPolicy = field(default=OPEN, compare=False)
     leaves: bool = field(default=False, compare=False)
+    keeps_rename: bool = False
 
     @property
     def policy(self) -> AccessPolicy:

@@ -634,7 +634,7 @@ def _published_differences(resource: Resource, live: LiveResource) -> Iterator[F
             # pic neither reads nor writes the lists under a shared policy, so it cannot empty one.
             if not (live.policy.shared and found is None and planned == []):
                 yield FieldChange(path, found, planned)
-    if live.renamed:
+    if live.renamed and not resource.keeps_rename:
         yield FieldChange("host", live.renamed, live.host)
     if live.offered:
         yield FieldChange("madeBy", "others", "pic")

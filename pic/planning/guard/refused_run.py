@@ -24,6 +24,9 @@ def restrict(draft: Draft, request: PlanRequest, hosts: Hosts, trail: Trail) -> 
             draft.put(name, Hold(None))  # Pangolin has no block for a port
         elif name in changing:
             draft.put(name, _kept(host, draft))
+            if host.live and host.live.renamed and name in draft.resources:
+                # To give it its name back would publish it there.
+                draft.resources[name] = replace(draft.resources[name], keeps_rename=True)
     draft.records = _live_records(draft, request)
     draft.untouched.update(register.records, draft.records)
 

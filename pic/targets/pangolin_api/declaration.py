@@ -122,7 +122,7 @@ def _declaration(
             kind=FailureClass.TEMPORARY,
         )
     wanted = _wanted(resource, rows, live)
-    if live and live.renamed and resource.leaves:
+    if live and live.renamed and (resource.leaves or resource.keeps_rename):
         wanted = _as_renamed(wanted, rows.published, live)
     properties = {**inputs.encode(wanted), OBJECT: "/".join(resource.key)}
     if unread:
