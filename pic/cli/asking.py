@@ -43,7 +43,7 @@ class Dialogue:
 
     def approvals(self, final: FinalPlan) -> list[str]:
         """Show a plan, offer each held change, and return the digests that the user approves."""
-        if final.refused or not _is_open_question(final):
+        if final.refused or final.kept_register or not _is_open_question(final):
             return []
         self._show(final, final.plan, final.changes)
         return self._approved(final.changes.held)

@@ -1,5 +1,7 @@
 """Tests that the program uses the state's copy of a register that it may not list."""
 
+import re
+
 import pytest
 
 from pic.model.register import bucket_of
@@ -24,6 +26,19 @@ def test_the_copy_stays_declared_and_reserves_its_hosts(run, state_engine):
     [bucket], [copy] = registered.register, state_engine.config_maps
     assert (bucket["object"]["data"], bucket["ignoreChanges"]) == (copy["data"], ["data"])
     assert registered.outputs["register"] == {bucket_of(A): 2}
+
+
+def test_an_approval_that_the_register_cannot_record_has_no_effect(run):
+    digest = re.findall(r"PIC_ACKNOWLEDGE=(\w+)", run().log[-1][1])[0]
+
+    assert run(PIC_ACKNOWLEDGE=digest).names == ["cluster", B]
+
+
+def test_a_refusal_names_the_permission_that_its_approval_needs(api, run):
+    fill_cluster(api, [], live_object(A))
+    api.refuse(REGISTER, 403, "forbidden")
+
+    assert says(run().error, A, "docs/permissions.md")
 
 
 def test_without_the_state_nothing_is_declared(run, state_engine):

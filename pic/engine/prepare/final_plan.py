@@ -10,6 +10,7 @@ from enum import Enum
 from typing import assert_never
 
 from pic.backend.state import StackState
+from pic.core.errors import RefusedError
 from pic.core.frozen import frozen
 from pic.engine.prepare import (
     forced_updates,
@@ -83,9 +84,16 @@ class FinalPlan(Situation):
             command: The command that lifts it, with `{}` for the digest.
             done: The hosts that the engine has written.
         """
-        if self.refused:
-            closed = sorted(self.changes.names.intersection(done))
+        if self.refused is None:
+            return
+        closed = sorted(self.changes.names.intersection(done))
+        try:
             guard.check(self.refused.changes, self.refused.settings, command, closed=closed)
+        except RefusedError as error:
+            if not self.kept_register:
+                raise
+            message = f"{error}\n{unread_register.NO_APPROVAL}"
+            raise RefusedError(message, digest=error.digest) from error
 
 
 def finalize(situation: Situation, state: StackState | None, way: Way) -> FinalPlan:

@@ -16,6 +16,10 @@ from pic.settings.parse import Settings
 from pic.snapshot import register
 from pic.targets.base.interface import Declaration
 
+NO_APPROVAL = (
+    "pic accepts no approval until it may list the ConfigMaps of its register (docs/permissions.md)"
+)
+
 
 def is_unread(situation: Situation) -> bool:
     """Say whether the settings name a register that the run was not allowed to list."""
@@ -29,7 +33,12 @@ def kept(situation: Situation, state: StackState) -> Situation:
         Declaration(names.bucket_name(digit), inputs, ignored=("data",))
         for digit, inputs in zip(state.buckets, state.config_maps, strict=True)
     )
-    return replace(situation, kept_register=declarations)
+    if not declarations:
+        return situation
+    # Only the register records an approval. Without it, the next run would take the change back,
+    # and the digest would work again.
+    config = replace(situation.config, settings=replace(situation.settings, acknowledge=""))
+    return replace(situation, config=config, kept_register=declarations)
 
 
 def due_serials(declarations: Sequence[Declaration]) -> dict[str, int]:

@@ -457,8 +457,8 @@ def _missing(request: PlanRequest) -> Iterator[Notice]:
             yield _notice(
                 Reason.REGISTER_MISSING,
                 f"pic may not list ConfigMaps in namespace {namespace}, so it can neither read nor"
-                " update its record of who owns a host. A deployment uses the copy in the state."
-                " Grant that permission (docs/permissions.md)",
+                " update its record of who owns a host. If the state has a copy, a deployment uses"
+                " it and accepts no approval. Grant that permission (docs/permissions.md)",
             )
         case RegisterStatus.ABSENT if request.snapshot.state and request.snapshot.state.moving:
             yield _notice(Reason.REGISTER_BEGUN, f"the register moves to namespace {namespace}")
