@@ -51,8 +51,9 @@ class Progress:
         # The engine may find more to repair than the plan says.
         total = max(done, self.total)
         count = f"{done:,} of {total:,} {'change' if total == 1 else 'changes'} {self.ended}"
+        explained = outcome.waits_by_host()
         unexplained = {
-            urn: it for urn, it in outcome.running.items() if not outcome.wait_of(host_of(urn))
+            urn: it for urn, it in outcome.running.items() if host_of(urn) not in explained
         }
         self._say_once(outcome.waits)
         waits = _waits(unexplained, most=1) or outcome.waits[-1:] * bool(outcome.running)

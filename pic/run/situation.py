@@ -84,11 +84,8 @@ class Situation:
         if not self.settings.events:
             return ()
         # The API server creates nothing in a namespace that is being deleted.
-        ingresses = (
-            ingress
-            for ingress in self.snapshot.ingresses
-            if ingress.namespace not in self.going_namespaces
-        )
+        going = self.going_namespaces
+        ingresses = (it for it in self.snapshot.ingresses if it.namespace not in going)
         return event_texts.warnings(self.plan.notices, ingresses)
 
     @property

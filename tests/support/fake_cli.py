@@ -11,7 +11,7 @@ from semver import VersionInfo
 from pic.backend.command import Command, CommandResult, OnOutput
 from pic.core.errors import PicError
 from pic.engine.drive.engine import Engine
-from tests.support.events import event_line
+from tests.support.events import event_line, taken_events
 
 
 @dataclass(frozen=True)
@@ -23,6 +23,12 @@ class CliAnswer:
     code: int = 0
     interrupted: bool = False
     summary: str = event_line("summaryEvent", resourceChanges={})
+
+
+def one_step(operation: str, urn: str) -> CliAnswer:
+    """Return the answer of an engine that takes one step."""
+    summary = event_line("summaryEvent", resourceChanges={operation: 1})
+    return CliAnswer("\n".join(taken_events(operation, urn)), summary=summary)
 
 
 class FakeCli(Command):

@@ -4,10 +4,10 @@ import contextlib
 import json
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
-from pic.backend.obstacles import is_bookkeeping
+from pic.backend.obstacles import STACK_TYPE, is_bookkeeping
 from pic.core.errors import FailureClass, PicError, TargetError, with_class
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, text
@@ -19,6 +19,7 @@ from pic.targets.base.interface import Target
 
 # What a message of the program begins with if pic has to show it at once.
 WAITING = "waiting for "
+_WAITING_HOST = re.compile(r" of (\S+)")
 _TIMED_OUT = "timed out waiting for the condition"
 RATE_LIMITED_SECONDS = 60
 UNREGISTERED = "the register could not be written, so pic changed no host and no DNS record"
@@ -33,6 +34,8 @@ WORDS = {
 }
 # Steps of a replacement that end with another step, which counts.
 REPLACEMENT_PARTS = ("delete-replaced", "replace")
+# The summary counts every step of these operations. It counts a replacement once, as `replace`.
+_SUMMED = frozenset({"create", "delete", "import", "replace", "update"})
 
 # What the engine writes before the error of a hook, or of a resource that was changed in part.
 _PREAMBLE = re.compile(r'\A(?:1 error occurred:\s*\* |before hook "pic:[\w-]+" failed: )')
@@ -106,16 +109,19 @@ class Outcome:
         waits: What the program has said about the causes of slow steps.
         summary: The number of steps of each operation, as the engine gives it at its end; None
             before that.
+        ended: How many steps of each operation have ended. In `pulumi refresh`, a step ends as
+            the operation that describes what it has found.
     """
 
     steps: dict[str, list[str]] = field(default_factory=dict)
-    done: frozenset[str] = frozenset()
+    done: set[str] = field(default_factory=set)
     warnings: list[str] = field(default_factory=list)
     failed_urns: list[str] = field(default_factory=list)
     errors: dict[str, list[str]] = field(default_factory=dict)
     running: dict[str, str] = field(default_factory=dict)
     waits: list[str] = field(default_factory=list)
     summary: Raw | None = field(default=None, compare=False)
+    ended: Counter[str] = field(default_factory=Counter, compare=False)
 
     def add_line(self, line: str) -> None:
         """Add one line of the engine's output."""
@@ -128,26 +134,25 @@ class Outcome:
     @property
     def is_understood(self) -> bool:
         """Whether the events that were read account for the summary of the engine."""
-        if self.summary is None:
+        if self.summary is None or self.running:
             return False
-        changing = {op for op, count in self.summary.items() if count and op not in UNCHANGED}
-        # A refresh sums up what it has found, in the words of other operations.
-        if "refresh" in self.steps:
-            return True
-        # Only steps that have ended count as changes, so their beginnings alone prove nothing.
-        return all(map(self.succeeded, changing))
+        for operation in _SUMMED.union(self.summary).difference(UNCHANGED):
+            count = self.summary.get(operation, 0)
+            if self.ended[operation] != count:
+                return False
+            if "refresh" not in self.steps and len(self.steps.get(operation, ())) != count:
+                return False
+        return True
 
     @property
     def failures(self) -> tuple[Failure, ...]:
         """The resources that failed, by host, without those in `pardoned`."""
-        return tuple(it for it in self._all_failures() if it not in self.pardoned)
+        return tuple(it for urn, it in self._failures_by_urn() if not _is_pardoned(urn, it))
 
     @property
     def pardoned(self) -> tuple[Failure, ...]:
         """The resources that failed because Kubernetes is deleting their namespace, by host."""
-        # The namespace of the register must exist, so what fails there is no object of a tenant.
-        urns = [urn for urn in self.failed_urns if KIND in urn]
-        return tuple(it for it in self._failures_of(urns) if _NAMESPACE_GONE.search(it.message))
+        return tuple(it for urn, it in self._failures_by_urn() if _is_pardoned(urn, it))
 
     @property
     def is_unregistered(self) -> bool:
@@ -156,16 +161,16 @@ class Outcome:
         failed = any(f"{BUCKET_TYPE}::" in urn for urn in self.failed_urns)
         return failed and "delete" not in self.steps
 
-    def _all_failures(self) -> tuple[Failure, ...]:
-        return self._failures_of(self.failed_urns)
-
-    def _failures_of(self, urns: Sequence[str]) -> tuple[Failure, ...]:
+    def _failures_by_urn(self) -> Iterator[tuple[str, Failure]]:
+        messages: dict[str, list[str]] = {}
+        for urn, errors in self.errors.items():
+            messages.setdefault(host_of(urn), []).extend(errors)
+        waits = self.waits_by_host()
         # A resource can fail in several steps, so each name counts once.
-        names = {host_of(urn): urn for urn in urns}
-        return tuple(
-            Failure(name, self._messages(name), target_of(urn))
-            for name, urn in sorted(names.items())
-        )
+        urns = {host_of(urn): urn for urn in self.failed_urns}
+        for name, urn in sorted(urns.items()):
+            reason = _reason(messages.get(name, []), waits.get(name))
+            yield urn, Failure(name, reason, target_of(urn))
 
     @property
     def changed(self) -> dict[str, int]:
@@ -215,9 +220,7 @@ class Outcome:
             if operation != "same":
                 self.running[urn] = operation
         elif kind == "resOutputsEvent":
-            is_change = self.running.pop(urn, "same") not in UNCHANGED
-            if is_change and (is_host(urn) or RECORD_TYPE in urn):
-                self.done |= {host_of(urn)}
+            self._end_step(operation, urn)
         elif kind == "resOpFailedEvent":
             self.running.pop(urn, None)
             self.failed_urns.append(urn)
@@ -225,6 +228,14 @@ class Outcome:
             self._add_message(event)
         elif kind == "summaryEvent":
             self.summary = mapping(event.get("resourceChanges"), "resourceChanges")
+
+    def _end_step(self, operation: str, urn: str) -> None:
+        begun = self.running.pop(urn, "same")
+        if begun == "same" and f"::{STACK_TYPE}::" in urn:
+            return  # A preview repeats this event when the program has exported its outputs.
+        self.ended[operation] += 1
+        if begun not in UNCHANGED and (is_host(urn) or RECORD_TYPE in urn):
+            self.done.add(host_of(urn))
 
     def _add_message(self, event: Mapping[str, object]) -> None:
         severity, message = event.get("severity"), without_colours(text(event.get("message")))
@@ -235,21 +246,9 @@ class Outcome:
         elif message.startswith(WAITING):
             self.waits.append(message)
 
-    def _messages(self, host: str) -> str:
-        messages = [
-            message
-            for urn, messages in self.errors.items()
-            if urn and host_of(urn) == host
-            for message in messages
-        ]
-        # The Kubernetes plugin names neither the object nor its finalizers when it gives up.
-        if (wait := self.wait_of(host)) and any(_TIMED_OUT in it for it in messages):
-            return f"gave up {wait}. Kubernetes deletes the object once its finalizers are removed"
-        return "\n".join(messages) or "the engine gave no reason"
-
-    def wait_of(self, host: str) -> str:
-        """Return what the program has said about a slow step of a host; empty for nothing."""
-        return next((it for it in self.waits if f" of {host} " in f"{it} "), "")
+    def waits_by_host(self) -> dict[str, str]:
+        """Return the first message of the program about the slow step of each host."""
+        return {host: it for it in reversed(self.waits) for host in _WAITING_HOST.findall(it)}
 
     def including(self, earlier: "Outcome") -> "Outcome":
         """Return this outcome together with that of an earlier pass of the same run.
@@ -272,6 +271,18 @@ class Outcome:
         for urn, messages in self.errors.items():
             if not urn or host_of(urn) not in failed:
                 yield from messages
+
+
+def _is_pardoned(urn: str, failure: Failure) -> bool:
+    # The namespace of the register must exist, so what fails there is no object of a tenant.
+    return KIND in urn and bool(_NAMESPACE_GONE.search(failure.message))
+
+
+def _reason(messages: list[str], wait: str | None) -> str:
+    # The Kubernetes plugin names neither the object nor its finalizers when it gives up.
+    if wait and any(_TIMED_OUT in it for it in messages):
+        return f"gave up {wait}. Kubernetes deletes the object once its finalizers are removed"
+    return "\n".join(messages) or "the engine gave no reason"
 
 
 def _joined(

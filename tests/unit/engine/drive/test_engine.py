@@ -18,7 +18,14 @@ from pic.engine.drive.engine import Engine
 from pic.engine.outcome.events import Failure, Outcome
 from tests.support.deployed import TYPE, A, state_resource, urn, wanted
 from tests.support.events import event_line, failure_event, message_event, step_event, taken_events
-from tests.support.fake_cli import CliAnswer, FakeCli, empty_program, error_of, make_engine
+from tests.support.fake_cli import (
+    CliAnswer,
+    FakeCli,
+    empty_program,
+    error_of,
+    make_engine,
+    one_step,
+)
 from tests.support.wording import says
 
 ENVIRONMENT = {"PULUMI_SKIP_UPDATE_CHECK": "true"}
@@ -130,9 +137,7 @@ def test_a_new_stack_is_not_selected() -> None:
 
 
 def test_a_run_saves_its_state_once_and_reports_progress_for_each_event() -> None:
-    done = event_line("resOutputsEvent", metadata={"op": "create", "urn": urn(A)})
-    events = [step_event("create", urn(A)), done]
-    cli = FakeCli(CliAnswer("\n".join(events)))
+    cli = FakeCli(one_step("create", urn(A)))
     progress: list[int] = []
     engine = Engine(
         Path("/project"),
@@ -216,7 +221,7 @@ def test_the_environment_can_set_the_number_of_parallel_steps() -> None:
 
 
 def test_a_refresh_reads_only_the_given_resources() -> None:
-    cli = FakeCli(CliAnswer(step_event("refresh", urn(A))))
+    cli = FakeCli(one_step("refresh", urn(A)))
 
     assert make_engine(cli).refresh([urn(A), "urn:b"]).steps == {"refresh": [urn(A)]}
     assert cli.command_lines == [
@@ -226,7 +231,7 @@ def test_a_refresh_reads_only_the_given_resources() -> None:
 
 
 def test_a_destroy_runs_the_program_for_its_hooks() -> None:
-    cli = FakeCli(CliAnswer(step_event("delete", urn(A))))
+    cli = FakeCli(one_step("delete", urn(A)))
 
     assert make_engine(cli).destroy(empty_program).steps == {"delete": [urn(A)]}
     assert cli.command_lines == [
@@ -246,7 +251,7 @@ def test_an_engine_that_is_too_old_is_an_error() -> None:
 
 
 def test_a_preview_returns_the_steps_that_up_would_take() -> None:
-    cli = PreviewCli(CliAnswer("\n".join(taken_events("create", urn(A)))))
+    cli = PreviewCli(one_step("create", urn(A)))
 
     assert make_engine(cli).preview(empty_program).changed == {"create": 1}
     assert cli.command_lines == [

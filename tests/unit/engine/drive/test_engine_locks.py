@@ -26,6 +26,7 @@ from tests.support.fake_cli import (
     empty_program,
     error_of,
     make_engine,
+    one_step,
 )
 from tests.support.wording import says
 
@@ -44,7 +45,7 @@ UP = "up --yes --skip-preview --client=HERE --exec-kind auto.inline --stack prod
 HERE, ENDED = socket.gethostname(), 2**22 + 1  # no process has this id
 WAYS_OUT = "pic up --steal-locks", "pic:lockTimeout", "pulumi cancel --stack prod"
 THIS_RUN = {re.escape(f"me@{HERE}"): "me@<here>", rf"\b({os.getpid()}|{ENDED})\b(?!-)": "<pid>"}
-CREATED = CliAnswer(step_event("create", urn(A)))
+CREATED = one_step("create", urn(A))
 # pic does not reach the locks in such a backend.
 ELSEWHERE = "azblob://states"
 
@@ -176,7 +177,7 @@ def test_an_abandoned_lock_of_an_unknown_run_is_removed_only_with_an_age_limit(
 
 @pytest.mark.parametrize(("code", "left"), [(0, 0), (255, 1)])
 def test_a_record_goes_with_a_run_that_succeeds(tmp_path: Path, code: int, left: int) -> None:
-    cli = FakeCli(CliAnswer(step_event("create", urn(A)), code=code))
+    cli = FakeCli(CliAnswer(code=code))
     folder = private_folder.prepare(tmp_path / "pic")
 
     with contextlib.suppress(EngineError):
@@ -187,7 +188,7 @@ def test_a_record_goes_with_a_run_that_succeeds(tmp_path: Path, code: int, left:
 
 
 def test_a_preview_has_no_record(tmp_path: Path) -> None:
-    cli = FakeCli(CliAnswer(step_event("create", urn(A))))
+    cli = FakeCli(one_step("create", urn(A)))
 
     with contextlib.suppress(EngineError):
         engine_of(cli, tmp_path / "pic").preview(empty_program)

@@ -246,3 +246,32 @@ def test_26_what_fails_because_its_namespace_is_going_is_no_failure(message: str
     assert outcome.pardoned == (Failure(A, message),)
     assert outcome.failures == (Failure(B, "it is wrong"),)
     assert outcome.changed == {}
+
+
+UPDATED = taken_events("update", urn(A))
+STACK_MADE = taken_events("create", f"{URN}pulumi:pulumi:Stack::pic-prod")
+REPLACED = [
+    line
+    for operation in ("create-replacement", "replace", "delete-replaced")
+    for line in taken_events(operation, urn(A))
+]
+
+
+@pytest.mark.parametrize(
+    ("lines", "summary", "is_understood"),
+    [
+        (UPDATED, {"update": 1, "same": 4}, True),
+        (REPLACED, {"replace": 1}, True),
+        ([*STACK_MADE, STACK_MADE[1]], {"create": 1}, True),
+        (UPDATED, {"update": 3}, False),
+        (UPDATED, {"same": 1}, False),
+        (UPDATED[1:], {"update": 1}, False),
+        ([*UPDATED, step_event("update", urn(B))], {"update": 1}, False),
+        (REPLACED[:-1], {"replace": 1}, False),
+        ([step_event("refresh", urn(A)), UPDATED[1]], {"update": 2}, False),
+    ],
+)
+def test_events_are_understood_if_their_counts_equal_the_summary(lines, summary, is_understood):
+    outcome = outcome_of(*lines, event_line("summaryEvent", resourceChanges=summary))
+
+    assert outcome.is_understood is is_understood
