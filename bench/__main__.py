@@ -13,7 +13,7 @@ from functools import cached_property, partial
 from pathlib import Path
 from time import monotonic
 
-from bench import guard, stacks, table, watch
+from bench import guard, rejected, stacks, table, watch
 from bench.errors import BenchError
 from bench.options import ROWS, Options, read_options
 from bench.rounds import Rounds
@@ -80,10 +80,16 @@ class Bench:
             for hosts in sorted({options.plan_hosts} | {*options.hosts} & {table.FEW, table.MANY}):
                 self.attempt(f"plan at {hosts} hosts", partial(self._plan, hosts))
         for hosts in options.hosts:
-            if set(options.rows) - {"plan", "stacks"}:
+            if set(options.rows) - {"plan", "stacks", "rejected"}:
                 self.attempt(f"the stack of {hosts} hosts", partial(self._one_stack, hosts))
             if "stacks" in options.rows:
                 self.attempt(f"ten stacks of {hosts} hosts", partial(self._ten_stacks, hosts))
+        if "rejected" in options.rows:
+            self.attempt("rejected hosts", self._rejected)
+
+    def _rejected(self) -> None:
+        record = partial(self.record, table.REJECTED_HOSTS)
+        rejected.measure(self.tools, self.options.rounds, record)
 
     def _plan(self, hosts: int) -> None:
         result = guard.measure(hosts, self.options.rounds)

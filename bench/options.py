@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from bench.errors import BenchError
 
-ROWS = ("plan", "first", "nothing", "change", "watcher", "stacks")
+ROWS = ("plan", "first", "nothing", "change", "watcher", "stacks", "rejected")
 
 
 @dataclass(frozen=True, slots=True)

@@ -41,6 +41,8 @@ NOTHING, DIFF = "nothing to do", "kubectl diff"
 WATCHER, FULL = "watcher", "a full pass"
 PLAN, BASE = "plan and guard", "3025fc0"
 AMONG, ALONE = "one change in one of ten stacks", "the same stack alone"
+REJECTED, HALF = "all hosts rejected", "half as many"
+REJECTED_HOSTS = 400
 
 
 def _seconds(samples: Sequence[Sample]) -> float:
@@ -82,6 +84,7 @@ ROWS = (
     Row(PLAN, BASE, {5_000: 0.6}, "CPU s"),
     Row(AMONG, ALONE, {1_000: 1.25}),
     Row(AMONG, ALONE, {1_000: 1.25}, "MB", _mb, _mb),
+    Row(REJECTED, HALF, {REJECTED_HOSTS: 2.5}, "CPU s"),
 )
 
 
