@@ -78,6 +78,7 @@ class StackState:
         is_settled: Whether the engine has no replacement or operation left to finish.
         unfinished: The URNs whose last change failed half way. The engine updates them again,
             even with the same inputs.
+        tainted: The URNs that `pulumi state taint` has marked for replacement.
         pending: How many operations a killed run has begun, and not ended; 0 if one of them is
             about a resource of others, which only the user can judge.
         obstacles: What keeps pic from running the engine on it. Resources of others are in
@@ -95,6 +96,7 @@ class StackState:
     obstacles: Obstacles = field(default=Obstacles(), compare=False)
     pending: int = field(default=0, compare=False)
     unfinished: frozenset[str] = field(default=frozenset(), compare=False)
+    tainted: frozenset[str] = frozenset()
 
     @property
     def config_maps(self) -> list[Raw]:
@@ -163,6 +165,7 @@ def read(export: Raw) -> StackState:
         obstacles=found,
         pending=_pending(deployment, entries),
         unfinished=frozenset(text(it.get("urn")) for it in entries if it.get("initErrors")),
+        tainted=frozenset(text(it.get("urn")) for it in own if it.get("taint")),
     )
 
 

@@ -97,9 +97,9 @@ def conclude(
     context = LogContext(situation.plan, result.changes, situation.snapshot.ingresses)
     _log_outcome(output, result.outcome, context)
     if result.outcome.is_unregistered:
-        raise FailedError("\n".join([f"{UNREGISTERED}:", *_causes(result.outcome.failures)]))
+        raise FailedError("\n".join([f"{UNREGISTERED}:", *causes(result.outcome.failures)]))
     if result.unexpected:
-        names = _listed(result.unexpected)
+        names = listed(result.unexpected)
         logs.log(logs.ERROR, f"only a full pass found that {names} differed: {_REPORT_IT}")
     left = _print_changes(output, situation, result)
     _end(output, result, left, warnings, is_destroy=is_destroy)
@@ -122,7 +122,7 @@ def _end(
         raise FailedError(_failure_message(result.failures))
     if left:
         raise FailedError(
-            f"Pangolin still has {_listed(left)}, although no Ingress asks for it. Run pic up"
+            f"Pangolin still has {listed(left)}, although no Ingress asks for it. Run pic up"
             " again, or delete it in the dashboard of Pangolin."
         )
     done = counts_as_text(changed) or "nothing changed"
@@ -270,22 +270,23 @@ def _log(lines: Iterable[LogLine]) -> None:
         logs.log(line.level, line.message, **line.fields)
 
 
-def _causes(failures: tuple[Failure, ...]) -> list[str]:
+def causes(failures: tuple[Failure, ...]) -> list[str]:
+    """Return one line for each cause, with the resources that failed for it."""
     hosts: dict[str, list[str]] = {}
     for failure in failures:
         cause = f"({failure.kind.value}): {failure.plain_message}"
         hosts.setdefault(cause, []).append(failure.host)
-    return [f"{_listed(names)} {cause}" for cause, names in hosts.items()]
+    return [f"{listed(names)} {cause}" for cause, names in hosts.items()]
 
 
 def _failure_message(failures: tuple[Failure, ...]) -> str:
     only_records = all(CAPABILITIES[failure.target].records for failure in failures)
     noun = "DNS record" if only_records else "resource"
     noun = noun if len(failures) == 1 else f"{noun}s"
-    return "\n".join([f"{len(failures)} {noun} failed; the others are done:", *_causes(failures)])
+    return "\n".join([f"{len(failures)} {noun} failed; the others are done:", *causes(failures)])
 
 
-def _listed(names: Sequence[str]) -> str:
+def listed(names: Sequence[str]) -> str:
     """Return the names of what failed for one cause, which may be hundreds."""
     if len(names) <= _MOST_NAMES:
         return ", ".join(names)

@@ -33,6 +33,17 @@ class Comparison:
     notices_before: frozenset[Notice] | None = None
     outside: tuple[OutsideExposure, ...] = ()
 
+    def replanned(self, situation: Situation) -> "Comparison":
+        """Return the comparison with the plan that the state of the stack has completed."""
+        before, changes = self.situation.changes, situation.changes
+        if self.notices_before is not None and _empties(situation.snapshot, changes):
+            changes = replace(changes, no_host_survives=True)
+        if changes == before:
+            return self
+        remarks = [it for it in situation.config.remarks if it not in situation.plan.notices]
+        plan = stack_config.with_remarks(situation.plan, tuple(remarks))
+        return replace(self, situation=replace(situation, plan=plan, changes=changes))
+
     @property
     def review(self) -> Review:
         """The review, with what the guard refuses."""

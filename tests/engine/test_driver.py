@@ -7,7 +7,9 @@ from pathlib import Path
 
 import pytest
 
+from pic.backend.state import read as read_state
 from pic.engine.outcome.events import counts_as_text
+from pic.planning.sources.annotations import PREFIX
 from tests.engine.policies import denied
 from tests.engine.processes import is_pic, only
 from tests.engine.recorder import Recorder, record
@@ -55,12 +57,6 @@ def test_drift_and_preview_show_what_differs_and_up_touches_nothing_else(
     assert (recorder.calls, files(stage)) == ([], written)
 
     stage.ingress("new", "new")
-    before = (stage.identities(), stage.state_file.read_bytes())
-    preview = stage.pic("preview", "--expect-no-changes")
-    assert (preview.code, stage.host("new") in preview.out) == (7, True)
-    assert counts_as_text({"create": 1}) in preview.err
-    assert (stage.identities(), stage.state_file.read_bytes()) == before
-
     shop, docs = (stage.object(word)["metadata"]["name"] for word in ("shop", "docs"))
     stage.cluster.patch("PangolinResource", stage.name, docs, {"spec": {"enabled": False}})
     drift = stage.pic("drift", "--expect-no-changes")
@@ -69,6 +65,12 @@ def test_drift_and_preview_show_what_differs_and_up_touches_nothing_else(
     assert stage.drift() == [("docs", "spec.enabled", True, False)]
 
     stage.cluster.delete("PangolinResource", stage.name, shop)
+    before = (stage.identities(), stage.state_file.read_bytes())
+    preview = stage.pic("preview", "--expect-no-changes")
+    assert (preview.code, stage.host("new") in preview.out) == (7, True)
+    assert counts_as_text({"create": 2, "update": 1}) in preview.err
+    assert (stage.identities(), stage.state_file.read_bytes()) == before
+
     recorder.steps()
     assert stage.pic("up").code == 0
     assert deployed_steps(recorder) == [
@@ -104,6 +106,15 @@ def test_after_a_lost_state_wanted_objects_stay_unchanged_and_unwanted_ones_are_
     assert names == [".checkpoint", ".checkpoint", ".history", ".history"]
     assert len(list((folder / "backups" / "pic").rglob("*.json"))) <= 2
 
+    # The engine would refuse to replace the imported object, and end the run.
+    state = read_state(json.loads(stage.workspace.pulumi("stack", "export")))
+    stage.workspace.pulumi("state", "taint", "--yes", state.resources[www].urn)
+    stage.ingress("web", "www", annotations={f"{PREFIX}block-access": "true"})
+    answer = stage.pic("up")
+    assert (answer.code, answer.changed) == (0, {"update": 1}), answer
+    assert mentions(answer.err, www, "taint")
+    assert stage.object("www")["spec"]["httpConfig"]["blockAccess"] is True
+
 
 def test_a_lock_of_another_host_is_respected(stage: Stage) -> None:
     stage.ingress("web", "www")
@@ -126,7 +137,13 @@ def test_a_failed_resource_is_reported_with_its_class_and_the_others_are_deploye
     stage.ingress("web", "www", "bad")
     with denied(stage, "bad"):
         answer = stage.pic("up")
+        # With another namespace, the next deployment begins with a preview.
+        stage.add_namespace()
+        stage.ingress("web", "www", "bad", annotations={f"{PREFIX}sso": "true"})
+        later = stage.pic("up")
 
+    assert (later.code, later.changed) == (6, {"update": 1}), later
+    assert stage.object("www")["spec"]["httpConfig"]["sso"] is True
     content = answer.report
     assert (answer.code, set(stage.identities())) == (6, {stage.host("www")})
     message = content["failures"][0].pop("message")

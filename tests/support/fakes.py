@@ -102,6 +102,13 @@ class FakeEngine(Engine):
     def preview(self, program: Callable[[], None]) -> Outcome:
         return self.run("preview", program, preview=True)
 
+    def preview_refreshed(self, program: Callable[[], None], urns: Collection[str]) -> Outcome:
+        self.log.append(("refreshed targets", *sorted(map(host_of, urns))))
+        return self.preview(program)
+
+    def untaint(self, urns: Collection[str]) -> None:
+        self.log.append(("untaint", *urns))
+
     def destroy(self, program: Callable[[], None]) -> Outcome:
         return self.run("destroy", program)
 

@@ -4,15 +4,17 @@ import argparse
 from collections.abc import Mapping
 from dataclasses import replace
 
-from pic.cli import common, counting, deploying, reporting
+from pic.cli import common, conclusion, counting, deploying, reporting
 from pic.cli.progress import Progress
 from pic.cluster import listing
 from pic.core import logs
-from pic.core.errors import SettingsError
-from pic.engine.outcome.events import Outcome, counts_as_text
+from pic.core.errors import FailedError, RefusedError, SettingsError
+from pic.engine.outcome import agreement
+from pic.engine.outcome.agreement import Preview
+from pic.engine.outcome.events import counts_as_text
 from pic.engine.prepare import repair
-from pic.engine.prepare.final_plan import Way, finalize
-from pic.run.situation import Situation
+from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
+from pic.model.plan import record_id
 
 
 def add(verbs: common.Verbs) -> None:
@@ -40,8 +42,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
             ]
         )
     # These need Unix, and Windows loads this verb too.
-    from pic.engine.drive import driver, migration  # noqa: PLC0415
+    from pic.engine.drive import migration  # noqa: PLC0415
     from pic.engine.drive.engine import engine_for  # noqa: PLC0415
+    from pic.engine.drive.preview import preview  # noqa: PLC0415
 
     stack, config = common.deployable(options, environment)
     migration.refuse(config.settings)
@@ -66,20 +69,41 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         )
         return code
     state.obstacles.refuse(stack)
-    situation = finalize(situation, state, Way.PIC)
-    outcome = driver.preview(engine, situation)
-    code = reporting.deliver(comparison.review, options, environment)
-    _say_if_agreed(options, situation, outcome)
+    # The engine is asked about what the report shows, even if the guard refuses that.
+    final = FinalPlan.of(finalize(situation, state, Way.PIC).requested, state)
+    answer = preview(engine, final, repair.stale_before_deployment(final, state))
+    code = reporting.deliver(comparison.replanned(final).review, options, environment)
+    _say_if_agreed(options, final, answer)
+    failures = answer.outcome.failures
+    if failures and code != RefusedError.exit_code:
+        lines = ["a deployment would fail for these resources:"]
+        raise FailedError("\n".join([*lines, *conclusion.causes(failures)]))
     return code
 
 
-def _say_if_agreed(options: argparse.Namespace, situation: Situation, outcome: Outcome) -> None:
-    if removals := repair.unplanned_removals(situation.snapshot, situation.plan, outcome):
-        hosts = ", ".join(live.host for live in removals)
-        logs.log(
-            logs.WARN, f"the engine would replace these, so they are away for a moment: {hosts}"
-        )
-    else:
-        changed, _ = counting.split(outcome, situation.changes.names)
-        counts = counts_as_text(changed) or "nothing to do"
-        common.say(options, f"the engine agrees: {counts}")
+def _say_if_agreed(options: argparse.Namespace, final: FinalPlan, answer: Preview) -> None:
+    found = agreement.compare(final, answer, _in_a_second_pass(final))
+    removals = repair.unplanned_removals(final.snapshot, final.plan, answer.outcome)
+    replaced = {live.host for live in removals}
+    differences = {
+        "the engine would replace these, so they are away for a moment": replaced,
+        "the engine would not make the reported change of these": set(found.missed),
+        "the engine would also create or delete these": set(found.unplanned) - replaced,
+        "the preview could not check the changes of these": set(found.unchecked),
+    }
+    for text, names in differences.items():
+        if names:
+            logs.log(logs.WARN, f"{text}: {conclusion.listed(sorted(names))}")
+    if not any(differences.values()) and not answer.outcome.failures:
+        changed, _ = counting.split(answer.outcome, final.changes.names)
+        common.say(options, f"the engine agrees: {counts_as_text(changed) or 'nothing to do'}")
+
+
+def _in_a_second_pass(final: FinalPlan) -> set[str]:
+    """Return what a deployment changes only after it has imported it, or changed its provider."""
+    strays = repair.Strays.of(final.changes, final.state, final.settings)
+    names = {live.host for live in strays.resources}
+    names.update(map(record_id, strays.records))
+    if repair.pihole_moved(final, final.state.outputs):
+        names.update(final.state.records)
+    return names

@@ -19,7 +19,7 @@ from pic.core.errors import (
     TargetError,
 )
 from pic.core.frozen import frozen
-from pic.engine.declare import finalizers, registration, revocations, scope, stack_outputs
+from pic.engine.declare import finalizers, registration, revocations, scope, stack_outputs, taints
 from pic.engine.declare.batches import STACK, Batch, Place
 from pic.engine.declare.hooks import EventShares, Hooks, event_shares
 from pic.engine.declare.registration import Order
@@ -193,6 +193,8 @@ def guarded(
     settings = situation.settings
     _log_notices([*situation.config.remarks, *situation.plan.notices], checks)
     _stop_if_refused(situation, checks)
+    if not checks.is_refresh:
+        taints.refuse(declared, situation.state)
     shares = _event_shares(situation, _owners(situation))
     if settings.events and shares.message:
         checks.info(shares.message)

@@ -4,7 +4,7 @@ Hosts and records go in an update that declares only the register: there, a dele
 stops no other and leaves a valid state. The register and the stack go last, once all else is gone.
 """
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, replace
 
 from pic.backend.state import StackState
@@ -52,6 +52,14 @@ def full_removal(situation: Situation) -> Changes:
         no_record_survives=bool(records.removed),
         namesake=situation.changes.namesake,
     )
+
+
+def until_failure(passes: Iterable[Outcome]) -> Iterator[Outcome]:
+    """Run passes up to the first with a failure: the register has to outlast every host."""
+    for outcome in passes:
+        yield outcome
+        if outcome.failures:
+            return
 
 
 @dataclass

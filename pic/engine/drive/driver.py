@@ -10,15 +10,14 @@ from pic.backend import history, location
 from pic.backend.state import StackState
 from pic.core.errors import EngineError
 from pic.core.json_values import Raw
-from pic.engine.declare import scope
+from pic.engine.declare import scope, taints
 from pic.engine.drive import idle_run, migration
-from pic.engine.drive.destruction import Destruction, full_removal
+from pic.engine.drive.destruction import Destruction, full_removal, until_failure
 from pic.engine.drive.engine import Engine
 from pic.engine.drive.passes import (
     Passes,
     Tell,
     import_ahead,
-    preview,
     result_of,
 )
 from pic.engine.outcome.events import DeployResult
@@ -32,7 +31,7 @@ from pic.run.situation import Situation
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT, short_name
 
-__all__ = ["UP_AGAIN", "destroy", "full_removal", "preview", "up"]
+__all__ = ["UP_AGAIN", "destroy", "full_removal", "up"]
 
 DESTROY_AGAIN = "pic destroy --acknowledge {}"
 
@@ -71,6 +70,10 @@ def up(
     import_ahead()
     if not final.has_state:
         engine.create()
+    if tainted := taints.of(final):
+        engine.untaint(tainted)
+        warn(taints.removed(tainted))
+        final = replace(final, state=replace(final.state, tainted=frozenset()))
     state = migration.released(engine, final, final.state, tell)
     try:
         result = _recorded(Passes(engine, final, tell, full), state, outputs)
@@ -143,7 +146,7 @@ def destroy(
             raise unread_register.refusal(settings)
         try:
             passes = Destruction(engine, situation, tell, given_up).passes(removal, state)
-            result = result_of(removal, situation, passes)
+            result = result_of(removal, situation, until_failure(passes))
         finally:
             _prune(engine, settings, warn)
         is_whole = not (result.failures or result.error)

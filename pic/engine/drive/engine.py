@@ -37,6 +37,10 @@ class Engine(Stack):
         """Run the program and return what `up` would do; raises as `up` does."""
         return self._run("preview", program=program)
 
+    def preview_refreshed(self, program: Program, urns: Collection[str]) -> Outcome:
+        """Return what `up_targeted` would do after a refresh of its targets; raises as `up`."""
+        return self._run("preview", program=program, target=sorted(urns), refresh=True)
+
     def refresh(self, urns: Sequence[str]) -> Outcome:
         """Refresh some resources from the cluster; raises as `up` does."""
         # Without a program, the CLI starts the project's Python host, which first builds a .venv.

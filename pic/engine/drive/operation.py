@@ -66,6 +66,8 @@ class Runner:
                     raise EngineError(str(error)) from error
         if self.engine.command.code == 0:
             record.discard()
+        elif operation == "preview":
+            outcome.note_preview_failures()
         self._check(outcome, "\n".join(errors).strip())
         return outcome
 

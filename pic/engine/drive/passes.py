@@ -2,7 +2,8 @@
 
 There are up to four: a refresh of what others changed, a preview if the engine may see the plan
 differently, an adopting pass for what the state lacks, and the deployment itself. The last one is
-targeted if only a few resources of a large stack differ.
+targeted if only a few resources of a large stack differ. A host that fails in one pass does not
+keep the others from the next.
 """
 
 import importlib
@@ -17,6 +18,7 @@ from pic.core.errors import PicError, RefusedError
 from pic.core.json_values import Raw, mapping
 from pic.engine.declare import scope
 from pic.engine.drive.engine import Engine
+from pic.engine.drive.preview import preview
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.engine.prepare import kept_resources, last_run, repair
 from pic.engine.prepare.final_plan import FinalPlan
@@ -61,19 +63,28 @@ class Passes:
         if untaken := kept_resources.untaken(self.situation, state):
             self.engine.forget(untaken)
             state = self.engine.state()
-        moved = self._pihole_moved(outputs)
-        # The state still has the provider of the former Pi-hole, which may not exist any more. So a
-        # refresh of the records has to wait until the engine has the new provider.
-        yield self._refresh(replace(state, records={}) if moved else state)
+        yield self._refresh(repair.stale_before_deployment(self.situation, state))
         self._preview_first(outputs)
         yield (adopted := self._adopt(state))
+        if adopted.is_unregistered:
+            return
+        self._leave_out_unadopted(state, adopted)
         self.tell("deploying")
-        yield self._deploy(state, None if adopted.steps else self._scope(state))
-        if moved:
+        yield (deployed := self._deploy(state, None if adopted.steps else self._scope(state)))
+        if repair.pihole_moved(self.situation, outputs) and not deployed.is_unregistered:
             # The new Pi-hole lacks the records. The state had them, so the engine only replaced the
             # provider. After a refresh it sees that they are missing, and creates them.
-            yield self._refresh(state)
+            yield self._refresh(repair.stale_in(self.situation, state))
             yield self._declare(self.situation.plan, state)
+
+    def _leave_out_unadopted(self, state: StackState, adopted: Outcome) -> None:
+        """Create no second resource for a host whose stray could not be imported."""
+        strays = {live.host for live in repair.strays(self.situation.changes, state)}
+        waiting = strays.intersection(it.host for it in adopted.failures) - state.resources.keys()
+        if waiting:
+            plan = self.situation.plan
+            others = tuple(it for it in plan.resources if it.host not in waiting)
+            self.situation = replace(self.situation, plan=replace(plan, resources=others))
 
     def _scope(self, state: StackState) -> scope.Scope | None:
         if not scope.is_large(self.situation):
@@ -105,19 +116,7 @@ class Passes:
         self.tell(f"importing {counted(len(strays))} that an interrupted run left")
         return self._declare(strays.imported_by(self.situation.plan, state), state)
 
-    def _pihole_moved(self, outputs: Raw) -> bool:
-        """Say whether the last deployment declared the records in another Pi-hole."""
-        former = _deployed(outputs).get("piholeUrl")
-        return former not in (None, fingerprint.conditions(self.situation).get("piholeUrl"))
-
-    def _refresh(self, state: StackState) -> Outcome:
-        stale = repair.stale(
-            self.situation.snapshot,
-            self.situation.plan,
-            state,
-            owner_references=self.situation.settings.owner_references,
-            declared=repair.declared_in_pangolin(self.situation),
-        )
+    def _refresh(self, stale: tuple[str, ...]) -> Outcome:
         if not stale:
             return Outcome()
         self.tell(f"refreshing {counted(len(stale))} that others changed or deleted")
@@ -131,7 +130,7 @@ class Passes:
             RefusedError: The guard refuses it.
         """
         situation = self.situation
-        previewed = preview(self.engine, situation)
+        previewed = preview(self.engine, situation).outcome
         if removed := repair.unplanned_removals(situation.snapshot, situation.plan, previewed):
             changes = replace(situation.changes, removed=(*situation.changes.removed, *removed))
             try:
@@ -154,7 +153,7 @@ class Passes:
 
 
 def result_of(changes: Changes, situation: Situation, passes: Iterable[Outcome]) -> DeployResult:
-    """Run passes up to the first with a failure, and return what all of them did.
+    """Run passes, and return what all of them did.
 
     Raises:
         PicError: A pass could not do its work, and no earlier pass changed anything.
@@ -163,8 +162,6 @@ def result_of(changes: Changes, situation: Situation, passes: Iterable[Outcome])
     try:
         for outcome in passes:
             done = outcome.including(done)
-            if done.failures:
-                break
     except PicError as raised:
         if not done.changed:
             raise
@@ -177,15 +174,6 @@ def _up_again(settings: Settings) -> str:
     """Return the command that acknowledges a second digest, next to the one of the plan."""
     first = f"{settings.acknowledge}," if settings.acknowledge else ""
     return guard.UP_AGAIN.replace("{}", f"{first}{{}}")
-
-
-def preview(engine: Engine, situation: FinalPlan) -> Outcome:
-    """Ask the engine what it would do. This refuses nothing and changes nothing.
-
-    Raises:
-        PicError: The stack does not exist, or the engine cannot do its work.
-    """
-    return declaring(situation).run(engine.preview)
 
 
 def counted(count: int) -> str:

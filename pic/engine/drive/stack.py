@@ -161,6 +161,14 @@ class Stack:
         with private_kubeconfig.written(json.dumps(state.without(exported, urns))) as path:
             checked(self.run_cli("stack", "import", "--file", str(path)))
 
+    def untaint(self, urns: Collection[str]) -> None:
+        """Remove the marks of `pulumi state taint`.
+
+        Raises:
+            EngineError: The backend refuses.
+        """
+        checked(self.run_cli("state", "untaint", "--yes", *urns))
+
     def create(self) -> None:
         """Create the stack in the backend.
 

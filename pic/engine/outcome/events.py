@@ -4,7 +4,7 @@ import contextlib
 import json
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
 from pic.backend.obstacles import STACK_TYPE, is_bookkeeping
@@ -37,8 +37,10 @@ REPLACEMENT_PARTS = ("delete-replaced", "replace")
 # The summary counts every step of these operations. It counts a replacement once, as `replace`.
 _SUMMED = frozenset({"create", "delete", "import", "replace", "update"})
 
-# What the engine writes before the error of a hook, or of a resource that was changed in part.
-_PREAMBLE = re.compile(r'\A(?:1 error occurred:\s*\* |before hook "pic:[\w-]+" failed: )')
+# What the engine writes before the error of a preview, a hook, or a resource changed in part.
+_PREAMBLE = re.compile(
+    r'\A(?:Preview failed: |1 error occurred:\s*\* |before hook "pic:[\w-]+" failed: )+'
+)
 # `with_class` ends a message like this. Pi-hole's provider is another process, so the class of its
 # errors reaches pic only inside the message.
 _CLASS = re.compile(r" \[(invalid|auth|temporary|rateLimited)(?:, retry after (\d+) s)?\]\s*$")
@@ -130,6 +132,13 @@ class Outcome:
             for kind, event in mapping(json.loads(line), "event").items():
                 if kind.endswith("Event"):
                     self._add_event(kind, mapping(event, kind))
+
+    def note_preview_failures(self) -> None:
+        """Count each step with an error and without an end as failed. A preview has no event."""
+        for urn in sorted(self.running.keys() & self.errors.keys()):
+            if f"::{STACK_TYPE}::" not in urn:
+                del self.running[urn]
+                self.failed_urns.append(urn)
 
     @property
     def is_understood(self) -> bool:
@@ -250,16 +259,30 @@ class Outcome:
         """Return the first message of the program about the slow step of each host."""
         return {host: it for it in reversed(self.waits) for host in _WAITING_HOST.findall(it)}
 
+    def urns(self) -> set[str]:
+        """Return every resource for which a step has begun."""
+        return {urn for urns in self.steps.values() for urn in urns}
+
+    def only(self, urns: Container[str]) -> "Outcome":
+        """Return the steps and failures of some resources."""
+        return Outcome(
+            steps={op: [it for it in begun if it in urns] for op, begun in self.steps.items()},
+            failed_urns=[it for it in self.failed_urns if it in urns],
+            errors={urn: it for urn, it in self.errors.items() if urn in urns},
+        )
+
     def including(self, earlier: "Outcome") -> "Outcome":
         """Return this outcome together with that of an earlier pass of the same run.
 
         What both passes say counts once: an operation on a resource, a failure, and a message.
+        A resource that this pass has written no longer counts as failed.
         """
+        still_failed = (urn for urn in earlier.failed_urns if host_of(urn) not in self.done)
         return Outcome(
             _joined(earlier.steps, self.steps),
             earlier.done | self.done,
             _distinct(earlier.warnings, self.warnings),
-            _distinct(earlier.failed_urns, self.failed_urns),
+            _distinct(still_failed, self.failed_urns),
             _joined(earlier.errors, self.errors),
             {**earlier.running, **self.running},
             _distinct(earlier.waits, self.waits),

@@ -12,7 +12,7 @@ from typing import Any
 
 from pic.backend.state import StackState, StateResource
 from pic.core.frozen import frozen
-from pic.core.json_values import Raw
+from pic.core.json_values import Raw, mapping
 from pic.engine.outcome.events import Outcome
 from pic.model import serialise
 from pic.model.access import LOCKS
@@ -29,6 +29,7 @@ from pic.model.plan import (
 from pic.model.published import Published
 from pic.planning.changes import Changes, differences
 from pic.planning.ownership.inventory import live_form
+from pic.run import fingerprint
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
 from pic.snapshot.pangolin import live_resource
@@ -60,6 +61,32 @@ def declared_in_pangolin(situation: Situation) -> Mapping[str, Raw]:
     return {declaration.name: declaration.inputs for declaration in declared.resources}
 
 
+def pihole_moved(situation: Situation, outputs: Raw) -> bool:
+    """Say whether the last deployment declared the records in another Pi-hole."""
+    former = mapping(outputs.get("deployed") or {}, "deployed").get("piholeUrl")
+    return former not in (None, fingerprint.conditions(situation).get("piholeUrl"))
+
+
+def stale_before_deployment(situation: Situation, state: StackState) -> tuple[str, ...]:
+    """Return the URNs that a deployment refreshes first."""
+    if pihole_moved(situation, state.outputs):
+        # The state still has the provider of the former Pi-hole, which may not exist any more. So a
+        # refresh of the records has to wait until the engine has the new provider.
+        state = replace(state, records={})
+    return stale_in(situation, state)
+
+
+def stale_in(situation: Situation, state: StackState) -> tuple[str, ...]:
+    """Return `stale` for the plan and the settings of a run."""
+    return stale(
+        situation.snapshot,
+        situation.plan,
+        state,
+        owner_references=situation.settings.owner_references,
+        declared=declared_in_pangolin(situation),
+    )
+
+
 def stale(
     snapshot: Snapshot,
     plan: Plan,
@@ -88,7 +115,7 @@ def stale(
             continue  # a private host is not declared while their list is unread
         live = by_identity.get(last.identity)
         if live and live.shallow and live.unread:
-            continue  # its refresh would fail too, and end the run for all others
+            continue  # its refresh would fail too
         wanted = resource if owner_references else replace(resource, owners=())
         differs = live and (resource.host in by_hand or any(differences(wanted, live)))
         if live is None or (differs and _same(wanted, last, declared)):

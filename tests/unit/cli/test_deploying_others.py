@@ -63,7 +63,17 @@ def test_a_preview_warns_of_objects_that_the_engine_would_replace(
     assert says(err, HOST)
 
 
-def test_a_preview_without_changes_has_nothing_to_do(
+def test_a_preview_prints_the_report_and_fails_for_a_rejected_host(root, capsys, engines):
+    rejected = Outcome(CREATING.steps, failed_urns=[urn(HOST)], errors={urn(HOST): ["is invalid"]})
+    engines(FakeEngine(root, {}, None, rejected, Outcome()))
+
+    code, out, err = run_pic(capsys, "preview")
+
+    assert (code, HOST in out) == (6, True)
+    assert says(err, HOST, "is invalid")
+
+
+def test_a_preview_names_a_change_that_the_engine_would_not_make(
     root: Path, capsys: Capture, engines: UseEngine
 ) -> None:
     engines(FakeEngine(root, {}, None, Outcome()))
@@ -71,7 +81,7 @@ def test_a_preview_without_changes_has_nothing_to_do(
     code, _, err = run_pic(capsys, "preview")
 
     assert code == 0
-    assert says(err)
+    assert says(err, HOST)
 
 
 def test_a_preview_of_a_snapshot_file_is_refused(capsys: Capture) -> None:

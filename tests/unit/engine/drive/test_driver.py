@@ -12,6 +12,7 @@ from pic.cluster.events import EVENTS_A_RUN
 from pic.cluster.pinned import Pinned
 from pic.engine.drive import driver
 from pic.engine.drive.engine import engine_for
+from pic.engine.drive.preview import preview
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.engine.prepare import repair
 from pic.model.plan import LiveResource
@@ -127,15 +128,16 @@ def test_only_objects_that_others_changed_or_deleted_are_refreshed(tmp_path: Pat
     assert says(messages, 2)
 
 
-def test_a_failed_refresh_ends_the_run(tmp_path: Path) -> None:
-    situation = make_situation((edited(A),), (wanted(A),))
-    engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)), FAILED_OUTCOME)
+@pytest.mark.parametrize(("written", "failed"), [({B}, [A]), ({A, B}, [])])
+def test_a_failed_refresh_stops_no_other_host(tmp_path, written, failed):
+    situation = make_situation((edited(A),), (wanted(A), wanted(B)))
+    outcomes = FAILED_OUTCOME, Outcome(done=written)
+    engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)), *outcomes)
 
     result = driving.up(engine, situation, ignore)
 
-    assert result == DeployResult(situation.changes, FAILED_OUTCOME)
-    assert [it.host for it in result.failures] == [A]
-    assert engine.log[2:] == [("refresh", urn(A)), "done"]
+    assert [it.host for it in result.failures] == failed
+    assert engine.log[2:] == [("refresh", urn(A)), ("up", {A: "", B: ""}), "done"]
 
 
 class HookRecorder(FakeEngine):
@@ -248,19 +250,28 @@ def test_an_object_that_the_state_does_not_have_is_imported_before_its_deletion(
     assert says(messages, 1)
 
 
-def test_a_failed_import_ends_the_run(tmp_path: Path) -> None:
+def test_a_rejected_host_does_not_keep_a_stray_from_its_deletion(tmp_path):
     situation = make_situation((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),))
     engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)), FAILED_OUTCOME)
 
-    assert driving.up(engine, situation, ignore) == DeployResult(situation.changes, FAILED_OUTCOME)
-    assert engine.log[2:] == [("up", {A: "", B: "prod/pic-b"}), "done"]
+    assert [it.host for it in driving.up(engine, situation, ignore).failures] == [A]
+    assert engine.log[2:] == [("up", {A: "", B: "prod/pic-b"}), ("up", {A: ""}), "done"]
+
+
+def test_a_host_whose_stray_is_not_imported_waits_alone(tmp_path):
+    live = make_live(wanted(A)), make_live(replace(wanted(A), name="second"))
+    situation = make_situation(live, (wanted(A), wanted(B)))
+    engine = FakeEngine(tmp_path, outputs_of(situation), make_state(), FAILED_OUTCOME)
+
+    assert [it.host for it in driving.up(engine, situation, ignore).failures] == [A]
+    assert engine.log[2:] == [("up", {A: "prod/second", B: ""}), ("up", {B: ""}), "done"]
 
 
 def test_a_preview_refuses_nothing_and_warns(tmp_path: Path) -> None:
     situation = make_situation((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),), STRICT)
     engine = FakeEngine(tmp_path, {})
 
-    assert driver.preview(engine, driving.final(situation)) == DONE
+    assert preview(engine, driving.final(situation)).outcome == DONE
     assert engine.log == [("preview", {A: ""})]
 
 

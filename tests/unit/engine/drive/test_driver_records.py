@@ -266,12 +266,12 @@ def test_records_move_to_another_pihole_in_two_passes(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("passes", [1, 2])
-def test_a_failure_of_another_pihole_ends_the_run(tmp_path: Path, passes: int) -> None:
+def test_a_failure_keeps_no_other_record_from_another_pihole(tmp_path: Path, passes: int) -> None:
     failed = Outcome(failed_urns=["urn::x"])
     engine, situation = moved_pihole(tmp_path, *[Outcome()] * (passes - 1), failed)
 
-    assert driving.up(engine, situation, ignore).outcome == failed
-    assert len(steps(engine)) == passes + 1
+    assert driving.up(engine, situation, ignore).failures == failed.failures
+    assert [it[0] for it in steps(engine)] == ["preview", "up", "refresh", "up"]
 
 
 def test_without_changes_only_the_annotations_are_repaired(tmp_path: Path) -> None:

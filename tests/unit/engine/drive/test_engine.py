@@ -250,6 +250,22 @@ def test_an_engine_that_is_too_old_is_an_error() -> None:
     )
 
 
+def test_a_failed_preview_returns_the_resource_that_has_ended_it():
+    stack = "urn:pulumi:prod::pic::pulumi:pulumi:Stack::pic-prod"
+    events = [
+        step_event("create", stack),
+        step_event("update", urn(A)),
+        message_event("error", "Preview failed: 1 error occurred:\n\t* denied", urn(A)),
+        message_event("error", "preview failed", stack),
+    ]
+    cli = PreviewCli(CliAnswer("\n".join(events), code=1))
+
+    outcome = make_engine(cli).preview_refreshed(empty_program, [urn(A)])
+
+    assert outcome.failures == (Failure(A, "denied"),)
+    assert {"--refresh", "--target", urn(A)} <= set(cli.command_lines[0].split())
+
+
 def test_a_preview_returns_the_steps_that_up_would_take() -> None:
     cli = PreviewCli(one_step("create", urn(A)))
 

@@ -1,0 +1,49 @@
+"""Finds the live resources that `pulumi state taint` has marked for replacement. No I/O.
+
+pic declares everything that is live with its id, and the engine ends the whole run if it has to
+replace such a resource. pic does not drop the id either: the new host would lack any protection
+that was set in Pangolin's dashboard, and no plan would have shown that.
+"""
+
+from collections.abc import Iterable
+
+from pic.backend.state import StackState
+from pic.core.errors import EngineError
+from pic.engine.declare import scope
+from pic.engine.outcome.events import host_of
+from pic.engine.prepare.final_plan import FinalPlan
+from pic.targets.base.interface import Declarations
+
+_TO_RECREATE = "To recreate a resource, delete it in the cluster, Pangolin or Pi-hole, and deploy"
+
+
+def of(final: FinalPlan) -> list[str]:
+    """Return the tainted URNs that would end a deployment of this plan."""
+    if not final.state.tainted:
+        return []
+    return _among(scope.declarations(final), final.state)
+
+
+def _among(declared: Iterable[Declarations], state: StackState) -> list[str]:
+    live = {it.name for group in declared for it in group.resources if it.import_id}
+    return sorted(urn for urn in state.tainted if host_of(urn) in live)
+
+
+def removed(urns: Iterable[str]) -> str:
+    """Return the warning of a run that has removed taints."""
+    names = ", ".join(map(host_of, urns))
+    return f"pic replaces no live resource, so it removed the taint of {names}. {_TO_RECREATE}"
+
+
+def refuse(declared: Iterable[Declarations], state: StackState) -> None:
+    """End a program, which cannot edit the state, before the engine fails half way.
+
+    Raises:
+        EngineError: A live resource is tainted.
+    """
+    if urns := _among(declared, state):
+        raise EngineError(
+            f"pic replaces no live resource, but the state has a taint on"
+            f" {', '.join(map(host_of, urns))}. No host was changed. Remove the taint with pulumi"
+            f" state untaint, and run again. {_TO_RECREATE}"
+        )

@@ -1,0 +1,128 @@
+"""Asks the engine what it would do with a plan, for `pic preview` and before a deployment.
+
+A deployment continues after a resource fails, but Pulumi ends a preview there, before it has looked
+at the other resources and at any deletion. So pic asks again without the failed resources, until
+the engine reaches its end. The step that failed still says what the engine meant to do.
+"""
+
+from collections.abc import Collection
+from dataclasses import dataclass, field, replace
+from functools import partial
+
+from pic.core.errors import EngineError
+from pic.engine.declare import scope, taints
+from pic.engine.drive.engine import Engine
+from pic.engine.outcome.agreement import Preview
+from pic.engine.outcome.events import Outcome, host_of
+from pic.engine.prepare.final_plan import FinalPlan
+
+# Each attempt starts the engine, and hundreds of new hosts may fail. After so many attempts, the
+# preview leaves out the hosts that the state does not have. The engine cannot remove those.
+ATTEMPTS_WITH_NEW_HOSTS = 3
+
+
+def preview(engine: Engine, final: FinalPlan, stale: Collection[str] = ()) -> Preview:
+    """Return what a deployment would do. This refuses nothing and changes nothing.
+
+    Args:
+        engine: The engine of the stack.
+        final: The plan.
+        stale: The URNs that a deployment would still refresh first.
+
+    Raises:
+        PicError: The engine cannot do its work, for a reason other than single resources.
+    """
+    # A deployment removes these taints first, which a preview must not do.
+    tainted = taints.of(final)
+    attempts = _Attempts(engine, final)
+    attempts.skip(set(map(_key, tainted)))
+    attempts.preview_stale(set(stale).difference(tainted))
+    return attempts.preview_rest()
+
+
+@dataclass
+class _Attempts:
+    """The runs of the engine that make up one preview.
+
+    Attributes:
+        known: The steps and failures of the resources that need no further attempt.
+        left_out: Type and name of each resource that the next attempt does not declare.
+        skipped: The names of those among them about which the engine is not asked at all.
+    """
+
+    engine: Engine
+    final: FinalPlan
+    known: Outcome = field(default_factory=Outcome)
+    left_out: set[tuple[str, str]] = field(default_factory=set)
+    skipped: set[str] = field(default_factory=set)
+
+    def skip(self, keys: set[tuple[str, str]]) -> None:
+        """Do not ask about some resources."""
+        self.left_out |= keys
+        self.skipped.update(name for _, name in keys)
+
+    def preview_stale(self, stale: set[str]) -> None:
+        """Preview some resources after a refresh, which a preview does not store."""
+        while stale:
+            outcome = self._attempt(stale)
+            if not outcome.failed_urns:
+                self._settle(outcome, stale)
+                return
+            self._settle(outcome, outcome.failed_urns)
+            if stale.isdisjoint(outcome.failed_urns):
+                return
+            stale = stale.difference(outcome.failed_urns)
+
+    def preview_rest(self) -> Preview:
+        """Preview all other resources, and return the whole answer."""
+        attempts = 0
+        while True:
+            outcome = self._attempt()
+            attempts += 1
+            # Only the deletion of a protected resource can fail in a preview, and that goes on.
+            failed = set(outcome.failed_urns).difference(outcome.steps.get("delete", ()))
+            if not failed:
+                break
+            if self.left_out.issuperset(map(_key, failed)):
+                # A provider, for example, is declared in any case.
+                raise EngineError("\n".join(it.message for it in outcome.failures))
+            self._settle(outcome, failed)
+            if attempts == ATTEMPTS_WITH_NEW_HOSTS:
+                self.skip(self._new_hosts())
+        # The engine would delete what the program has left out. A deployment declares it.
+        declared = {urn for urn in outcome.urns() if _key(urn) not in self.left_out}
+        return Preview(outcome.only(declared).including(self.known), frozenset(self.skipped))
+
+    def _settle(self, outcome: Outcome, urns: Collection[str]) -> None:
+        self.known = outcome.only(set(urns)).including(self.known)
+        self.left_out.update(map(_key, urns))
+
+    def _new_hosts(self) -> set[tuple[str, str]]:
+        new = {it.host for it in self.final.plan.resources} - self.final.state.resources.keys()
+        groups = scope.declarations(self.final)
+        return {
+            (group.token, it.name) for group in groups for it in group.resources if it.name in new
+        }
+
+    def _attempt(self, stale: Collection[str] = ()) -> Outcome:
+        """Run the engine once: for the stale resources alone, if there are any."""
+        from pic.engine.drive import inline  # noqa: PLC0415 - a fifth of a second, for Pulumi
+
+        targets, groups = set(map(_key, stale)), []
+        for group in scope.declarations(self.final):
+            if targets:
+                chosen = [it for it in group.resources if (group.token, it.name) in targets]
+            else:
+                chosen = [
+                    it for it in group.resources if (group.token, it.name) not in self.left_out
+                ]
+            groups.append(replace(group, resources=chosen))
+        program = inline.declaring(self.final, scope.Scope(frozenset(stale), groups, since=""))
+        if stale:
+            return program.run(partial(self.engine.preview_refreshed, urns=stale))
+        return program.run(self.engine.preview)
+
+
+def _key(urn: str) -> tuple[str, str]:
+    """Return the type and the name of a resource, as its declaration has them."""
+    return urn.split("::")[-2].rpartition("$")[2], host_of(urn)

@@ -1,0 +1,76 @@
+"""Compares the engine's preview with the changes of the plan. No I/O."""
+
+from collections.abc import Collection
+
+from pic.backend.obstacles import is_bookkeeping
+from pic.core.frozen import frozen
+from pic.engine.outcome.events import Outcome, host_of
+from pic.model.plan import record_id
+from pic.run.situation import Situation
+
+_WRITING = ("create", "create-replacement", "import-replacement", "update")
+
+
+@frozen
+class Preview:
+    """The engine's answer about a plan.
+
+    Attributes:
+        outcome: Its steps and failures. No deletion or replacement is missing from them.
+        skipped: The hosts and records about which it was not asked.
+    """
+
+    outcome: Outcome
+    skipped: frozenset[str] = frozenset()
+
+
+@frozen
+class Agreement:
+    """Where the engine and the plan differ, each as sorted hosts and records.
+
+    Attributes:
+        missed: The plan changes them, and the engine would not make that change.
+        unplanned: The engine would create, replace or delete them, and the plan does not say so.
+        unchecked: The plan changes them, and the preview cannot tell.
+    """
+
+    missed: tuple[str, ...] = ()
+    unplanned: tuple[str, ...] = ()
+    unchecked: tuple[str, ...] = ()
+
+
+def compare(situation: Situation, preview: Preview, later: Collection[str]) -> Agreement:
+    """Compare a preview with a plan. A resource that would fail is not in the result.
+
+    Args:
+        situation: The plan and its changes.
+        preview: The engine's answer.
+        later: The hosts and records that a deployment changes only in a second pass.
+    """
+    changes, outcome = situation.changes, preview.outcome
+    failed = set(map(host_of, outcome.failed_urns))
+    planned = changes.names - failed
+    unchecked = planned & {*preview.skipped, *later, *situation.withheld}
+
+    wanted = {it.host for it in situation.plan.resources}
+    wanted.update(map(record_id, situation.plan.records))
+    deleted = _names(outcome, "delete")
+    missed = (planned & wanted) - _names(outcome, *_WRITING)
+    missed |= planned - wanted - deleted
+
+    # Other steps only bring the state up to date: an import, an update of a host that is as
+    # planned already, and the deletion of something that is gone.
+    live = {it.host for it in situation.snapshot.live}
+    live.update(map(record_id, situation.snapshot.records or ()))
+    unplanned = (_names(outcome, "create") - live) | (deleted & live)
+    unplanned |= _names(outcome, "create-replacement")
+    return Agreement(
+        tuple(sorted(missed - unchecked)),
+        tuple(sorted(unplanned - changes.names - failed)),
+        tuple(sorted(unchecked)),
+    )
+
+
+def _names(outcome: Outcome, *operations: str) -> set[str]:
+    urns = (urn for operation in operations for urn in outcome.steps.get(operation, ()))
+    return {host_of(urn) for urn in urns if not is_bookkeeping(urn)}

@@ -1,0 +1,46 @@
+"""Tests that a taint on a live host neither replaces it nor holds up its changes."""
+
+from dataclasses import replace
+
+import pytest
+
+from pic.core.errors import EngineError
+from pic.engine.drive.passes import declaring
+from pic.engine.drive.preview import preview
+from tests.support import driving
+from tests.support.deployed import A, B, make_live, make_situation, make_state, urn, wanted
+from tests.support.fakes import FakeEngine
+from tests.support.wording import says
+
+# Only A is live, so the engine can replace B.
+SITUATION = make_situation(
+    (make_live(wanted(A)),), (replace(wanted(A, sso=True), adopts=True), wanted(B))
+)
+STATE = replace(make_state(wanted(A), wanted(B)), tainted=frozenset({urn(A), urn(B)}))
+
+
+def test_pic_up_removes_the_taint_and_deploys(tmp_path):
+    engine, warnings = FakeEngine(tmp_path, {}, STATE), []
+
+    driving.up(engine, SITUATION, driving.ignore, warn=warnings.append)
+
+    assert engine.log[2] == ("untaint", urn(A))
+    assert engine.log[-2] == ("up", {A: "prod/pic-a", B: ""})
+    assert says(warnings, A)
+
+
+def test_a_preview_leaves_the_taint_and_skips_the_host(tmp_path):
+    engine = FakeEngine(tmp_path, {}, STATE)
+
+    assert preview(engine, driving.final(SITUATION, STATE)).skipped == {A}
+    assert engine.log == [("preview", {B: ""})]
+
+
+def test_a_program_declares_nothing_and_names_the_remedy(tmp_path):
+    engine = FakeEngine(tmp_path, {}, STATE)
+
+    with pytest.raises(EngineError) as raised:
+        declaring(driving.final(SITUATION, STATE)).run(engine.up)
+
+    assert says(raised.value, A, "pulumi state untaint")
+    assert engine.log == [("up", {})]
