@@ -4,7 +4,6 @@ CONTRIBUTING.md says what these tests need.
 """
 
 import json
-import secrets
 from collections.abc import Iterator
 from typing import Any
 
@@ -13,7 +12,16 @@ import pytest
 from dev.gateway_api.objects import gateway, listener, route
 from dev.pangolin_api.real import listing
 from pic.planning.sources.annotations import PREFIX
-from tests.engine.visited_site import Site, needs_proxy, open_site, variable
+from tests.engine.visited_site import (
+    Site,
+    by_hand,
+    catch_up,
+    gets,
+    needs_proxy,
+    open_site,
+    pic,
+    variable,
+)
 from tests.engine.visiting import LOGIN, NO_ROUTE, REFUSED, Member, echoing, unlocked
 from tests.support.facts import mentions
 from tests.support.waiting import until
@@ -33,45 +41,8 @@ def site(plane, tools, tmp_path) -> Iterator[Site]:
         yield site
 
 
-def pic(site: Site, code: int, *arguments: str) -> str:
-    """Run pic, expect an exit code, and return all that it printed."""
-    run = site.stage.pic(*arguments)
-    assert run.code == code, run.out + run.err
-    return run.out + run.err
-
-
-def gets(site: Site, **answers: str) -> None:
-    site.finds({(word, "/"): it for word, it in answers.items()})
-
-
 def resources(site: Site) -> list[dict[str, Any]]:
     return list(site.api("GET", listing(site.real.org, "resources"))["resources"])
-
-
-def by_hand(site: Site, word: str, service: str = "a", **fields: object) -> str:
-    """Make a host as the dashboard does, public unless the fields differ; return its path."""
-    domain = next(it for it in site.real.rows("domains") if it["baseDomain"] == site.domain)
-    body = {"name": "By hand", "http": True, "protocol": "tcp", "subdomain": word}
-    body["domainId"] = domain["domainId"]
-    path = f"/resource/{site.api('PUT', f'/org/{site.real.org}/resource', body)['resourceId']}"
-    site.api("POST", path, {"sso": False, **fields})
-    target = {"siteId": site.real.rows("sites")[0]["siteId"], "method": "http", "ip": "localhost"}
-    site.api("PUT", f"{path}/target", {**target, "port": site.port_of(service)})
-    return path
-
-
-def catch_up(site: Site) -> None:
-    """Wait until the proxy knows every write so far. Before that, an unchanged answer says nothing.
-
-    A new host shows that it has fetched its routes, and a change of that host shows that Pangolin's
-    cache of access has expired.
-    """
-    word = f"witness-{secrets.token_hex(4)}"
-    path = by_hand(site, word, sso=True)
-    gets(site, **{word: LOGIN})
-    site.api("POST", path, {"sso": False})
-    gets(site, **{word: "a /"})
-    site.api("DELETE", path)
 
 
 def with_password(site: Site, word: str, password: str) -> str:

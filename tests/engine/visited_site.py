@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import secrets
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
@@ -20,7 +21,7 @@ from dev.toolchain import Toolchain
 from pic.model.secrets import LABEL
 from pic.planning.sources.annotations import PREFIX
 from tests.engine.stage import PicRun, Stage, open_stage
-from tests.engine.visiting import PROXY, Proxy, backend
+from tests.engine.visiting import LOGIN, PROXY, Proxy, backend
 from tests.support.waiting import until
 
 needs_proxy = pytest.mark.skipif(
@@ -94,7 +95,7 @@ class Site:
         try:
             until(has_arrived, "the proxy serves what is asked for", 60, longest_pause=1)
         finally:
-            assert found == expected
+            assert found == expected, f"visitors found {found}"
 
     def api(self, method: str, path: str, body: object = None) -> Any:
         """Ask Pangolin, as someone does by hand."""
@@ -113,13 +114,13 @@ class Site:
 
 
 @contextmanager
-def open_site(plane: ControlPlane, tools: Toolchain, tmp_path: Path) -> Iterator[Site]:
+def open_site(plane: ControlPlane, tools: Toolchain, tmp_path: Path, **env: str) -> Iterator[Site]:
     real = Real.of(os.environ)
     assert real is not None
     real.claim()
     with ExitStack() as stack:
         stack.callback(real.clear)
-        stage = stack.enter_context(open_stage(plane, tools, PANGOLIN_API_KEY=real.key))
+        stage = stack.enter_context(open_stage(plane, tools, PANGOLIN_API_KEY=real.key, **env))
         stage.settings(
             targets=["pangolin-api"],
             pangolinUrl=real.url,
@@ -136,3 +137,40 @@ def open_site(plane: ControlPlane, tools: Toolchain, tmp_path: Path) -> Iterator
             stage.cluster.apply("Service", stage.name, name, spec)
         domain = next(it["baseDomain"] for it in real.rows("domains") if it["verified"])
         yield Site(stage, real, Proxy.of(), domain)
+
+
+def pic(site: Site, code: int, *arguments: str) -> str:
+    """Run pic, expect an exit code, and return all that it printed."""
+    run = site.stage.pic(*arguments)
+    assert run.code == code, run.out + run.err
+    return run.out + run.err
+
+
+def gets(site: Site, **answers: str) -> None:
+    site.finds({(word, "/"): it for word, it in answers.items()})
+
+
+def by_hand(site: Site, word: str, service: str = "a", **fields: object) -> str:
+    """Make a host as the dashboard does, public unless the fields differ; return its path."""
+    domain = next(it for it in site.real.rows("domains") if it["baseDomain"] == site.domain)
+    body = {"name": "By hand", "http": True, "protocol": "tcp", "subdomain": word}
+    body["domainId"] = domain["domainId"]
+    path = f"/resource/{site.api('PUT', f'/org/{site.real.org}/resource', body)['resourceId']}"
+    site.api("POST", path, {"sso": False, **fields})
+    target = {"siteId": site.real.rows("sites")[0]["siteId"], "method": "http", "ip": "localhost"}
+    site.api("PUT", f"{path}/target", {**target, "port": site.port_of(service)})
+    return path
+
+
+def catch_up(site: Site) -> None:
+    """Wait until the proxy knows every write so far. Before that, an unchanged answer says nothing.
+
+    A new host shows that it has fetched its routes, and a change of that host shows that Pangolin's
+    cache of access has expired.
+    """
+    word = f"witness-{secrets.token_hex(4)}"
+    path = by_hand(site, word, sso=True)
+    gets(site, **{word: LOGIN})
+    site.api("POST", path, {"sso": False})
+    gets(site, **{word: "a /"})
+    site.api("DELETE", path)
