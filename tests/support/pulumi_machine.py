@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from pic.engine.drive.engine import NO_STACK
+from pic.engine.drive.stack import NO_STACK
 
 
 def script(path: Path, text: str) -> Path:
