@@ -63,7 +63,10 @@ class Passes:
         if untaken := kept_resources.untaken(self.situation, state):
             self.engine.forget(untaken)
             state = self.engine.state()
-        yield self._refresh(repair.stale_before_deployment(self.situation, state))
+        yield (refreshed := self._refresh(repair.stale_before_deployment(self.situation, state)))
+        # The register comes before every host, so its failure ends the run.
+        if refreshed.is_unregistered:
+            return
         self._preview_first(outputs)
         yield (adopted := self._adopt(state))
         if adopted.is_unregistered:

@@ -15,6 +15,7 @@ from pic.engine.drive.engine import engine_for
 from pic.engine.drive.preview import preview
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.engine.prepare import repair
+from pic.model.names import BUCKET_TYPE
 from pic.model.plan import LiveResource
 from pic.run import fingerprint
 from pic.settings.parse import Settings
@@ -138,6 +139,17 @@ def test_a_failed_refresh_stops_no_other_host(tmp_path, written, failed):
 
     assert [it.host for it in result.failures] == failed
     assert engine.log[2:] == [("refresh", urn(A)), ("up", {A: "", B: ""}), "done"]
+
+
+@pytest.mark.parametrize("passes", [["refresh"], ["refresh", "up"]], ids=["refresh", "import"])
+def test_a_failure_of_the_register_in_an_early_pass_ends_the_run(tmp_path, passes):
+    situation = make_situation((edited(A), make_live(wanted(B))), (wanted(A),))
+    failed = Outcome(failed_urns=[f"urn:pulumi:prod::pic::{BUCKET_TYPE}::register-0"])
+    outcomes = [Outcome()] * (len(passes) - 1) + [failed]
+    engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)), *outcomes)
+
+    assert driving.up(engine, situation, ignore).outcome.is_unregistered
+    assert [it[0] for it in engine.log if isinstance(it, tuple)] == passes
 
 
 class HookRecorder(FakeEngine):
