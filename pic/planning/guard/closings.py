@@ -113,11 +113,11 @@ class _Owners:
         return [self._gateways[name] for name in named if name in self._gateways]
 
     def _unrecorded_gateways(self, host: Host) -> Iterator[str]:
-        """Yield the Gateways of a host that has been kept since before pic recorded them."""
+        """Yield the Gateways of a host for which the register names none."""
         for owner in host.live.sources if host.live else ():
             if owner.kind == names.GATEWAY:
                 yield str(owner.about)
-        for source in self._origins(host):
+        for source in self.sources(host):
             for parent in source.route.parents if source.route else ():
                 name = f"{parent.namespace}/{parent.name}"
                 is_listed = any(fnmatchcase(name, it.gateway) for it in self._settings.gateways)
