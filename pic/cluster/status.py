@@ -10,7 +10,8 @@ from pic.cluster.readiness import ReadyState
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, string_map, text
 from pic.core.text import blanked, table
-from pic.model.plan import LiveResource
+from pic.model.plan import LiveResource, Plan
+from pic.model.policy import AccessLevel
 from pic.model.ports import HostOrPort
 from pic.planning.ownership.memory import OwnerKind, Ownership
 from pic.planning.sources.paths import served_path
@@ -110,6 +111,24 @@ def with_failures(report: StatusReport, failed: Mapping[str, str]) -> StatusRepo
         else row
         for row in report.rows
     )
+
+
+def with_missing_protection(report: StatusReport, plan: Plan) -> StatusReport:
+    """Return a report in which a host is in error if its object lacks a planned block or login."""
+    planned = {resource.host: resource.spec.policy.label for resource in plan.resources}
+    return sort_rows(_compared(row, planned.get(row.host)) for row in report.rows)
+
+
+def _compared(row: StatusRow, planned: str | None) -> StatusRow:
+    if planned == AccessLevel.BLOCKED and row.access in (AccessLevel.PUBLIC, AccessLevel.LOGIN):
+        missing = "block"
+    elif planned == AccessLevel.LOGIN and row.access == AccessLevel.PUBLIC:
+        missing = "login"
+    else:
+        return row
+    problem = f"it lacks the {missing} that its annotations ask for. Run pic up"
+    message = "; ".join(filter(None, (problem, row.message)))
+    return replace(row, readiness=ReadyState.ERROR, message=message)
 
 
 def select_rows(report: StatusReport, keys: Iterable[tuple[str, str]]) -> StatusReport:
