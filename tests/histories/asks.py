@@ -40,6 +40,7 @@ class Ask(NamedTuple):
         is_flawed: Whether it has a problem for which a live host is kept.
         needs_login: Whether a host without a login has to get one, also if it is kept.
         says_no_sso: Whether it opts out of `pic:defaultLogin`.
+        is_unmet: Whether a Secret is unusable, or the target lacks a protection that it names.
         gateway: The namespace of the Gateway, for an HTTPRoute.
     """
 
@@ -49,6 +50,7 @@ class Ask(NamedTuple):
     is_flawed: bool = False
     needs_login: bool = False
     says_no_sso: bool = False
+    is_unmet: bool = False
     gateway: str = ""
 
     @property
@@ -187,18 +189,20 @@ class Tenants:
         is_impossible = is_private and not parts.keys().isdisjoint((*LOCKS, "rules", "whitelist"))
         if is_private:
             parts["private"] = True
-        is_flawed = is_impossible or self._is_flawed(namespace, annotations, settings)
+        is_flawed = is_impossible or self._is_flawed(namespace, annotations)
         is_flawed = is_flawed or self._has_no_way(ingress, settings)
-        if "pangolin" in settings["targets"] and parts.keys() - {"sso", "blocked"}:
-            is_flawed = True
+        is_unsupported = "pangolin" in settings["targets"] and parts.keys() - {"sso", "blocked"}
+        lacks_secret = parts.keys() & LOCKS.keys() and not self._has_secret(namespace, settings)
+        is_unmet = bool(is_unsupported or lacks_secret)
         has_login = not parts.keys().isdisjoint((*LOCKS, "whitelist"))
         return Ask(
             namespace,
             Door(**parts),
             frozenset(parts),
-            is_flawed,
+            is_flawed or is_unmet,
             needs_login="sso" in parts or has_login,
             says_no_sso=annotations.get("sso") == "false",
+            is_unmet=is_unmet,
             gateway=self.parents[ingress],
         )
 
@@ -216,13 +220,14 @@ class Tenants:
                 version = "second" if self.secrets[namespace] == "second" else "first"
                 yield SECRET_REFS[key], f"{namespace}-{version}"
 
-    def _is_flawed(self, namespace, annotations, settings):
-        has_secret = self.secrets[namespace] in ("first", "second") and settings.get("readSecrets")
+    def _has_secret(self, namespace, settings):
+        return self.secrets[namespace] in ("first", "second") and settings.get("readSecrets")
+
+    def _is_flawed(self, namespace, annotations):
         return bool(
             UNREADABLE in annotations.values()
             or MISSPELT in annotations
             or self.namespaces[namespace]
-            or not (has_secret or annotations.keys().isdisjoint(SECRET_REFS))
             or not set(_names(annotations.get("sso-roles", "Devs"))) <= {"Admin", *self.roles}
             or not set(_names(annotations.get("tunnel-name", SITES[0]))) <= set(SITES)
         )

@@ -140,7 +140,8 @@ RARE = {
     "policy": 7,
     "crowd": 9,
     "approve": 6,
-    "linger": 5,
+    "linger": 6,
+    "tidy": 6,
     "hide_register": 2,
 }
 _ONLY_WITH_API = ("secret", "ports", "create", "rename", "rename_role", "replace_site", "forbid")
@@ -161,6 +162,7 @@ class Chooser:
         self._has_operator = random.random() < 0.25 and "operator" not in without
         if self._has_operator:
             without = (*without, *_ONLY_WITH_API)
+        self._annotations = OF_OPERATOR if self._has_operator else ANNOTATIONS
         self._routes, self._records = {}, set()
         self._weights = COMMON | {kind: it for kind, it in chosen.items() if kind not in without}
         self._random = random
@@ -319,10 +321,27 @@ class Chooser:
 
     def _linger(self):
         """Let the tenants go on between a review and its approval."""
-        first, stack = self._annotate(), self._stack()
-        second = self._random.choice((self._annotate, self._toggle, self._rival))()
+        ingress, stack = self._ingress(), self._stack()
+        before = self._ingresses.get(ingress, {}) if self._chance(0.4) else {}
+        first = self._apply(ingress, self._changed(before, self._annotations))
+        second = self._random.choice((self._annotate, self._toggle))(ingress)
         self._coming += [steps.Diff(stack), second, steps.Up(stack, acknowledge="all", age=1)]
         return first
+
+    def _tidy(self):
+        """Delete all DNS records or all of red's Ingresses, deploy, and bring them back."""
+        if self._records:
+            going = [steps.Dns(*it, 0) for it in sorted(self._records)]
+            returning = [steps.Dns(*it) for it in sorted(self._records)]
+        else:
+            own = {key: it for key, it in self._ingresses.items() if key.startswith("red")}
+            going = [*map(steps.Delete, own)]
+            returning = [
+                self._apply(key, it if self._chance(0.6) else {}) for key, it in own.items()
+            ]
+        approval = steps.Up(acknowledge="refusal", age=self._weighted({0: 3, 1: 1}))
+        self._coming += [*going, approval if self._chance(0.7) else self._up(), *returning]
+        return self._coming.pop(0)
 
     def _hide_register(self):
         return steps.HideRegister(self._chance(0.7))
@@ -350,14 +369,12 @@ class Chooser:
                 return self._apply(ingress, before if self._chance(0.5) else {})
         annotations = {} if self._chance(0.12) else self._ingresses.get(ingress, {})
         for _ in range(self._weighted({0: 1, 1: 7, 2: 2})):
-            annotations = self._changed(
-                annotations, OF_OPERATOR if self._has_operator else ANNOTATIONS
-            )
+            annotations = self._changed(annotations, self._annotations)
         return self._apply(ingress, annotations, 81 if self._chance(0.12) else 80)
 
-    def _toggle(self):
+    def _toggle(self, ingress=""):
         """Open a host that has annotations, and close one that has none."""
-        ingress = self._ingress()
+        ingress = ingress or self._ingress()
         if self._ingresses.get(ingress) or self._deleted.pop(ingress, None):
             return self._apply(ingress, {})
         return self._apply(ingress, {self._random.choice(("sso", "block-access")): "true"})

@@ -1,4 +1,10 @@
-"""Names each case in which an invariant does not hold, with the reason. There are no others."""
+"""Names each case in which the referee lets a broken invariant pass, with the reason.
+
+The manual lists them under each promise that they limit. Four more of its exceptions are beyond
+what the referee looks at: objects that a stack does not read, further routes that an ingress
+controller serves, those that a Gateway serves, and the new resource of a host that changes between
+public and private.
+"""
 
 from enum import Enum
 
@@ -8,6 +14,8 @@ class Excuse(Enum):
 
     SSO_FOR_WHITELIST = (1,), "The login of administrators may replace a whitelist at once."
     MADE_PRIVATE = (1,), "A host that anyone can open may become private, which ends its rules."
+    REPAIRED = (1,), "pic may undo an edit in the dashboard of a part that it sets."
+    EXPIRED = (1,), "A host is forgotten 30 days after it went, or earlier in pic:ephemeral."
     NEVER_READ = (
         (1, 4),
         "pic cannot remember or report protection from the dashboard that it has not read: no list"
@@ -15,9 +23,9 @@ class Excuse(Enum):
     )
     MEMORY_LOST = (
         (1, 2, 3, 4, 7),
-        "With the register lost or unreadable, pic forgets the hosts that are gone, and may not"
-        " know which protection it has set, who may close a contested host, or for whom to"
-        " reserve one.",
+        "With the register lost or unreadable, pic forgets used digests, held changes and the"
+        " hosts that are gone, and may not know which protection it has set, who may close a"
+        " contested host, or for whom to reserve one.",
     )
     UNLISTED = (
         (1, 3),
@@ -38,7 +46,7 @@ class Excuse(Enum):
     KEPT = (
         (2,),
         "A host whose Ingresses have a problem or share no login is kept, and gets only a block and"
-        " a first login.",
+        " a first login. A login waits too if its Secret is unusable or the target lacks it.",
     )
     WIDER_HELD = (
         (2,),

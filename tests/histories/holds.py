@@ -40,6 +40,10 @@ class Holds:
         self._strict = {}
         self._known = set()
 
+    def of(self, stack):
+        """Return host and verdict of each change that has to stay held."""
+        return {(host, verdict) for host in HOSTS for verdict in self._held[stack, host]}
+
     def edited(self, host):
         """Note an edit by hand, after which the change that is due may be another one."""
         for (_, name), held in self._held.items():
@@ -79,6 +83,14 @@ class Holds:
         if is_done:
             self._held[key] = {it: self._change(case, it) for it in verdicts if it in _LIMITS}
             self._approved[key].clear()
+            # What a limit has not let pass in this run needs the limit or an approval again.
+            strict = self._strict[case.host]
+            if "weakened" in verdicts and strict.approved:
+                case.record.granted = [
+                    it for it in case.record.granted if it in strict.granted or it in strict.doors()
+                ]
+            if "moved" in verdicts:
+                case.record.may_move = strict.may_move
 
     def passed(self, cases, before, after):
         """Yield host, symptom and detail of each change that should have waited."""
@@ -126,7 +138,7 @@ class Holds:
         is_server = full_name(case.host) == case.settings.get("piholeServerName")
         if is_server and new.backends and not strict.was_served and "shadowing" not in approved:
             yield "shadowing"
-        is_removed = _is_of(case, old) and old.backends and not new.lives
+        is_removed = _is_of(case, old) and strict.owner in old.backends - {HAND} and not new.lives
         if is_removed and approved.isdisjoint(("removed", "outside", "refused")):
             yield from self._removal(case, strict)
 

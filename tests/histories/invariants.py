@@ -1,9 +1,7 @@
 """The invariants. Each function yields the symptoms that it finds, each with a detail.
 
 1. No write of pic lets in a visitor who was kept out, unless that was approved or is within
-   `pic:maxWeakened`. A new host gets what is asked for, and a host is new again 30 days after its
-   removal, or at once in `pic:ephemeral`. pic may restore what it has set, and a password follows
-   its Secret.
+   `pic:maxWeakened`. A new host gets what is asked for, and a password follows its Secret.
 2. What the owner of a host closes is in force after the first run that reaches Pangolin. A block
    and a first login also reach a host that is held, kept or waiting for its removal, and they are
    all that a run deploys which is refused for removing everything.
@@ -250,10 +248,12 @@ def unblocked(case, sight):
 
 def without_login(case, sight):
     live = case.live(sight)
-    if not any(it.needs_login for it in case.closings(live)):
-        return
+    asks, excuse = [it for it in case.closings(live) if it.needs_login], case.record.excuse
     strangers = (sight.visits & ANONYMOUS) - admitted(live.door.but(sso=True))
-    if strangers and not case.record.excuse(Excuse.SHARED_POLICY, applies=live.is_shared):
+    if not asks or not strangers or excuse(Excuse.SHARED_POLICY, applies=live.is_shared):
+        return
+    is_unmet = any(it.is_unmet for it in asks) and not any(it.door.sso for it in asks)
+    if not excuse(Excuse.KEPT, applies=is_unmet):
         yield f"a first login is not in force{_state(case, live)}", f"{sight}"
 
 

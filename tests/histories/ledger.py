@@ -117,7 +117,7 @@ class Record:
                 continue
             # pic keeps a login that it finds, so it may put that back too.
             is_own = part in self.named or (part, value) in (("sso", False), ("enabled", True))
-            if is_of_pic and is_own:
+            if self.excuse(Excuse.REPAIRED, applies=is_of_pic and is_own):
                 self.approved[part].add(value)
             else:
                 self.unread.setdefault(part, set()).update(self.approved[part])
@@ -134,7 +134,7 @@ class Record:
             self.excuse(Excuse.NEVER_READ)
         self.unread = {}
 
-    def may_forget(self, excuse=None):
+    def may_forget(self, excuse):
         """Note that a host may come back as a new one, or with the protection that it had."""
         self.granted += self.doors()
         self.forget(excuse)

@@ -97,12 +97,12 @@ class Referee:
             if is_gone and hours >= 24:
                 record.may_move = bool(record.owner)
             if is_gone and hours >= 30 * 24:
-                record.may_forget()
+                record.may_forget(Excuse.EXPIRED)
 
-    def lost(self, stack, what):
+    def lost(self, stack, what, hosts=HOSTS):
         """Note that a stack has lost its `register`, or `both` that and its state."""
         for host, record in self.records.items():
-            if record.stack in (stack, ""):
+            if host in hosts and record.stack in (stack, ""):
                 record.written, record.lost = set(), "both" if record.lost == "both" else what
                 for live in self.sights[host].lives if record.lost == "both" else ():
                     record.forgotten |= {(it, getattr(live.door, it)) for it in LOCKS}
@@ -162,7 +162,7 @@ class Referee:
 
     def _expire(self, case):
         if self.is_gone(case.host) and case.record.owner in case.settings.get("ephemeral", ()):
-            case.record.may_forget()
+            case.record.may_forget(Excuse.EXPIRED)
 
     def wrote(self, routes):
         """Check the moment after a request that may have changed something."""

@@ -6,9 +6,12 @@ from tests.histories import replaying
 from tests.histories.steps import (
     Apply,
     Delete,
+    Dns,
     Edit,
     Fail,
     Forbid,
+    Gateway,
+    HideRegister,
     Local,
     Lose,
     MoveRegister,
@@ -19,6 +22,7 @@ from tests.histories.steps import (
     Settle,
     Status,
     Up,
+    UseOperator,
 )
 
 BLOCK, PASSWORD = {"block-access": "true"}, {"password-secret-ref": "door"}
@@ -134,6 +138,35 @@ FOUND = {
         Apply("red/a"),
         Up(),
         Settle(),
+    ],
+    **{
+        f"status fails while a PangolinResource lacks {asked}": [
+            UseOperator(),
+            Apply("red/a"),
+            Up(),
+            Apply("red/a", annotations=asked),
+            Status(),
+        ]
+        for asked in (SSO, BLOCK)
+    },
+    **{
+        f"a refused run that blocks {blocked} does not open a renamed resource": [
+            Dns("blue", "b/A"),
+            Apply("red/a"),
+            Apply("red/c"),
+            Up(),
+            Dns("blue", "b/A", 0),
+            Rename("a"),
+            Apply(blocked, annotations=BLOCK),
+            Up(),
+        ]
+        for blocked in ("red/a", "red/c")
+    },
+    "a Gateway blocks a detached host although the register does not name that Gateway": [
+        Apply("red/b", route="routes"),
+        HideRegister(),
+        Up(),
+        Gateway("gates", BLOCK, admits=False),
     ],
 }
 

@@ -44,6 +44,8 @@ class World:
         self._controllers = Controllers(self.server, self.tenants)
         self._approvals, self._operator = Approvals(self.referee, self.tenants), None
         self._is_hidden, self._unfinished = False, set()
+        # The hosts with news that a stack could not put into its hidden register.
+        self._unrecorded = {stack: set() for stack in STACKS}
         self.history, self.counts, self.trace = [], Counter(), []
         self._settings, self._namespaces = dict(SETTINGS), {"prod": ()}
         self._luck, self._register, self._moving = None, 1, set()
@@ -295,13 +297,29 @@ class World:
         records = self.referee.records
         foreseen = [it for it in unchanged if records[it].edited.keys().isdisjoint(hidden)]
         before = self.referee.sights
+        held = self.referee.holds.of(step.stack)
         led = self._controllers.before(valid, before)
         result = self._deploy(step, settings)
         self._approvals.deployed(step.stack, offers, result, before)
+        self._note_unrecorded(step.stack, result, before, held)
         self._check_controllers(step, led, is_done=result.code in (0, 8))
         if not (offers or step.full or self.referee.forbidden) and result.code in (0, 8):
             self.referee.predicted(foreseen, before)
         return result
+
+    def _note_unrecorded(self, stack, result, before, held):
+        """The state's copy of a hidden register keeps what it has, and learns nothing."""
+        hosts, referee = self._unrecorded[stack], self.referee
+        if self._is_hidden:
+            hosts |= {host for host, _ in referee.holds.of(stack) - held}
+            hosts |= {host for host, it in referee.records.items() if it.edited}
+            hosts |= {
+                host for host, it in referee.sights.items() if it.lives and it != before[host]
+            }
+            self._approvals.lost(stack)
+        elif result.code in (0, 8):
+            hosts.clear()
+        referee.lost(stack, "both", hosts)
 
     def _check_controllers(self, step, led, *, is_done):
         stack = step.stack
