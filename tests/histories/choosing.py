@@ -270,6 +270,8 @@ class Chooser:
         return self._apply(ingress, self._ingresses.get(ingress, {}))
 
     def _dns(self):
+        if self._chance(0.3):
+            return self._tidy()
         # `d` is also the name of the Pi-hole.
         return self._annotate("red/d") if self._chance(0.15) else self._record()
 
@@ -323,21 +325,25 @@ class Chooser:
         """Let the tenants go on between a review and its approval."""
         ingress, stack = self._ingress(), self._stack()
         before = self._ingresses.get(ingress, {}) if self._chance(0.4) else {}
-        first = self._apply(ingress, self._changed(before, self._annotations))
+        # With these, there are degrees between a protection and none.
+        graded = {key: ANNOTATIONS[key] for key in ("rules", "sso-roles", "whitelist-emails")}
+        first = self._apply(
+            ingress, self._changed(before, OF_OPERATOR if self._has_operator else graded)
+        )
         second = self._random.choice((self._annotate, self._toggle))(ingress)
         self._coming += [steps.Diff(stack), second, steps.Up(stack, acknowledge="all", age=1)]
         return first
 
     def _tidy(self):
         """Delete all DNS records or all of red's Ingresses, deploy, and bring them back."""
-        if self._records:
+        if self._records and self._chance(0.6):
             going = [steps.Dns(*it, 0) for it in sorted(self._records)]
             returning = [steps.Dns(*it) for it in sorted(self._records)]
         else:
             own = {key: it for key, it in self._ingresses.items() if key.startswith("red")}
             going = [*map(steps.Delete, own)]
             returning = [
-                self._apply(key, it if self._chance(0.6) else {}) for key, it in own.items()
+                self._apply(key, it if self._chance(0.4) else {}) for key, it in own.items()
             ]
         approval = steps.Up(acknowledge="refusal", age=self._weighted({0: 3, 1: 1}))
         self._coming += [*going, approval if self._chance(0.7) else self._up(), *returning]

@@ -10,7 +10,7 @@ from tests.histories.exceptions import Excuse
 from tests.histories.holds import Holds
 from tests.histories.invariants import Case, Sight, Violation
 from tests.histories.ledger import LISTED, Record
-from tests.histories.steps import HOSTS, PORTS, full_name
+from tests.histories.steps import HOSTS, PORTS, RECORDS, full_name
 
 # Without these, pic cannot know that a host is its own, or cannot send a block.
 _BASIC = ("listResources", "listSites", "listOrgDomains", "updateResource")
@@ -135,6 +135,9 @@ class Referee:
             record = case.record
             record.named.update(*(it.touched for it in case.wishes))
             record.may_move |= _is_free(case)
+            # Unlike a backend, the address of a DNS record does not tell pic whose it is.
+            is_unowned = host in RECORDS and record.lost == "both"
+            record.may_move |= self._excuse(Excuse.MEMORY_LOST, applies=is_unowned)
             if host == taken and case.asks and record.owner == HAND:
                 self._made -= {it.key for it in self.sights[host].lives if not it.door.private}
                 record.may_move = True

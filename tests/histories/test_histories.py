@@ -8,12 +8,21 @@ from pic.model.notices import Verdict
 from pic.planning.guard.judge import _Guard
 from tests.histories import machine, replaying
 
-SAMPLE, SEED = 24, 1
-# Where to begin in the sample for each verdict. A number that is out of date only costs time.
-FIRST = {"weakened": 3, "moved": 2, "shared": 2, "removed": 5, "outside": 22}
+SEED = 1
+# A history in which each verdict matters. After a change to `choosing`, it may be another.
+WITNESSES = {
+    "weakened": 2,
+    "moved": 13,
+    "removed": 4,
+    "outside": 40,
+    "retargeted": 8,
+    "shadowing": 9,
+    "shared": 0,
+}
+SAMPLE = sorted({*range(20), *WITNESSES.values()})
 
 
-@pytest.mark.parametrize("number", range(SAMPLE))
+@pytest.mark.parametrize("number", SAMPLE)
 def test_a_history_of_the_sample_breaks_no_invariant(number):
     tally = machine.run(SEED, number)
     shown = [f"# {kind}\n{replaying.as_text(it[0])}" for kind, it in tally.found.items()]
@@ -29,6 +38,5 @@ def test_the_sample_notices_a_guard_that_lacks_a_verdict(verdict, monkeypatch):
         return replace(decision, waiting=[it for it in decision.waiting if it.verdict != verdict])
 
     monkeypatch.setattr(_Guard, "decide", without_verdict)
-    first = FIRST.get(verdict, 0)
 
-    assert machine.search(SEED, [*range(first, SAMPLE), *range(first)]).found
+    assert machine.search(SEED, [WITNESSES[verdict], *SAMPLE]).found
