@@ -57,7 +57,7 @@ class FinalPlan(Situation):
 
     @classmethod
     def of(cls, situation: Situation, state: StackState | None) -> "FinalPlan":
-        """Take a situation as it is. Besides `finalize`, only a destroy does that."""
+        """Take a situation as it is: for a destroy, or the preview of a refused run."""
         values = {it.name: getattr(situation, it.name) for it in fields(Situation)}
         return cls(**values, state=state or StackState(), has_state=state is not None)
 
