@@ -8,6 +8,7 @@ from pic.planning.guard import closings
 from pic.planning.guard.holding import Draft, Hold, as_it_is
 from pic.planning.guard.subjects import Host, Hosts
 from pic.planning.ownership import departures
+from pic.planning.ownership.inventory import live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.trail import Trail
 
@@ -20,8 +21,10 @@ def restrict(draft: Draft, request: PlanRequest, hosts: Hosts, trail: Trail) -> 
         if host is None:
             draft.put(name, Hold(None))
             draft.untouched.add(name)
-        elif (host.namespace, name) in trail.closed_ports:
-            draft.put(name, Hold(None))  # Pangolin has no block for a port
+        elif host.live and (host.namespace, name) in trail.closed_ports:
+            # Pangolin has no block for a port, and a refused run deletes nothing.
+            port = live_form(host.live)
+            draft.put(name, Hold(replace(port, spec=replace(port.spec, enabled=False))))
         elif name in changing:
             draft.put(name, _kept(host, draft))
             if host.live and host.live.renamed and name in draft.resources:
