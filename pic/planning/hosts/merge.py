@@ -202,7 +202,8 @@ class Merger:
                 # Its members were to pass by their clients, and not from the internet.
                 http = replace(http, sso=bool(spec.http.sso))
         is_open = not has_login and declared(spec.access, sso=False, blocked=False).level is _PUBLIC
-        if is_open and self.schema.protection and any(it.options.unclear for it in contest.claims):
+        wants_login = any(it.options.unclear or it.options.sso for it in contest.claims)
+        if is_open and self.schema.protection and wants_login:
             # pic cannot tell who is meant to pass, only that it is not everyone.
             http = replace(http, sso=True)
         spec = replace(spec, http=http)
