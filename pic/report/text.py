@@ -31,7 +31,7 @@ MAX_FIELDS = 6
 # The engine shows each notice as a warning of its own, so its log has so many of them at most.
 SHOWN_NOTICES = 50
 STILL_SERVED = "Pangolin may still serve the removed hosts"
-HELD, REFUSED = "Held: needs your approval", "Refused: nothing is deployed"
+HELD, REFUSED = "Held: needs your approval", "Refused: this plan cannot be deployed"
 WARNINGS, CHANGES, NOTES = "Warnings", "Changes", "Notes"
 
 _FIRST = "  the first: "

@@ -83,6 +83,7 @@ class Lookup:
         held: The held changes of each host.
         removed: The live object of ours that is removed, by host.
         changing: The live object that is changed, moved or removed, by host.
+        lives: The live objects, by namespace and name.
         failures: Why the last change of a host, or of one of its records, failed.
         changes: What a deployment does to the object of a host.
         notices: The notices about each host.
@@ -105,6 +106,7 @@ class Lookup:
             **{it.resource.host: it.live for it in changes.moved},
             **self.removed,
         }
+        self.lives: Mapping[Key, LiveResource] = {it.key: it for it in snapshot.live}
         self.failures = {name.partition("/")[0]: why for name, why in changes.failed.items()}
         self.changes: Mapping[str, Change] = dict(_changes(changes))
         self.notices = _grouped(
@@ -305,10 +307,14 @@ class Explainer:
         if removed and not first:
             stop = Stop("", self.plan.departures.get(removed.key, ""))
         live = lookup.changing.get(host) or (contest.live if contest else None)
+        ending = first.ending if first else (Ending.HELD if held else None)
+        if resource and resource.held:
+            # The guard keeps it live, although no source may count for it any more.
+            live, ending = live or lookup.lives.get(resource.key), Ending.HELD
         entrances = self.snapshot.published.entrances if self.snapshot.published else ()
         return Explanation(
             host,
-            first.ending if first else (Ending.HELD if held else None),
+            ending,
             stop,
             claimants,
             tuple(self._facts(host, resource)),

@@ -8,6 +8,7 @@ from dev.gateway_api.objects import HOST, gateway, parent, route
 from tests.support.controllers import stack_with_traefik
 from tests.support.routes import THROUGH, World, annotated, with_metadata
 from tests.support.tenants import cluster, deployed, ingress, plan, settled
+from tests.support.wording import says
 
 A, B = "a.example.com", "b.example.com"
 OTHER = ingress(B, name="other")
@@ -70,6 +71,20 @@ def test_an_ingress_that_has_lost_its_class_gives_its_host_the_login_that_it_nam
 
         stack.exposed(**asked)
         assert stack.held() == {}
+
+
+def test_the_reports_show_such_a_host_as_live_and_its_block_as_missing():
+    with stack_with_traefik() as stack:
+        stack.exposed()
+        stack.exposed("red/other", B)
+        stack.up()
+        stack.settings |= NO_REMOVALS | {"hostPolicy": {"red": [B]}}
+        digests = {"[0-9a-f]{16}": "DIGEST"}
+        assert says(stack.pic("explain", A).out, "exists in Pangolin", varying=digests)
+
+        stack.exposed(block_access="true")
+
+        assert (stack.pic("status").code, stack.up(), stack.route()[0]) == (6, 8, "blocked")
 
 
 @each_lead
