@@ -1,7 +1,7 @@
-"""Runs the command line of pic in this process. No other module of this folder imports pic.
+"""Runs the command line of pic in this process.
 
-Only the engine, the sending of a request and the threads are replaced. The provider is the one
-that the plugin serves.
+Only the engine, the sending of a request and the threads are replaced. The providers are those
+that the plugins serve.
 """
 
 import contextlib

@@ -6,7 +6,7 @@ import traceback
 from collections import Counter
 
 from dev.pangolin_api.store import ACTIONS
-from tests.histories import dashboard, objects, steps
+from tests.histories import dashboard, steps
 from tests.histories.approvals import Approvals
 from tests.histories.asks import Tenants
 from tests.histories.controllers import Controllers
@@ -15,6 +15,7 @@ from tests.histories.luck import Luck
 from tests.histories.manifests import Manifests
 from tests.histories.pangolin_resources import PangolinResources
 from tests.histories.referee import Referee
+from tests.histories.registers import Registers
 from tests.histories.site import PIHOLE_URL, Result
 from tests.histories.steps import HOSTS, NAMESPACES, PLATFORM, PORTS, STACKS, full_name
 
@@ -43,16 +44,11 @@ class World:
         self.referee = Referee(self.server, self.tenants)
         self._controllers = Controllers(self.server, self.tenants)
         self._approvals, self._operator = Approvals(self.referee, self.tenants), None
-        self._is_hidden, self._unfinished = False, set()
-        # The hosts with news that a stack could not put into its hidden register.
-        self._unrecorded = {stack: set() for stack in STACKS}
+        self._registers = Registers(site, self.referee, self._approvals)
         self.history, self.counts, self.trace = [], Counter(), []
         self._settings, self._namespaces = dict(SETTINGS), {"prod": ()}
-        self._luck, self._register, self._moving = None, 1, set()
-        # Where the register of each stack was after its last complete run, and who has no state.
-        self._registers, self._stateless = {}, set(STACKS)
+        self._luck = None
         self.server.watch, site.note = self._watch, lambda line: self.trace.append(f"    {line}")
-        site.put("Namespace", "", site.namespace("pic-1"), objects.namespace())
         site.wrote = lambda: self.referee.wrote(self.server.routes)
         self._manifests = Manifests(site, self.tenants)
 
@@ -139,25 +135,10 @@ class World:
         self.referee.forbidden = step.action
 
     def _lose(self, step):
-        if step.what != "register":
-            self.site.lose_state(step.stack)
-            self._stateless.add(step.stack)
-        if step.what != "state":
-            for number in range(1, self._register + 1):
-                self.site.lose_register(step.stack, self.site.namespace(f"pic-{number}"))
-        records = self.referee.records.values()
-        is_lost = step.what != "state" or any(it.lost for it in records if it.stack == step.stack)
-        # Only the state knows where the register was before it moved.
-        if is_lost or self._registers.get(step.stack, self._register) != self._register:
-            self._forget(step.stack, "both" if step.stack in self._stateless else "register")
+        self._registers.lose(step.stack, step.what)
 
     def _hide_register(self, step):
-        self._is_hidden = step.is_hidden
-        self.site.cluster.unlisted = {"ConfigMap"} if step.is_hidden else set()
-
-    def _forget(self, stack, what):
-        self.referee.lost(stack, what)
-        self._approvals.lost(stack)
+        self._registers.hide(is_hidden=step.is_hidden)
 
     # The platform team
 
@@ -177,11 +158,7 @@ class World:
         self._namespaces = {"prod": step.prod} | ({"edge": step.edge} if step.edge else {})
 
     def _move_register(self, _):
-        self._register += 1
-        name = self.site.namespace(f"pic-{self._register}")
-        self.site.put("Namespace", "", name, objects.namespace())
-        for stack in sorted((self._stateless | self._moving) & self._registers.keys()):
-            self._forget(stack, "both")
+        self._registers.move()
 
     def _pause(self, step):
         self.site.pause(hours=step.hours)
@@ -200,7 +177,7 @@ class World:
             settings = settings | {key: {name(k): list(it) for k, it in settings[key].items()}}
         for key in settings.keys() & {"namespaces", "ephemeral"}:
             settings = settings | {key: [name(it) for it in settings[key]]}
-        own = {"stackId": STACKS[stack], "registerNamespace": name(f"pic-{self._register}")}
+        own = {"stackId": STACKS[stack], "registerNamespace": self._registers.namespace}
         return {key: it for key, it in (settings | own).items() if it != []}
 
     def _run(self, verb, *arguments, **keywords):
@@ -223,12 +200,8 @@ class World:
             key: document.get(key) for key in (*_CHANGES, "held", "refusal", "resources", "records")
         }
         self.trace += [f"  | {key}: {json.dumps(it)}" for key, it in shown.items() if it]
-        self._approvals.read(stack, document, is_informed=self._sees_register(stack))
+        self._approvals.read(stack, document, is_informed=self._registers.is_seen(stack))
         return result.with_report(document), document
-
-    def _sees_register(self, stack):
-        """Only the state says where the register was, and a review does not read it."""
-        return not self._is_hidden and self._registers.get(stack, self._register) == self._register
 
     def _approve(self, step):
         if step.stack not in self._namespaces:
@@ -250,7 +223,7 @@ class World:
     def _status(self, step):
         if step.stack in self._namespaces:
             result, document = self._json("status", step.stack, self._begin(step.stack))
-            if not self._is_hidden:
+            if not self._registers.is_hidden:
                 rows = {it["host"]: it for it in document.get("resources", ())}
                 self.referee.shown(rows, result.code)
 
@@ -265,7 +238,7 @@ class World:
             return document, ()
         changed = {it.get("host") or it.get("spec", {}).get("name") for it in _changes(document)}
         unchanged = [host for host in HOSTS if full_name(host) not in changed]
-        if not self._sees_register(stack):
+        if not self._registers.is_seen(stack):
             return document, ()
         if not self.referee.forbidden:
             self.referee.reviewed(unchanged, result.held)
@@ -286,12 +259,8 @@ class World:
             settings["acknowledge"] = _digests(offers)
         offers += self._approvals.posted.get(step.stack, [])
         valid = self._approvals.unspent(offers)
-        if self._is_hidden and step.stack in self._stateless | self._unfinished:
-            self._forget(step.stack, "both")
-        strangers = {
-            it for it in STACKS if it not in self._registers or not self._sees_register(it)
-        }
-        self.referee.deploying(valid, step.take_over, strangers - {step.stack})
+        self._registers.deploying(step.stack)
+        self.referee.deploying(valid, step.take_over, self._registers.unseen() - {step.stack})
         # A deep read finds edits that pic diff does not look for.
         hidden = ("roles", "users", "whitelist")
         records = self.referee.records
@@ -301,25 +270,11 @@ class World:
         led = self._controllers.before(valid, before)
         result = self._deploy(step, settings)
         self._approvals.deployed(step.stack, offers, result, before)
-        self._note_unrecorded(step.stack, result, before, held)
+        self._registers.deployed(step.stack, result, before, held)
         self._check_controllers(step, led, is_done=result.code in (0, 8))
         if not (offers or step.full or self.referee.forbidden) and result.code in (0, 8):
             self.referee.predicted(foreseen, before)
         return result
-
-    def _note_unrecorded(self, stack, result, before, held):
-        """The state's copy of a hidden register keeps what it has, and learns nothing."""
-        hosts, referee = self._unrecorded[stack], self.referee
-        if self._is_hidden:
-            hosts |= {host for host, _ in referee.holds.of(stack) - held}
-            hosts |= {host for host, it in referee.records.items() if it.edited}
-            hosts |= {
-                host for host, it in referee.sights.items() if it.lives and it != before[host]
-            }
-            self._approvals.lost(stack)
-        elif result.code in (0, 8):
-            hosts.clear()
-        referee.lost(stack, "both", hosts)
 
     def _check_controllers(self, step, led, *, is_done):
         stack = step.stack
@@ -343,7 +298,7 @@ class World:
             # pic goes on without the Namespaces or the registers if it may not read them.
             self._begin(step.stack, sees_namespaces=False)
             for stack in STACKS:
-                self._forget(stack, "both")
+                self._registers.forget(stack, "both")
         self.trace.append("  pic up")
         before, untouchable = self.referee.sights, self._untouchable(settings)
         result = self._run(self.site.up, step.stack, settings, full=step.full)
@@ -354,35 +309,26 @@ class World:
         self.server.luck, self._was_unlucky = Luck(), luck.struck
         if watcher and result.code is not None:
             watcher.run_ended(result.report, result.code)
-        self._note_run(step, result, luck)
+        self._count(result, luck)
         return result
 
     def _untouchable(self, settings):
         found = {}
-        if self._is_hidden:
+        if self._registers.is_hidden:
             found["an unread register"] = self.site.register(settings["registerNamespace"])
         if "pihole" in settings["targets"]:
             found["a hand-made line in Pi-hole"] = dict(enumerate(self.site.pihole.by_hand))
         return found
 
-    def _note_run(self, step, result, luck):
+    def _count(self, result, luck):
         self.counts[f"runs {'killed' if result.code is None else f'with {result.code}'}"] += 1
         self.counts["runs with a failing request"] += luck.struck and not luck.is_killed
         self.counts.update(f"held {it}" for verdicts in result.held.values() for it in verdicts)
-        if self._registers.setdefault(step.stack, self._register) != self._register:
-            # Until a run completes, the state need not know that there is a register here.
-            self._moving.add(step.stack)
-        self._unfinished.add(step.stack)
-        if result.code in (0, 8):
-            self._unfinished.discard(step.stack)
-            self._moving.discard(step.stack)
-            self._registers[step.stack] = self._register
-            self._stateless.discard(step.stack)
 
     def _settle(self, _):
         self._luck = None
         self._forbid(steps.Forbid(""))
-        if self._is_hidden:
+        if self._registers.is_hidden:
             self._hide_register(steps.HideRegister(is_hidden=False))
         for stack in self._namespaces:
             first = self._up(steps.Up(stack))

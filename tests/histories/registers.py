@@ -1,0 +1,90 @@
+"""Loses, moves and hides the registers, and tells the referee what pic can no longer know."""
+
+from tests.histories import objects
+from tests.histories.steps import STACKS
+
+
+class Registers:
+    """The registers of both stacks, and their copies in the states."""
+
+    def __init__(self, site, referee, approvals):
+        self._site, self._referee, self._approvals = site, referee, approvals
+        self.is_hidden, self._number = False, 0
+        # The number of the namespace that had each register after the last complete run.
+        self._places = {}
+        self._stateless, self._moving, self._unfinished = set(STACKS), set(), set()
+        # The hosts with news that a stack could not put into its hidden register.
+        self._unrecorded = {stack: set() for stack in STACKS}
+        self.move()
+
+    @property
+    def namespace(self):
+        return self._site.namespace(f"pic-{self._number}")
+
+    def is_seen(self, stack):
+        """Say whether a verb that does not read the state finds the register of a stack."""
+        return not self.is_hidden and not self._has_moved(stack)
+
+    def unseen(self):
+        """Return the stacks whose register another stack does not find."""
+        return {it for it in STACKS if it not in self._places or not self.is_seen(it)}
+
+    def _has_moved(self, stack):
+        return self._places.get(stack, self._number) != self._number
+
+    def hide(self, *, is_hidden):
+        self.is_hidden = is_hidden
+        self._site.cluster.unlisted = {"ConfigMap"} if is_hidden else set()
+
+    def move(self):
+        self._number += 1
+        self._site.put("Namespace", "", self.namespace, objects.namespace())
+        for stack in sorted((self._stateless | self._moving) & self._places.keys()):
+            self.forget(stack, "both")
+
+    def lose(self, stack, what):
+        if what != "register":
+            self._site.lose_state(stack)
+            self._stateless.add(stack)
+        if what != "state":
+            for number in range(1, self._number + 1):
+                self._site.lose_register(stack, self._site.namespace(f"pic-{number}"))
+        records = self._referee.records.values()
+        is_lost = what != "state" or any(it.lost for it in records if it.stack == stack)
+        # Only the state knows where the register was before it moved.
+        if is_lost or self._has_moved(stack):
+            self.forget(stack, "both" if stack in self._stateless else "register")
+
+    def forget(self, stack, what):
+        self._referee.lost(stack, what)
+        self._approvals.lost(stack)
+
+    def deploying(self, stack):
+        """Only the state of a complete run can stand in for a hidden register."""
+        if self.is_hidden and stack in self._stateless | self._unfinished:
+            self.forget(stack, "both")
+
+    def deployed(self, stack, result, before, held):
+        """Note the end of a deployment, with the sights and the held changes from before it."""
+        self._unfinished.add(stack)
+        if self._places.setdefault(stack, self._number) != self._number:
+            # Until a run completes, the state need not know that there is a register here.
+            self._moving.add(stack)
+        if result.code in (0, 8):
+            self._places[stack] = self._number
+            for stacks in (self._unfinished, self._moving, self._stateless):
+                stacks.discard(stack)
+        if self.is_hidden:
+            # The state's copy keeps what it has, and learns nothing.
+            self._unrecorded[stack].update(self._news(stack, before, held))
+            self._approvals.lost(stack)
+        elif result.code in (0, 8):
+            self._unrecorded[stack].clear()
+        self._referee.lost(stack, "both", self._unrecorded[stack])
+
+    def _news(self, stack, before, held):
+        referee = self._referee
+        yield from (host for host, _ in referee.holds.of(stack) - held)
+        for host, sight in referee.sights.items():
+            if referee.records[host].edited or (sight.lives and sight != before[host]):
+                yield host
