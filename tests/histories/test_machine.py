@@ -9,7 +9,7 @@ import pytest
 from dev.pangolin_api.messages import Request
 from tests.histories import choosing, replaying, steps
 from tests.histories.exceptions import Excuse
-from tests.histories.steps import Apply, Create, Settle, Status, Up
+from tests.histories.steps import Apply, Approve, Create, Pause, Settle, Status, Up
 
 HERE = Path(__file__).parent
 LOGIN = Apply("red/a", {"sso": "true"})
@@ -46,6 +46,12 @@ def test_an_ordinary_history_breaks_nothing_and_runs_the_same_way_twice():
     assert world.violations == []
     assert (world.counts["held weakened"], world.server.reach("a.example.com")) == (1, "open")
     assert replaying.replay(history).trace == world.trace
+
+
+@pytest.mark.parametrize(("pause", "reach"), [([], "open"), ([Pause(1)], "login")])
+def test_an_approval_through_the_cluster_reaches_a_run_within_an_hour(pause, reach):
+    world = replaying.replay([LOGIN, Up(), Apply("red/a"), Approve("a"), *pause])
+    assert (world.violations, world.server.reach("a.example.com")) == ([], reach)
 
 
 @pytest.mark.parametrize(
