@@ -32,7 +32,8 @@ def after(
             if entry.held and not _is_decided(name, request, draft):
                 marks[name] = set(entry.held)
     for change in waiting:
-        if mark := _mark(change.verdict, request.settings):
+        mark = _mark(change.verdict, request.settings)
+        if mark and not change.passes_in_time:
             marks.setdefault(change.subject.id, set()).add(mark)
     return {name: tuple(sorted(marks[name])) for name in marks}
 
@@ -48,12 +49,14 @@ def _is_decided(name: str, request: PlanRequest, draft: Draft) -> bool:
 
 def _mark(verdict: Verdict, settings: Settings) -> str:
     """Return the mark of a verdict; empty if its limit lets nothing through anyway."""
-    if verdict is Verdict.RETARGETED:
-        return f"{verdict}:{settings.max_retargeted}"
-    if verdict is Verdict.MOVED and settings.max_moves:
-        return f"{verdict}:{settings.max_moves}"
-    if verdict is not Verdict.WEAKENED:
-        return ""
+    of_removals = f"{settings.max_removals}/{settings.max_removal_ratio:g}"
+    limits = {
+        Verdict.REMOVED: of_removals,
+        Verdict.RETARGETED: str(settings.max_retargeted),
+        Verdict.MOVED: settings.max_moves,
+        Verdict.WEAKENED: settings.max_weakened,
+    }
     if settings.max_weakened is None and settings.tenants is Tenants.ONE:
-        return f"{verdict}:{settings.max_removals}/{settings.max_removal_ratio:g}"
-    return f"{verdict}:{settings.max_weakened}" if settings.max_weakened else ""
+        limits[Verdict.WEAKENED] = of_removals
+    limit = limits.get(verdict)
+    return f"{verdict}:{limit}" if limit else ""

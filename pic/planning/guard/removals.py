@@ -22,7 +22,7 @@ class Removal:
 
 def beyond_limits(
     removals: Sequence[Removal],
-    entries: Collection[HostEntry] | Collection[RecordEntry],
+    entries: Collection[HostEntry | RecordEntry],
     memory: Memory,
     live: Mapping[str, int],
 ) -> list[Removal]:
@@ -55,7 +55,7 @@ def beyond_limits(
 
 
 def counted(
-    entries: Iterable[HostEntry] | Iterable[RecordEntry], memory: Memory
+    entries: Iterable[HostEntry | RecordEntry], memory: Memory
 ) -> list[HostEntry | RecordEntry]:
     """Return the entries whose removal still counts: pic did it within the window."""
     window = memory.limits.settings.removal_window

@@ -220,6 +220,7 @@ class Change:
         parts: The parts of the host's access that do not open while it is held.
         is_loss: Whether it is the end of a login or a block, and no other weakening.
         ignores_limit: Whether it is held however many changes of its kind the settings allow.
+        passes_in_time: Whether it only waits until earlier removals leave `pic:removalWindow`.
     """
 
     verdict: Verdict
@@ -232,6 +233,7 @@ class Change:
     parts: frozenset[Part] = frozenset()
     is_loss: bool = False
     ignores_limit: bool = False
+    passes_in_time: bool = False
 
     @property
     def token(self) -> Difference:

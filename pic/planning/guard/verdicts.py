@@ -1,6 +1,7 @@
 """Finds the changes of a plan that need an approval, and gives each its verdict."""
 
 from collections.abc import Collection, Iterable, Iterator
+from dataclasses import replace
 
 from pic.model.notices import Verdict
 from pic.model.policy import OPEN
@@ -138,15 +139,23 @@ class Verdicts:
                 yield _removal(Verdict.OUTSIDE, subject, reason)
             elif not self.is_free(subject):
                 counted[subject.id] = subject
+        if not counted:
+            return
         going = [Removal(it.id, it.namespace or "") for it in counted.values()]
-        memory = self._request.memory
-        for removal in removals.beyond_limits(
-            going, subjects.entries, memory, subjects.live_counts
-        ):
+        memory, counts = self._request.memory, subjects.live_counts
+        beyond = set(removals.beyond_limits(going, subjects.entries, memory, counts))
+        # These exceed the limit on any day, even without the earlier removals of the window.
+        present = [it for it in subjects.entries if not it.gone]
+        too_many = set(removals.beyond_limits(going, present, memory, counts))
+        for removal in going:
             subject = counted[removal.name]
             why = self._trail.departures.get(subject.live.key) if subject.live else None
             reason = f"{why.text}, but {subjects.REMOVED}" if why else subjects.REMOVED
-            yield _removal(Verdict.REMOVED, subject, reason)
+            change = _removal(Verdict.REMOVED, subject, reason)
+            if removal in beyond:
+                yield replace(change, passes_in_time=removal not in too_many)
+            elif hold_marks.is_marked(change, memory):
+                yield change
 
 
 def _removal(verdict: Verdict, subject: Subject, reason: str) -> Change:

@@ -15,6 +15,7 @@ OTHER = ingress("other.example.com", name="other")
 BEFORE = ingress(*HOSTS, sso="true")
 # The settings, the change that exceeds their limit of five, and the setting of that limit.
 CASES = {
+    "removed": ({}, replace(BEFORE, class_name="typo"), "max_removals"),
     "one team": ({"tenants": Tenants.ONE}, ingress(*HOSTS), "max_removals"),
     "weakened": ({"max_weakened": 5}, ingress(*HOSTS), "max_weakened"),
     "moved": ({"max_moves": 5}, ingress(*HOSTS, namespace="team", sso="true"), "max_moves"),

@@ -52,7 +52,8 @@ def test_a_held_host_gets_back_the_protection_that_a_user_has_taken_from_its_obj
     for resource in planned.resources[:6]:
         assert (resource.spec.http.sso, resource.spec.http.block_access) == (True, True)
     assert planned.register is not None
-    assert [planned.register.hosts[host] for host in HOSTS[:6]] == entries
+    marked = [replace(it, held=("removed:5/0.2",)) for it in entries]
+    assert [planned.register.hosts[host] for host in HOSTS[:6]] == marked
 
 
 def test_an_acknowledged_removal_does_not_count_in_the_window() -> None:
