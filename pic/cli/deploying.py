@@ -69,10 +69,25 @@ def left_open(warnings: int, held: int) -> list[str]:
     return [f"{count:,} {one if count == 1 else many}" for count, one, many in counts if count]
 
 
+class _Digests(argparse.Action):
+    """Joins the values of a flag that is given several times."""
+
+    def __call__(
+        self,
+        _parser: argparse.ArgumentParser,
+        namespace: argparse.Namespace,
+        values: object,
+        _option: str | None = None,
+    ) -> None:
+        earlier = getattr(namespace, self.dest)
+        setattr(namespace, self.dest, f"{earlier},{values}" if earlier else values)
+
+
 def add_acknowledge(verb: argparse.ArgumentParser) -> None:
     """Add the flag that allows refused changes."""
     verb.add_argument(
         "--acknowledge",
+        action=_Digests,
         metavar="DIGEST",
         help="approve the held or refused changes that have this digest; separate several digests"
         " with commas",

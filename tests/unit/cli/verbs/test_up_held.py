@@ -89,6 +89,14 @@ def test_a_digest_lets_the_change_through(root: Path, capsys: Capture, engines: 
     assert says(err, "AcknowledgementUnused", "0123456789abcdef")
 
 
+def test_a_second_flag_adds_its_digest(root: Path, capsys: Capture, engines: UseEngine) -> None:
+    creating = Outcome({"create": [urn(OTHER)]})
+    engines(FakeEngine(root, None, None, creating, Outcome({"update": [urn(HOST)]})))
+    digest = digest_in(run_pic(capsys, "up")[1])
+
+    assert run_pic(capsys, "up", "--acknowledge", digest, "--acknowledge", "0" * 16)[0] == 0
+
+
 def test_a_run_that_fails_shows_what_is_held_too(
     root: Path, capsys: Capture, engines: UseEngine
 ) -> None:
