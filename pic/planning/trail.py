@@ -40,6 +40,12 @@ class Why(NamedTuple):
         return f"{self.text} ({self.origin})" if self.origin else self.text
 
 
+class DnsName(NamedTuple):
+    """A host for which an Ingress requests DNS records."""
+
+    host: str
+
+
 def join(reasons: Iterable[Why]) -> Why:
     """Return several reasons as one, each of them once."""
     unique = list(dict.fromkeys(reasons))
@@ -113,7 +119,7 @@ class FullTrail(Trail):
     shows nothing of it uses `Trail`.
 
     A decision is found by its type and its subject, so the trail needs to know none of the steps.
-    `Selected`, `Claim` and `DnsRequest` are kept under the key of their Ingress, and `Contest` and
+    `Selected`, `Claim` and `DnsName` are kept under the key of their Ingress, and `Contest` and
     `Routes` under their host.
     """
 

@@ -22,7 +22,7 @@ from pic.model.servers import name_in
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import MOST_SHOWN, Key, Switch
 from pic.planning.sources.look_alikes import LookAlikes, simplified
-from pic.planning.trail import NoticeLog, Problem
+from pic.planning.trail import DnsName, NoticeLog, Problem
 from pic.settings.parse import Settings
 
 # None of them has an effect. But if one reads like the hosts or the address of the records, pic
@@ -253,7 +253,7 @@ def _requests_of(ingress: Ingress, settings: Settings, notices: NoticeLog) -> It
     for host in requested:
         if _is_allowed(host, ingress, settings, notices):
             request = _request(host, wanted, ingress)
-            notices.trail.keep(request.ingress.key, request)
+            notices.trail.keep(request.ingress.key, DnsName(request.host))
             yield request
 
 

@@ -21,10 +21,9 @@ from pic.model.notices import (
     best,
 )
 from pic.model.plan import Plan, Record, Resource, Snapshot, Unreadable, record_id
-from pic.planning.dns.requests import DnsRequest
 from pic.planning.hosts.claims import Claim
 from pic.planning.sources.selection import Selected
-from pic.planning.trail import FullTrail, Key
+from pic.planning.trail import DnsName, FullTrail, Key
 
 # pic leaves these to another Ingress: nothing is wrong with them.
 _IGNORED = frozenset({Reason.SOLVER_IGNORED, Reason.CANARY_IGNORED})
@@ -89,7 +88,7 @@ class Accountant:
     def _record_fates(self, key: Key) -> Iterator[HostFate]:
         """Yield what became of each host for which an Ingress requests DNS records."""
         refused = self._trail.refused_records.get(key, {})
-        requested = (request.host for request in self._trail.every(DnsRequest, key))
+        requested = (request.host for request in self._trail.every(DnsName, key))
         for host in dict.fromkeys((*refused, *requested)):
             records = self._records.get(host, ())
             own = (owner for record in records if not record.held for owner in record.owners)
