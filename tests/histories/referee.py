@@ -88,8 +88,10 @@ class Referee:
 
     def _removed(self, record, *, is_of_pic):
         record.lose_unread()
-        if record.lost or not is_of_pic:
-            record.forget(Excuse.MEMORY_LOST if is_of_pic else None)
+        if not is_of_pic:
+            record.forget()
+        elif record.lost:
+            record.may_forget(Excuse.MEMORY_LOST)
 
     def paused(self, hours):
         for host, record in self.records.items():
