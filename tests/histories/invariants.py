@@ -271,7 +271,12 @@ def beyond_closing(case, before, after):
         policy = case.settings["portPolicy"]
         if not any(case.host in policy.get(it, ()) for it in before.backends):
             return
-    if after.targets != before.targets or (after.visits - before.visits):
+    opened_to = after.visits - before.visits
+    # To restore the value of its Secret closes a host to those who know the one from the dashboard.
+    for old, new in zip(before.lives, after.lives, strict=False):
+        locks = {it: getattr(new.door, it) for it in LOCKS if getattr(old.door, it) == HAND}
+        opened_to -= admitted(old.door.but(**{lock: it for lock, it in locks.items() if it}))
+    if after.targets != before.targets or opened_to:
         yield "a refused run does more than close", f"{before} becomes {after}"
 
 

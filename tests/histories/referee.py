@@ -306,8 +306,9 @@ class Referee:
     def predicted(self, unchanged, before):
         """Check that a deployment has left the hosts alone of which `pic diff` showed no change."""
         for host in unchanged:
-            old, new, record = before[host], self.sights[host], self.records[host]
-            if old != new and not record.lost:
+            old, new = before[host], self.sights[host]
+            # A resource that a killed run has left without a backend is no host yet.
+            if old != new and (old.backends or new.backends):
                 detail = f"{old} becomes {new}"
                 self.report(4, host, [("diff shows no change, but up makes one", detail)])
 

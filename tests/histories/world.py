@@ -265,6 +265,7 @@ class World:
         hidden = ("roles", "users", "whitelist")
         records = self.referee.records
         foreseen = [it for it in unchanged if records[it].edited.keys().isdisjoint(hidden)]
+        foreseen = [it for it in foreseen if not records[it].lost]
         before = self.referee.sights
         held = self.referee.holds.of(step.stack)
         led = self._controllers.before(valid, before)
