@@ -257,7 +257,8 @@ def _reviewed(job: Job) -> dict[str, str]:
     words = ["diff", f"--stack={job.stack}", "--quiet"]
     try:
         compared = reporting.compare(main.parser(words).parse_args(words), job.environment)
-        held = compared.situation.changes.held
+        # A pull request may have been approved before pic was upgraded.
+        held = (*compared.situation.plan.held, *compared.situation.plan.held_earlier)
         if not held:
             return {}
         forge = reviews.forge_of(job.environment)

@@ -555,6 +555,7 @@ class Plan:
         weakenings: Why hosts lose login or block, by host.
         unread: The targets of which it knows nothing, or not enough.
         asked: The access as code that the sources of each host ask for, if a change of it waits.
+        held_earlier: The held changes with the digests that earlier releases printed for them.
     """
 
     resources: tuple[Resource, ...] = ()
@@ -571,6 +572,7 @@ class Plan:
     weakenings: Mapping[str, str] = field(default_factory=dict, compare=False)
     unread: tuple[Gap, ...] = field(default=(), compare=False)
     asked: Mapping[str, Access] = field(default_factory=dict, compare=False)
+    held_earlier: tuple[Held, ...] = field(default=(), compare=False)
 
 
 class _RecordKey(Protocol):

@@ -18,7 +18,7 @@ from pic.model.plan import Plan, Resource, Spec
 from pic.run import fingerprint
 from pic.settings.parse import Settings
 from tests.support import engine
-from tests.support.api import CLUSTER, STACK_ID, Api, fill_cluster, ingress, live_object
+from tests.support.api import CLUSTER, REGISTER, STACK_ID, Api, fill_cluster, ingress, live_object
 from tests.support.engine import HOOKS, Faults, ProgramRun
 from tests.support.programs import BOUND, RunProgram, StateEngine
 from tests.support.wording import says
@@ -356,7 +356,7 @@ def test_a_preview_shows_no_digest_that_changes(
     assert run(preview=True).outputs == fresh
 
 
-def test_a_release_declares_only_what_fails_an_update_and_reads_only_the_cluster_id(
+def test_a_release_declares_only_what_fails_an_update_and_reads_no_source(
     api: Api, run: RunProgram
 ) -> None:
     fill_cluster(api, [ingress("web", A)])
@@ -366,7 +366,8 @@ def test_a_release_declares_only_what_fails_an_update_and_reads_only_the_cluster
     assert (registered.order, registered.outputs) == (["cluster", "release"], {})
     assert registered.register[0]["hooks"] == {"beforeCreate": ["pic:release"]}
     assert registered.hooks == [*HOOKS, "pic:release"]
-    assert [request.path for request in api.requests] == [IDENTITY]
+    # A destroy must not delete a register that it may not list.
+    assert [request.path.partition("?")[0] for request in api.requests] == [IDENTITY, REGISTER]
 
 
 def test_a_release_on_another_cluster_is_refused(run: RunProgram) -> None:

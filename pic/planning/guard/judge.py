@@ -159,6 +159,7 @@ class _Guard:
             no_record_survives=decision.of_records.nothing_survives and not request.closes_only,
             next_change=_next_change(request, waiting),
             asked={it: planned[it].spec.access for it in planned.keys() & ids_of(waiting)},
+            held_earlier=tuple(_held(it, old) for it in waiting for old in digests.earlier(it)),
         )
         self._approvals.report_unused(judged, notices)
         return judged

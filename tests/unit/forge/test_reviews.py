@@ -26,9 +26,9 @@ from tests.support.pull_request import markdown
 from tests.support.wording import says
 
 MARKER = "<!-- pic:review:pic.prod -->\n"
-ADMIN = Held("admin.example.com", Verdict.WEAKENED, "", "login", "public", "", "dea6b2c4b0ea53d5")
+ADMIN = Held("admin.example.com", Verdict.WEAKENED, "", "login", "public", "", "d7b50cab26311d56")
 BLOG = Held(
-    "blog.example.com", Verdict.MOVED, "", "team (public)", "shop (public)", "", "0f4c348bdd06fe27"
+    "blog.example.com", Verdict.MOVED, "", "team (public)", "shop (public)", "", "652526350ad21402"
 )
 UNSEEN = replace(ADMIN, host="bank.example.com", verdict=Verdict.REMOVED, new="", digest="1" * 16)
 ROW = f"| `bank.example.com` | removed | `login` | — | `{UNSEEN.digest}` |"
