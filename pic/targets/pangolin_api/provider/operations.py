@@ -96,6 +96,15 @@ def read(client: Client, number: ResourceId, asked: Wanted | None = None) -> Liv
     return client.reader.live(number, asked)
 
 
+def as_listed(link: Link, number: ResourceId) -> Raw | None:
+    """Return what the list shows of a public resource of pic, as the state of an unfinished one."""
+    row = link.client.catalogue.row(number) if number.public else None
+    if row is None or not naming.is_marker(row.nice_id):
+        return None
+    fields = {resource.HOST: row.host, "niceId": row.nice_id, "domainId": row.domain_id}
+    return resource.unfinished({**fields, SSO: row.sso, ENABLED: row.enabled}, {})
+
+
 def create(link: Link, properties: Raw) -> tuple[ResourceId, Raw]:
     """Publish a host, and return its id and its outputs.
 

@@ -104,13 +104,14 @@ class Pangolin(sdk.Provider):
             live = await self._do(lambda link: operations.read(link.client, number, asked))
         except (RejectedError, NoRouteError) as error:
             is_of_one = isinstance(error, RejectedError) and error.kind is not FailureClass.AUTH
+            if not state and (row := await self._do(lambda it: operations.as_listed(it, number))):
+                # Without its import, the host would not get the update that blocks it.
+                return sdk.ReadResponse(request.resource_id, wrapped(row), wrapped(row))
             if not state or not (number.private or is_of_one):
                 raise
             # A refresh that fails ends the run for all hosts, also those that Pangolin shows.
             return sdk.ReadResponse(request.resource_id, request.properties, request.inputs)
-        if live is None:
-            return sdk.ReadResponse("")
-        if not resource.is_same(live.host, text(live.fields.get("niceId")), state):
+        if live is None or not resource.is_same(live.host, text(live.fields.get("niceId")), state):
             return sdk.ReadResponse("")
         if resource.is_taken(text(live.fields.get("niceId")), state):
             # With the other marker in the state, a destroy would delete the host of that stack.
