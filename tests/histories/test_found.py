@@ -214,6 +214,24 @@ FOUND = {
         Set({"ephemeral": ("red",)}),
         Apply("red/a", annotations={"sso-roles": "Devs"}),
     ],
+    "a hold does not bring back roles that went while the register was unreadable": [
+        Apply("red/a", annotations={"sso-roles": "Devs, Ops"}),
+        Up(),
+        HideRegister(),
+        Apply("red/a2", annotations={"sso": "true"}),
+        Delete("red/a"),
+        Up(),
+        Apply("red/a2"),
+        Up(),
+    ],
+    "a block arrives although the state is lost and the key may not list targets": [
+        Apply("red/c"),
+        Up(),
+        Forbid("listTargets"),
+        Lose("state"),
+        Apply("red/c", annotations={"block-access": "true"}),
+        Up(),
+    ],
 }
 
 

@@ -24,11 +24,12 @@ from pic.model.register import (
     RecordEntry,
     Register,
     RegisterStatus,
+    bucket_of,
     expired,
     moment,
     timestamp,
 )
-from pic.model.widening import widenings
+from pic.model.widening import restrict, widenings
 from pic.model.writes import NO_WRITES, Writes, ended_by
 from pic.planning.ownership.neighbours import Entry, Neighbours, Theirs, has_yielded, neighbours_of
 from pic.planning.trail import NoticeLog
@@ -438,8 +439,14 @@ def _with_state(register: Register, snapshot: Snapshot) -> Register:
     if state is None:
         return register
     hosts = {**register.hosts, **state.carried.hosts}
+    buckets = {**register.buckets, **state.carried.buckets}
+    stale = {digit for digit, it in buckets.items() if it.serial < state.serials.get(digit, 0)}
     for entry in state.hosts:
-        hosts[entry.host] = _protected(hosts.get(entry.host, entry), entry)
+        known = hosts.get(entry.host, entry)
+        if bucket_of(entry.host) in stale and known.key == entry.key:
+            hosts[entry.host] = _narrowed(known, entry)
+        else:
+            hosts[entry.host] = _protected(known, entry)
     records = {entry.record: entry for entry in state.records}
     records |= {**register.records, **state.carried.records}
     return replace(register, hosts=hosts, records=records)
@@ -484,6 +491,16 @@ def _with_role_names(register: Register, snapshot: Snapshot) -> Register:
             access = replace(entry.access, roles=tuple(name for name, _ in roles))
             hosts[host] = replace(entry, access=access, role_ids=tuple(it for _, it in roles))
     return replace(register, hosts=hosts)
+
+
+def _narrowed(stale: HostEntry, deployed: HostEntry) -> HostEntry:
+    """Return an entry without the ways in that later deployments have closed."""
+    policy = restrict(stale.declared, deployed.declared)
+    access = policy.into(stale.access.over(deployed.access)).kept
+    role_ids = stale.role_ids if access.roles == stale.access.roles else ()
+    return replace(
+        stale, sso=policy.sso, block_access=policy.blocked, access=access, role_ids=role_ids
+    )
 
 
 def _protected(entry: HostEntry, other: HostEntry) -> HostEntry:
