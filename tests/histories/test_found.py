@@ -232,6 +232,16 @@ FOUND = {
         Apply("red/c", annotations={"block-access": "true"}),
         Up(),
     ],
+    **{
+        f"a new host waits for a detached route that blocks it, beside {other}": [
+            Set({"hostPolicy": {"red": ("*.example.com",)}}),
+            Gateway("red", None),
+            Apply("red/a", annotations=BLOCK, route="gateway"),
+            Apply("red/a2", **other),
+            Up(),
+        ]
+        for other in ({}, {"through": True})
+    },
 }
 
 

@@ -169,7 +169,11 @@ class Contest(HostOrPort):
 
 
 class Claims:
-    """Finds the claims of Ingresses."""
+    """Finds the claims of Ingresses.
+
+    Attributes:
+        claimants: A source that has claimed a host so far, by its namespace and the host.
+    """
 
     def __init__(
         self,
@@ -182,10 +186,13 @@ class Claims:
         self._inventory = inventory
         self._settings, self._api_host = settings, api_host.of(settings)
         self._notices, self._trail = notices, notices.trail
+        self.claimants: dict[tuple[str, str], Ingress] = {}
 
     def of(self, selected: Selected) -> Iterator[Claim]:
         """Yield the claims of an Ingress that `pic:hostPolicy` allows."""
-        return filter(self._keeps, self._of(selected))
+        for claim in filter(self._keeps, self._of(selected)):
+            self.claimants[claim.ingress.namespace, claim.host] = claim.ingress
+            yield claim
 
     def of_unreadable(self, unreadable: Unreadable) -> Iterator[Claim]:
         """Yield claims on the live hosts of an Ingress that cannot be read."""

@@ -111,12 +111,14 @@ def _contests(
     notices: NoticeLog,
 ) -> Iterable[Contest]:
     """Add the claims of the other sources to those of Ingresses, and decide who gets each host."""
+    planners = list(sources.planners(request.settings))
+    # The routes claim last, because a detached one looks at the hosts that others have claimed.
     added = {
         planner: planner.claims_of(request, claims, inventory, notices)
-        for planner in sources.planners(request.settings)
+        for planner in reversed(planners)
     }
     every = [*chain(claimed, *added.values())]
     contests: Iterable[Contest] = settle(every, inventory, request.memory, notices)
-    for planner, own in added.items():
-        contests = planner.whole_hosts(contests, own, request.snapshot, notices)
+    for planner in planners:
+        contests = planner.whole_hosts(contests, added[planner], request.snapshot, notices)
     return contests

@@ -290,7 +290,21 @@ class RouteClaims:
             for host, source in self._live(route, lost, refusals)
             if host not in taken and (not source.gateway or self._may_hold(source, host, shared))
         }
+        if _protects(route.source):
+            # Or a new host would be public until the next run, in which the route holds it.
+            held = dict(self._coming(route.source, lost, refusals)) | held
         yield from self._hold(route, lost, held, problem)
+
+    def _coming(
+        self, source: Ingress, lost: Sequence[str], refusals: Sequence[Exclusion]
+    ) -> Iterator[tuple[str, Ingress]]:
+        """Yield the hosts of a detached route that another source of its namespace claims."""
+        for host in lost:
+            other = self._claims.claimants.get((source.namespace, host))
+            if other is None:
+                continue
+            if other.gateway is None or any(_may_be(it, other.gateway) for it in refusals):
+                yield host, replace(source, gateway=other.gateway)
 
     def _may_hold(self, source: Ingress, host: str, shared: Collection[str]) -> bool:
         """Say whether a host of a Gateway needs a detached route, and has been its own."""
