@@ -242,6 +242,19 @@ FOUND = {
         ]
         for other in ({}, {"through": True})
     },
+    "a block arrives from a Gateway that a route names and is not attached to": [
+        Apply("red/a", route="routes"),
+        Up(),
+        Apply("red/a", route="gateway"),
+        Gateway("red", {"block-access": "true"}, admits=False),
+        Up(),
+    ],
+    "a new host waits for a detached route whose Gateway blocks it": [
+        Apply("red/a", route="gateway"),
+        Apply("red/a2"),
+        Gateway("red", {"block-access": "true"}, admits=False),
+        Settle(),
+    ],
 }
 
 

@@ -106,14 +106,14 @@ class _Owners:
         return found
 
     def gateways(self, host: Host) -> list[Ingress]:
-        """Return the Gateways that a host was published through."""
+        """Return the Gateways that a host was published through, or that its routes ask for."""
         if not self._gateways:
             return []
-        named = host.entry.gateways or sorted(self._unrecorded_gateways(host))
+        named = sorted({*host.entry.gateways, *self._named_gateways(host)})
         return [self._gateways[name] for name in named if name in self._gateways]
 
-    def _unrecorded_gateways(self, host: Host) -> Iterator[str]:
-        """Yield the Gateways of a host for which the register names none."""
+    def _named_gateways(self, host: Host) -> Iterator[str]:
+        """Yield the Gateway that owns a host, and those of `pic:gateways` that its routes name."""
         for owner in host.live.sources if host.live else ():
             if owner.kind == names.GATEWAY:
                 yield str(owner.about)

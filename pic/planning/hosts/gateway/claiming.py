@@ -290,7 +290,10 @@ class RouteClaims:
             for host, source in self._live(route, lost, refusals)
             if host not in taken and (not source.gateway or self._may_hold(source, host, shared))
         }
-        if _protects(route.source):
+        named = {(it.gateway.namespace, it.gateway.name) for it in refusals if it.gateway}
+        heads = (it.head for it in self._snapshot.gateways if not it.parent)
+        parents = [it for it in heads if (it.namespace, it.name) in named]
+        if any(map(_protects, (route.source, *parents))):
             # Or a new host would be public until the next run, in which the route holds it.
             held = dict(self._coming(route.source, lost, refusals)) | held
         yield from self._hold(route, lost, held, problem)
