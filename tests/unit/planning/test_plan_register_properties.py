@@ -161,6 +161,10 @@ def deployed(world: Snapshot, first: Plan, settings: Settings) -> Snapshot:
     """Return the cluster after a run: our objects as planned, and all others as they were."""
     memory = recall(world, OURS, settings)
     planned = {it.key: made(it) for it in first.resources}
+    # An object keeps its uid when it is updated.
+    planned |= {
+        it.key: replace(planned[it.key], uid=it.uid) for it in world.live if it.key in planned
+    }
     others = [it for it in world.live if it.key not in planned and memory.kind_of(it) not in USABLE]
     register = first.register
     assert register is not None
