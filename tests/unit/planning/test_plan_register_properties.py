@@ -154,7 +154,10 @@ def test_a_second_run_changes_nothing(world: Snapshot, settings: Settings) -> No
     assert second.register == first.register
     changes = between(after, second, STACK, recall(after, OURS, settings))
     assert (bool(changes), changes.register) == (False, ())
-    assert {it.digest for it in second.held} == {it.digest for it in first.held}
+    for before, now in zip(first.held, second.held, strict=True):
+        # If the first run has closed a host that waits to move, the move would now also undo that.
+        is_wider = before.verdict == "moved" and before.old != now.old
+        assert (before.digest != now.digest) == is_wider
 
 
 def deployed(world: Snapshot, first: Plan, settings: Settings) -> Snapshot:
