@@ -11,7 +11,7 @@ from collections.abc import Iterable, Sequence
 from pic.core.frozen import frozen
 from pic.core.text import visible
 from pic.model.ingress import Ingress, Owner
-from pic.model.notices import Level, Notice
+from pic.model.notices import Level, Notice, Reason
 from pic.report import shares
 
 # A plain `pulumi up` sends a request to the API server for each of these in every run.
@@ -58,7 +58,8 @@ def warnings(notices: Iterable[Notice], ingresses: Iterable[Ingress]) -> tuple[E
 
 def digests(texts: Iterable[EventText]) -> list[str]:
     """Return the digests of the texts, sorted, as a run stores them."""
-    return sorted(text.digest for text in texts)
+    # This warning ends with its run. If it were stored, the next run would deploy to forget it.
+    return sorted(text.digest for text in texts if text.reason != Reason.OPENED_UNAPPROVED)
 
 
 def unreported(texts: Iterable[EventText], reported: Iterable[str]) -> tuple[EventText, ...]:

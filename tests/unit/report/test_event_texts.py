@@ -78,6 +78,12 @@ def test_a_text_is_reported_again_only_if_the_text_or_the_ingress_changes() -> N
     )
 
 
+def test_the_warning_of_an_opening_is_posted_and_leaves_the_next_run_idle() -> None:
+    texts = event_texts.warnings([notice("a", Reason.OPENED_UNAPPROVED)], [WEB])
+
+    assert (len(texts), event_texts.digests(texts)) == (1, [])
+
+
 def test_digests_are_sorted_and_short() -> None:
     first = event_texts.warnings([notice("a")], [WEB])
     second = event_texts.warnings([notice("b", Reason.EMPTY_HOST)], [WEB])
