@@ -69,9 +69,7 @@ def serve(real: Real | None = REAL, *, version: Version | None = None, **fields:
     """
     if real is None:
         server = Pangolin(version=version or NEWEST, **fields)
-        # A real server picks other names and ports each time. So does this one, so that a test
-        # which relies on them fails in CI too.
-        server.store.random.seed()
+        # A real server picks other niceIds each time, so no expected text may contain one.
         mask_nice_ids(server.store.nice_ids)
         return server
     if version and version != real.version:

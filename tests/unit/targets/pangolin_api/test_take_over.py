@@ -185,11 +185,15 @@ def test_one_of_another_stack_is_not_taken(publisher):
     assert says(said(untouched(publisher, made), Reason.HOST_CONFLICT))
 
 
+# Of two resources, the message names the one whose random niceId sorts first.
+EITHER = {r"'(Twin|Wiki)' \(<niceId \d>\)": "<either>"}
+
+
 def test_of_two_with_one_host_neither_is_taken(publisher):
     made = HandMade.of(publisher.server)
     publisher.server.store.resource("home", name="Twin", fullDomain=HOST)
 
-    assert says(said(untouched(publisher, made), Reason.HOST_CONFLICT))
+    assert says(said(untouched(publisher, made), Reason.HOST_CONFLICT), varying=EITHER)
 
 
 def test_one_that_is_no_http_is_not_taken(publisher):
@@ -227,7 +231,7 @@ def test_a_conflict_does_not_name_the_setting_where_it_would_refuse(publisher):
 
     conflict = said(untouched(publisher, made, take_over=()), Reason.HOST_CONFLICT)
 
-    assert says(conflict)
+    assert says(conflict, varying=EITHER)
     assert "takeOver" not in conflict
 
 

@@ -65,7 +65,9 @@ def created(server: Pangolin, want: Wanted = FULL) -> dict[str, Any]:
     return dict(made["properties"])
 
 
-def test_a_refresh_keeps_what_pangolin_withholds_and_an_import_fails(server: Pangolin) -> None:
+def test_a_refresh_keeps_what_pangolin_withholds_and_only_our_own_is_imported(
+    server: Pangolin,
+) -> None:
     state, given = created(server), properties(FULL)
     body = {"success": False, "error": True, "message": "not today", "status": 400}
     server.inject(Fault("answer", method="GET", path="resource/1", status=400, body=body, times=9))
@@ -73,6 +75,10 @@ def test_a_refresh_keeps_what_pangolin_withholds_and_an_import_fails(server: Pan
     found = with_provider(server, lambda calls: calls.read("1", state, given))
 
     assert (found["id"], found["properties"]) == ("1", state)
+    # Without targets in the state, the update follows that can block the host.
+    imported = with_provider(server, lambda calls: calls.read("1"))["properties"]
+    assert (imported["host"], imported["targets"]) == (state["host"], [])
+    Caller(server)("POST", "/resource/1", {"niceId": "by-hand"})
     with pytest.raises(grpc.RpcError, match="not today"):
         with_provider(server, lambda calls: calls.read("1"))
 
