@@ -1,0 +1,130 @@
+"""Defines the routes of a proxy in the cluster, and what stands in front of them. No I/O.
+
+A proxy is an ingress controller, or a Gateway with `target: gateway`.
+"""
+
+from enum import StrEnum
+
+from pic.core.frozen import frozen
+
+
+class FilterKind(StrEnum):
+    """What a filter means for a visitor who comes through the tunnel.
+
+    Attributes:
+        HARMLESS: It treats all addresses alike, and asks nobody who they are.
+        LOGIN: It asks for credentials or for a client certificate.
+        ADDRESS_LIST: It admits visitors by their address, and would see that of the tunnel.
+        UNKNOWN: It may do anything, as a plugin may.
+        UNLISTED: It is a plain annotation with the proxy's prefix that pic's table lacks.
+    """
+
+    HARMLESS = "harmless"
+    LOGIN = "login"
+    ADDRESS_LIST = "address list"
+    UNKNOWN = "unknown"
+    UNLISTED = "unlisted"
+
+
+@frozen
+class Filter:
+    """Something that a proxy applies to a request: an annotation, a Middleware or a policy.
+
+    Attributes:
+        name: The key of an annotation, the full name of a Middleware, or `Kind namespace/name`.
+        detail: Why it has its kind, as it completes "NAME, which …"; empty if the name says it.
+        content: A hash or a summary of what it holds, so that an approval ends when that changes.
+        ranges: The addresses that a list admits; empty if pic cannot tell.
+        section: The listener or the rule that a policy names; empty for the whole object.
+        whole_host: Whether it also applies to the other routes of the host.
+    """
+
+    kind: FilterKind
+    name: str
+    detail: str = ""
+    content: str = ""
+    ranges: tuple[str, ...] = ()
+    section: str = ""
+    whole_host: bool = False
+
+
+class MatchKind(StrEnum):
+    """How a route compares the path of a request.
+
+    Attributes:
+        ELEMENTS: `/admin` matches itself and all below `/admin/`.
+        PREFIX: `/admin` also matches `/admin.php`.
+        EXPRESSION: pic cannot tell which paths it matches.
+    """
+
+    EXACT = "exact"
+    ELEMENTS = "elements"
+    PREFIX = "prefix"
+    EXPRESSION = "expression"
+
+
+@frozen
+class PathMatch:
+    """The paths that a rule can match.
+
+    Attributes:
+        conditional: Whether a request needs more than the path, such as a header.
+    """
+
+    kind: MatchKind
+    path: str
+    conditional: bool = False
+
+
+@frozen
+class Reference:
+    """An object that a rule names. A namespace that the rule leaves out is filled in."""
+
+    group: str
+    kind: str
+    namespace: str
+    name: str
+
+
+@frozen
+class ProxyRule:
+    """A rule of an HTTPRoute or an IngressRoute, whether or not Pangolin could express it.
+
+    Attributes:
+        name: What the `sectionName` of a policy calls it.
+        paths: The matches of an HTTPRoute.
+        expression: The `match` of an IngressRoute.
+        extensions: The Middlewares and the ExtensionRefs of the rule and of its backends.
+        backends: Its Services, and its backends of other kinds.
+        filters: Its other filters that are not harmless.
+        redirects: Whether it redirects to HTTPS.
+    """
+
+    name: str = ""
+    paths: tuple[PathMatch, ...] = ()
+    expression: str = ""
+    extensions: tuple[Reference, ...] = ()
+    backends: tuple[Reference, ...] = ()
+    filters: tuple[Filter, ...] = ()
+    redirects: bool = False
+
+
+@frozen
+class IngressRoute:
+    """An IngressRoute of Traefik. pic reads it only to judge a host.
+
+    Attributes:
+        class_name: From `spec.ingressClassName` or from the older annotation; empty for none.
+        entry_points: Empty for all of them.
+        parents: The IngressRoutes whose requests it gets, from `spec.parentRefs`.
+        annotations: Those of pic, by key.
+    """
+
+    namespace: str
+    name: str
+    rules: tuple[ProxyRule, ...] = ()
+    class_name: str = ""
+    entry_points: tuple[str, ...] = ()
+    has_tls: bool = False
+    parents: tuple[Reference, ...] = ()
+    annotations: tuple[tuple[str, str], ...] = ()
