@@ -13,6 +13,7 @@ from pic.planning.hosts import through
 from pic.planning.hosts.gateway.attachment import Door
 from pic.planning.sources.selection import Selected
 from pic.planning.trail import Problem
+from pic.settings.fields import GatewayEntry
 
 
 class Through:
@@ -23,6 +24,13 @@ class Through:
         self._services = {
             it.head.key: _services(it, snapshot.services or ()) for it in snapshot.gateways
         }
+
+    def services(self, gateway: Gateway, entry: GatewayEntry | None) -> tuple[ServiceBackend, ...]:
+        """Return the Services that may be those of a Gateway; only a named one has a port."""
+        if entry and entry.service:
+            return (_named(entry, gateway),)
+        found = self._services.get(gateway.head.key, ())
+        return tuple(ServiceBackend(it.name, None, it.namespace) for it in found)
 
     def lead(self, selected: Selected, host: str, doors: Sequence[Door]) -> Selected:
         """Return a route with one rule, which leads a host to one of the listeners that take it."""
@@ -66,17 +74,21 @@ class Through:
     def _backend(self, door: Door) -> ServiceBackend | None:
         head, number = door.gateway.head, door.listener.port
         if door.entry.service:
-            place, _, port = door.entry.service.partition(":")
-            namespace, _, name = place.rpartition("/")
-            return ServiceBackend(
-                name, int(port) if port.isdigit() else port, namespace or head.namespace
-            )
+            return _named(door.entry, door.gateway)
         serving = [
             ServiceBackend(service.name, number, service.namespace)
             for service in self._services.get(head.key, ())
             if any(it.port == number for it in service.ports)
         ]
         return serving[0] if len(serving) == 1 else None
+
+
+def _named(entry: GatewayEntry, gateway: Gateway) -> ServiceBackend:
+    place, _, port = entry.service.partition(":")
+    namespace, _, name = place.rpartition("/")
+    return ServiceBackend(
+        name, int(port) if port.isdigit() else port, namespace or gateway.head.namespace
+    )
 
 
 def _unknown_service(door: Door) -> Problem:
