@@ -15,6 +15,7 @@ from pic.model.access import Access, Rewrite
 from pic.model.notices import Reason, Ref
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.ports import HostOrPort
+from pic.model.proxies import Filter, ProxyRule
 
 # Kubernetes first deletes every object that names an object with this finalizer as its owner.
 FOREGROUND = "foregroundDeletion"
@@ -189,7 +190,7 @@ class Ingress:
     Attributes:
         uid: Derived from namespace and name for an Ingress that only a manifest file has.
         created: The creation time in RFC 3339 and UTC; empty if unknown.
-        class_name: `spec.ingressClassName`; empty if absent.
+        class_name: `spec.ingressClassName`, or `spec.gatewayClassName` of a Gateway; empty if absent.
         annotations: A value is None if a manifest file has a null.
         addresses: The names and addresses in `status.loadBalancer`. They decide nothing.
         going: The deletion of the Ingress or of its namespace; None if neither is being deleted.
@@ -202,6 +203,8 @@ class Ingress:
             each as `KEY on OBJECT`.
         policies: The policies that protect a route or a Gateway, each with the section that it
             names.
+        filters: What policies, and the fields of a Gateway, put in front of a route or a listener.
+            Those that are harmless are left out.
         guards: What limits its visitors under other tools, besides its own annotations: a field,
             or an annotation of a backend as `KEY on OBJECT`.
         has_tls: Whether it has `spec.tls`.
@@ -227,6 +230,7 @@ class Ingress:
     gateway: Owner | None = None
     misplaced: tuple[str, ...] = ()
     policies: tuple[tuple[str, str], ...] = ()
+    filters: tuple[Filter, ...] = ()
     guards: tuple[str, ...] = ()
     has_tls: bool = False
     controller: str = ""
@@ -281,10 +285,16 @@ class Ingress:
 
 @frozen
 class IngressClass:
-    """An IngressClass; `default` is whether it is marked as the default class of the cluster."""
+    """An IngressClass.
+
+    Attributes:
+        default: Whether it is marked as the default class of the cluster.
+        controller: `spec.controller`; empty if a file does not have it.
+    """
 
     name: str
     default: bool
+    controller: str = ""
 
 
 @frozen
@@ -294,12 +304,16 @@ class Middleware:
     Attributes:
         types: The keys of its spec, such as `ipAllowList`.
         chain: The middlewares that it calls, as an annotation would name them.
+        ranges: The addresses that its allow list admits; empty if pic cannot tell.
+        plugins: The names of its plugins.
     """
 
     namespace: str
     name: str
     types: tuple[str, ...] = ()
     chain: tuple[str, ...] = ()
+    ranges: tuple[str, ...] = ()
+    plugins: tuple[str, ...] = ()
 
 
 @frozen
@@ -331,6 +345,8 @@ class Service:
         addresses: Its cluster IP and those of its load balancer, by which a Gateway names it.
         foreign: The annotations that other controllers read at a backend, each with what a
             snapshot keeps of its value.
+        labels: Only those by which proxies mark their Services.
+        tls_policies: Its BackendTLSPolicies, each with the name of a port, or empty for all ports.
     """
 
     namespace: str
@@ -342,6 +358,8 @@ class Service:
     gateway: str = ""
     addresses: tuple[str, ...] = ()
     foreign: tuple[tuple[str, str], ...] = ()
+    labels: Mapping[str, str] = field(default_factory=dict)
+    tls_policies: tuple[tuple[str, str], ...] = ()
 
 
 @frozen
@@ -551,11 +569,13 @@ class HttpRoute(NamedTuple):
     Attributes:
         rules: Without those that only redirect to HTTPS, which Pangolin does anyway.
         status: None for a route of a branch, which no controller has seen yet.
+        proxy_rules: All rules, as its Gateway serves them.
     """
 
     parents: tuple[ParentRef, ...]
     rules: tuple[RouteRule, ...]
     status: tuple[Acceptance, ...] | None
+    proxy_rules: tuple[ProxyRule, ...] = ()
 
 
 def managed_hosts(ingresses: Iterable[Ingress]) -> frozenset[str]:

@@ -36,6 +36,7 @@ from pic.model.notices import Held, Notice, Ref, Source
 from pic.model.operators import CURRENT_CRD, Organization, Schema, Tunnel
 from pic.model.policy import OPEN, SWITCHES, AccessPolicy, Part, declared
 from pic.model.ports import HostOrPort
+from pic.model.proxies import IngressRoute, ProxyRule
 from pic.model.published import Published
 from pic.model.register import HostEntry, Register, StateMemory
 from pic.model.resource_id import NO_ID, ResourceId
@@ -57,6 +58,7 @@ class Unreadable:
     Attributes:
         problem: The field that is wrong, and why.
         uid: As in `Ingress`, like `created`.
+        hosts: The hostnames of a route as written. An empty one stands for any host.
     """
 
     kind: str
@@ -65,6 +67,7 @@ class Unreadable:
     problem: str
     uid: str = ""
     created: str = ""
+    hosts: tuple[str, ...] = ()
 
 
 @frozen
@@ -420,7 +423,12 @@ class Snapshot:
         writes: The record of writes of each stack, by its label.
         unused: The Services, Namespaces, IngressClasses and Gateways with annotations of pic.
         middlewares: Those of Traefik, as far as pic may read them.
-        unchosen: The Ingresses that a program has not named. Their controller serves them anyway.
+        unchosen: The Ingresses and HTTPRoutes that are no sources, because `pic:sources` lacks
+            their kind or a program has not named them. Their proxy serves them anyway.
+        unchosen_unreadable: Like `unreadable`, for what pic reads only to judge other routes.
+        gateway_classes: The `controllerName` of each GatewayClass.
+        ingress_routes: Those of Traefik.
+        traefik_services: The backends and Middlewares of each, by namespace and name.
     """
 
     cluster_id: str = ""
@@ -453,6 +461,15 @@ class Snapshot:
     unused: tuple[Unused, ...] = ()
     middlewares: tuple[Middleware, ...] = ()
     unchosen: tuple[Ingress, ...] = ()
+    unchosen_unreadable: tuple[Unreadable, ...] = ()
+    gateway_classes: Mapping[str, str] = field(default_factory=dict)
+    ingress_routes: tuple[IngressRoute, ...] = ()
+    traefik_services: Mapping[tuple[str, str], ProxyRule] = field(default_factory=dict)
+
+    @property
+    def all_unreadable(self) -> tuple[Unreadable, ...]:
+        """All that pic could not parse or may not list, whether or not it is a source."""
+        return (*self.unreadable, *self.unchosen_unreadable)
 
     @property
     def silent(self) -> Unanswered | None:

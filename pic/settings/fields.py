@@ -690,6 +690,11 @@ class Settings:
         return capabilities(self.targets)
 
     @property
+    def has_proxies(self) -> bool:
+        """Whether hosts may lead through an ingress controller or a Gateway."""
+        return bool(self.controllers) or any(it.target is Lead.GATEWAY for it in self.gateways)
+
+    @property
     def reads_secrets(self) -> bool:
         """Whether `pic:readSecrets` is on, and a target has a use for them."""
         return self.read_secrets and self.capabilities.secrets

@@ -45,6 +45,18 @@ from pic.snapshot.loose import maps_at, part, word
 
 DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class"
 GATEWAY_LABEL = f"{names.GATEWAY_API}/gateway-name"
+# The labels by which Helm charts, Envoy Gateway and Cilium mark the Service of a proxy.
+PROXY_LABELS = (
+    GATEWAY_LABEL,
+    "app.kubernetes.io/name",
+    "app.kubernetes.io/instance",
+    "app.kubernetes.io/component",
+    "control-plane",
+    "gateway.envoyproxy.io/owning-gateway-name",
+    "gateway.envoyproxy.io/owning-gateway-namespace",
+    "gateway.envoyproxy.io/owning-gatewayclass",
+    "io.cilium.gateway/owning-gateway",
+)
 # pic writes this into the status of a route of a branch, which no controller has seen yet.
 PROPOSED = "proposed by a branch"
 # pic writes this phase for a namespace that does not exist. Kubernetes has no such phase.
@@ -274,7 +286,8 @@ def ingress_class(body: Raw) -> IngressClass:
     _, name = identity(body, namespaced=False)
     metadata = mapping(body.get("metadata"), "metadata")
     annotations = string_map(metadata.get("annotations"), "metadata.annotations")
-    return IngressClass(name, annotations.get(DEFAULT_CLASS) == "true")
+    is_default = annotations.get(DEFAULT_CLASS) == "true"
+    return IngressClass(name, is_default, word(body, "spec", "controller"))
 
 
 def service(body: Raw) -> Service:
@@ -299,6 +312,7 @@ def service(body: Raw) -> Service:
         gateway=text(labels.get(GATEWAY_LABEL)),
         addresses=tuple([it for it in addresses if it not in ("", "None")]),
         foreign=_foreign(metadata.get("annotations")),
+        labels={key: text(labels[key]) for key in PROXY_LABELS if key in labels},
     )
 
 

@@ -283,7 +283,7 @@ _SERVICE_SPEC = {
 _SERVICE = _with_misplaced(
     _object(
         {"spec": _map(_SERVICE_SPEC), "status": _BALANCER},
-        labels=_texts([parse.GATEWAY_LABEL]),
+        labels=_texts(parse.PROXY_LABELS),
         annotations=_texts((), foreign.kept_at_backend),
     )
 )
@@ -292,7 +292,7 @@ _PORT_SOURCE = _object(
         "spec": _map({**_SERVICE_SPEC, "loadBalancerSourceRanges": _list(_scalar)}),
         "status": _BALANCER,
     },
-    labels=_texts([parse.GATEWAY_LABEL], _label),
+    labels=_texts(parse.PROXY_LABELS, _label),
     annotations=_texts(_INGRESS_ANNOTATIONS, _of_ports),
 )
 
@@ -359,7 +359,9 @@ PROJECTIONS: Mapping[str, Projection] = {
             )
         }
     ),
-    kinds.INGRESS_CLASS: _with_misplaced(_object({}, annotations=_texts([parse.DEFAULT_CLASS]))),
+    kinds.INGRESS_CLASS: _with_misplaced(
+        _object({"spec": _fields("controller")}, annotations=_texts([parse.DEFAULT_CLASS]))
+    ),
     kinds.SERVICE: _service,
     kinds.NAMESPACE: _with_misplaced(_object({"status": _fields("phase")}, labels=_keys(_scalar))),
     kinds.TUNNEL: _object(
