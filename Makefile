@@ -76,7 +76,7 @@ pictures: setup ## Writes the pictures of docs/images from what pic prints; need
 toolchain: setup ## Finds or builds the Pulumi engine, its Kubernetes plugin and the control plane
 	@$(PY) -m dev.toolchain
 
-servers: setup ## Installs helm, actionlint, flux, promtool, Garage, Gitea and dnsmasq for the tests; as root on Debian also PostgreSQL and Chromium
+servers: setup ## Installs helm, Traefik, actionlint, flux, promtool, Garage, Gitea and dnsmasq for the tests; as root on Debian also PostgreSQL and Chromium
 	@dev/packages.sh
 	@$(PY) -m dev.programs
 	@$(PY) -m dev.pihole fetch

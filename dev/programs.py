@@ -90,9 +90,10 @@ actionlint = Program("actionlint", "actionlint=1.7.12", _SKIPPED)
 flux = Program("flux", "flux=2.8.8", _SKIPPED)
 garage = Program("garage", "garage=2.2.0", _SKIPPED)
 gitea = Program("gitea", "gitea=1.25.5", _SKIPPED)
+traefik = Program("traefik", "traefik=3.7.1", _SKIPPED)
 # The prometheus of conda-forge lacks it.
 promtool = DebianProgram("promtool", "prometheus", _SKIPPED)
 
 if __name__ == "__main__":
-    for program in (helm, actionlint, flux, garage, gitea, promtool):
+    for program in (helm, traefik, actionlint, flux, garage, gitea, promtool):
         program.fetch(Context())

@@ -11,7 +11,7 @@ from types import MappingProxyType
 from typing import Self
 
 from dev import toolchain
-from dev.controlplane import access, flags
+from dev.controlplane import access, flags, proxy_kinds
 from dev.controlplane import crds as definitions
 from dev.controlplane.api import Api
 from dev.controlplane.echo import echo
@@ -136,6 +136,11 @@ class ControlPlane:
         if not self._api().has(definitions.GATEWAY_API):
             definitions.install_gateway_api(self._api(), Deadline(START_SECONDS))
             self._restart_controller_manager()
+
+    def install_proxy_kinds(self, *groups: str) -> None:
+        """Install CRDs without a schema for API groups of proxies, such as `traefik.io`."""
+        for group in groups:
+            proxy_kinds.install(self._api(), group, Deadline(START_SECONDS))
 
     def stop_apiserver(self) -> None:
         """Kill the API server; its port refuses connections and stays reserved."""

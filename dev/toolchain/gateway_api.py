@@ -11,9 +11,18 @@ PINNED = Path(__file__).with_name("gateway-api")
 
 
 def crds() -> list[Path]:
-    """Return the CRDs of the standard channel that pic reads."""
+    """Return the CRDs of the standard channel that pic reads, or that Traefik waits for."""
     folder = _download(MODULE) / "config" / "crd" / "standard"
-    plurals = ("gateways", "httproutes", "listenersets", "referencegrants")
+    plurals = (
+        "backendtlspolicies",
+        "gatewayclasses",
+        "gateways",
+        "grpcroutes",
+        "httproutes",
+        "listenersets",
+        "referencegrants",
+        "tlsroutes",
+    )
     return [folder / f"gateway.networking.k8s.io_{plural}.yaml" for plural in plurals]
 
 
