@@ -1,0 +1,202 @@
+"""Reads the `match` of an IngressRoute, in the syntax of Traefik 2 or 3.
+
+Where pic cannot tell whether a rule fits a request, it assumes that the rule does.
+"""
+
+import re
+from collections import deque
+from collections.abc import Iterator
+from fnmatch import fnmatchcase
+from functools import lru_cache
+
+from pic.core.frozen import frozen
+from pic.model.proxies import MatchKind, PathMatch
+
+_AND, _OR, _NOT = "&&", "||", "!"
+_UNREADABLE = "unreadable"
+_HOSTS = ("host", "hostheader")
+_HEADERS = ("header", "headers", "headerregexp", "headersregexp")
+_WITH_VALUES = (*_HEADERS, "query", "queryregexp")
+_PATHS = {
+    "path": MatchKind.EXACT,
+    "pathprefix": MatchKind.PREFIX,
+    "pathregexp": MatchKind.EXPRESSION,
+}
+_MATCHERS = frozenset(
+    {*_HOSTS, *_PATHS, *_WITH_VALUES, "hostregexp", "method", "clientip", _UNREADABLE}
+)
+# Traefik writes the client's address into these before it chooses a route.
+_ADDRESS_HEADERS = ("x-real-ip", "x-forwarded-for")
+_TOKEN = re.compile(r'`[^`]*`|"(?:[^"\\`]|\\\\)*"|\w+|&&|\|\||\S')
+_NAMED_HOST = re.compile(r"""\bhost\(\s*[`"']?([\w.*-]+)(?![\w.*-]|[`"']?\s*,)""", re.IGNORECASE)
+_DEEPEST = 30
+_EVERY_PATH = (PathMatch(MatchKind.PREFIX, "/"),)
+
+
+@frozen
+class Term:
+    """A matcher with its arguments, or an operator with its operands."""
+
+    name: str
+    arguments: tuple[str, ...] = ()
+    operands: tuple["Term", ...] = ()
+
+    def matchers(self) -> Iterator["Term"]:
+        """Yield the matchers in it."""
+        if not self.operands:
+            yield self
+        for operand in self.operands:
+            yield from operand.matchers()
+
+
+@lru_cache(maxsize=256)
+def parse(text: str) -> Term:
+    """Parse a rule. Of one that pic cannot parse, only the hosts that it plainly names count."""
+    tokens = deque([*_TOKEN.findall(text), ""])
+    try:
+        term = _operation(tokens, _OR, 0)
+        _expect(tokens, "")
+    except (ValueError, IndexError):
+        return _unreadable(text)
+    return term
+
+
+def _operation(tokens: deque[str], operator: str, depth: int) -> Term:
+    operands = []
+    while True:
+        if operator == _OR:
+            operands.append(_operation(tokens, _AND, depth))
+        else:
+            operands.append(_operand(tokens, depth))
+        if tokens[0] != operator:
+            break
+        tokens.popleft()
+    return operands[0] if len(operands) == 1 else Term(operator, operands=tuple(operands))
+
+
+def _operand(tokens: deque[str], depth: int) -> Term:
+    token = tokens.popleft().lower()
+    if depth > _DEEPEST:
+        raise ValueError(token)
+    if token == _NOT:
+        return Term(_NOT, operands=(_operand(tokens, depth + 1),))
+    if token == "(":  # noqa: S105 - a token of the syntax
+        term = _operation(tokens, _OR, depth + 1)
+        _expect(tokens, ")")
+        return term
+    if token not in _MATCHERS:
+        raise ValueError(token)
+    _expect(tokens, "(")
+    arguments = [_string(tokens.popleft())]
+    while tokens[0] == ",":
+        tokens.popleft()
+        arguments.append(_string(tokens.popleft()))
+    _expect(tokens, ")")
+    return Term(token, tuple(arguments))
+
+
+def _string(token: str) -> str:
+    if len(token) < 2 or token[0] not in '`"':
+        raise ValueError(token)
+    return token[1:-1] if token[0] == "`" else token[1:-1].replace("\\\\", "\\")
+
+
+def _expect(tokens: deque[str], wanted: str) -> None:
+    if tokens.popleft() != wanted:
+        raise ValueError(wanted)
+
+
+def _unreadable(text: str) -> Term:
+    mark = Term(_UNREADABLE, ("",))
+    named = [_NAMED_HOST.findall(alternative) for alternative in text.split(_OR)]
+    if not all(named) or re.search(r"!\s*(\(|host)", text, re.IGNORECASE):
+        return mark
+    return Term(_AND, operands=(Term("host", tuple(it for part in named for it in part)), mark))
+
+
+def redacted(text: str) -> str:
+    """Return a rule that means the same to pic, without the values of headers and queries."""
+    return _written(parse(text))
+
+
+def _written(term: Term) -> str:
+    if not term.operands:
+        arguments = term.arguments
+        if term.name in _WITH_VALUES:
+            arguments = arguments[:1] if _is_address_test(term) else ("",)
+        return f"{term.name}(`{'`, `'.join(arguments)}`)"
+    parts = []
+    for it in term.operands:
+        binds_less = it.name in (_OR, _AND) and (term.name, it.name) != (_OR, _AND)
+        parts.append(f"({_written(it)})" if binds_less else _written(it))
+    return f"!{parts[0]}" if term.name == _NOT else f" {term.name} ".join(parts)
+
+
+def is_readable(term: Term) -> bool:
+    """Say whether pic could parse a rule."""
+    return all(it.name != _UNREADABLE for it in term.matchers())
+
+
+def checks_address(term: Term) -> bool:
+    """Say whether the client's address decides if a rule fits."""
+    return any(map(_is_address_test, term.matchers()))
+
+
+def _is_address_test(matcher: Term) -> bool:
+    if matcher.name in _HEADERS:
+        return matcher.arguments[0].lower() in _ADDRESS_HEADERS
+    return matcher.name == "clientip"
+
+
+def hosts(term: Term) -> frozenset[str] | None:
+    """Return the hosts to which a rule is confined; None if it may fit others too."""
+    if term.name in _HOSTS and not any("*" in it for it in term.arguments):
+        return frozenset(it.lower().rstrip(".") for it in term.arguments)
+    confined = [it for it in map(hosts, term.operands) if it is not None]
+    if term.name == _AND and confined:
+        return confined[0]
+    if term.name == _OR and len(confined) == len(term.operands):
+        return frozenset[str]().union(*confined)
+    return None
+
+
+def paths(term: Term, host: str) -> tuple[PathMatch, ...]:
+    """Return the paths of a host that a rule can fit; none if it cannot fit the host."""
+    if term.name in _PATHS:
+        # Traefik 2 writes an expression in braces.
+        kind = _PATHS[term.name]
+        return tuple(
+            PathMatch(MatchKind.EXPRESSION if "{" in it else kind, it) for it in term.arguments
+        )
+    if term.name not in (_AND, _OR):
+        return _EVERY_PATH if _may_fit(term, host) else ()
+    parts = [paths(it, host) for it in term.operands]
+    if term.name == _OR:
+        return tuple(dict.fromkeys(it for part in parts for it in part))
+    if not all(parts):
+        return ()
+    return next((it for it in parts if it != _EVERY_PATH), _EVERY_PATH)
+
+
+def _may_fit(term: Term, host: str) -> bool:
+    if term.name in _HOSTS:
+        return any(fnmatchcase(host, it.lower().rstrip(".")) for it in term.arguments)
+    if term.name == "hostregexp":
+        return any(_may_match(it, host) for it in term.arguments)
+    if term.name == _NOT and term.operands[0].name in _HOSTS:
+        return host not in (hosts(term.operands[0]) or ())
+    return True
+
+
+def _may_match(expression: str, host: str) -> bool:
+    if re.search(r"(?<!\\[pPx])\{[A-Za-z_]", expression):
+        return fnmatchcase(host, re.sub(r"\{.*\}", "*", expression).lower())
+    # A tenant writes the expression. Python backtracks, so it gets only those that stay quick, and
+    # that Go reads in the same way.
+    repeats, choices = len(re.findall(r"[*+{]", expression)), len(re.findall(r"[?|]", expression))
+    if repeats > 2 or choices > 6 or re.search(r"\)[*+{]|\[[\[:]|--|&&|\|\||~~", expression):
+        return True
+    try:
+        return re.search(expression, host, re.IGNORECASE) is not None
+    except (re.error, OverflowError, RecursionError):
+        return True
