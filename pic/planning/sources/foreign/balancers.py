@@ -31,6 +31,7 @@ LOAD_BALANCERS = Controller(
     service.beta.kubernetes.io/openstack-internal-load-balancer | internal | off the internet
     service.kubernetes.io/ibm-load-balancer-cloud-provider-ip-type | internal | private is internal
     service.beta.kubernetes.io/alibaba-cloud-loadbalancer-address-type | internal | intranet only
+    service.beta.kubernetes.io/alicloud-loadbalancer-address-type | internal | intranet only
     service.beta.kubernetes.io/do-loadbalancer-allow-rules | allowed | allows only these addresses
     service.beta.kubernetes.io/do-loadbalancer-deny-rules | denied | denies these addresses
     service.beta.kubernetes.io/do-loadbalancer-network | internal | INTERNAL is off the internet

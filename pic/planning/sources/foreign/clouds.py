@@ -21,13 +21,13 @@ ALB = Controller(
     inbound-cidrs | allowed | allows only these addresses
     security-groups | allowed | firewall in front of the load balancer
     security-group-prefix-lists | allowed | allows only these lists of addresses
-    scheme | internal | internal keeps the load balancer off the internet
-    wafv2-acl-arn | firewall | filters requests with AWS WAF
-    wafv2-acl-name | firewall | filters requests with AWS WAF
-    waf-acl-id | firewall | filters requests with AWS WAF
-    web-acl-id | firewall | filters requests with AWS WAF
+    scheme | internal | internal, the default, keeps the load balancer off the internet
+    wafv2-acl-arn | firewall-rules | filters requests with AWS WAF
+    wafv2-acl-name | firewall-rules | filters requests with AWS WAF
+    waf-acl-id | firewall-rules | filters requests with AWS WAF
+    web-acl-id | firewall-rules | filters requests with AWS WAF
     shield-advanced-protection | firewall | protects from denial of service
-    conditions.* | routing | more conditions, such as addresses, headers or methods
+    conditions.* | conditions | more conditions, such as addresses, headers or methods
     actions.* | routing | redirects, fixed responses and weights
     transforms.* | rewrite | changes host and path that the backend gets
     use-regex-path-match | regex | reads paths as regular expressions
@@ -55,10 +55,12 @@ ALB = Controller(
     healthy-threshold-count | tuning | checks the pods
     unhealthy-threshold-count | tuning | checks the pods
     success-codes | health | checks the pods
+    frontend-nlb-security-groups | allowed | firewall of the load balancer in front
     frontend-nlb-* | setup | load balancer in front
     enable-frontend-nlb | setup | load balancer in front
     """,
     kinds=(INGRESS, SERVICE),
+    switch="alb.ingress.kubernetes.io/scheme",
 )
 
 GCE = Controller(
@@ -73,8 +75,10 @@ GCE = Controller(
     """,
     """
     cloud.google.com/backend-config | plugins | BackendConfig, such as IAP and Cloud Armor
+    beta.cloud.google.com/backend-config | plugins | BackendConfig (older releases)
     cloud.google.com/app-protocols | scheme | protocol of the backend: HTTP, HTTPS or HTTP2
     cloud.google.com/neg | setup | sends to the pods
+    cloud.google.com/neg-status | setup | written by GKE: state of the endpoint groups
     ingress.gcp.kubernetes.io/pre-shared-cert | tls | certificates
     ingress.kubernetes.io/backends | setup | written by GKE: state of the backends
     ingress.kubernetes.io/url-map | setup | written by GKE: name of a resource
@@ -98,9 +102,9 @@ AZURE = Controller(
     ("appgw.ingress.kubernetes.io/",),
     ("azure/application-gateway", "azure-application-gateway"),
     """
-    waf-policy-for-path | firewall | filters requests with a firewall policy
+    waf-policy-for-path | firewall-rules | filters requests with a firewall policy
     use-private-ip | internal | true keeps the host off the internet
-    appgw-ssl-profile | certificate | TLS profile, which may ask for a client certificate
+    appgw-ssl-profile | tls-options | TLS profile, which may ask for a client certificate
     backend-protocol | scheme | protocol of the backend: http or https
     backend-path-prefix | rewrite | changes the path that the backend gets
     backend-hostname | host-header | sets the Host header for the backend

@@ -31,7 +31,7 @@ INGRESS_NGINX = Controller(
     auth-cache-duration | detail | how long answers of the external service stay cached
     auth-keepalive* | detail | connections to the external service
     auth-always-set-cookie | detail | cookies of the external service
-    auth-snippet | detail | nginx configuration of the request to the external service
+    auth-snippet | snippet | nginx configuration of the request to the external service
     enable-global-auth | detail | false turns the global external service off
     satisfy | detail | any or all of several ways to enter
     auth-tls-secret | certificate | asks visitors for a client certificate
@@ -45,7 +45,7 @@ INGRESS_NGINX = Controller(
     denylist-source-range | denied | denies these addresses
     enable-modsecurity | firewall | filters requests with ModSecurity
     enable-owasp-core-rules | firewall | filters requests with the OWASP rules
-    modsecurity-snippet | firewall | rules of ModSecurity
+    modsecurity-snippet | firewall-rules | rules of ModSecurity
     modsecurity-transaction-id | detail | log of ModSecurity
     configuration-snippet | snippet | nginx configuration of the paths
     server-snippet | snippet | nginx configuration of the host
@@ -53,6 +53,8 @@ INGRESS_NGINX = Controller(
     backend-protocol | scheme | protocol of the backend: HTTP, HTTPS, GRPC, GRPCS, FCGI
     secure-backends | scheme | speaks HTTPS to the backend
     grpc-backend | scheme | speaks gRPC to the backend
+    fastcgi-index | detail | default file of a FastCGI backend
+    fastcgi-params-configmap | detail | parameters for a FastCGI backend
     rewrite-target | rewrite | changes the path that the backend gets
     x-forwarded-prefix | headers | tells the backend the part of the path that a rewrite took away
     use-regex | regex | reads paths as regular expressions
@@ -65,6 +67,7 @@ INGRESS_NGINX = Controller(
     temporal-redirect-code | detail | status of the redirect
     relative-redirects | redirect | makes redirects relative
     preserve-trailing-slash | detail | keeps the slash in a redirect to HTTPS
+    use-port-in-redirects | detail | keeps the port in a redirect
     ssl-redirect | https | redirects to HTTPS
     force-ssl-redirect | https | redirects to HTTPS, also without a certificate
     ssl-passthrough | passthrough | passes TLS on to the backend without opening it
@@ -76,6 +79,7 @@ INGRESS_NGINX = Controller(
     cors-* | headers | headers of CORS
     custom-headers | headers | adds headers to responses
     custom-http-errors | redirect | serves error pages from the default backend
+    disable-proxy-intercept-errors | detail | leaves the error pages of the backend as they are
     default-backend | routing | Service for requests without a healthy backend
     upstream-vhost | host-header | sets the Host header for the backend
     connection-proxy-header | headers | sets the Connection header for the backend
@@ -111,6 +115,7 @@ INGRESS_NGINX = Controller(
     enable-influxdb | setup | sends metrics to InfluxDB
     influxdb-* | setup | sends metrics to InfluxDB
     """,
+    doubtful=("ingress.kubernetes.io/",),
 )
 
 F5_NGINX = Controller(
@@ -170,8 +175,8 @@ F5_NGINX = Controller(
     nginx.com/health-checks* | health | checks the pods
     nginx.com/slow-start | tuning | lets a new pod begin slowly
     appprotect.f5.com/app-protect-enable | firewall | filters requests with App Protect
-    appprotect.f5.com/app-protect-policy | firewall | policy of App Protect
+    appprotect.f5.com/app-protect-policy | firewall-rules | policy of App Protect
     appprotect.f5.com/app-protect-security-log* | detail | log of App Protect
-    appprotectdos.f5.com/app-protect-dos-resource | firewall | protects from denial of service
+    appprotectdos.f5.com/app-protect-dos-resource | firewall-rules | protects from denial of service
     """,
 )

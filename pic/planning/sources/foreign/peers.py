@@ -50,7 +50,7 @@ CORELYR = Controller(
     pangolin.ingress.k8s.io/password-hash | record | written by the controller: last password
     pangolin.ingress.k8s.io/pincode-hash | record | written by the controller: last PIN
     """),
-    login_switch="pangolin.ingress.k8s.io/sso",
+    switch="pangolin.ingress.k8s.io/sso",
 )
 
 # The two tools of home-operations have nearly the same annotations, on routes and on Services.
@@ -122,7 +122,21 @@ P3L1 = Controller(
     maintenance-* | dashboard | shows a maintenance page
     """,
     kinds=(HTTP_ROUTE,),
-    login_switch="pangolin.p3l1.de/sso",
+    switch="pangolin.p3l1.de/sso",
+)
+
+DXAS90 = Controller(
+    "dxas90",
+    "pangolin-gateway-controller of dxas90",
+    "https://github.com/dxas90/pangolin-gateway-controller",
+    ("gateway.pangolin.net/",),
+    ("*",),
+    """
+    disable-sso | no-login | each value but true leaves the login on
+    protocol | ports | TCP or UDP
+    """,
+    kinds=(HTTP_ROUTE,),
+    switch="gateway.pangolin.net/disable-sso",
 )
 
 # Stands for a controller that is known only by the words of its annotations.
@@ -130,5 +144,5 @@ UNLISTED = Controller(
     "", "another controller for Pangolin", "", (), (), "", kinds=(INGRESS, HTTP_ROUTE, SERVICE)
 )
 
-PEERS = (CORELYR, HOME_OPERATIONS, NEWT_SIDECAR, P3L1)
+PEERS = (CORELYR, HOME_OPERATIONS, NEWT_SIDECAR, P3L1, DXAS90)
 KEYS = frozenset(word.key for peer in PEERS for word in peer.words)

@@ -16,15 +16,20 @@ TRAEFIK = Controller(
     router.pathmatcher | regex | how paths match: Path, PathPrefix or PathRegexp
     router.rulesyntax | detail | version of the rules
     router.tls | tls | serves HTTPS
-    router.tls.options | certificate | TLS options, which may ask for a client certificate
+    router.tls.options | tls-options | TLS options, which may ask for a client certificate
     router.tls.* | tls | certificates
-    router.observability.* | setup | logs, metrics and traces
+    router.observability* | setup | logs, metrics and traces
+    service.middlewares | plugins | middlewares of each route to this Service
     service.serversscheme | scheme | protocol of the backend: http, https or h2c
     service.serverstransport | tuning | TLS and timeouts of the backend
     service.passhostheader | visitors-host | sends the host of the visitor to the backend
     service.nativelb | setup | sends to the Service in place of its pods, as pic does
     service.nodeportlb | setup | sends to the node ports
-    service.sticky.* | sticky | leads a visitor to the same pod
+    service.sticky* | sticky | leads a visitor to the same pod
+    """,
+    kinds=(INGRESS, SERVICE),
+    doubtful=("traefik.io/",),
+    retired="""
     auth-type | basic | asks for a name and a password (Traefik 1)
     auth-secret | basic | names the Secret with the passwords (Traefik 1)
     auth-url | login | asks an external service about each request (Traefik 1)
@@ -45,7 +50,7 @@ HAPROXY = Controller(
     "haproxy",
     "HAProxy Kubernetes Ingress Controller",
     "https://github.com/haproxytech/kubernetes-ingress/blob/master/documentation/annotations.md",
-    ("haproxy.org/", "haproxy.com/"),
+    ("haproxy.org/", "haproxy.com/", "ingress.kubernetes.io/"),
     ("haproxy", "haproxy-*"),
     """
     auth-type | basic | asks for a name and a password
@@ -59,6 +64,7 @@ HAPROXY = Controller(
     client-crt-optional | detail | whether a client certificate is required
     backend-config-snippet | snippet | HAProxy configuration of the backend
     frontend-config-snippet | snippet | HAProxy configuration of the frontend
+    cr-backend | plugins | a Backend resource, which may have access rules
     server-ssl | scheme | speaks HTTPS to the backend
     server-proto | scheme | speaks HTTP/2 to the backend
     server-ca | tuning | checks the certificate of the backend
@@ -81,7 +87,7 @@ HAPROXY = Controller(
     forwarded-for | headers | header X-Forwarded-For
     src-ip-header | headers | header with the address of the visitor
     send-proxy-protocol | tuning | PROXY protocol to the backend
-    route-acl | routing | routes by a condition of HAProxy
+    route-acl | conditions | routes by a condition of HAProxy
     request-capture* | setup | logs parts of requests
     scale-server-slots | setup | places for pods
     standalone-backend | setup | a backend of its own
@@ -157,7 +163,7 @@ KONG = Controller(
     ("kong", "kong-*"),
     """
     plugins | plugins | plugins: logins, keys, address lists, rate limits, headers
-    override | routing | settings of a KongIngress
+    override | conditions | settings of a KongIngress
     protocols | setup | whether HTTP or HTTPS is served
     https-redirect-status-code | https | redirects to HTTPS
     strip-path | rewrite | takes the path of the rule off the request
@@ -187,7 +193,7 @@ KONG = Controller(
     """,
     """
     plugins.konghq.com | plugins | plugins (older releases)
-    configuration.konghq.com | routing | settings of a KongIngress (older releases)
+    configuration.konghq.com | conditions | settings of a KongIngress (older releases)
     """,
     kinds=(INGRESS, SERVICE),
 )
@@ -256,14 +262,17 @@ SKIPPER = Controller(
     ("skipper",),
     """
     skipper-filter | plugins | filters: logins, address lists, rewrites, headers, rate limits
-    skipper-predicate | routing | conditions for a route, such as addresses, headers or cookies
-    skipper-routes | routing | more routes
+    skipper-predicate | conditions | conditions for a route, such as addresses, headers or cookies
+    skipper-routes | conditions | more routes
     skipper-ingress-path-mode | regex | how paths match
     skipper-ingress-redirect* | https | redirects to HTTPS
     skipper-loadbalancer | tuning | how the pod is chosen
     skipper-backend-protocol | scheme | protocol of the backend
     ratelimit | limits | limits requests
     backend-weights | routing | splits requests between Services
+    aws-load-balancer-scheme | internal | internal keeps the load balancer off the internet
+    aws-load-balancer-security-group | allowed | firewall in front of the load balancer
+    aws-waf-web-acl-id | firewall-rules | filters requests with AWS WAF
     aws-load-balancer-* | setup | load balancer in front
     """,
 )

@@ -6,6 +6,8 @@ where it plainly asks for nothing.
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from fnmatch import fnmatchcase
 from functools import cache, lru_cache
 
 from pic.core.frozen import frozen
@@ -38,29 +40,42 @@ CONTROLLERS = (
 )
 
 MIDDLEWARES = "traefik.ingress.kubernetes.io/router.middlewares"
+SERVICE_MIDDLEWARES = "traefik.ingress.kubernetes.io/service.middlewares"
+MERGEABLE = "nginx.org/mergeable-ingress-type"
 HTTPS_REDIRECTS = tuple(
     f"nginx.ingress.kubernetes.io/{it}" for it in ("ssl-redirect", "force-ssl-redirect")
 )
 # The values that count for a host behind its own controller. They name no Secret.
-_READ = {
-    MIDDLEWARES: re.compile(r"\s*[\w.-]+@\w+(\s*,\s*[\w.-]+@\w+)*\s*"),
-    **dict.fromkeys(HTTPS_REDIRECTS, re.compile(r"true|false")),
-}
+_VERBATIM = frozenset(
+    {
+        *(
+            f"traefik.ingress.kubernetes.io/router.{it}"
+            for it in ("entrypoints", "tls", "priority", "rulesyntax")
+        ),
+        MIDDLEWARES,
+        SERVICE_MIDDLEWARES,
+        MERGEABLE,
+        *HTTPS_REDIRECTS,
+        "nginx.ingress.kubernetes.io/canary",
+        "nginx.ingress.kubernetes.io/satisfy",
+        "ingress.kubernetes.io/satisfy",
+        "alb.ingress.kubernetes.io/auth-on-unauthenticated-request",
+        "ingress.cilium.io/loadbalancer-mode",
+    }
+)
+# The ways to match a path that are neither an expression nor the usual prefix.
+OTHER_MATCHERS = frozenset({"exact", "begin", "path"})
 
 _OFF = frozenset({"", "false", "no", "off", "n", "0", "none", "null", "disabled", "[]"})
 # Values that ask for no more than what happens here anyway.
 _DEFAULTS: Mapping[Topic, frozenset[str]] = {
     Topic.SCHEME: frozenset({"http", "http1", "h1", "auto_http"}),
     Topic.CERTIFICATE: frozenset({"optional", "optional_no_ca"}),
-    Topic.REGEX: frozenset({"prefix", "exact", "begin", "path", "pathprefix"}),
+    Topic.REGEX: OTHER_MATCHERS | {"prefix", "pathprefix"},
     Topic.PASSTHROUGH: frozenset({"edge"}),
     Topic.INTERNAL: frozenset({"internet-facing", "internet", "external", "public"}),
 }
-_EVERYBODY = frozenset({"0.0.0.0/0", "::/0", "*"})
-_CHECKS_VISITORS = re.compile(
-    r"(^|[\s;{])(deny|allow|auth_basic|auth_request|auth_jwt|ssl_verify_client)\s"
-    r"|return\s+40[13]\b|http-request\s+(auth|deny|reject)\b"
-)
+_EVERYBODY = "0.0.0.0/0"
 _PROTECTING = re.compile(
     r"\b(authn?|authz|authenticat\w*|authoriz\w*|oauth2?|oidc|saml|ldap|jwt|m?tls-client|mtls|"
     r"client-ca|white-?list|allow-?list|deny-?list|black-?list|block-?list|acl|waf|modsecurity|"
@@ -71,7 +86,8 @@ _OF_PANGOLIN = re.compile(r"(?<!disable-)\b(sso|roles?|users?|rules?|pin(code)?|
 # Tools that write blueprints take any prefix, but these names are theirs alone.
 _OF_BLUEPRINTS = re.compile(r"auth-(sso(-roles|-users|-idp)?|whitelist-users)")
 _GUESSED = "its name suggests that it restricts access"
-_BY_DEFAULT = "that controller gives each host a login unless {} is false"
+_BY_DEFAULT = "that controller gives each host a login unless {} is {}"
+_INTERNAL = "its load balancer is off the internet unless {} says otherwise"
 
 
 @frozen
@@ -102,7 +118,7 @@ def _found(annotations: Mapping[str, str | None]) -> Iterator[Found]:
     for key in sorted(annotations):
         if match := find(key):
             controller, word = match
-            yield Found(controller, word, effect(word, annotations[key]))
+            yield Found(controller, word, effect(controller, word, annotations[key]))
 
 
 def kept(key: str, value: object) -> str | None:
@@ -115,43 +131,88 @@ def kept(key: str, value: object) -> str | None:
     text = value if isinstance(value, str) or value is None else "true"
     if match is None:
         return None
-    if text and key in _READ and _READ[key].fullmatch(text):
+    if text is not None and key.lower() in _VERBATIM:
         return text
     controller, word = match
-    lost = effect(word, text)
-    if lost is Effect.NONE:
-        # The key alone shows whose the source is, and so that it has a login there.
-        return "" if controller.login_switch else None
-    if word.topic is Topic.OPT_OUT:
-        return "false"
-    return "deny all" if word.topic is Topic.SNIPPET and lost is Effect.PROTECTS else "true"
+    bare = (text or "").strip()
+    if bare and is_of_a_proxy(controller, word) and (stays := _for_filters(*match, bare)):
+        return stays
+    if effect(controller, word, text) is not Effect.NONE:
+        return "false" if word.topic in (Topic.OPT_OUT, Topic.NO_LOGIN) else "true"
+    if word.topic is Topic.NO_LOGIN:
+        return "true"
+    # The key alone shows whose the source is, and so that it is protected there.
+    return "" if controller.switch else None
+
+
+def _for_filters(controller: Controller, word: Word, text: str) -> str:
+    """Return what `filters` needs of a value; empty if its effect says all."""
+    if not asks(word.topic, text):
+        if word.topic is Topic.ALLOWED:
+            return _EVERYBODY
+        # The text is one of a few known words, such as "optional".
+        counts = not word.listed or word.topic in (Topic.CERTIFICATE, Topic.REGEX)
+        return text if counts else ""
+    if word.harmless and word.topic is not Topic.HOST:
+        return ""
+    from pic.planning.sources.foreign import values  # noqa: PLC0415 - few stacks need it
+
+    if word.topic is Topic.HOST:
+        # With the last comma, no list of hosts reads like "true" or "false".
+        return "".join(f"{host}," for host in values.hosts(word.key, text))
+    return values.kept(controller, word, text)
+
+
+def is_of_a_proxy(controller: Controller, word: Word) -> bool:
+    """Say whether a row is one that a proxy may apply."""
+    others = (*peers.PEERS, peers.UNLISTED, balancers.LOAD_BALANCERS)
+    return not word.retired and not any(controller is it for it in others)
 
 
 def kept_at_backend(key: str, value: object) -> str | None:
     """Return the same for a Service that is only a backend, where few controllers read any."""
+    return kept(key, value) if _is_read_at_backend(key) else None
+
+
+@lru_cache(maxsize=4096)
+def _is_read_at_backend(key: str) -> bool:
     match = find(key)
     # A load balancer is another way to the Service, which requests for a host never took.
-    if match is None or match[0] is balancers.LOAD_BALANCERS or SERVICE not in match[0].kinds:
-        return None
-    return None if match[1].topic is Topic.OPT_OUT else kept(key, value)
+    if match is None or match[0] is balancers.LOAD_BALANCERS or match[1].topic is Topic.OPT_OUT:
+        return False
+    if match[0] is proxies.TRAEFIK:
+        return "/service." in key.lower()
+    sharing = (it for it in CONTROLLERS if key.startswith(it.prefixes))
+    return any(SERVICE in it.kinds for it in (match[0], *sharing))
 
 
-def effect(word: Word, value: str | None) -> Effect:
+def effect(controller: Controller, word: Word, value: str | None) -> Effect:
     """Return what is lost without an annotation of this value."""
-    text = (value or "").strip().lower()
-    if not _asks(word.topic, text):
+    text = value or ""
+    if not asks(word.topic, text):
         return Effect.NONE
-    if word.topic is Topic.SNIPPET and _CHECKS_VISITORS.search(text):
-        return Effect.PROTECTS
-    return word.effect
+    if word.topic not in (Topic.SNIPPET, Topic.CONDITIONS):
+        return word.effect
+    from pic.planning.sources.foreign import values  # noqa: PLC0415 - few stacks need it
+
+    return Effect.PROTECTS if values.protects(controller, word, text) else word.effect
 
 
-def _asks(topic: Topic, text: str) -> bool:
+def asks(topic: Topic, value: str) -> bool:
+    """Say whether a value asks for anything."""
+    text = value.strip().lower()
     if topic is Topic.OPT_OUT:
         return text in FALSE
+    if topic is Topic.NO_LOGIN:
+        return value != "true"
+    if topic is Topic.PLUGINS:
+        # A plugin may have any name, also "off".
+        return text not in ("", "[]")
     if topic is Topic.ALLOWED:
-        parts = {part.strip() for part in re.split(r"[,\s]+", text)} - {""}
-        return bool(parts) and not parts & _EVERYBODY and text not in _OFF
+        parts = text.replace(",", " ").split()
+        # HAProxy Ingress takes a range out of the list with "!".
+        admits_all = _EVERYBODY in parts and "!" not in text
+        return bool(parts) and not admits_all and text not in _OFF
     return text not in _OFF and text not in _DEFAULTS.get(topic, ())
 
 
@@ -161,14 +222,23 @@ def find(key: str) -> tuple[Controller, Word] | None:
     index = _index()
     if exact := index.exact.get(key):
         return exact
+    # Traefik ignores the case of a name.
+    if key.startswith(proxies.TRAEFIK.prefixes) and key != key.lower():
+        lower = find(key.lower())
+        return lower and (lower[0], replace(lower[1], key=key))
     if LOOK_ALIKES.labelled(key):
         return None
     prefix = key[: key.find("/") + 1]
     for begin, match in index.open_ended.get(prefix, ()):
         if key.startswith(begin):
             controller, word = match
-            return controller, Word(key, word.topic, word.there)
+            return controller, replace(word, key=key)
     return _guessed(key, index.prefixes.get(prefix))
+
+
+def has_row(controller: Controller, key: str) -> bool:
+    """Say whether a controller's own table has a key. `find` gives only the first that has it."""
+    return any(fnmatchcase(key, word.key) for word in _everywhere(controller))
 
 
 def _guessed(key: str, owner: Controller | None) -> tuple[Controller, Word] | None:
@@ -183,7 +253,7 @@ def _guessed(key: str, owner: Controller | None) -> tuple[Controller, Word] | No
     if owner is None:
         return (peers.UNLISTED, Word(key, Topic.LOGIN, _GUESSED)) if protects else None
     topic, there = (Topic.LOGIN, _GUESSED) if protects else (Topic.UNKNOWN, "")
-    return owner, Word(key, topic, there)
+    return owner, Word(key, topic, there, listed=False)
 
 
 _Match = tuple[Controller, Word]
@@ -229,7 +299,7 @@ def _everywhere(controller: Controller) -> Iterator[Word]:
     for word in controller.words:
         if word.key.startswith(first):
             name = word.key.removeprefix(first)
-            yield from (Word(f"{prefix}{name}", word.topic, word.there) for prefix in others)
+            yield from (replace(word, key=f"{prefix}{name}") for prefix in others)
 
 
 MOST_KEYS = 10
@@ -259,14 +329,24 @@ def implied(
         if match := find(guard.partition(" ")[0]):
             yield Found(match[0], Word(guard, match[1].topic, match[1].there), Effect.PROTECTS)
     # Whoever misspells an annotation of ours does not come from elsewhere for that.
-    signs = (it.controller for it in others if it.word.topic is not Topic.HEALTH)
+    signs = (
+        it.controller
+        for it in others
+        if it.word.topic is not Topic.HEALTH or it.controller is clouds.ALB
+    )
     for peer in dict.fromkeys((*signs, *([origin] if origin else ()))):
-        switch = peer.login_switch
+        switch = peer.switch
         if not switch or switch in source.annotations or source.kind not in peer.kinds:
             continue
-        if not any(it.controller is peer and it.effect is Effect.PROTECTS for it in others):
+        if peer is clouds.ALB:
+            if source.kind != SERVICE:
+                there = _INTERNAL.format(switch)
+                word = Word(f"the default scheme of {peer.title}", Topic.INTERNAL, there)
+                yield Found(peer, word, Effect.PROTECTS)
+        elif not any(it.controller is peer and it.effect is Effect.PROTECTS for it in others):
+            off = "true" if peer is peers.DXAS90 else "false"
             word = Word(
-                f"the default login of {peer.title}", Topic.LOGIN, _BY_DEFAULT.format(switch)
+                f"the default login of {peer.title}", Topic.LOGIN, _BY_DEFAULT.format(switch, off)
             )
             yield Found(peer, word, Effect.PROTECTS)
 

@@ -6,7 +6,7 @@ what it does there. A name that ends in `*` stands for every name that begins li
 
 import re
 from collections.abc import Mapping
-from dataclasses import field
+from dataclasses import field, replace
 from enum import StrEnum
 
 from pic.core.frozen import frozen
@@ -36,6 +36,7 @@ class Topic(StrEnum):
     """What happens here to what an annotation asks for."""
 
     LOGIN = "login"
+    NO_LOGIN = "no-login"
     BASIC = "basic"
     SECRET = "secret"  # noqa: S105 - the name of a topic
     MEMBERS = "members"
@@ -45,7 +46,9 @@ class Topic(StrEnum):
     ALLOWED = "allowed"
     DENIED = "denied"
     CERTIFICATE = "certificate"
+    TLS_OPTIONS = "tls-options"
     FIREWALL = "firewall"
+    FIREWALL_RULES = "firewall-rules"
     PLUGINS = "plugins"
     INTERNAL = "internal"
     SNIPPET = "snippet"
@@ -68,6 +71,7 @@ class Topic(StrEnum):
     RECORD = "record"
     LIMITS = "limits"
     ROUTING = "routing"
+    CONDITIONS = "conditions"
     TUNING = "tuning"
     STICKY = "sticky"
     CANARY = "canary"
@@ -78,6 +82,19 @@ class Topic(StrEnum):
     DETAIL = "detail"
     SETUP = "setup"
     CLASS = "class"
+
+
+# Behind its own proxy, an annotation of these topics admits nobody by address, and asks for no
+# login. A row that names or holds configuration which could do so needs another topic.
+_HARMLESS = frozenset(
+    {
+        *(Topic.DENIED, Topic.FIREWALL, Topic.LIMITS, Topic.HEADERS, Topic.HOST_HEADER),
+        *(Topic.REGEX, Topic.REWRITE, Topic.HOST, Topic.REDIRECT, Topic.ROUTING, Topic.CANARY),
+        *(Topic.SCHEME, Topic.PASSTHROUGH, Topic.SERVER_NAME, Topic.TLS, Topic.HTTPS),
+        *(Topic.VISITORS_HOST, Topic.HEALTH, Topic.PORTS, Topic.TUNING, Topic.STICKY),
+        *(Topic.WEBSOCKET, Topic.DETAIL, Topic.SETUP, Topic.CLASS),
+    }
+)
 
 
 @frozen
@@ -99,8 +116,13 @@ def _protection(closest: str) -> Remedy:
     return Remedy(Effect.PROTECTS, f"{closest}; otherwise {_SSO}", closest)
 
 
+_NO_CERTIFICATES = Remedy(Effect.PROTECTS, f"Pangolin does not check client certificates; {_SSO}")
+_NO_FIREWALL = Remedy(Effect.PROTECTS, f"Pangolin does not filter requests; {_SSO}")
+_NO_ROUTING = Remedy(Effect.LOST, "requests are routed by host and path only")
+
 REMEDIES: Mapping[Topic, Remedy] = {
     Topic.LOGIN: Remedy(Effect.PROTECTS, _SSO),
+    Topic.NO_LOGIN: Remedy(Effect.PROTECTS, _SSO),
     Topic.BASIC: _protection(
         f"{_API}, `{_OURS}basic-auth-secret-ref` names a Secret with a username and a password in"
         " clear text"
@@ -119,10 +141,10 @@ REMEDIES: Mapping[Topic, Remedy] = {
         f"{_API}, `{_OURS}rules` that end with `deny path /*` allow only some addresses"
     ),
     Topic.DENIED: _protection(f"{_API}, `{_OURS}rules` can deny addresses"),
-    Topic.CERTIFICATE: Remedy(
-        Effect.PROTECTS, f"Pangolin does not check client certificates; {_SSO}"
-    ),
-    Topic.FIREWALL: Remedy(Effect.PROTECTS, f"Pangolin does not filter requests; {_SSO}"),
+    Topic.CERTIFICATE: _NO_CERTIFICATES,
+    Topic.TLS_OPTIONS: _NO_CERTIFICATES,
+    Topic.FIREWALL: _NO_FIREWALL,
+    Topic.FIREWALL_RULES: _NO_FIREWALL,
     Topic.PLUGINS: Remedy(Effect.PROTECTS, f"none of them runs; if one checks visitors, {_SSO}"),
     Topic.INTERNAL: _protection(
         f"{_API}, `{_OURS}visibility: private` keeps a host off the internet"
@@ -178,7 +200,8 @@ REMEDIES: Mapping[Topic, Remedy] = {
     Topic.NAME: Remedy(Effect.LOST, "a resource is named by its host"),
     Topic.RECORD: Remedy(Effect.NONE, "pic keeps its own records"),
     Topic.LIMITS: Remedy(Effect.LOST, "Pangolin does not limit requests"),
-    Topic.ROUTING: Remedy(Effect.LOST, "requests are routed by host and path only"),
+    Topic.ROUTING: _NO_ROUTING,
+    Topic.CONDITIONS: _NO_ROUTING,
     Topic.TUNING: Remedy(Effect.LOST, "Pangolin's own limits and timeouts apply"),
     Topic.STICKY: Remedy(
         Effect.LOST,
@@ -202,11 +225,20 @@ class Word:
     Attributes:
         key: With its prefix; a `*` at the end stands for any end.
         there: What it does under its controller.
+        listed: Whether the table has it. Otherwise its topic is guessed from its name.
+        retired: Whether only former releases of its controller read it.
     """
 
     key: str
     topic: Topic
     there: str
+    listed: bool = True
+    retired: bool = False
+
+    @property
+    def harmless(self) -> bool:
+        """Whether no value of it makes its proxy admit visitors by address or by login."""
+        return self.topic in _HARMLESS
 
     @property
     def effect(self) -> Effect:
@@ -242,7 +274,9 @@ class Controller:
         table: The annotations with the first of the prefixes, as text.
         others: More annotations, with their whole key.
         kinds: The kinds whose annotations it reads.
-        login_switch: The annotation without which it gives a host a login; empty if it does not.
+        switch: The annotation without which it protects a host; empty if it does not.
+        doubtful: Those of its prefixes that it does not read in every installation or place.
+        retired: Like `table`, with the annotations that only its former releases read.
     """
 
     name: str
@@ -253,13 +287,16 @@ class Controller:
     table: str = field(repr=False)
     others: str = field(default="", repr=False)
     kinds: tuple[str, ...] = (INGRESS,)
-    login_switch: str = ""
+    switch: str = ""
+    doubtful: tuple[str, ...] = ()
+    retired: str = field(default="", repr=False)
 
     @property
     def words(self) -> tuple[Word, ...]:
         """Its annotations in the order of the table."""
         prefix = next(iter(self.prefixes), "")
-        return (*_words(self.table, prefix), *_words(self.others, ""))
+        retired = (replace(it, retired=True) for it in _words(self.retired, prefix))
+        return (*_words(self.table, prefix), *retired, *_words(self.others, ""))
 
 
 def _words(table: str, prefix: str) -> tuple[Word, ...]:

@@ -200,14 +200,10 @@ def test_no_annotation_of_corelyr_is_unknown_or_taken_for_a_slip() -> None:
 @pytest.mark.parametrize(
     ("key", "value", "expected"),
     [
-        (f"{NGINX}auth-secret", "the-name-of-a-secret", "true"),
         (f"{NGINX}auth-secret", "", None),
         (f"{NGINX}auth-realm", "x", None),
-        (f"{NGINX}server-snippet", "deny 10.0.0.1;", "deny all"),
-        (f"{NGINX}server-snippet", "gzip on;", "true"),
         (f"{NGINX}rewrite-target", ["x"], "true"),
         (f"{NGINX}rewrite-target", None, None),
-        ("alb.ingress.kubernetes.io/scheme", "internal", "true"),
         ("newt-sidecar/enabled", "0", "false"),
         (f"{LB}load-balancer-source-ranges", "192.0.2.0/24", "true"),
         ("pangolin.p3l1.de/site", "", ""),

@@ -1,0 +1,166 @@
+"""Says what a proxy puts in front of a route because of annotations.
+
+An annotation is harmless only if its row in the table says so. Each function gives the same answer
+for what a snapshot keeps of the annotations.
+"""
+
+from collections.abc import Collection, Iterator, Mapping
+from functools import lru_cache
+
+from pic.model.proxies import Filter, FilterKind
+from pic.planning.sources.foreign import nginx, peers, proxies, reading, values
+from pic.planning.sources.foreign.snippets import Check
+from pic.planning.sources.foreign.words import Controller, Topic, Word
+
+Annotations = Mapping[str, str | None]
+
+_KINDS = {
+    Check.LOGIN: FilterKind.LOGIN,
+    Check.UNLISTED: FilterKind.UNLISTED,
+    Check.UNKNOWN: FilterKind.UNKNOWN,
+    Check.ADDRESS: FilterKind.ADDRESS_LIST,
+}
+_FOR_THE_HOST = (
+    *("server-snippet", "frontend-config-snippet", "config-frontend", "cr-frontend"),
+    *("auth-tls-", "client-ca", "router.tls.options", "route-acl", "skipper-routes"),
+)
+_NGINX_LISTS = ("whitelist-source-range", "allowlist-source-range")
+
+
+def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[Filter, ...]:
+    """Return the filters that are not harmless, by key, except for Traefik's Middlewares."""
+    found = []
+    for owner, word, value in _read(annotations, controllers):
+        if word.harmless or word.key in (reading.MIDDLEWARES, reading.SERVICE_MIDDLEWARES):
+            continue
+        if word.listed and not reading.asks(word.topic, value):
+            continue
+        summary = values.summary(owner, word, value)
+        kind = _KINDS.get(summary.check)
+        if kind is None:
+            continue
+        if kind is FilterKind.LOGIN and not _asks_for_login(word, annotations, controllers):
+            continue
+        # The minions of F5's nginx inherit from their master.
+        is_master = owner is nginx.F5_NGINX and _text(annotations, reading.MERGEABLE) == "master"
+        whole_host = is_master or summary.escapes or _name(word).startswith(_FOR_THE_HOST)
+        detail, content = _detail(word, kind), values.content(value)
+        found.append(Filter(kind, word.key, detail, content, summary.ranges, whole_host=whole_host))
+    return tuple(found)
+
+
+def content_of(key: str, value: str) -> str:  # noqa: ARG001 - a filter has the key as its name
+    """Return the `content` of the filter that an annotation makes."""
+    return values.content(value)
+
+
+def is_applied(key: str, controllers: Collection[Controller]) -> bool:
+    """Say whether one of the controllers applies an annotation, so that nothing of it is lost."""
+    return any(_applies(it, key) for it in controllers)
+
+
+def aliases(annotations: Annotations, controllers: Collection[Controller]) -> tuple[str, ...]:
+    """Return the further hosts that an Ingress joins. An empty one stands for any host."""
+    # ingress-nginx drops an alias that is the host of an Ingress. Traefik in its place may not.
+    if all(it is nginx.INGRESS_NGINX for it in controllers):
+        return ()
+    hosts: set[str] = set()
+    for _, word, value in _read(annotations, controllers):
+        if word.topic is Topic.HOST and reading.asks(word.topic, value):
+            hosts.update(values.hosts(word.key, value))
+    return tuple(sorted("" if it == values.ANY_HOST else it for it in hosts))
+
+
+def has_expressions(annotations: Annotations, controllers: Collection[Controller]) -> bool:
+    """Say whether the paths of an Ingress may match otherwise than their types say."""
+    for owner, word, value in _read(annotations, controllers):
+        text = value.lower()
+        if word.topic is Topic.REGEX:
+            differs = reading.asks(word.topic, text) or text in reading.OTHER_MATCHERS
+        elif owner is nginx.INGRESS_NGINX and word.topic is Topic.REWRITE:
+            differs = owner in controllers and reading.asks(word.topic, text)
+        else:
+            # In that syntax of Traefik, any path may have an expression in braces.
+            differs = (_name(word), text) == ("router.rulesyntax", "v2")
+        if differs:
+            return True
+    return False
+
+
+def _read(
+    annotations: Annotations, controllers: Collection[Controller]
+) -> Iterator[tuple[Controller, Word, str]]:
+    """Yield each annotation that a controller may read, with its table, its row and its value."""
+    for key in sorted(annotations):
+        match = reading.find(key)
+        value = (annotations[key] or "").strip()
+        if match is None or not value or not reading.is_of_a_proxy(*match):
+            continue
+        owner, word = match
+        if any(it is owner or key.startswith(it.prefixes) for it in controllers):
+            yield owner, word, value
+
+
+@lru_cache(maxsize=4096)
+def _applies(controller: Controller, key: str) -> bool:
+    match = reading.find(key)
+    if match is None or controller in peers.PEERS or key.startswith(controller.doubtful):
+        return False
+    owner, word = match
+    # A list of denied addresses sees only the tunnel, so it denies nobody.
+    if word.topic is Topic.DENIED or not reading.is_of_a_proxy(owner, word):
+        return False
+    if not word.listed:
+        # A name that suggests a protection may be misspelt, and then nothing protects the host.
+        return word.topic is Topic.UNKNOWN and key.startswith(controller.prefixes)
+    return owner is controller or reading.has_row(controller, key)
+
+
+def _asks_for_login(
+    word: Word, annotations: Annotations, controllers: Collection[Controller]
+) -> bool:
+    """Say whether a login has all that it needs, and no other annotation lets visitors skip it."""
+    applying = [it for it in controllers if _applies(it, word.key)]
+    name = _name(word)
+
+    def beside(other: str) -> str:
+        return _text(annotations, f"{word.key.partition('/')[0]}/{other}")
+
+    def has(other: str) -> bool:
+        return reading.asks(Topic.DETAIL, beside(other))
+
+    if not applying or has("ssl-passthrough"):
+        return False
+    if name.startswith("auth-tls-"):
+        verifies = beside("auth-tls-verify-client")
+        is_required = not verifies or reading.asks(Topic.CERTIFICATE, verifies)
+        return name == "auth-tls-secret" and is_required
+    if name == "client-ca":
+        # HAProxy's controller reads it only in its ConfigMap.
+        return False
+    if beside("satisfy") == "any" and any(map(beside, _NGINX_LISTS)):
+        return False
+    needs_both = all(it in (nginx.INGRESS_NGINX, proxies.HAPROXY) for it in applying)
+    if word.topic is Topic.BASIC and needs_both:
+        return name == "auth-type" and has("auth-secret")
+    return beside("auth-on-unauthenticated-request") != "allow"
+
+
+def _detail(word: Word, kind: FilterKind) -> str:
+    if not word.listed:
+        return "pic does not know"
+    if kind is FilterKind.ADDRESS_LIST and word.topic is not Topic.ALLOWED:
+        return "tests the visitor's address"
+    if kind is not FilterKind.UNKNOWN:
+        return ""
+    if word.topic is Topic.SNIPPET:
+        return "has configuration that pic does not understand"
+    return "may check visitors in a way that pic cannot read"
+
+
+def _name(word: Word) -> str:
+    return word.key.partition("/")[2].lower()
+
+
+def _text(annotations: Annotations, key: str) -> str:
+    return (annotations.get(key) or "").strip().lower()

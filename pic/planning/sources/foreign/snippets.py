@@ -1,0 +1,264 @@
+"""Finds out what a snippet of a proxy's configuration does with visitors.
+
+Only the directives and variables that are listed here are harmless. All others are unknown.
+"""
+
+import re
+import shlex
+from collections.abc import Iterator, Sequence
+from enum import StrEnum
+
+from pic.core.frozen import frozen
+
+
+class Check(StrEnum):
+    """What a piece of configuration checks. Of several, the last in this order counts.
+
+    Attributes:
+        REQUEST: It refuses some requests, whoever sends them.
+    """
+
+    NOTHING = "nothing"
+    REQUEST = "request"
+    LOGIN = "login"
+    UNLISTED = "unlisted"
+    UNKNOWN = "unknown"
+    ADDRESS = "address"
+
+
+@frozen
+class Summary:
+    """What a piece of configuration does.
+
+    Attributes:
+        ranges: The addresses that it admits; empty if pic cannot tell.
+        escapes: Whether it closes the block that the proxy puts it in.
+    """
+
+    check: Check
+    ranges: tuple[str, ...] = ()
+    escapes: bool = False
+
+
+def _strictest(checks: Sequence[Check]) -> Check:
+    return max(checks, key=list(Check).index, default=Check.NOTHING)
+
+
+def _any_of(patterns: str) -> re.Pattern[str]:
+    return re.compile("|".join(patterns.split()))
+
+
+# As in nginx, a quote, a `#` or a `}` inside a word is a part of the word.
+_TOKEN = re.compile(
+    r"""[ \t\r\n]+ | \#[^\n]* | (?P<end>[;{}])
+    | (?P<quoted>"(?:\\.|[^"\\])*+" | '(?:\\.|[^'\\])*+')
+    | (?P<word>(?!["'])(?:\\.|\$\{|[^ \t\r\n;{\\])++)
+    | (?P<stray>.)""",
+    re.VERBOSE | re.DOTALL,
+)
+_VARIABLE = re.compile(r"\$\{?(\w+)")
+_ADDRESS_VARIABLES = _any_of("""
+    (binary_|realip_)?remote_addr proxy_protocol_addr the_real_ip (proxy_add|full)_x_forwarded_for
+    http_(x_(original_)?forwarded_for|x_real_ip|forwarded|cf_connecting_ip|true_client_ip)
+""")
+_REQUEST_VARIABLES = _any_of(r"""
+    \d\w* uri document_uri (escaped_)?request_uri request request_method request_filename
+    args is_args query_string arg_\w+ cookie_\w+ content_(type|length) req(uest)?_id
+    host best_http_host server_name server_protocol scheme pass_access_scheme https invalid_referer
+    http_(host|user_agent|origin|referer|upgrade|connection|cookie|authorization|accept\w*)
+    http_(content_type|range|x_forwarded_(proto|host)|x_requested_with|x_plex_device_name)
+    namespace ingress_name service_name service_port location_path
+""")
+# These decide neither whether a request is served nor by whom, whatever their arguments are.
+_PASSIVE = _any_of(r"""
+    add_(header|trailer) more_(set|clear)_(input_)?headers expires etag charset\w* default_type
+    proxy_(set|hide|pass)_header proxy_ignore_(headers|client_abort) proxy_redirect proxy_method
+    proxy_cookie_\w+ proxy_http_version proxy_(connect|read|send)_timeout proxy_socket_keepalive
+    proxy_(request_)?buffering proxy_buffers proxy_(buffer|busy_buffers|max_temp_file)_size
+    proxy_temp_file_write_size proxy_headers_hash_\w+ proxy_intercept_errors proxy_next_upstream\w*
+    proxy_pass_request_(body|headers) proxy_force_ranges proxy_ssl_\w+ proxy_cache\w* proxy_no_cache
+    (grpc|fastcgi)_((set|hide|pass)_header|(connect|read|send)_timeout|buffers|buffer_size)
+    grpc_socket_keepalive client_max_body_size client_(body|header)_(timeout|buffer_size)
+    large_client_header_buffers (ignore_invalid|underscores_in)_headers keepalive_\w+ send_timeout
+    sendfile tcp_(nodelay|nopush) chunked_transfer_encoding reset_timedout_connection http2\w*
+    gzip\w* gunzip brotli\w* sub_filter\w* server_tokens (absolute|port_in|server_name_in)_redirect
+    access_log error_log log_not_found rewrite_log limit_(rate|req|conn)\w* valid_referers index
+    ssl_(protocols|ciphers|prefer_server_ciphers|ecdh_curve|session_(cache|tickets|timeout))
+    ssl_stapling(_verify)? ssl_(client_certificate|verify_depth) auth_basic_user_file
+    auth_request_set set_real_ip_from real_ip_(header|recursive) break location limit_except
+""")
+_LEADING = frozenset({"rewrite", "try_files", "error_page", "return"})
+_LOGINS = frozenset({"auth_basic", "auth_request", "auth_jwt", "ssl_verify_client"})
+
+
+def nginx(text: str) -> Summary:
+    """Return what a snippet of nginx does."""
+    return _Nginx().read(text)
+
+
+def _statements(text: str) -> Iterator[tuple[list[str], str]]:
+    """Yield the words of each statement with the sign that ends it, which is empty at a fault."""
+    words: list[str] = []
+    for token in _TOKEN.finditer(text):
+        if token["stray"]:
+            yield words, ""
+            return
+        if token["end"]:
+            yield words, token["end"]
+            words = []
+        elif token["quoted"]:
+            words.append(token["quoted"][1:-1])
+        elif token["word"]:
+            words.append(token["word"])
+    if words:
+        yield words, ""
+
+
+class _Nginx:
+    """Reads one snippet, and follows the client's address through the variables that it sets."""
+
+    def __init__(self) -> None:
+        self._variables: dict[str, Check] = {}
+        self._allowed: list[str] = []
+        self._depth = 0
+
+    def read(self, text: str) -> Summary:
+        checks, escapes = [], False
+        for words, end in _statements(text):
+            if words and end in (";", "{"):
+                checks.append(self._directive(words[0], words[1:]))
+            elif words or end != "}":
+                checks.append(Check.UNKNOWN)
+            self._depth += {"{": 1, "}": -1}.get(end, 0)
+            escapes = escapes or self._depth < 0
+        if self._depth or escapes:
+            checks.append(Check.UNKNOWN)
+        only_allows = checks.count(Check.ADDRESS) == len(self._allowed)
+        is_plain = only_allows and Check.REQUEST in checks and Check.UNKNOWN not in checks
+        return Summary(_strictest(checks), tuple(self._allowed) if is_plain else (), escapes)
+
+    def _directive(self, name: str, arguments: Sequence[str]) -> Check:
+        if name in ("allow", "deny"):
+            return self._access(name, " ".join(arguments))
+        if name == "if":
+            return self._depends_on(arguments)
+        if name == "internal":
+            return Check.REQUEST
+        if arguments and (name == "set" or name in _LEADING or name in _LOGINS):
+            return self._deciding(name, arguments)
+        is_passive = _PASSIVE.fullmatch(name) and "_by_lua" not in name
+        return Check.NOTHING if is_passive else Check.UNKNOWN
+
+    def _access(self, name: str, whom: str) -> Check:
+        if name == "deny":
+            return Check.REQUEST if whom == "all" else Check.ADDRESS
+        if whom in ("all", "0.0.0.0/0"):
+            return Check.NOTHING
+        self._allowed.append(whom)
+        return Check.ADDRESS
+
+    def _deciding(self, name: str, arguments: Sequence[str]) -> Check:
+        first = arguments[0]
+        source = self._depends_on(arguments[1:] if name == "set" else arguments)
+        if name == "set":
+            variable = first.removeprefix("$").lower()
+            self._variables[variable] = _strictest([source, self._variables.get(variable, source)])
+            # ingress-nginx chooses the backend by such variables.
+            if variable.startswith("proxy_"):
+                return Check.UNKNOWN
+        if source is not Check.NOTHING:
+            return Check.UNKNOWN
+        if name in _LOGINS:
+            if first not in ("off", "optional", "optional_no_ca"):
+                return Check.LOGIN
+            # Outside a block of its own, it may switch off the login of an annotation.
+            return Check.NOTHING if self._depth else Check.UNKNOWN
+        refuses = name == "return" and first.startswith(("4", "5"))
+        return Check.REQUEST if refuses else Check.NOTHING
+
+    def _depends_on(self, arguments: Sequence[str]) -> Check:
+        checks = []
+        for name in _VARIABLE.findall(" ".join(arguments).lower()):
+            if _ADDRESS_VARIABLES.fullmatch(name):
+                checks.append(Check.ADDRESS)
+            elif name in self._variables:
+                checks.append(self._variables[name])
+            elif not _REQUEST_VARIABLES.fullmatch(name):
+                checks.append(Check.UNKNOWN)
+        return _strictest(checks)
+
+
+_HAPROXY_PASSIVE = _any_of(r"""
+    timeout retries retry-on balance hash-type compression cookie dynamic-cookie-key fullconn
+    http-reuse http-check tcp-check log capture stick-table stick\s(on|match|store-request)
+    (no\s)?option\s(forwardfor|httpchk|httplog|httpclose|redispatch|abortonclose|dontlog-normal)
+    (no\s)?option\shttp-(server-close|keep-alive|buffer-request|no-delay|pretend-keepalive)
+    http-(request|response|after-response)\s((set|add|del|replace)-header|replace-value|capture)
+    (http-request\s)?redirect http-request\s(set|replace)-(path|uri|query)(?!.*%\[)
+""")
+_HAPROXY_REFUSING = _any_of(r"""
+    http-request\s(deny|reject|tarpit|silent-drop|return) tcp-request\s\w+\sreject
+""")
+_ADDRESS_FETCHES = _any_of(r"""
+    (fc_)?src(,.*)? src_is_local (req\.)?hdr_ip\(.*
+    (req\.)?f?hdr\w*\((x-forwarded-for|x-real-ip|forwarded|cf-connecting-ip)\b.*
+""")
+_REQUEST_FETCHES = _any_of(r"""
+    (path|url|base)(_(beg|end|dir|reg|sub|len))? method query ssl_fc status http_auth\([\w-]+\)
+    (req\.)?hdr(_(beg|end|dom|reg|sub))?\((host|user-agent|origin|referer|upgrade|connection)\)
+""")
+_NEUTRAL_TERMS = _any_of(r"!* or \|\| TRUE FALSE HTTP METH_[A-Z]+")
+
+
+def haproxy(text: str) -> Summary:
+    """Return what a snippet of HAProxy does."""
+    checks = []
+    acls: dict[str, Check] = {}
+    for line in text.split("\n"):
+        try:
+            words = shlex.split(line, comments=True)
+        except ValueError:
+            checks.append(Check.UNKNOWN)
+            continue
+        match words:
+            case ["acl", name, fetch, *_]:
+                acls[name] = _strictest([_fetched(fetch), acls.get(name, Check.NOTHING)])
+                # Lines with one name add up, so it may extend an ACL that is used elsewhere.
+                if acls[name] is not Check.NOTHING:
+                    checks.append(Check.UNKNOWN)
+            case [_, *_]:
+                checks += [_action(" ".join(words)), *_conditions(words, acls)]
+    return Summary(_strictest(checks))
+
+
+def _action(line: str) -> Check:
+    for pattern, check in (
+        (_HAPROXY_PASSIVE.pattern, Check.NOTHING),
+        (_HAPROXY_REFUSING.pattern, Check.REQUEST),
+        ("http-request auth", Check.LOGIN),
+    ):
+        if re.match(f"({pattern})( |$)", line):
+            return check
+    return Check.UNKNOWN
+
+
+def _conditions(words: Sequence[str], acls: dict[str, Check]) -> Iterator[Check]:
+    rest = iter(words)
+    for word in rest:
+        if word in ("if", "unless"):
+            break
+    for word in rest:
+        term = word.lstrip("!")
+        if term == "{":
+            yield _fetched(next(rest, ""))
+            # This skips the patterns, up to the closing brace.
+            if not any(it == "}" for it in rest):
+                yield Check.UNKNOWN
+        elif term in acls or not _NEUTRAL_TERMS.fullmatch(term):
+            yield acls.get(term, Check.UNKNOWN)
+
+
+def _fetched(fetch: str) -> Check:
+    if _ADDRESS_FETCHES.fullmatch(fetch.lower()):
+        return Check.ADDRESS
+    return Check.NOTHING if _REQUEST_FETCHES.fullmatch(fetch.lower()) else Check.UNKNOWN

@@ -1,0 +1,121 @@
+"""Reads the value of an annotation that may check visitors, and says what a snapshot keeps of it.
+
+Such a value may hold a secret, so a snapshot keeps a summary and a hash in its place. To a proxy,
+that form is a comment or an illegal name. So whoever writes it into an annotation hides nothing.
+"""
+
+import hashlib
+import ipaddress
+import re
+from collections.abc import Iterable
+from dataclasses import replace
+
+from pic.planning.sources.foreign import nginx, proxies, snippets
+from pic.planning.sources.foreign.snippets import Check, Summary
+from pic.planning.sources.foreign.words import Controller, Topic, Word
+
+ANY_HOST = "*"
+_KEPT = re.compile(
+    rf"#pic\|(?P<check>{'|'.join(Check)})\|(?P<hash>[0-9a-f]{{32}})(?P<escapes>\|escapes)?"
+    r"(?P<ranges>(\|[0-9a-f.:]+/[0-9]+)*)"
+)
+_NO_HASH = "0" * 32
+_LOGINS = frozenset({Topic.LOGIN, Topic.BASIC, Topic.CERTIFICATE})
+_AUTH_TYPES = {
+    nginx.INGRESS_NGINX.prefixes[0]: ("basic", "digest"),
+    **dict.fromkeys(proxies.HAPROXY.prefixes[:2], ("basic-auth",)),
+    proxies.APISIX.prefixes[0]: ("basicAuth", "keyAuth"),
+}
+# These two patterns only make a verdict stricter. What they miss is still not harmless.
+_TESTS_ADDRESS = re.compile(
+    r"""^[ \t]*SecRule[ \t]+"?REMOTE_ADDR\b | \b(ClientIP|Source|SourceFromLast)\(
+    | "source-ip" | \A!?src[ ]""",
+    re.VERBOSE | re.MULTILINE,
+)
+_NOT_PLAIN = re.compile(
+    r"(white|allow)[-_]?list|\bacl\b|source-range|snippet|middleware|plugin|\bpolicies\b|^cr-"
+)
+_HOST = re.compile(r"(\*\.)?[a-z0-9][a-z0-9.-]*")
+
+
+def content(value: str) -> str:
+    """Return the hash of a value, also from what a snapshot keeps of it."""
+    text = value.strip()
+    if match := _KEPT.fullmatch(text):
+        return match["hash"]
+    return hashlib.sha256(text.encode(errors="backslashreplace")).hexdigest()[:32]
+
+
+def kept(controller: Controller, word: Word, value: str) -> str:
+    """Return what a snapshot keeps of a value."""
+    found = summary(controller, word, value)
+    # Nobody approves a harmless snippet, and a hash would let a reader test guesses at its secrets.
+    is_harmless = found.check in (Check.NOTHING, Check.REQUEST)
+    parts = ["#pic", found.check, _NO_HASH if is_harmless else content(value)]
+    if found.escapes:
+        parts.append("escapes")
+    return "|".join((*parts, *found.ranges))
+
+
+def summary(controller: Controller, word: Word, value: str) -> Summary:
+    """Return what a value does, also from what a snapshot keeps of it."""
+    text = value.strip()
+    match = _KEPT.fullmatch(text)
+    if match and match["check"] in _possible(word):
+        ranges = _ranges(match["ranges"].split("|"))
+        return Summary(Check(match["check"]), ranges, bool(match["escapes"]))
+    if not word.listed:
+        name = word.key.partition("/")[2].lower()
+        holds_more = _NOT_PLAIN.search(name) or "\n" in text or _ranges(_parts(text))
+        return Summary(Check.UNKNOWN if holds_more else Check.UNLISTED)
+    if word.topic is Topic.ALLOWED:
+        return Summary(Check.ADDRESS, _ranges(_parts(text)))
+    if word.topic is Topic.SNIPPET:
+        is_nginx = controller in (nginx.INGRESS_NGINX, nginx.F5_NGINX)
+        found = snippets.nginx(text) if is_nginx else snippets.haproxy(text)
+        return replace(found, ranges=_ranges(found.ranges))
+    if word.topic in _LOGINS:
+        types = _AUTH_TYPES.get(word.key.removesuffix("auth-type"))
+        return Summary(Check.LOGIN if types is None or text in types else Check.UNKNOWN)
+    return Summary(Check.ADDRESS if _TESTS_ADDRESS.search(text) else Check.UNKNOWN)
+
+
+def protects(controller: Controller, word: Word, value: str) -> bool:
+    """Say whether a snippet or a route's conditions may keep visitors out."""
+    check = summary(controller, word, value).check
+    return check is not Check.NOTHING if word.topic is Topic.SNIPPET else check is Check.ADDRESS
+
+
+def _possible(word: Word) -> tuple[Check, ...]:
+    """Return what the values of an annotation can check. A summary that says more is forged."""
+    if not word.listed:
+        return (Check.UNLISTED, Check.UNKNOWN)
+    if word.topic is Topic.ALLOWED:
+        return (Check.ADDRESS,)
+    if word.topic is Topic.SNIPPET:
+        return tuple(Check)
+    return (Check.UNKNOWN, Check.LOGIN if word.topic in _LOGINS else Check.ADDRESS)
+
+
+def _parts(text: str) -> list[str]:
+    return text.replace(",", " ").split()
+
+
+def _ranges(parts: Iterable[str]) -> tuple[str, ...]:
+    """Return addresses as CIDRs; none if any part is something else, such as the name of a file."""
+    try:
+        ranges = [str(ipaddress.ip_network(it, strict=False)) for it in parts if it]
+    except ValueError:
+        return ()
+    # The zone of an IPv6 address is free text.
+    return () if any("%" in it for it in ranges) else tuple(dict.fromkeys(ranges))
+
+
+def hosts(key: str, value: str) -> tuple[str, ...]:
+    """Return the hosts in a list of aliases, with `ANY_HOST` for each pattern."""
+    names = _parts(value.lower())
+    # An older snapshot has "true" in place of the hosts.
+    if key.endswith("regex") or not names or value == "true":
+        return (ANY_HOST,)
+    without_ports = (re.sub(r"\.?(:\d+)?$", "", it) for it in names)
+    return tuple(it if _HOST.fullmatch(it) else ANY_HOST for it in without_ports)
