@@ -249,7 +249,8 @@ class Exposure(pulumi.ComponentResource):
             pihole_url: The URL of Pi-hole. Allowed: an http or https URL without user, password and
                 query.
             pihole_target_ip: The address in DNS records, unless an annotation of the Ingress sets
-                another one. Allowed: an IPv4 address.
+                another one. With status, or without a value, a record gets the address of its
+                ingress controller or Gateway. Allowed: an IPv4 address, or status.
             pihole_allow_addresses: Loopback, link-local, multicast and unspecified addresses that
                 DNS records may use. pic refuses such addresses unless they are listed here.
                 Allowed: IP addresses and networks, as a list or separated by commas.

@@ -184,6 +184,14 @@ def _unpublish(value: object) -> Unpublish:
     return Unpublish.OFF if is_false else readers.one_of(Unpublish)(value)
 
 
+# With this value of `pic:piholeTargetIp`, each record gets the address of its proxy.
+FROM_STATUS = "status"
+
+
+def _target_ip(value: object) -> str:
+    return FROM_STATUS if value == FROM_STATUS else readers.ipv4(value)
+
+
 def _ingress_status(value: object) -> str:
     # As in _unpublish: YAML reads `off` as a boolean.
     if value is False or readers.plain_text(value).lower() in ("", "off", "false"):
@@ -634,8 +642,10 @@ class Settings:
     pihole_url: str = setting("", _URL, "The URL of Pi-hole.", environment=("PIHOLE_URL",))
     pihole_target_ip: str = setting(
         "",
-        Values(readers.unless_empty(readers.ipv4, ""), "an IPv4 address"),
-        "The address in DNS records, unless an annotation of the Ingress sets another one.",
+        Values(readers.unless_empty(_target_ip, ""), f"an IPv4 address, or {FROM_STATUS}"),
+        "The address in DNS records, unless an annotation of the Ingress sets another one. With"
+        " status, or without a value, a record gets the address of its ingress controller or"
+        " Gateway.",
         environment=("DEFAULT_TARGET_IP",),
     )
     pihole_allow_addresses: tuple[str, ...] = setting(

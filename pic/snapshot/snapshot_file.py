@@ -88,7 +88,7 @@ def _pihole(raw: RawSnapshot, settings: Settings) -> str:
     if raw.records is None:
         return f"{head}null, "
     snapshot = assemble.snapshot(raw)
-    needed = dns_requests.requested_hosts(snapshot.ingresses, settings)
+    needed = dns_requests.requested_hosts(snapshot, settings)
     # Where Pi-hole's interface has no markers, the register says which records are ours.
     for register in (snapshot.registers or {}).values():
         needed |= {entry.host for entry in register.records.values()}

@@ -15,7 +15,14 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Family, LiveRecord, Maker, Record, Snapshot, record_id
 from pic.model.register import RegisterStatus
 from pic.planning.dns import rivals
-from pic.planning.dns.requests import DnsRequest, hides_hosts, report_misplaced, requests_of_all
+from pic.planning.dns.addresses import Statuses
+from pic.planning.dns.requests import (
+    DnsRequest,
+    hides_hosts,
+    lacks_listeners,
+    report_misplaced,
+    requests_of_all,
+)
 from pic.planning.ownership import conflicts, twins
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.sources import deletions
@@ -127,7 +134,7 @@ def plan(
         report_misplaced(gateway.head, notices)
     live = _Live(snapshot.records or ())
     by_host: dict[str, list[DnsRequest]] = {}
-    for request in requests_of_all(snapshot.ingresses, settings, notices):
+    for request in requests_of_all(snapshot, settings, notices):
         by_host.setdefault(request.host, []).append(request)
     is_read = snapshot.records is not None
     context = _Context(live, is_read, snapshot.shadows, settings, notices, memory)
@@ -152,10 +159,22 @@ def perhaps_wanted(
         yield from records
         return
     namespaces = {ingress.namespace for ingress in snapshot.ingresses if hides_hosts(ingress)}
-    for record in records if namespaces else ():
+    routes = _without_listeners(snapshot, memory) if memory else set()
+    for record in records if namespaces or routes else ():
         entry = memory.record(record_id(record)) if memory else None
-        if entry is None or entry.namespace in namespaces:
+        if (
+            entry is None
+            or entry.namespace in namespaces
+            or (entry.namespace, entry.source) in routes
+        ):
             yield record
+
+
+def _without_listeners(snapshot: Snapshot, memory: Memory) -> set[tuple[str, str]]:
+    """Return the routes whose inherited hostnames are unknown, as the register names them."""
+    statuses = Statuses(snapshot, memory.limits.settings)
+    routes = (it for it in snapshot.ingresses if lacks_listeners(it, statuses))
+    return {(it.namespace, it.owner.entry) for it in routes}
 
 
 def _incumbents_first(requests: Sequence[DnsRequest], memory: Memory | None) -> list[DnsRequest]:
@@ -215,8 +234,11 @@ def _records(requests: Sequence[DnsRequest], context: _Context) -> Iterator[Reco
     _record_problems(requests, context.notices)
     if first is None:
         return
+    # A record keeps its address while the proxy has it, so a node that returns changes nothing.
+    first = first.preferring(_current(first.host, context))
     held = first.addresses is None
     addresses = tuple(record.ip for record in ours) if first.addresses is None else first.addresses
+    requests = [request.preferring(addresses) for request in requests]
     # Several Ingresses own a record together if they request the same addresses.
     agreeing = [
         request for request in requests if request.addresses in (first.addresses, addresses)
@@ -234,6 +256,15 @@ def _records(requests: Sequence[DnsRequest], context: _Context) -> Iterator[Reco
         record = Record(first.host, address, owners, held=held)
         if _may_declare(record, first.ingress, context):
             yield record
+
+
+def _current(host: str, context: _Context) -> list[str]:
+    """Return the addresses of our records of a host: the live ones, or else the remembered ones."""
+    ours = context.live.ours(host)
+    if ours or context.memory is None:
+        return [record.ip for record in ours]
+    entries = (context.memory.record(f"{host}/{family}") for family in Family)
+    return [entry.ip for entry in entries if entry]
 
 
 def _record_problems(requests: Iterable[DnsRequest], notices: NoticeLog) -> None:

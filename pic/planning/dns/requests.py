@@ -6,7 +6,8 @@ every client to itself, and a record of the name of the Pi-hole takes its web in
 """
 
 import ipaddress
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from difflib import get_close_matches
 from functools import lru_cache
 from typing import NamedTuple
@@ -17,12 +18,14 @@ from pic.model import names
 from pic.model.ingress import Ingress, Owner, managed_hosts
 from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise
 from pic.model.notices import Reason
-from pic.model.plan import LiveRecord
+from pic.model.plan import Family, LiveRecord, Snapshot
 from pic.model.servers import name_in
+from pic.planning.dns.addresses import NoAddressError, ProxyAddresses, Statuses
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import MOST_SHOWN, Key, Switch
 from pic.planning.sources.look_alikes import LookAlikes, simplified
 from pic.planning.trail import DnsName, NoticeLog, Problem
+from pic.settings.fields import FROM_STATUS
 from pic.settings.parse import Settings
 
 # None of them has an effect. But if one reads like the hosts or the address of the records, pic
@@ -134,13 +137,6 @@ _HIDDEN = Problem(
     Reason.UNKNOWN_ANNOTATION, "an unknown annotation hides which records it requests"
 )
 
-_STATUS = "the address in the status"
-_NO_STATUS = Problem(
-    Reason.INVALID_TARGET_IP,
-    f"the ingress controller has written no address into the status, so {HELD}. If it never does,"
-    f" set {TARGET_IP} or pic:piholeTargetIp",
-)
-
 # The annotations below the prefix, as the documentation shows them.
 KEYS = (
     Key("register", "true, false", "true requests DNS records", HELD),
@@ -172,22 +168,41 @@ class DnsRequest:
     Attributes:
         addresses: None if the annotations cannot be read now.
         problem: Why they cannot be read; None if they can.
+        status: What `addresses` are chosen from; None if an annotation or a setting names them.
     """
 
     host: str
     addresses: tuple[str, ...] | None
     ingress: Ingress
     problem: Problem | None = None
+    status: ProxyAddresses | None = None
 
     @property
     def owner(self) -> Owner:
         """The Ingress, as the owner of a record."""
         return self.ingress.owner
 
+    @property
+    def acceptable(self) -> tuple[str, ...] | None:
+        """All addresses that would serve it."""
+        return self.status.listed if self.status else self.addresses
 
-def requested_hosts(ingresses: Iterable[Ingress], settings: Settings) -> frozenset[str]:
+    def preferring(self, preferred: Collection[str]) -> "DnsRequest":
+        """Return the request with other addresses, as far as its proxy has those too."""
+        if self.status is None or self.addresses is None:
+            return self
+        by_family = {Family.of(it): it for it in preferred if it in self.status.listed}
+        addresses = tuple(by_family.get(Family.of(it), it) for it in self.addresses)
+        return replace(self, addresses=addresses)
+
+    def proxy_at(self, address: str) -> str:
+        """Return the proxy that is known to have an address; empty for none."""
+        return self.status.proxy if self.status and address in self.status.trusted else ""
+
+
+def requested_hosts(snapshot: Snapshot, settings: Settings) -> frozenset[str]:
     """Return the hosts that Ingresses request records for, including unreadable requests."""
-    return frozenset(request.host for request in requests_of_all(ingresses, settings, NoticeLog()))
+    return frozenset(request.host for request in requests_of_all(snapshot, settings, NoticeLog()))
 
 
 class AnnotatedRequests(NamedTuple):
@@ -205,29 +220,32 @@ class AnnotatedRequests(NamedTuple):
         return bool(requests) and all(it is None or record.ip in it for it in requests)
 
 
-def annotated_requests(ingresses: Sequence[Ingress], settings: Settings) -> AnnotatedRequests:
+def annotated_requests(snapshot: Snapshot, settings: Settings) -> AnnotatedRequests:
     """Return the requests for the hosts that the annotations of Ingresses list.
 
     Without `pic:piholeAnnotate` there are no annotations, and every requested host counts.
     """
-    annotated = managed_hosts(ingresses)
+    annotated = managed_hosts(snapshot.ingresses)
     addresses: dict[str, list[tuple[str, ...] | None]] = {}
-    for request in requests_of_all(ingresses, settings, NoticeLog()):
+    for request in requests_of_all(snapshot, settings, NoticeLog()):
         if request.host in annotated or not settings.pihole_annotate:
-            addresses.setdefault(request.host, []).append(request.addresses)
+            addresses.setdefault(request.host, []).append(request.acceptable)
     return AnnotatedRequests(addresses)
 
 
 def requests_of_all(
-    ingresses: Iterable[Ingress], settings: Settings, notices: NoticeLog
+    snapshot: Snapshot, settings: Settings, notices: NoticeLog
 ) -> Iterator[DnsRequest]:
     """Yield the requests of all Ingresses, the oldest Ingress first."""
-    of_hosts = (ingress for ingress in ingresses if ingress.kind in SOURCE_KINDS)
+    statuses = Statuses(snapshot, settings)
+    of_hosts = (ingress for ingress in snapshot.ingresses if ingress.kind in SOURCE_KINDS)
     for ingress in sorted(of_hosts, key=lambda ingress: ingress.age):
-        yield from _requests_of(ingress, settings, notices)
+        yield from _requests_of(ingress, statuses, settings, notices)
 
 
-def _requests_of(ingress: Ingress, settings: Settings, notices: NoticeLog) -> Iterator[DnsRequest]:
+def _requests_of(
+    ingress: Ingress, statuses: Statuses, settings: Settings, notices: NoticeLog
+) -> Iterator[DnsRequest]:
     register, unreadable = annotations.switch(ingress.annotations, REGISTER), _HIDDEN
     if register is Switch.UNREADABLE:
         shown = str(ingress.annotations[REGISTER])[:80]
@@ -245,14 +263,18 @@ def _requests_of(ingress: Ingress, settings: Settings, notices: NoticeLog) -> It
         notices.add(ingress, problem)
     if register is Switch.UNREADABLE or hidden:
         # Problems with its hosts do not matter while it is unclear which records it requests.
-        wanted: tuple[str, ...] | Problem = unreadable
-        requested = dict.fromkeys(_hosts(ingress, settings, NoticeLog()))
+        wanted: tuple[str, ...] | Problem | None = unreadable
+        requested = dict.fromkeys(_hosts(ingress, statuses, settings, NoticeLog()))
     else:
         wanted = _addresses(ingress, settings, notices)
-        requested = _usable(ingress, settings, notices)
+        requested = _usable(ingress, statuses, settings, notices)
     for host in requested:
         if _is_allowed(host, ingress, settings, notices):
-            request = _request(host, wanted, ingress)
+            request = (
+                _request(host, wanted, ingress)
+                if wanted
+                else _from_status(host, ingress, statuses, settings, notices)
+            )
             notices.trail.keep(request.ingress.key, DnsName(request.host))
             yield request
 
@@ -270,9 +292,11 @@ def _is_allowed(host: str, ingress: Ingress, settings: Settings, notices: Notice
     return problem is None
 
 
-def _usable(ingress: Ingress, settings: Settings, notices: NoticeLog) -> dict[str, None]:
-    usable = dict.fromkeys(_hosts(ingress, settings, notices))
-    if not usable:
+def _usable(
+    ingress: Ingress, statuses: Statuses, settings: Settings, notices: NoticeLog
+) -> dict[str, None]:
+    usable = dict.fromkeys(_hosts(ingress, statuses, settings, notices))
+    if not usable and not lacks_listeners(ingress, statuses):
         message = (
             "DNS records are requested, but there is no usable host. Set the host of a rule, or"
             f" {HOSTS}"
@@ -281,10 +305,41 @@ def _usable(ingress: Ingress, settings: Settings, notices: NoticeLog) -> dict[st
     return usable
 
 
-def _hosts(ingress: Ingress, settings: Settings, notices: NoticeLog) -> Iterator[str]:
-    listed = ingress.annotations.get(HOSTS)
-    names = [rule.host for rule in ingress.rules] if listed is None else lists.items(listed)
-    for name in (name.strip() for name in names):
+def _inherits_hosts(ingress: Ingress) -> bool:
+    return bool(ingress.route) and not ingress.hosts and ingress.annotations.get(HOSTS) is None
+
+
+def lacks_listeners(ingress: Ingress, statuses: Statuses) -> bool:
+    """Say whether a route requests records for the hostnames of listeners that pic cannot find."""
+    if not _inherits_hosts(ingress):
+        return False
+    try:
+        statuses.inherited_hosts(ingress)
+    except NoAddressError:
+        return annotations.switch(ingress.annotations, REGISTER) in (Switch.ON, Switch.UNREADABLE)
+    return False
+
+
+def _names(ingress: Ingress, statuses: Statuses, notices: NoticeLog) -> Sequence[str]:
+    if (listed := ingress.annotations.get(HOSTS)) is not None:
+        return lists.items(listed)
+    if not _inherits_hosts(ingress):
+        return ingress.hosts
+    try:
+        return statuses.inherited_hosts(ingress)
+    except NoAddressError as error:
+        message = (
+            f"the route has no hostname of its own, and {error}, so {HELD}. Set spec.hostnames, or"
+            f" {HOSTS}"
+        )
+        notices.refuse_record(ingress, "", Problem(Reason.NO_HOSTS, message))
+        return ()
+
+
+def _hosts(
+    ingress: Ingress, statuses: Statuses, settings: Settings, notices: NoticeLog
+) -> Iterator[str]:
+    for name in map(str.strip, _names(ingress, statuses, notices)):
         if name in ("", "_"):
             continue
         try:
@@ -305,12 +360,16 @@ def _hosts(ingress: Ingress, settings: Settings, notices: NoticeLog) -> Iterator
 
 def _addresses(
     ingress: Ingress, settings: Settings, notices: NoticeLog
-) -> tuple[str, ...] | Problem:
-    """Return an IPv4 address and perhaps an IPv6 address, or why they are not usable."""
-    source, text = _written(ingress, settings)
-    if source == _STATUS and not text:
-        notices.add(ingress, _NO_STATUS)
-        return _NO_STATUS
+) -> tuple[str, ...] | Problem | None:
+    """Return an IPv4 address and perhaps an IPv6 address, or why they are not usable.
+
+    It is None if neither the annotation nor the setting names an address.
+    """
+    source, text = TARGET_IP, ingress.annotations.get(TARGET_IP)
+    if text is None:
+        source, text = "pic:piholeTargetIp", settings.pihole_target_ip
+        if text in ("", FROM_STATUS):
+            return None
     try:
         addresses = [ipaddress.ip_address(part) for part in lists.items(text)]
     except ValueError:
@@ -344,21 +403,46 @@ def _addresses(
     return tuple(str(address) for address in addresses)
 
 
-def _written(ingress: Ingress, settings: Settings) -> tuple[str, str]:
-    """Return what names the addresses of an Ingress, and what it says."""
-    if (annotation := ingress.annotations.get(TARGET_IP)) is not None:
-        return TARGET_IP, annotation
-    if settings.pihole_target_ip or not selection.controller_of(ingress, settings):
-        return "pic:piholeTargetIp", settings.pihole_target_ip
-    return _STATUS, _of_status(ingress, settings)
+def _from_status(
+    host: str, ingress: Ingress, statuses: Statuses, settings: Settings, notices: NoticeLog
+) -> DnsRequest:
+    """Return a request for the proxy's first usable address of each family."""
+    try:
+        status = _with_usable_addresses(statuses.addresses(ingress, host), settings)
+    except NoAddressError as error:
+        message = (
+            f"{error}, so {HELD}. To name the address yourself, set {TARGET_IP} or"
+            " pic:piholeTargetIp"
+        )
+        problem = Problem(Reason.INVALID_TARGET_IP, message)
+        notices.add(ingress, problem)
+        return DnsRequest(host, None, ingress, problem)
+    v4 = [it for it in status.listed if Family.of(it) is Family.A]
+    v6 = [it for it in status.listed if Family.of(it) is Family.AAAA and settings.pihole_has_ipv6]
+    return DnsRequest(host, (v4[0], *v6[:1]), ingress, status=status)
 
 
-def _of_status(ingress: Ingress, settings: Settings) -> str:
-    """Return the first address of each version. A controller may list its nodes in any order."""
-    listed = sorted(ingress.addresses)
-    v4 = [it for it in listed if it.replace(".", "").isdigit()]
-    v6 = [it for it in listed if ":" in it and settings.pihole_has_ipv6]
-    return ", ".join((*v4[:1], *v6[:1]) if v4 else listed[:1])
+def _with_usable_addresses(status: ProxyAddresses, settings: Settings) -> ProxyAddresses:
+    """Return a status with only the addresses that a record may have, in their canonical form.
+
+    Raises:
+        NoAddressError: No IPv4 address is among them.
+    """
+    usable: dict[str, str] = {}
+    why = f"it has {status.listed[0][:80]!r}"
+    for text in status.listed:
+        try:
+            address = ipaddress.ip_address(text)
+        except ValueError:
+            continue  # the name of a load balancer
+        if problem := address_problem(address, settings):
+            why = f"{address} {problem}"
+        elif "%" not in text:
+            usable[text] = str(address)
+    if Family.A not in map(Family.of, usable):
+        raise NoAddressError(f"{status.where} has no usable IPv4 address ({why})")
+    trusted = frozenset(usable[text] for text in usable.keys() & status.trusted)
+    return status._replace(listed=tuple(usable.values()), trusted=trusted)
 
 
 def hides_hosts(ingress: Ingress) -> bool:

@@ -71,7 +71,7 @@ def unmarked(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple[Li
         return claimed(
             [replace(it, ours=(record_id(it), it.ip) in entries) for it in records], hosts
         )
-    requests = dns_requests.annotated_requests(snapshot.ingresses, settings)
+    requests = dns_requests.annotated_requests(snapshot, settings)
     return tuple(
         replace(record, ours=True, legacy=True) if requests.agree_on(record) else record
         for record in records

@@ -14,7 +14,7 @@ from pic.planning.ownership import departures, twins
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.trail import NoticeLog
 from pic.report.findings import Finding
-from pic.settings.kinds import BY_NAME, INGRESS, watched_namespaces
+from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, watched_namespaces
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.settings.permissions import Permission
 from pic.snapshot.assemble import RawSnapshot
@@ -90,9 +90,10 @@ class Pihole(Target):
         needed = (
             (settings.pihole_url, "pic:piholeUrl is not set: set it, or PIHOLE_URL"),
             (
-                settings.pihole_target_ip or settings.controllers,
+                settings.pihole_target_ip or settings.controllers or settings.reads(HTTP_ROUTE),
                 "pic:piholeTargetIp is not set: set it, or DEFAULT_TARGET_IP, to the IPv4 address"
-                " for records whose Ingress names none",
+                " for records whose Ingress names none. With the value status, each record gets"
+                " the address of its ingress controller",
             ),
             (
                 any(environment.get(name) for name in PASSWORDS),

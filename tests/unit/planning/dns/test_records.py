@@ -47,16 +47,16 @@ def test_the_requests_for_annotated_hosts_have_their_addresses() -> None:
     unsure = replace(ingress("unsure", "Unsure.lan"), annotations={dns_requests.REGISTER: "ture"})
     off = replace(ingress("off", "off.lan"), annotations={dns_requests.REGISTER: "no"})
     listed = managed("listed", "web.lan,wrong.lan,unsure.lan,off.lan")
-    ingresses = (ingress("web", "web.lan", "tv.lan"), wrong, unsure, off, listed)
+    snapshot = Snapshot(ingresses=(ingress("web", "web.lan", "tv.lan"), wrong, unsure, off, listed))
 
-    annotated = dns_requests.annotated_requests(ingresses, SETTINGS)
+    annotated = dns_requests.annotated_requests(snapshot, SETTINGS)
     all_of_them = dns_requests.annotated_requests(
-        ingresses, replace(SETTINGS, pihole_annotate=False)
+        snapshot, replace(SETTINGS, pihole_annotate=False)
     )
 
     expected = {"web.lan": [("192.0.2.1",)], "wrong.lan": [None], "unsure.lan": [None]}
     assert annotated.addresses == expected
-    assert dns_requests.requested_hosts(ingresses, SETTINGS) == {*expected, "tv.lan"}
+    assert dns_requests.requested_hosts(snapshot, SETTINGS) == {*expected, "tv.lan"}
     assert all_of_them.addresses == {**expected, "tv.lan": [("192.0.2.1",)]}
 
 

@@ -3,6 +3,7 @@
 import pytest
 
 from pic.model.ingress import Ingress, Rule
+from pic.model.plan import Snapshot
 from pic.planning.dns.requests import REGISTER, TARGET_IP, requests_of_all
 from pic.planning.trail import NoticeLog
 from pic.settings.parse import parse
@@ -15,7 +16,7 @@ def addresses(*status, class_name="traefik", annotation=None, **values):
     ingress = Ingress(
         "red", "web", "1", "", class_name, {}, annotations, (Rule(HOST),), addresses=status
     )
-    (request,) = requests_of_all([ingress], settings, NoticeLog())
+    (request,) = requests_of_all(Snapshot(ingresses=(ingress,)), settings, NoticeLog())
     return request.addresses
 
 
@@ -30,5 +31,15 @@ def test_a_status_without_a_usable_address_keeps_the_record(status):
     assert addresses(*status) is None
 
 
-def test_the_status_of_another_class_does_not_count():
+def test_unusable_addresses_beside_a_usable_one_are_left_out():
+    status = "127.0.0.1", "192.0.2.1", "lb.example.com", "fd00::1%eth0", "FD00:0::2"
+    assert addresses(*status) == ("192.0.2.1", "fd00::2")
+
+
+def test_the_status_of_a_purely_local_controller_counts():
+    assert addresses("10.0.0.3", class_name="internal") == ("10.0.0.3",)
+    assert addresses("10.0.0.3", controllers=[], piholeTargetIp="status") == ("10.0.0.3",)
+
+
+def test_the_status_of_a_class_of_pic_does_not_count():
     assert addresses("10.0.0.3", class_name="pangolin") is None

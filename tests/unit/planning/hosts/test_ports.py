@@ -9,7 +9,7 @@ import pytest
 
 from dev.gateway_api.objects import Object, named
 from pic.model.notices import Reason, Verdict
-from pic.model.plan import Plan
+from pic.model.plan import Plan, Snapshot
 from pic.planning.dns import requests
 from pic.planning.trail import FullTrail
 from pic.run import planning
@@ -151,7 +151,10 @@ def test_a_service_gets_no_dns_record() -> None:
     body = with_metadata(service(), annotations={**service()["metadata"]["annotations"], **asking})
     (source,) = assemble.snapshot(RawSnapshot({"Service": [body]})).ingresses
 
-    assert requests.requested_hosts([source], World().config.settings) == frozenset()
+    assert (
+        requests.requested_hosts(Snapshot(ingresses=(source,)), World().config.settings)
+        == frozenset()
+    )
 
 
 def test_a_service_without_ports_is_no_source_and_keeps_no_annotation() -> None:

@@ -1,0 +1,159 @@
+"""Finds the addresses of the proxy that serves an Ingress or a route, as statuses have them."""
+
+from collections.abc import Mapping, Sequence
+from functools import cached_property
+from typing import TYPE_CHECKING, NamedTuple
+
+from pic.model.ingress import Gateway, Ingress
+from pic.model.names import INGRESS, normalised
+from pic.model.plan import Snapshot
+from pic.planning.sources import selection
+from pic.settings.fields import GatewayEntry
+from pic.settings.kinds import GATEWAY, LISTENER_SET
+from pic.settings.parse import Settings, Tenants
+
+if TYPE_CHECKING:
+    from pic.planning.hosts.gateway.attachment import Attachment, Parents
+
+
+class ProxyAddresses(NamedTuple):
+    """Where a proxy can be reached.
+
+    Attributes:
+        listed: The names and addresses in a status, sorted, since their order may vary.
+        where: That status, as a message names it.
+        proxy: The name under which the register remembers the proxy.
+        trusted: Those of `listed` that the namespace of the source cannot have chosen.
+    """
+
+    listed: tuple[str, ...]
+    where: str
+    proxy: str
+    trusted: frozenset[str]
+
+
+class NoAddressError(Exception):
+    """pic cannot tell the address of a proxy. The message says why."""
+
+
+class Statuses:
+    """Looks up the proxies of sources. A Gateway counts whether or not `pic:gateways` lists it."""
+
+    def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
+        self._snapshot, self._settings = snapshot, settings
+
+    def addresses(self, source: Ingress, host: str) -> ProxyAddresses:
+        """Return the addresses at which a proxy serves a host of a source.
+
+        Raises:
+            NoAddressError: There are none, or they are ambiguous.
+        """
+        if source.route:
+            return self._of_route(source, host)
+        return self._of_ingress(source)
+
+    def inherited_hosts(self, route: Ingress) -> list[str]:
+        """Return the hostnames of the listeners of a route that has no hostname of its own.
+
+        Raises:
+            NoAddressError: pic cannot tell which listeners those are.
+        """
+        return sorted({it.host for it in self._attachments(route)})
+
+    def _of_ingress(self, ingress: Ingress) -> ProxyAddresses:
+        name = selection.class_of(ingress)
+        # Such a status has the address of Pangolin, or that of a former controller.
+        if ingress.has_own_address or selection.is_ours(name, self._settings):
+            raise NoAddressError("pic knows no ingress controller that serves this Ingress")
+        reported = self._reported.get(name, {})
+        listed = tuple(sorted(ingress.addresses))
+        if not listed and not ingress.created and name:
+            # A review shows the record that a new Ingress gets once its controller has seen it.
+            listed = tuple(sorted(reported))
+        if not listed:
+            raise NoAddressError("the ingress controller has written no address into the status")
+        # A controller writes the same addresses into all its Ingresses. So a tenant that may write
+        # statuses cannot pass an address off as the controller's.
+        own = {ingress.namespace}
+        elsewhere = frozenset(it for it, namespaces in reported.items() if namespaces != own)
+        trusted = elsewhere or frozenset(listed)
+        return ProxyAddresses(listed, "the status", f"IngressClass {name}".strip(), trusted)
+
+    @cached_property
+    def _reported(self) -> Mapping[str, Mapping[str, set[str]]]:
+        """The namespaces whose Ingresses have an address, by class and by address."""
+        reported: dict[str, dict[str, set[str]]] = {}
+        for ingress in (*self._snapshot.ingresses, *self._snapshot.unchosen):
+            if ingress.kind != INGRESS or ingress.has_own_address:
+                continue
+            of_class = reported.setdefault(selection.class_of(ingress), {})
+            for address in ingress.addresses:
+                of_class.setdefault(address, set()).add(ingress.namespace)
+        return reported
+
+    def _of_route(self, route: Ingress, host: str) -> ProxyAddresses:
+        gateways = self._gateways(route, host)
+        for title, gateway in gateways.items():
+            if not gateway.addresses:
+                raise NoAddressError(f"{title} has no address in its status")
+        titles = " and ".join(sorted(gateways))
+        common = frozenset.intersection(*(frozenset(it.addresses) for it in gateways.values()))
+        if not common:
+            raise NoAddressError(f"{titles} serve {host} at different addresses")
+        is_trusted = any(self._is_of_platform(it, route) for it in gateways.values())
+        trusted = common if is_trusted else frozenset()
+        return ProxyAddresses(tuple(sorted(common)), f"the status of {titles}", titles, trusted)
+
+    def _gateways(self, route: Ingress, host: str) -> Mapping[str, Gateway]:
+        """Return the Gateways that serve a host in the local network, by their titles."""
+        from pic.planning.hosts.gateway.attachment import covers  # noqa: PLC0415 - as in _parents
+
+        attachments = self._attachments(route)
+        serving = [it.door.gateway for it in attachments if covers(it.host, host)]
+        if not serving and host in map(normalised, route.hosts):
+            raise NoAddressError(f"no listener of the route's Gateways takes {host}")
+        # The annotation `hosts` may have names that the route has not.
+        serving = serving or [it.door.gateway for it in attachments]
+        # A Gateway that only the tunnel leads to needs no address.
+        local = [it for it in serving if it.addresses or not self._is_listed(it)]
+        return {it.head.about.title: it for it in local or serving}
+
+    def _is_of_platform(self, gateway: Gateway, route: Ingress) -> bool:
+        """Say whether a Gateway is not the tenant's own, who could ask for any address."""
+        if self._settings.tenants is Tenants.ONE or self._is_listed(gateway):
+            return True
+        return gateway.head.namespace != route.namespace
+
+    def _is_listed(self, gateway: Gateway) -> bool:
+        # A pattern may also match the Gateways of tenants.
+        return any(it.gateway == str(gateway.head.about) for it in self._settings.gateways)
+
+    def _attachments(self, source: Ingress) -> Sequence["Attachment"]:
+        route = source.route
+        if route is None:
+            return ()
+        for parent in route.parents:
+            if parent.kind in (GATEWAY, LISTENER_SET) and parent.key not in self._read:
+                raise NoAddressError(
+                    f"pic has not found {parent} (to find it, pic needs the permission to list"
+                    f" {parent.kind.lower()}s in all namespaces)"
+                )
+        hostnames = [normalised(it) for it in source.hosts] or [""]
+        attachments, exclusions = self._parents.attach(route, source.namespace, hostnames)
+        if not attachments:
+            why = f" ({exclusions[0].why})" if exclusions else ""
+            raise NoAddressError(f"the route is attached to no Gateway{why}")
+        return attachments
+
+    @cached_property
+    def _read(self) -> frozenset[tuple[str, str, str]]:
+        heads = (it.head for it in self._snapshot.gateways)
+        return frozenset((it.kind, it.namespace, it.name) for it in heads)
+
+    @cached_property
+    def _parents(self) -> "Parents":
+        # Only a stack with routes loads the code for the Gateway API.
+        from pic.planning.hosts.gateway.attachment import Parents  # noqa: PLC0415
+
+        snapshot = self._snapshot
+        return Parents(snapshot.gateways, snapshot.namespaces or (), [GatewayEntry("*/*")])
