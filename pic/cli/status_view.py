@@ -8,8 +8,8 @@ from pic.cli import reporting
 from pic.cluster import status
 from pic.cluster.status import StatusReport
 from pic.core.frozen import frozen
-from pic.core.text import table
-from pic.model.notices import Ending, Held, Reason, Source
+from pic.core.text import table, visible
+from pic.model.notices import Ending, Held, Notice, Reason, Source
 from pic.model.plan import Gap, gaps_json, hosts_unread
 from pic.model.policy import AccessLevel
 from pic.model.serialise import Json, held_json
@@ -27,6 +27,7 @@ class Shown:
         asked: The hosts that Ingresses ask for, and that are not exposed as asked.
         absent: The planned hosts that are not live, each with the word for it.
         is_direct: Whether the rows are of Pangolin itself, and not of the operator.
+        warnings: About the statuses of Ingresses. Their hosts may be ready all the same.
     """
 
     report: StatusReport
@@ -36,6 +37,7 @@ class Shown:
     absent: Mapping[str, str] = field(default_factory=dict)
     unread: Sequence[Gap] = ()
     is_direct: bool = False
+    warnings: Sequence[Json] = ()
 
     @classmethod
     def of(cls, situation: Situation, report: StatusReport) -> "Shown":
@@ -52,6 +54,7 @@ class Shown:
             accounts.absent_hosts(plan, changes),
             plan.unread,
             situation.settings.capabilities.direct,
+            [_warning(it) for it in plan.notices if it.reason is Reason.STALE_ADDRESS],
         )
 
     @property
@@ -89,6 +92,7 @@ class Shown:
             self.absent,
             self.unread,
             self.is_direct,
+            [it for it in self.warnings if namespace in ("", it["namespace"])],
         )
 
     def as_text(self, command: str, none: str, view: View, worded: Callable[[str], str]) -> str:
@@ -120,6 +124,10 @@ class Shown:
             ),
             _asked(asked, kept, view.width),
             _offers(self.asked, command),
+            *(
+                f"Warning about {_source(it)}: {visible(str(it['message']))}"
+                for it in self.warnings
+            ),
             text.sources(self.sources, view),
             text.render_held(self.held, command),
             self.none_exposed and f"{self.none_exposed}.",
@@ -147,6 +155,8 @@ def print_status(
             **gaps_json(shown.unread),
             **(more or {}),
         }
+        if shown.warnings:
+            extra["warnings"] = shown.warnings
         if shown.unread and not shown.report.rows:
             extra["counts"] = dict.fromkeys(state.value for state in shown.report.counts)
         print(status.as_json(shown.report, [held_json(change) for change in shown.held], extra))
@@ -154,6 +164,15 @@ def print_status(
         is_part = options.namespace or options.access
         none = "No live host of this stack matches the filter." if is_part else status.NONE_LIVE
         print(shown.as_text(command, none, reporting.view(options), worded))
+
+
+def _warning(notice: Notice) -> Json:
+    return {
+        "namespace": notice.about.namespace,
+        "ingress": notice.about.name,
+        "reason": str(notice.reason),
+        "message": notice.message,
+    }
 
 
 def _offers(hosts: Sequence[Json], command: str) -> str:

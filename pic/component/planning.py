@@ -25,6 +25,7 @@ from pic.model.notices import Ref
 from pic.planning.guard import refusals as guard
 from pic.planning.sources import selection
 from pic.planning.sources.annotations import PREFIX
+from pic.planning.sources.unused import way_to_expose
 from pic.run import reading, settling, stack_config
 from pic.run import situation as situations
 from pic.run.reading import Closer
@@ -210,6 +211,6 @@ def unused(objects: Sequence[Object], situation: Situation) -> Iterator[str]:
             elif not selection.is_ours(name, settings):
                 has = f"class {name}" if name else "no class"
                 yield (
-                    f"{ref.title} is not exposed, because it has {has}. Give it the class"
-                    " pangolin, or add its class to pic:ingressClasses"
+                    f"{ref.title} is not exposed, because it has {has}. To expose it,"
+                    f" {way_to_expose(source, settings)}"
                 )

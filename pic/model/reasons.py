@@ -311,8 +311,9 @@ class Reason(StrEnum):
     )
     INVALID_TARGET_IP = _warning(
         "InvalidTargetIP",
-        "The address for the DNS record is missing, or is not an IP address.",
-        "Correct the annotation pihole.io/target-ip, or the setting pic:piholeTargetIp.",
+        "The address for the DNS record is missing, or is not usable. Or the Gateways of a route"
+        " have different addresses.",
+        "Set or correct the annotation pihole.io/target-ip, or the setting pic:piholeTargetIp.",
         Fate.HELD,
     )
     IPV6_UNSUPPORTED = _warning(
@@ -650,6 +651,14 @@ class Reason(StrEnum):
         "The stack has no id, so pic cannot tell its hosts from those of another stack with the"
         " same name.",
         "Run pic init, which writes pic:stackId into the stack file.",
+    )
+    STALE_ADDRESS = _warning(
+        "StaleAddress",
+        "The Ingress has a class of pic, but its status has an address that pic has not written."
+        " An ingress controller leaves its address behind when an Ingress gets another class."
+        " Tools such as external-dns go on publishing that address.",
+        "Clear the status with the command in the message. With pic:ingressStatus, the next run"
+        " then writes the address of Pangolin.",
     )
     TARGET_CANNOT = _warning(
         "TargetCannot",

@@ -98,7 +98,8 @@ def _summary(moves: Moves) -> Iterator[str]:
     matching = "a class that matches " if is_pattern(moves.own_class) else ""
     steps = {
         INGRESS: f"set spec.ingressClassName to {matching}{moves.own_class}",
-        HTTP_ROUTE: "list httproute in pic:sources and the Gateways of the routes in pic:gateways",
+        HTTP_ROUTE: "list httproute in pic:sources and the Gateways of the routes in pic:gateways,"
+        " which exposes every route of those Gateways",
     }
     how = ", and ".join(step for kind, step in steps.items() if kind in kinds)
     if kinds:

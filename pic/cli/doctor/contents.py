@@ -78,7 +78,10 @@ def _ingresses(plan: Plan) -> Finding:
     ours = sum(source.ending is not Ending.IGNORED for source in sources)
     count = f"{len(sources)} in the cluster, {ours} of them for this stack"
     if sources and not ours:
-        advice = "check that pic:ingressClasses has their class, or run pic plan --all to see why"
+        advice = (
+            "run pic plan --all to see why. To expose some Ingresses of another controller, see"
+            " pic help keep-your-ingress-controller"
+        )
         return warned(INGRESSES, count, advice)
     return passed(INGRESSES, count)
 

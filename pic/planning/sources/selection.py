@@ -108,6 +108,7 @@ CHALLENGE = "/.well-known/acme-challenge/"
 DISABLED = Stop(Ignored.DISABLED, f"the annotation {annotations.PREFIX}enabled is false")
 
 _ENABLED = f"{annotations.PREFIX}enabled"
+_NO_ADDRESS = """'{"status":{"loadBalancer":{"ingress":null}}}'"""
 _TUNNEL = f"{annotations.PREFIX}tunnel-name"
 _PORTS = tuple(f"{annotations.PREFIX}{name}" for name in annotations.PORTS)
 
@@ -182,12 +183,30 @@ def select(
             trail.ignored[ingress.key] = Stop(reason, WHY_IGNORED[reason])
             notices.add(ingress, Problem(reason, WHY_IGNORED[reason]))
             continue
-        for problem in (*options.problems, *annotations.slips(ingress)):
+        stale = _stale_address(ingress, name, settings)
+        for problem in (*options.problems, *annotations.slips(ingress), *stale):
             notices.add(ingress, problem)
         tunnel, origin = _class_tunnel(name, settings)
         selected = Selected(ingress, options, tunnel, name, origin)
         trail.keep(selected.ingress.key, selected)
         yield selected
+
+
+def _stale_address(ingress: Ingress, name: str, settings: Settings) -> Iterator[Problem]:
+    """Yield a problem if the status of an Ingress of our class has the address of someone else."""
+    others = sorted(it for it in ingress.addresses if it not in ("", settings.ingress_status))
+    if not others or ingress.has_own_address:
+        return
+    # A class such as nginx may be in pic:ingressClasses while its controller still runs.
+    if name.partition("-")[0] != OWN_CLASS and not settings.ingress_status:
+        return
+    message = (
+        f"the status has the address {others[0][:253]}, perhaps from a former ingress controller."
+        " pic does not replace it, so tools such as external-dns go on publishing it. If no"
+        f" controller serves this Ingress, run kubectl patch ingress {ingress.name} --namespace"
+        f" {ingress.namespace} --subresource status --type merge --patch {_NO_ADDRESS}"
+    )
+    yield Problem(Reason.STALE_ADDRESS, message)
 
 
 def _words(ingress: Ingress) -> object:

@@ -16,13 +16,13 @@ from pic.settings.parse import Settings
 _DNS = "pihole.io/"
 _MOST_KEYS = 3
 _OF_PORTS = ("TLSRoute", "TCPRoute", "UDPRoute", "IngressRouteTCP", "IngressRouteUDP")
-_OTHER_STACK = {
-    **dict.fromkeys(
-        (Ignored.OTHER_CLASS, Ignored.NO_CLASS, Ignored.MISSPELT_CLASS),
-        "give it a class of pic:ingressClasses",
-    ),
-    Ignored.OTHER_GATEWAY: "attach it to a Gateway of pic:gateways",
-}
+_ENABLED = f"{PREFIX}enabled"
+_OTHER_STACK = (
+    Ignored.OTHER_CLASS,
+    Ignored.NO_CLASS,
+    Ignored.MISSPELT_CLASS,
+    Ignored.OTHER_GATEWAY,
+)
 
 
 def notices(
@@ -57,12 +57,54 @@ def notices(
     for source in sources if trail.ignored else ():
         stop = trail.ignored.get(source.key)
         if stop and stop.reason in _OTHER_STACK and source.about not in explained and _asks(source):
-            way = _OTHER_STACK[Ignored(stop.reason)]
+            way = way_to_expose(source, settings, is_misspelt=stop.reason is Ignored.MISSPELT_CLASS)
             message = (
                 f"this object has pic's annotations, but this stack ignores it. To expose it, {way}"
             )
             yield Notice(Reason.OBJECT_IGNORED, source.about, message)
+    yield from _misspelt_opt_ins(snapshot.ingresses, trail)
     yield from _without_target(sources, settings)
+
+
+def way_to_expose(source: Ingress, settings: Settings, *, is_misspelt: bool = False) -> str:
+    """Say how to expose one source. A new entry in `pic:ingressClasses` would expose others too."""
+    if source.route:
+        return "attach it to a Gateway of pic:gateways"
+    ours = ", ".join(filter(None, settings.ingress_classes)) or selection.OWN_CLASS
+    directly = f"give it a class of pic ({ours})"
+    name = selection.class_of(source)
+    if is_misspelt:
+        return directly
+    through = f"add the controller of the class {name[:MOST_SHOWN]} to pic:controllers"
+    if not name:
+        through = "give it the class of a controller in pic:controllers"
+    if not selection.opts_in(source):
+        through += f' and set {_ENABLED} to "true"'
+    return f"{through}. Or {directly}, so that no controller stands in front of it"
+
+
+def _misspelt_opt_ins(sources: Sequence[Ingress], trail: Trail) -> Iterator[Notice]:
+    """Yield a warning for each Ingress of a controller that seems to opt in, and stays local."""
+    for source in sources:
+        stop = trail.ignored.get(source.key)
+        if not stop or stop.reason is not Ignored.LOCAL or _ENABLED in source.annotations:
+            continue
+        slips = [key[:MOST_SHOWN] for key in source.annotations if _reads_like_opt_in(key)]
+        labels = (it for it in source.labels if annotations.LOOK_ALIKES.labelled(it) == "enabled")
+        slips += [f"the label {key[:MOST_SHOWN]}" for key in labels]
+        if slips:
+            message = (
+                f"{min(slips)} has no effect, so the Ingress stays local. To expose it, set the"
+                f' annotation {_ENABLED} to "true"'
+            )
+            yield Notice(Reason.UNKNOWN_ANNOTATION, source.about, message)
+
+
+def _reads_like_opt_in(key: str) -> bool:
+    if meant := annotations.LOOK_ALIKES.meant(key):
+        return meant == "enabled"
+    # Any unknown word below the prefix may be meant as one, such as `enable` or `expose`.
+    return key.startswith(PREFIX) and key.removeprefix(PREFIX) not in annotations.NAMES
 
 
 def rows(snapshot: Snapshot, settings: Settings) -> Iterator[Source]:
@@ -112,7 +154,11 @@ def _way(it: Unused, settings: Settings) -> str:
         return f"this stack reads no {kind}. Add {kind.lower()} to pic:sources"
     if kind == GATEWAY:
         also = "" if settings.reads(HTTP_ROUTE) else ", and httproute to pic:sources"
-        return f"this stack does not use the Gateway. Add it to pic:gateways{also}"
+        return (
+            "this stack does not use the Gateway. To expose all its routes, add it to"
+            f' pic:gateways{also}. To expose only some, first set {_ENABLED} to "false" on the'
+            ' Gateway, and to "true" on those routes'
+        )
     ports = f"write {PREFIX}tcp-ports or udp-ports on"
     if kind == SERVICE:
         if all(key.startswith(_DNS) for key in it.keys) and it.keys:

@@ -9,7 +9,8 @@ from pic.model.reasons import Advice
 IGNORED_ADVICE: Mapping[Ignored, Advice] = {
     Ignored.OTHER_CLASS: Advice(
         "The class of the Ingress is not one of pic:ingressClasses.",
-        "To expose it with pic, set spec.ingressClassName to one of pic:ingressClasses.",
+        "To expose it through its controller, add that to pic:controllers, and set the annotation"
+        " enabled to true. To bypass the controller, give the Ingress a class of pic.",
     ),
     Ignored.LOCAL: Advice(
         "The Ingress belongs to an ingress controller of pic:controllers, and has not opted in.",

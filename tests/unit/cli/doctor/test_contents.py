@@ -72,7 +72,9 @@ def test_a_cluster_whose_ingresses_have_other_classes_gets_advice(
     other["spec"]["ingressClassName"] = "nginx"
     fill_cluster(api, [other])
 
-    assert passes(findings(transport)[0], "ingresses", 1, 0, "pic plan --all", "pic:ingressClasses")
+    assert passes(
+        findings(transport)[0], "ingresses", 1, 0, "pic plan --all", "keep-your-ingress-controller"
+    )
 
 
 def test_a_cluster_without_tunnels_and_domains_fails(api: Api, transport: Transport) -> None:

@@ -71,7 +71,7 @@ def test_an_object_of_another_kind_gets_one_warning_and_one_row(
 @pytest.mark.parametrize(
     ("asking", "words", "way"),
     [
-        (ingress("apps/a", "nginx", annotations=LOGIN), (), "pic:ingressClasses"),
+        (ingress("apps/a", "nginx", annotations=LOGIN), (), "pic:controllers"),
         (ingress("apps/a", annotations=REGISTER), (), "pic:targets"),
         (ingress("apps/a"), ("--config", "targets=pihole"), "Pi-hole"),
         (ingress("apps/a"), ("--config", "sources=httproute", *ROUTES[2:]), "ingress"),
