@@ -8,7 +8,7 @@ Times are text in RFC 3339 and UTC, as the API server writes them, so they sort 
 """
 
 import hashlib
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import field
 from datetime import UTC, datetime, timedelta
 from enum import StrEnum
@@ -16,6 +16,7 @@ from functools import lru_cache
 
 from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, Access
+from pic.model.names import GATEWAY
 from pic.model.policy import OPEN, AccessPolicy, declared
 from pic.model.ports import HostOrPort
 from pic.model.published import Known
@@ -68,7 +69,7 @@ class HostEntry(HostOrPort):
         gone_by: Who removed it; None while it is exposed.
         form: Names its targets, where the list of Pangolin does not show all of them; else empty.
         access: What pic has set of access as code.
-        tenants: The namespaces with routes for it, if it leads through a Gateway.
+        tenants: The namespaces that own it, if it leads through a Gateway.
         moved_from: The namespace that it has moved from, as long as that one still asks for it.
         role_ids: The id of each role in `access`, since names can change; empty if unknown.
         unmanaged: The protection that others had set when pic last read the host.
@@ -122,6 +123,26 @@ class HostEntry(HostOrPort):
     def key(self) -> tuple[str, str]:
         """Namespace and name of its PangolinResource."""
         return self.namespace, self.name
+
+    @property
+    def owners(self) -> tuple[str, ...]:
+        """The namespaces that own it; empty if pic knows only where its object is."""
+        if self.tenants:
+            return self.tenants
+        # An entry that was made from the state or from an object has no serial, and no tenants.
+        if self.source.startswith(f"{GATEWAY}/") or not (self.source or self.serial):
+            return ()
+        return (self.namespace,)
+
+    @property
+    def owners_in_words(self) -> str:
+        """What a report calls its owners."""
+        return " and ".join(self.tenants) or self.namespace
+
+    def passes_to(self, namespaces: Collection[str]) -> bool:
+        """Say whether it would lose all its known owners if only some namespaces had it."""
+        owners = self.owners
+        return bool(owners) and not any(it in namespaces for it in owners)
 
 
 @frozen

@@ -1,6 +1,6 @@
 """Says which changes the digests of a run approve, and reports the digests that approve none."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
 from pic.model.notices import Notice, Reason, Ref, Verdict, digest_of_all
 from pic.model.plan import Plan, record_id
@@ -8,7 +8,7 @@ from pic.planning.changes import Changes, between
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.subjects import Change
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.trail import NoticeLog
+from pic.planning.trail import NoticeLog, Trail
 
 SETTING = Ref("Setting", "", "acknowledge")
 
@@ -19,15 +19,14 @@ class Approvals:
     Args:
         request: What the plan is made for.
         digests: Names the changes.
-        handovers: As in `Trail`.
+        trail: Has the digests that planning has used.
     """
 
-    def __init__(
-        self, request: PlanRequest, digests: Digests, handovers: Mapping[str, str]
-    ) -> None:
-        self._request, self._digests, self._handovers = request, digests, handovers
+    def __init__(self, request: PlanRequest, digests: Digests, trail: Trail) -> None:
+        self._request, self._digests, self._handovers = request, digests, trail.handovers
         self._given = set(request.settings.acknowledge.split(",")) - {""}
-        self._unused = self._given - set(handovers.values())
+        joins = (it.values() for it in trail.joins.values())
+        self._unused = self._given.difference(trail.handovers.values(), *joins)
 
     def of_held(self, changes: Sequence[Change]) -> list[Change]:
         """Return the changes that are approved by their own digest, or by the one for all."""
@@ -38,7 +37,9 @@ class Approvals:
         approved = []
         for change, digests in zip(changes, forms, strict=True):
             is_handed_over = (
-                change.verdict is Verdict.MOVED and change.subject.id in self._handovers
+                change.verdict is Verdict.MOVED
+                and change.subject.id in self._handovers
+                and not change.foreign_locks
             )
             if self._use(*digests) or is_all or is_handed_over:
                 approved.append(change)

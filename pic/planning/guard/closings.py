@@ -42,7 +42,7 @@ def add(
         if host is None or host.live is None or host.id in draft.withheld:
             continue
         # Planning has given a claimed host what its sources ask for, or has said why it cannot.
-        is_claimed = host.id in asked and asked[host.id].namespace == kept.namespace
+        is_claimed = host.id in asked and not host.is_moved_by(asked[host.id])
         sources = [] if is_claimed else owners.sources(host)
         for source in (*owners.gateways(host), *sources):
             wish = _wish(source, host, request, falls_back=not is_claimed)
@@ -97,13 +97,9 @@ class _Owners:
         self._gateways = {str(it.about): it for it in heads}
 
     def sources(self, host: Host) -> list[Ingress]:
-        """Return the sources that a host came from, and those of its namespace that name it."""
-        found = list(self._origins(host))
-        for source in self._naming.get(host.id, ()):
-            is_tenant = source.route and source.namespace in host.entry.tenants
-            if is_tenant or source.namespace == host.namespace:
-                found.append(source)
-        return found
+        """Return the sources that a host came from, and those of its owners that name it."""
+        naming = (it for it in self._naming.get(host.id, ()) if it.namespace in host.owners)
+        return [*self._origins(host), *naming]
 
     def gateways(self, host: Host) -> list[Ingress]:
         """Return the Gateways that a host was published through, or that its routes ask for."""

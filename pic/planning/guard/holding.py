@@ -16,6 +16,7 @@ from pic.model.policy import AccessPolicy, Part
 from pic.model.widening import restrict, widenings
 from pic.planning.guard.subjects import REMOVALS, Change, DnsRecord, Host, Hosts
 from pic.planning.hosts import private, weakening
+from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import live_form
 from pic.planning.ownership.registering import Withheld
 from pic.planning.trail import NoticeLog
@@ -90,7 +91,7 @@ class Draft:
             if locks or host.has_former_backend:
                 self.put(host.id, _between_namespaces(resource, host, sorted(locks)))
                 message = (
-                    f"{host.id} is blocked, because its move to namespace {host.namespace} was"
+                    f"{host.id} is blocked, because its move to namespace {host.owners[0]} was"
                     " interrupted. pic finishes the move once the host has no other problem"
                 )
                 notices.put(Notice(Reason.HOST_FAILED, host.about, message, host.id))
@@ -115,20 +116,37 @@ def hold(changes: Sequence[Change]) -> Hold:
     resource, live = host.planned, host.live
     if resource is None or Verdict.SHADOWING in hosts or any(it.vacates for it in changes):
         return Hold(None)
-    if resource.namespace != host.namespace and hosts.keys() != {Verdict.WEAKENED}:
+    foreign = [lock for it in changes for lock in it.foreign_locks]
+    is_only_access = all(it.verdict is Verdict.WEAKENED or it.foreign_locks for it in changes)
+    if host.is_moved_by(resource) and not is_only_access:
         # A move is one step. The access of the new namespace must not open the old backend.
         return as_it_is(host)
     parts = frozenset(part for it in changes for part in it.parts)
     wanted = weakening.after(resource, host.current)
+    if foreign:
+        # The guard has judged the access with these locks. Without them, nothing may open.
+        parts |= frozenset(Part) - {Part.BLOCKED, Part.ENABLED}
+        wanted = _without_locks(resource, host, foreign)
     limit = wanted.taking(host.approved, parts)
-    if host.current is None and any(it.ignores_limit for it in changes):
+    if host.current is None and (foreign or any(it.ignores_limit for it in changes)):
         # A copy of what others had set would be pic's own, which the settings may allow to end.
         return Hold(None, Withheld(resource, limit))
-    if hosts.keys() != {Verdict.WEAKENED}:
+    if not is_only_access:
         if live is None:
             return Hold(None)
         resource = _at_its_address(resource, live, is_private=wanted.private)
     return _restricted(resource, host, limit, wanted)
+
+
+def _without_locks(resource: Resource, host: Host, locks: Sequence[Part]) -> AccessPolicy:
+    """Return what would be in force if a resource did not ask for some locks."""
+    left = weakening.surviving(resource, host.current)
+    policy = weakening.after(resource, host.current).taking(
+        replace(left, managed=frozenset()), locks
+    )
+    for lock in host.approved.managed.intersection(locks):
+        policy = policy.setting(lock, None)
+    return policy
 
 
 def as_it_is(host: Host) -> Hold:
@@ -186,7 +204,7 @@ def _writable(
 
     pic reads a Secret only while a source names it, and never gives one to another namespace.
     """
-    is_own = host.entry.namespace == resource.namespace and not host.entry.withheld
+    is_own = not moves.is_move(host.entry, resource) and not host.entry.withheld
     if host.is_moving:
         is_own = False  # the password in Pangolin may still be that of the former namespace
     in_place = weakening.surviving(resource, host.current).locks if is_own else {}

@@ -74,7 +74,7 @@ class _Guard:
         self._records = Records(request, records, trail.perhaps_wanted)
         self._sharing = _sharing(request, self._inventory, self._hosts)
         self._digests = Digests(request)
-        self._approvals = Approvals(request, self._digests, trail.handovers)
+        self._approvals = Approvals(request, self._digests, trail)
 
     def decide(self) -> _Decision:
         """Find what needs an approval, and which of it the digests of this run approve."""
@@ -126,11 +126,12 @@ class _Guard:
         }
         yielded = [it.id for it in of_hosts.gone if hosts.yields(it)]
         memory = request.memory.continuing(draft.resources.keys() | draft.withheld.keys(), yielded)
-        shown, used = ids_of([*decision.waiting, *decision.offers]), ids_of(decision.passing)
+        shown, used = ids_of([*decision.waiting, *decision.offers]), self._used(decision)
         registrar = replace(
             _registrar(replace(request, memory=memory), self._inventory, shown, used),
             moved_from=self._trail.moved_from,
             gateways=self._trail.gateways,
+            joins=self._trail.joins,
             withheld=draft.withheld,
             untouched=draft.untouched,
             leaving=hosts.leaving(draft.resources),
@@ -138,11 +139,15 @@ class _Guard:
         )
         return registrar.register(draft.resources, _registered(request, draft.records), reasons)
 
+    def _used(self, decision: _Decision) -> set[str]:
+        """Return the subjects of which this run uses a digest."""
+        return ids_of(decision.passing) | self._trail.joins.keys()
+
     def report(self, decision: _Decision, draft: Draft, register: Register | None) -> Plan:
         """Add the notices, and return the judged plan."""
         request, notices, resources = self._request, self._notices, draft.resources
         # A used digest raises the serial, which the other digests of its subject name.
-        digests = self._digests.after(register, ids_of(decision.passing))
+        digests = self._digests.after(register, self._used(decision))
         waiting = [_with_fate(it, draft.withheld, resources) for it in decision.waiting]
         for change in waiting:
             notices.put(_notice(change))

@@ -46,7 +46,7 @@ def _kept(host: Host, draft: Draft) -> Hold:
     kept, planned = as_it_is(host), draft.resources.get(host.id)
     if kept.resource is None or kept.withheld or host.live is None:
         return kept
-    if planned is None or planned.namespace != host.namespace:
+    if planned is None or host.is_moved_by(planned):
         return kept
     resource = closings.closed(kept.resource, host.live, planned.spec.policy)
     if withheld := draft.withheld.get(host.id):

@@ -36,10 +36,10 @@ def beyond_limits(
     """
     names = {removal.name for removal in removals}
     earlier = Counter(
-        entry.namespace for entry in counted(entries, memory) if _name(entry) not in names
+        _namespace(entry) for entry in counted(entries, memory) if _name(entry) not in names
     )
     now = Counter(removal.namespace for removal in removals)
-    sizes = Counter(entry.namespace for entry in entries if not entry.gone)
+    sizes = Counter(_namespace(entry) for entry in entries if not entry.gone)
     limits = {
         namespace: memory.limits.removals(max(sizes[namespace], live.get(namespace, 0)))
         for namespace in {*now, *earlier}
@@ -64,8 +64,13 @@ def counted(
         for entry in entries
         if entry.gone_by is GoneBy.PIC
         and not expired(entry.gone, memory.now, window)
-        and not memory.limits.is_ephemeral(entry.namespace)
+        and not memory.limits.is_of_preview(entry)
     ]
+
+
+def _namespace(entry: HostEntry | RecordEntry) -> str:
+    """Return the namespace whose limit counts an entry, which of several owners is the first."""
+    return entry.tenants[0] if isinstance(entry, HostEntry) and entry.tenants else entry.namespace
 
 
 def _name(entry: HostEntry | RecordEntry) -> str:

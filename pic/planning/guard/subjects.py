@@ -19,6 +19,7 @@ from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, rec
 from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
+from pic.model.secrets import Stamp
 from pic.planning.hosts import protections, rivals, weakening
 from pic.planning.ownership import conflicts, departures, moves
 from pic.planning.ownership.inventory import Inventory
@@ -87,13 +88,24 @@ class Host:
 
     @property
     def namespace(self) -> str:
-        """The namespace that has it now."""
+        """The namespace that has its object now."""
         return self.live.namespace if self.live else self.entry.namespace
+
+    @property
+    def owners(self) -> tuple[str, ...]:
+        """The namespaces that own it now."""
+        return self.entry.tenants or (self.namespace,)
+
+    def is_moved_by(self, resource: Resource) -> bool:
+        """Say whether a resource would give it other owners, or its object another namespace."""
+        if resource.namespace != self.namespace:
+            return True
+        return self.namespace == self.entry.namespace and moves.is_move(self.entry, resource)
 
     @property
     def place(self) -> str:
         """What stays while its removal is held."""
-        return f"{self.namespace} ({protections.shown(self.approved)})"
+        return f"{' and '.join(self.owners)} ({protections.shown(self.approved)})"
 
     @property
     def named_place(self) -> str:
@@ -113,14 +125,35 @@ class Host:
     def claim(self) -> tuple[Difference, Difference, str] | None:
         """Return how it would go to another namespace, in words and for a digest, and who asks."""
         entry, planned = self.entry, self.planned
-        if planned is None or entry.namespace == planned.namespace:
+        if planned is None or not moves.is_move(entry, planned):
             return None
         old, new = _within(entry.namespace, self.stack), planned.namespace
-        after = protections.shown(weakening.after(planned, self.current))
-        places = f"{old} ({protections.shown(self.approved)})", f"{new} ({after})"
         named = _named(old, entry.declared), _named(new, planned.spec.policy)
         asking = planned.owners[0].about.title
-        return places, named, f"{asking} asks for the host from another namespace"
+        reason = f"{asking} asks for the host from another namespace"
+        if moves.changes_hands(entry, planned):
+            old = _within(entry.owners_in_words, self.stack)
+            if planned.tenants:
+                new = " and ".join(planned.tenants)
+                reason = f"the routes of {new} ask for the host through {asking}"
+        after = protections.shown(weakening.after(planned, self.current))
+        places = f"{old} ({protections.shown(self.approved)})", f"{new} ({after})"
+        return places, named, reason
+
+    def foreign_secrets(self) -> dict[Part, str]:
+        """Return the Secrets that it would get from a namespace that does not own it, by lock."""
+        planned = self.planned
+        if planned is None or not planned.tenants or not self.entry.owners:
+            return {}
+        # The Gateway may name a Secret for all its hosts, and what the host has was approved.
+        trusted = {planned.namespace, *planned.tenants}
+        had = {Stamp.of(it).secret for it in self.entry.access.locks.values()}
+        stamps = {Part(lock): Stamp.of(it) for lock, it in planned.spec.access.locks.items()}
+        return {
+            lock: it.secret
+            for lock, it in stamps.items()
+            if it.namespace not in trusted and it.secret not in had
+        }
 
     def other_tunnel(self) -> Difference | None:
         """Return both tunnels if the new one is in another namespace. An unknown one is not."""
@@ -173,6 +206,11 @@ class DnsRecord:
         return self.entry.namespace or None
 
     @property
+    def owners(self) -> tuple[str, ...]:
+        """The same; empty if unknown."""
+        return (self.entry.namespace,) if self.entry.namespace else ()
+
+    @property
     def place(self) -> str:
         """What stays while its removal is held."""
         return self.live.ip if self.live else ""
@@ -220,6 +258,7 @@ class Change:
         parts: The parts of the host's access that do not open while it is held.
         is_loss: Whether it is the end of a login or a block, and no other weakening.
         ignores_limit: Whether it is held however many changes of its kind the settings allow.
+        foreign_locks: The locks that would come from the Secret of another namespace.
         passes_in_time: Whether it only waits until earlier removals leave `pic:removalWindow`.
     """
 
@@ -233,6 +272,7 @@ class Change:
     parts: frozenset[Part] = frozenset()
     is_loss: bool = False
     ignores_limit: bool = False
+    foreign_locks: frozenset[Part] = frozenset()
     passes_in_time: bool = False
 
     @property
@@ -330,8 +370,11 @@ class Hosts:
         """Say whether a host may go that the plan gives to another namespace.
 
         A live one stays if nothing says whose it is, since its owner may be among the claimants.
+        So does one whose owner only asks for it through a Gateway of another namespace, or back.
         """
         known = self.known[host]
+        if not moves.changes_hands(known.entry, self.planned[host]):
+            return False
         return known.live is None or bool(known.live.namespace)
 
     def is_disabled(self, subject: Subject) -> bool:

@@ -1,10 +1,10 @@
 """Finds the changes of a plan that need an approval, and gives each its verdict."""
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from pic.model.notices import Verdict
-from pic.model.policy import OPEN
+from pic.model.policy import OPEN, Part
 from pic.model.widening import widenings
 from pic.planning.guard import hold_marks, protection, removals, shadowing
 from pic.planning.guard.removals import Removal
@@ -36,7 +36,9 @@ class Verdicts:
         self._subjects, self._limits = subjects, request.memory.limits
         self._moves = self._beyond(self._moved(), self._limits.moves)
         self._vacating = ids_of(it for it in self._moves if it.vacates)
-        self._claimed = ids_of(it for it in self._moves if it.subject.claim())
+        self._claimed = ids_of(
+            it for it in self._moves if it.subject.claim() and not it.foreign_locks
+        )
         staying = subjects.planned.keys() - self._vacating.difference(permitted)
         self.gone: list[Subject] = list(subjects.gone(staying))
         self.nothing_survives = (
@@ -71,7 +73,7 @@ class Verdicts:
         """Say whether no limit counts a removal: its owner wants it, or another stack has it."""
         if self._is_api(subject):
             return True
-        is_ephemeral = self._limits.is_ephemeral(subject.namespace or "")
+        is_ephemeral = all(map(self._limits.is_ephemeral, subject.owners or ("",)))
         is_wanted = self._subjects.is_disabled(subject) or self._is_closed(subject)
         return is_ephemeral or is_wanted or self._subjects.yields(subject)
 
@@ -98,6 +100,8 @@ class Verdicts:
             elif tunnels := subject.other_tunnel():
                 reason = "the new tunnel is in another namespace"
                 yield Change(Verdict.MOVED, subject, tunnels, reason)
+            if isinstance(subject, Host) and (secrets := subject.foreign_secrets()):
+                yield _by_secrets(subject, secrets)
 
     def _weakened(self) -> list[Change]:
         hosts = self._subjects
@@ -123,7 +127,8 @@ class Verdicts:
 
     def _retargeted(self) -> Iterator[Change]:
         # The approval of a move covers the backends of the new namespace.
-        moving = ids_of(self._moves) | self._trail.handovers.keys()
+        moving = ids_of(it for it in self._moves if not it.foreign_locks)
+        moving |= self._trail.handovers.keys()
         for subject in self._subjects.known.values():
             if subject.id not in moving and (addresses := subject.other_address()):
                 shown = subject.with_tunnels(addresses) if isinstance(subject, Host) else addresses
@@ -134,14 +139,16 @@ class Verdicts:
         subjects, counted = self._subjects, {}
         for subject in self.gone:
             is_closed = self._is_api(subject) or self._is_closed(subject)
-            if is_outside(subject.namespace, self._request.settings) and not is_closed:
-                reason = f"pic:namespaces does not list {subject.namespace}"
+            places = subject.namespace, *subject.owners
+            outside = [it for it in places if is_outside(it, self._request.settings)]
+            if outside and not is_closed:
+                reason = f"pic:namespaces does not list {outside[0]}"
                 yield _removal(Verdict.OUTSIDE, subject, reason)
             elif not self.is_free(subject):
                 counted[subject.id] = subject
         if not counted:
             return
-        going = [Removal(it.id, it.namespace or "") for it in counted.values()]
+        going = [Removal(it.id, min(it.owners, default="")) for it in counted.values()]
         memory, counts = self._request.memory, subjects.live_counts
         beyond = set(removals.beyond_limits(going, subjects.entries, memory, counts))
         # These exceed the limit on any day, even without the earlier removals of the window.
@@ -156,6 +163,13 @@ class Verdicts:
                 yield replace(change, passes_in_time=removal not in too_many)
             elif hold_marks.is_marked(change, memory):
                 yield change
+
+
+def _by_secrets(host: Host, secrets: Mapping[Part, str]) -> Change:
+    named = " and ".join(f"Secret {it}" for it in sorted(set(secrets.values())))
+    reason = f"a route of another namespace asks that {named} decides who gets in"
+    difference = host.place, named
+    return Change(Verdict.MOVED, host, difference, reason, foreign_locks=frozenset(secrets))
 
 
 def _removal(verdict: Verdict, subject: Subject, reason: str) -> Change:

@@ -57,7 +57,7 @@ class Can:
             claims = tuple(
                 it if self._checks(it) else replace(it, tunnel=_NO_NEWT) for it in claims
             )
-        return Contest(contest.host, claims, contest.live)
+        return replace(contest, claims=claims)
 
     def _said(self, claim: Claim, *, is_private: bool) -> Claim:
         cannot: list[Option | str] = [it for it in _PATHS if getattr(claim.options, it) is not None]

@@ -96,6 +96,7 @@ class Claim(HostOrPort):
         blocked: Why pic cannot tell what this Ingress wants for the host; None if it can.
         rule_host: The host of the rule, before annotations move it.
         basis: What decided the base domain; None for a blocked claim.
+        by_wildcard: Its route only covers the host of another one, and protects it.
     """
 
     host: str
@@ -109,6 +110,7 @@ class Claim(HostOrPort):
     blocked: Problem | None = None
     rule_host: str = ""
     basis: Basis | None = None
+    by_wildcard: bool = False
 
     @property
     def organization(self) -> Organization | None:
@@ -126,6 +128,10 @@ class Claim(HostOrPort):
         owner = self.ingress.gateway or self.ingress
         return names.object_name(owner.namespace, owner.name, self.host)
 
+    def is_of(self, namespaces: Collection[str]) -> bool:
+        """Say whether one of some namespaces asks for the host by this claim."""
+        return self.ingress.namespace in namespaces and not self.by_wildcard
+
 
 @frozen
 class Contest(HostOrPort):
@@ -133,11 +139,13 @@ class Contest(HostOrPort):
 
     Attributes:
         live: Our object for this host in that namespace; None if the host is new there.
+        tenants: The namespaces that own the host, if it leads through a Gateway.
     """
 
     host: str
     claims: tuple[Claim, ...]
     live: LiveResource | None
+    tenants: tuple[str, ...] = ()
 
     @property
     def is_plain(self) -> bool:
@@ -152,11 +160,6 @@ class Contest(HostOrPort):
     def claimants(self) -> frozenset[Key]:
         """The keys of the Ingresses that claim it."""
         return frozenset(claim.ingress.key for claim in self.claims)
-
-    @property
-    def tenants(self) -> tuple[str, ...]:
-        """The namespaces that claim it through a Gateway."""
-        return tuple(sorted({it.ingress.namespace for it in self.claims if it.ingress.gateway}))
 
     def blocked_by(self, problem: Problem, notices: NoticeLog) -> "Contest":
         """Return the same with all claims blocked, and tell those that were not."""

@@ -3,7 +3,8 @@
 Several Ingresses of one namespace may share a host. Of several namespaces only one gets it: the one
 that has it by the register and the live objects, else the one with the oldest Ingress. So
 neither the order of a listing nor a newcomer can take a host away from its owner. Only an
-acknowledgement can (`offers_of`).
+acknowledgement can (`offers_of`). Behind a Gateway, several namespaces share one object, and
+`gateway.tenancy` says which of them own it.
 """
 
 from collections import defaultdict
@@ -65,24 +66,35 @@ def offers_of(
     if by_home.pop(entry.namespace, None) is None:
         # Its namespace has given the host up, so the guard holds the move.
         return
-    old, before = entry.namespace, weakening.approved(entry, [live] if live else [])
+    yield from filter(None, (_offer(entry, own, memory, live) for own in by_home.values()))
+
+
+def _offer(
+    entry: HostEntry, claims: Sequence[Claim], memory: Memory, live: LiveResource | None
+) -> Offer | None:
+    """Return the move to the place of some claims; None if none of them can be read."""
+    usable = [it for it in claims if not it.blocked and it.ingress.going is None]
+    if not usable:
+        return None
+    home, before = usable[0].ingress.home, weakening.approved(entry, [live] if live else [])
     stack = (memory.limits.settings.cluster_id, memory.ownership.stack, memory.ownership.stack_id)
-    by_default = memory.limits.settings.default_login and not entry.port
-    for home, own in by_home.items():
-        if usable := [it for it in own if not it.blocked and it.ingress.going is None]:
-            asked = _asked(usable, by_default=by_default)
-            is_kept = live and live.published and before.private == asked.private
-            after = asked.over(unmanaged.of(before, entry.declared) if is_kept else OPEN)
-            change = _MOVE.format(old, protections.shown(before), home, protections.shown(after))
-            named = _MOVE.format(
-                old, protections.token(entry.declared), home, protections.token(asked)
-            )
-            subject, version = (*stack, entry.host, Verdict.MOVED), (entry.serial, entry.since)
-            has_sso = access_merge.has_sso([it.options for it in usable])
-            sources = sorted({it.ingress.about.title for it in usable})
-            result = change, protections.in_full(asked), has_sso, sources
-            digest = digest_of(*subject, *result, *version)
-            yield Offer(home, change, digest, digest_of(*subject, named, *version))
+    asked = _asked(usable, by_default=memory.limits.settings.default_login and not entry.port)
+    is_kept = live and live.published and before.private == asked.private
+    after = asked.over(unmanaged.of(before, entry.declared) if is_kept else OPEN)
+    old, new = entry.namespace, home
+    asking = sorted({it.ingress.namespace for it in usable if not it.by_wildcard})
+    if entry.passes_to(asking):
+        old, new = entry.owners_in_words, " and ".join(asking)
+    change = _MOVE.format(old, protections.shown(before), new, protections.shown(after))
+    named = _MOVE.format(
+        entry.namespace, protections.token(entry.declared), home, protections.token(asked)
+    )
+    subject, version = (*stack, entry.host, Verdict.MOVED), (entry.serial, entry.since)
+    has_sso = access_merge.has_sso([it.options for it in usable])
+    sources = sorted({it.ingress.about.title for it in usable})
+    result = change, protections.in_full(asked), has_sso, sources
+    digest = digest_of(*subject, *result, *version)
+    return Offer(home, change, digest, digest_of(*subject, named, *version))
 
 
 def _asked(claims: Sequence[Claim], *, by_default: bool) -> AccessPolicy:
@@ -103,9 +115,10 @@ def settle(
         by_host[claim.host].append(claim)
     made_for = {_wanted_key(claim): host for host in by_host for claim in by_host[host]}
     for host in sorted(by_host):
-        contenders = by_host[host]
+        contenders, entry = by_host[host], memory.entry(host)
         if is_shared := len(contenders) > 1:
             contenders.sort(key=lambda claim: claim.ingress.age)
+            contenders = _defended(contenders, inventory, memory, notices)
             contenders = list(_without_intruders(contenders, notices))
         claimants = [claim.ingress for claim in contenders]
         # Reversed, so that of several objects in a namespace the first one stays: ours come before
@@ -123,9 +136,23 @@ def settle(
             if not contenders:
                 continue
         if is_shared:
-            yield _of_several(contenders, incumbents, inventory, memory, notices)
+            contest = _of_several(contenders, incumbents, inventory, memory, notices)
         else:
-            yield _contest(contenders, claimants[0].home, incumbents)
+            contest = _contest(contenders, claimants[0].home, incumbents)
+        if (entry and entry.tenants) or any(it.gateway for it in claimants):
+            from pic.planning.hosts.gateway import tenancy  # noqa: PLC0415 - few runs need it
+
+            known = entry if entry and _is_known(entry, incumbents, inventory) else None
+            contest = tenancy.settled(contest, known, memory, notices)
+        yield contest
+
+
+def _is_known(
+    entry: HostEntry, incumbents: Mapping[str, LiveResource], inventory: Inventory
+) -> bool:
+    # Where the register and the live objects contradict each other, the live ones count: an
+    # entry that someone has edited gains nothing.
+    return entry.namespace in incumbents or not inventory.ours_for(entry.host)
 
 
 def _of_several(
@@ -137,9 +164,13 @@ def _of_several(
 ) -> Contest:
     host = contenders[0].host
     entry, given = memory.entry(host), memory.limits.settings.acknowledge.split(",")
-    # Where the register and the live objects contradict each other, the live ones count: an
-    # entry that someone has edited gains nothing.
-    known = entry and (entry.namespace in incumbents or not inventory.ours_for(host))
+    known = entry and _is_known(entry, incumbents, inventory)
+    if entry and known and (entry.tenants or any(it.ingress.gateway for it in contenders)):
+        homes = [it.ingress.home for it in contenders if it.is_of(entry.owners)]
+        if entry.owners and entry.namespace not in homes:
+            # The owners have left the place of the object, so a claim there has no precedence.
+            contest = _decide(contenders, {}, homes[0] if homes else "", {}, notices)
+            return _contest(contenders, contest.claims[0].ingress.home, incumbents)
     first = entry.namespace if entry and known else ""
     offers = (
         list(offers_of(entry, contenders, memory, incumbents.get(first))) if entry and known else []
@@ -155,6 +186,35 @@ def _of_several(
         notices.trail.moved_from[host] = left
         advice[left] = FINISH
     return _decide(contenders, incumbents, first, advice, notices)
+
+
+def _defended(
+    claims: list[Claim], inventory: Inventory, memory: Memory, notices: NoticeLog
+) -> list[Claim]:
+    """Refuse the Ingresses of a Gateway's namespace that ask for a host of its tenants."""
+    entry = memory.entry(claims[0].host)
+    if entry is None or not entry.tenants:
+        return claims
+    host, place = entry.host, entry.namespace
+    owner = next((it.ingress for it in claims if it.is_of(entry.tenants)), None)
+    direct = [it for it in claims if not it.ingress.gateway and it.ingress.namespace == place]
+    if owner is None or not direct or place in entry.tenants:
+        return claims
+    message = f"{host} belongs to {owner.about.title}, because its namespace already owns the host"
+    if offer := _offer(entry, direct, memory, next(iter(inventory.ours_for(host)), None)):
+        if offer.digest in memory.limits.settings.acknowledge.split(","):
+            notices.trail.handovers[host] = offer.digest
+            winner, why = direct[0].ingress, f"the move was approved with {offer.digest}"
+            for claim in claims:
+                if claim not in direct:
+                    _refuse(
+                        claim, f"{host} belongs to {winner.about.title}, because {why}", notices
+                    )
+            return direct
+        message = f"{message}. {offer.advice}"
+    for claim in direct:
+        _refuse(claim, message, notices)
+    return [it for it in claims if it not in direct]
 
 
 def _without_intruders(claims: Sequence[Claim], notices: NoticeLog) -> Iterator[Claim]:

@@ -34,6 +34,8 @@ def with_default(contest: Contest, inventory: Inventory) -> Contest:
     if is_said or contest.port or (live and any(it.blocked for it in claims)):
         return contest
     entry = inventory.remembered(contest.host, claims[0].ingress.home)
+    if entry and entry.passes_to(contest.tenants or (entry.namespace,)):
+        entry = None
     # A creation that failed leaves an entry, and perhaps a resource without targets.
     is_meant = entry and (entry.declared.has_login or inventory.is_confirmed(entry.host))
     known = entry.declared if entry and is_meant else None

@@ -38,11 +38,15 @@ def remaining(
     if holder is None or inventory.of_other_stacks(host):
         return list(claims)
     # The namespace of the host may have come to this stack, and left no resource behind.
-    allowed = (
-        {holder.entry.namespace} if memory.neighbours and memory.neighbours.lists(holder) else set()
-    )
+    entries = [holder.entry] if memory.neighbours and memory.neighbours.lists(holder) else []
     if own and conflicts.was_first(own, holder, memory):
-        allowed.add(own.namespace)
+        entries.append(own)
+    allowed = {
+        entry.namespace
+        for entry in entries
+        for claim in claims
+        if claim.ingress.home == entry.namespace and (claim.is_of(entry.owners) or not entry.owners)
+    }
     message = (
         f"stack {holder.stack} owns {host}. Remove the host from that stack, or use another host"
     )

@@ -83,6 +83,11 @@ class Limits:
         """Say whether a namespace is a preview environment, in which no removal counts."""
         return any(fnmatchcase(namespace, pattern) for pattern in self.settings.ephemeral)
 
+    def is_of_preview(self, entry: HostEntry | RecordEntry) -> bool:
+        """Say whether only preview environments own a host or a record."""
+        tenants = entry.tenants if isinstance(entry, HostEntry) else ()
+        return all(map(self.is_ephemeral, tenants or (entry.namespace,)))
+
     @property
     def _is_one(self) -> bool:
         return self.settings.tenants is Tenants.ONE
@@ -258,7 +263,7 @@ class Memory:
         return (
             isinstance(entry, HostEntry)
             and not expired(entry.gone, self.now, _PROTECTED)
-            and not self.limits.is_ephemeral(entry.namespace)
+            and not self.limits.is_of_preview(entry)
             and bool(widenings(entry.policy, OPEN))
         )
 

@@ -13,13 +13,29 @@ from pic.model.register import HostEntry, LastMove
 from pic.planning.ownership.memory import Memory
 
 
+def changes_hands(entry: HostEntry, resource: Resource) -> bool:
+    """Say whether a resource would give a host to namespaces of which none owns it now."""
+    if resource.held and resource.namespace == entry.namespace:
+        return False
+    if not entry.owners:
+        return resource.namespace != entry.namespace
+    return entry.passes_to(resource.tenants or (resource.namespace,))
+
+
+def is_move(entry: HostEntry, resource: Resource) -> bool:
+    """Say whether a host would get other owners, or its object another namespace."""
+    if resource.namespace != entry.namespace:
+        return True
+    return bool(entry.tenants or resource.tenants) and changes_hands(entry, resource)
+
+
 def recorded(resource: Resource, lives: Sequence[LiveResource], memory: Memory) -> LastMove | None:
     """Return the move that a run begins or continues for a host; None for none."""
     if not lives or not lives[0].published:
         return None
     live, entry = lives[0], memory.register.hosts.get(resource.host)
     ending = tuple(sorted(_backends(live.spec) - _backends(resource.spec)))
-    if live.namespace != resource.namespace:
+    if live.namespace != resource.namespace or (entry and changes_hands(entry, resource)):
         return LastMove(live.namespace, ending)
     if entry is None or entry.last_move is None:
         return None

@@ -12,6 +12,7 @@ from typing import TypeVar
 
 from pic.core.frozen import frozen
 from pic.model import serialise, unmanaged
+from pic.model.names import GATEWAY
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Plan, Record, Resource, TunnelRef, record_id
 from pic.model.policy import OPEN, AccessPolicy, declared
@@ -73,7 +74,7 @@ class Registrar:
         keeps_hosts: Whether the hosts stay as they are, since Pangolin did not answer.
         keeps_protection: Whether to remember logins and blocks, since the CRD cannot keep them.
         pihole: The URL of the Pi-hole that this run has read; empty if it has read none.
-        moved_from: As in `Trail`, like `gateways`.
+        moved_from: As in `Trail`, like `gateways` and `joins`.
         withheld: The hosts whose entry is not what is declared.
         leaving: The protection that each live host has which the run removes.
         role_ids: The id of each role of the organisation, by its name.
@@ -96,6 +97,7 @@ class Registrar:
     leaving: Mapping[str, AccessPolicy] = field(default_factory=dict)
     role_ids: Mapping[str, int] = field(default_factory=dict)
     gateways: Mapping[tuple[str, str], Collection[str]] = field(default_factory=dict)
+    joins: Mapping[str, Collection[str]] = field(default_factory=dict)
     untouched: Collection[str] = ()
     marks: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
 
@@ -162,7 +164,7 @@ class Registrar:
             sso |= bool(live.spec.http.sso)
             block |= bool(live.spec.http.block_access)
         had = self.memory.entry(host) if self.keeps_protection else None
-        if had and had.namespace == resource.namespace:
+        if had and not moves.is_move(had, resource):
             sso, block = sso or had.sso, block or had.block_access
         others, left = resource.unmanaged, self.moved_from.get(host, "")
         is_disabled = spec.enabled is False and self.memory.keeps_forms
@@ -178,7 +180,7 @@ class Registrar:
             block,
             form=self._form(resource) if self.memory.keeps_forms else "",
             access=spec.access.kept,
-            tenants=resource.tenants or (old.tenants if old else ()),
+            tenants=self._tenants(resource, old),
             # A move may fail, and then the host stays.
             moved_from="" if left == resource.namespace else left,
             role_ids=self._role_ids(host, spec.access.roles or ()),
@@ -188,6 +190,14 @@ class Registrar:
             gateways=self._gateways(resource),
             last_move=moves.recorded(resource, self.inventory.ours_for(host), self.memory),
         )
+
+    def _tenants(self, resource: Resource, kept: HostEntry | None) -> tuple[str, ...]:
+        if resource.tenants or kept is None:
+            return resource.tenants
+        # A host whose way to a Gateway is held already has that Gateway as its source.
+        if not kept.tenants and not any(it.kind == GATEWAY for it in resource.owners):
+            return ()
+        return tuple(sorted({*kept.owners, *self.joins.get(resource.host, ())}))
 
     def _gateways(self, resource: Resource) -> tuple[str, ...]:
         old = self.memory.register.hosts.get(resource.host)

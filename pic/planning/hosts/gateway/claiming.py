@@ -156,11 +156,18 @@ class RouteClaims:
         shared = {it.host: it.ingress.gateway for own in claims for it in own if it.ingress.gateway}
         for route, own in zip(routes, claims, strict=True):
             own.extend(self._covering(route, shared))
+        kept = {it.host for own in claims for it in own if self._is_of_tenant(it)}
         return [
             claim
             for route, own in zip(routes, claims, strict=True)
-            for claim in (*own, *self._of_excluded(route, own, shared))
+            for claim in (*own, *self._of_excluded(route, own, kept))
         ]
+
+    def _is_of_tenant(self, claim: Claim) -> bool:
+        if claim.ingress.gateway is None:
+            return False
+        tenants = self._inventory.remembered_tenants(claim.host)
+        return not tenants or claim.is_of(tenants)
 
     def _routes(self) -> Iterator[_Route]:
         for source in self._snapshot.ingresses:
@@ -197,7 +204,8 @@ class RouteClaims:
                 selected = self._selected(route, door, {})
                 for host, gateway in shared.items():
                     if gateway == door.gateway.head.owner and covers(pattern, host):
-                        yield from self._claim(self._led(selected, host, [door]))
+                        claims = self._claim(self._led(selected, host, [door]))
+                        yield from (replace(it, by_wildcard=True) for it in claims)
 
     def _claim(self, selected: Selected) -> Iterator[Claim]:
         source = selected.ingress
@@ -276,7 +284,7 @@ class RouteClaims:
         Args:
             route: The route.
             own: What it claims where it is attached.
-            shared: The hosts that any route claims through a Gateway.
+            shared: The hosts that one of their owners claims through a Gateway.
         """
         attached = [it.host for it in route.attached]
         lost = [name for name in route.hostnames if not any(covers(name, it) for it in attached)]

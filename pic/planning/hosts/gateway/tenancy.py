@@ -1,0 +1,100 @@
+"""Decides which namespaces own a host behind a Gateway.
+
+The host's object is in the namespace of the Gateway, so only the register says whose the host is.
+A route that another namespace adds later is a guest. The Gateway serves it whatever pic does, so
+its login and its block count. But it neither keeps the host nor inherits it from the owners.
+"""
+
+import math
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+
+from pic.model.notices import Reason, digest_of
+from pic.model.policy import declared
+from pic.model.register import HostEntry
+from pic.planning.hosts import access_merge, protections
+from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.ownership.memory import Memory
+from pic.planning.trail import NoticeLog, Problem, Trail
+
+
+def settled(
+    contest: Contest, entry: HostEntry | None, memory: Memory, notices: NoticeLog
+) -> Contest:
+    """Return a contest with its tenants, whose claims come first, and warn the guests."""
+    asking = _asking(contest)
+    tenants = asking
+    if entry and entry.passes_to(asking):
+        # The guard judges the move. Nothing of the old owners may be kept for the new ones.
+        contest = replace(contest, live=None)
+    elif entry and entry.owners:
+        guests = asking.difference(entry.owners)
+        tenants = {
+            *_remaining(contest, entry, memory, notices.trail),
+            *_joining(contest, guests, entry, memory, notices),
+        }
+    if not any(it.ingress.gateway for it in contest.claims):
+        return contest
+    # The first claim decides the tunnel. The sort is stable, so that is the oldest of an owner.
+    claims = sorted(contest.claims, key=lambda it: it.ingress.namespace not in tenants)
+    return replace(contest, claims=tuple(claims), tenants=tuple(sorted(tenants)))
+
+
+def _asking(contest: Contest) -> set[str]:
+    """Return the namespaces for which pic would publish the host."""
+    claims = [it for it in contest.claims if not it.by_wildcard]
+    if contest.live is None:
+        claims = [it for it in claims if it.ingress.going is None]
+    return {it.ingress.namespace for it in claims or contest.claims}
+
+
+def _remaining(contest: Contest, entry: HostEntry, memory: Memory, trail: Trail) -> Iterator[str]:
+    """Yield the owners that are not known to have given the host up."""
+    claiming = {it.ingress.namespace for it in contest.claims}
+    read = memory.limits.settings.namespaces
+    for owner in entry.owners:
+        is_unread = bool(read) and owner not in read
+        if owner in claiming or is_unread or _is_detached(owner, contest.host, trail):
+            yield owner
+
+
+def _is_detached(namespace: str, host: str, trail: Trail) -> bool:
+    stops = (hosts.get(host) for key, hosts in trail.refused.items() if key[0] == namespace)
+    return any(it and it.reason is Reason.ROUTE_NOT_ATTACHED for it in stops)
+
+
+def _joining(
+    contest: Contest, guests: Collection[str], entry: HostEntry, memory: Memory, notices: NoticeLog
+) -> list[str]:
+    """Return the guests that become owners. The others get a warning with a digest for that."""
+    if memory.limits.moves == math.inf:
+        return list(guests)
+    host, joining = contest.host, []
+    for guest in sorted(guests):
+        claims = [it for it in contest.claims if it.ingress.namespace == guest]
+        digest = _digest(claims, entry, memory)
+        if digest in memory.limits.settings.acknowledge.split(","):
+            notices.trail.joins[host][guest] = digest
+            joining.append(guest)
+            continue
+        message = (
+            f"{host} belongs to {entry.owners_in_words}. The Gateway serves this route too, but"
+            " the route cannot keep the host or give it a Secret. To make namespace"
+            f" {guest} an owner as well, the platform team runs pic up --acknowledge {digest}"
+        )
+        for claim in claims:
+            notices.add(claim.ingress, Problem(Reason.HOST_CONFLICT, message, host))
+    return joining
+
+
+def _digest(claims: Sequence[Claim], entry: HostEntry, memory: Memory) -> str:
+    options = [it.options for it in claims]
+    asked = declared(
+        access_merge.merged(claims),
+        sso=access_merge.has_sso(options),
+        blocked=any(it.block_access for it in options),
+    )
+    stack = memory.limits.settings.cluster_id, memory.ownership.stack, memory.ownership.stack_id
+    routes = sorted({it.ingress.about.title for it in claims})
+    result = entry.owners, routes, protections.in_full(asked)
+    return digest_of(*stack, entry.host, "joined", *result, entry.serial, entry.since)
