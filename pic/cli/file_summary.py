@@ -15,6 +15,10 @@ from pic.planning.sources import selection
 from pic.settings.parse import Settings
 
 MOST_CLASSES = 10
+_THROUGH_CONTROLLER = (
+    "to expose those that opt in, add their controller to pic:controllers"
+    " (pic help keep-your-ingress-controller)"
+)
 _ODD, _LONGEST = re.compile(r"[^A-Za-z0-9._/-]"), 253
 
 
@@ -50,7 +54,11 @@ def say_unselected(
     elif not _any_ours(snapshot, files, settings):
         tally = visible(", ".join(_tally(files.classes)))
         common.say(options, f"{read}; none has a class in pic:ingressClasses ({tally})")
-        common.say(options, f"to include them, add {_flag(files.classes)}")
+        common.say(options, _THROUGH_CONTROLLER)
+        # Whoever has opted some Ingresses in, or has a stack, does not mean all of a class.
+        if not snapshot.cluster_id and not any(map(selection.opts_in, snapshot.ingresses)):
+            trial = "only to see a plan in which all of them bypass their controller"
+            common.say(options, f"{trial}, add {_flag(files.classes)}")
 
 
 def _counts(snapshot: Snapshot, files: FilesRead, plan: Plan, settings: Settings) -> bool:
@@ -66,7 +74,8 @@ def _counts(snapshot: Snapshot, files: FilesRead, plan: Plan, settings: Settings
 
 def _any_ours(snapshot: Snapshot, files: FilesRead, settings: Settings) -> bool:
     # An Ingress that cannot be read counts as well: its notice says what is wrong.
-    named = any(selection.may_be_ours(name, settings) for name in files.classes if name)
+    classes = {*files.classes, *(it.class_name for it in snapshot.ingresses if it.origin)}
+    named = any(selection.may_be_ours(name, settings) for name in classes if name)
     if named or snapshot.cluster_id:
         return named
     return selection.any_ours(snapshot.ingresses, snapshot.classes, settings)

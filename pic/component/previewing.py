@@ -12,7 +12,7 @@ from pic.model.plan import Snapshot
 from pic.planning.sources import locks
 from pic.run import reading
 from pic.run.reading import Closer, Reading
-from pic.settings.kinds import NAMESPACE
+from pic.settings.kinds import INGRESS, NAMESPACE
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files import branch, overlay
@@ -53,7 +53,9 @@ class Preview:
         bodies: dict[str, list[Raw]] = {}
         for it in self.objects:
             bodies.setdefault(it.ref.kind, []).append(it.body)
-        files = overlay.restrict(RawSnapshot(bodies), branch.namespaces_read(settings))
+        if INGRESS in bodies:
+            raw = reading.with_classes(raw, transport)
+        files = branch.as_read(RawSnapshot(bodies), settings)
         snapshot = reading.assembled(overlay.lay_over(raw, files))
         closer = replace(self.closer, coming=self._secrets(snapshot, settings))
         return Reading(self._with_services(snapshot), self.transport, closer)

@@ -14,7 +14,7 @@ from pic.model.secrets import Secret
 from pic.planning.sources import locks
 from pic.run import planning
 from pic.run.stack_config import StackConfig
-from pic.settings.kinds import CONFIG_MAP
+from pic.settings.kinds import BY_NAME, CONFIG_MAP, INGRESS, INGRESS_CLASS
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, failures
 from pic.snapshot.assemble import RawSnapshot
@@ -134,6 +134,24 @@ def read(transport: Transport, settings: Settings, environment: Mapping[str, str
         ClusterError: The cluster could not be read completely.
     """
     return read_targets(listing.read_snapshot(transport, settings), settings, environment)
+
+
+def with_classes(raw: RawSnapshot, transport: Transport) -> RawSnapshot:
+    """Add the IngressClasses if pic may list them, because a new Ingress may get the default one.
+
+    Raises:
+        ClusterError: They could not be read completely.
+    """
+    if INGRESS_CLASS in raw.objects or INGRESS not in raw.objects:
+        return raw
+    try:
+        classes = listing.list_objects(transport, listing.Listing(BY_NAME[INGRESS_CLASS]))
+    except listing.ForbiddenError:
+        return raw
+    from pic.snapshot.files import default_class  # noqa: PLC0415 - no deployment needs it
+
+    bare = list(map(default_class.bare, classes))
+    return replace(raw, objects={**raw.objects, INGRESS_CLASS: bare})
 
 
 def read_targets(

@@ -58,5 +58,7 @@ class Sources:
             transport = listing.connect(settings, self.environment)
             closer = Closer(self.environment)
             live = reading.read(transport, settings, self.environment)
+            if self.branch:
+                live = reading.with_classes(live, transport)
         proposal = propose(live, self.branch, settings)
         return Reading(reading.assembled(proposal.after), transport, closer), proposal, live

@@ -46,6 +46,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     common.progress(options, "reading the cluster")
     transport = listing.connect(config.settings, environment)
     raw = reading.read(transport, config.settings, environment)
+    raw = reading.with_classes(raw, transport)
     raw = replace(raw, servers=servers.of(transport, environment))
     text = snapshot_file.render(raw, config.settings)
     if options.out == STDOUT:

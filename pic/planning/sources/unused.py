@@ -11,6 +11,7 @@ from pic.model.unused import Unused
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import MOST_SHOWN, PREFIX, Switch
 from pic.planning.trail import Trail
+from pic.settings.kinds import INGRESS_CLASS
 from pic.settings.parse import Settings
 
 _DNS = "pihole.io/"
@@ -36,7 +37,9 @@ def notices(
         trail: Says which sources planning has ignored.
         told: The notices so far. An object that one of them explains gets no second one.
     """
-    explained = {it.about for it in told}
+    unclassed = list(_default_unknown(snapshot, trail))
+    yield from unclassed
+    explained = {it.about for it in (*told, *unclassed)}
     # Protection at a Service or a Namespace is reported at the sources that it was meant for.
     unknown = [it for it in told if it.reason is Reason.UNKNOWN_ANNOTATION]
     misplaced, named = "\n".join(it.message for it in unknown), {it.about for it in unknown}
@@ -81,6 +84,35 @@ def way_to_expose(source: Ingress, settings: Settings, *, is_misspelt: bool = Fa
     if not selection.opts_in(source):
         through += f' and set {_ENABLED} to "true"'
     return f"{through}. Or {directly}, so that no controller stands in front of it"
+
+
+def _default_unknown(snapshot: Snapshot, trail: Trail) -> Iterator[Notice]:
+    """Yield a warning for each new Ingress that an unread default class may expose."""
+    files = snapshot.files
+    if files is None or any(it.default for it in snapshot.classes or ()):
+        return
+    if snapshot.cluster_id:
+        is_denied = any(it.kind == INGRESS_CLASS for it in snapshot.all_unreadable)
+        is_unknown = snapshot.classes is None or is_denied
+        remedy = "let pic list ingressclasses"
+    else:
+        is_unknown, remedy = files.partial, "add the default IngressClass to the files"
+    for source in snapshot.ingresses if is_unknown else ():
+        stop = trail.ignored.get(source.key)
+        is_new = bool(source.origin) and not source.created
+        # Files alone often have Ingresses that are not meant for pic at all.
+        if (
+            is_new
+            and stop
+            and stop.reason is Ignored.NO_CLASS
+            and (snapshot.cluster_id or _asks(source))
+        ):
+            message = (
+                "the Ingress has no class, so it gets the cluster's default class, which pic has"
+                " not read. A deployment may expose it, although this report does not show that."
+                f" Set spec.ingressClassName, or {remedy}"
+            )
+            yield Notice(Reason.OBJECT_IGNORED, source.about, message, urgent=True)
 
 
 def _misspelt_opt_ins(sources: Sequence[Ingress], trail: Trail) -> Iterator[Notice]:

@@ -18,11 +18,11 @@ from pic.model.operators import Schema
 from pic.model.plan import PIHOLE, OutsideExposure, Snapshot
 from pic.planning.sources import selection
 from pic.settings.fields import SourceName
-from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, KINDS, RESOURCE, SERVICE
+from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, INGRESS_CLASS, KINDS, RESOURCE, SERVICE
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.files import manifests, outside, overlay, unrendered
+from pic.snapshot.files import default_class, manifests, outside, overlay, unrendered
 from pic.snapshot.files.manifest_files import STDIN
 from pic.snapshot.files.manifests import FileOptions
 from pic.snapshot.files.unfilled import is_nameless, variable_of
@@ -137,7 +137,7 @@ def as_cluster(raw: RawSnapshot, settings: Settings, *, complete: bool = False) 
     """Build a snapshot from objects that are in no cluster, as `offline_snapshot` does."""
     files = replace(raw.files or FilesRead(), partial=not complete)
     raw = replace(overlay.restrict(assemble.as_live(raw), namespaces_read(settings)), files=files)
-    return assemble.snapshot(raw)
+    return assemble.snapshot(overlay.as_created(raw))
 
 
 def check_stdin(*groups: Sequence[str]) -> None:
@@ -179,10 +179,9 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
         return Proposal(raw)
     paths = (_existing_manifests(branch), branch.base, branch.removed)
     _refuse_empty([*paths[0], *branch.base] if branch.base else ())
-    namespaces = namespaces_read(settings)
     options = replace(branch.careful_options, sources=settings.sources)
     new, old, removed = (
-        overlay.restrict(read_files(group, raw.schema, options), namespaces) for group in paths
+        as_read(read_files(group, raw.schema, options), settings) for group in paths
     )
     _refuse_nameless_release(new, raw)
     # An object that only moves to another file is in `new` as well, so it is not removed.
@@ -192,7 +191,7 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
     live = replace(raw, unread={name: why for name, why in raw.unread.items() if name != PIHOLE})
     # A notice counts as new if it exists neither live nor on the target branch.
     filled_old, unfilled_old = _filled(old, raw)
-    target = replace(overlay.lay_over(live, filled_old), files=_said_of_objects(old.files))
+    target = replace(overlay.lay_over(live, filled_old, old), files=_said_of_objects(old.files))
     before = (live, target) if branch.base else (live,)
     exposures = outside.exposures(raw, new=new, old=old, removed=removed)
     # Only the files of the branch: a report always says what it could not show of them.
@@ -206,7 +205,8 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
         unrendered=_unrendered(files, old.files if branch.base else None, removed.files),
         unfilled=tuple(sorted({it.variable for it in unfilled if it.is_live or branch.base})),
     )
-    return Proposal(replace(overlay.lay_over(remaining, filled), files=files), before, exposures)
+    after = overlay.lay_over(remaining, filled, old)
+    return Proposal(replace(after, files=files), before, exposures)
 
 
 def _refuse_empty(paths: Sequence[str]) -> None:
@@ -317,6 +317,15 @@ def _existing_manifests(branch: Branch) -> Sequence[str]:
         return branch.manifests
     # A broken link exists, so it is an error and not a deletion.
     return [path for path in branch.manifests if path == STDIN or os.path.lexists(path)]
+
+
+def as_read(files: RawSnapshot, settings: Settings) -> RawSnapshot:
+    """Return as much of the objects of files as a deployment would read of them."""
+    files = overlay.restrict(files, namespaces_read(settings))
+    if INGRESS_CLASS not in files.objects or BY_NAME[INGRESS_CLASS].needed(settings):
+        return files
+    classes = list(map(default_class.bare, files.objects[INGRESS_CLASS]))
+    return replace(files, objects={**files.objects, INGRESS_CLASS: classes})
 
 
 def namespaces_read(settings: Settings) -> dict[str, Sequence[str]]:

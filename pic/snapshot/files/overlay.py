@@ -1,24 +1,28 @@
 """Merges objects from manifest files with live objects, and removes objects."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 
 from pic.core.json_values import MalformedError, Raw, mapping
-from pic.settings.kinds import BY_NAME, HTTP_ROUTE, RESOURCE
+from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, INGRESS_CLASS, RESOURCE
 from pic.snapshot import parse
 from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.files import default_class
+from pic.snapshot.loose import word
 
 # The API server sets these fields of the metadata, so a file cannot change them. Otherwise a branch
 # could give its Ingress any age, and the oldest Ingress wins a contested host.
 _SERVER_FIELDS = frozenset({"uid", "creationTimestamp", "deletionTimestamp", "finalizers"})
 
 
-def lay_over(live: RawSnapshot, files: RawSnapshot) -> RawSnapshot:
+def lay_over(live: RawSnapshot, files: RawSnapshot, base: RawSnapshot | None = None) -> RawSnapshot:
     """Replace live objects by the objects of files that have the same kind, namespace and name.
 
     An object of a file takes over the status and the identity of the live one, such as its uid and
     age. An object that is not live is added. It has no age, so it sorts after all live ones.
+    `base` has the same files on the target branch.
     """
+    files = _as_applied(files, live, base or RawSnapshot())
     merged, origins = dict(live.objects), dict(live.origins)
     # PangolinResources are what pic writes. A file does not change what is live.
     for kind in live.objects.keys() & files.objects.keys() - {RESOURCE}:
@@ -33,6 +37,52 @@ def lay_over(live: RawSnapshot, files: RawSnapshot) -> RawSnapshot:
                 origins[id(by_key[key])] = origin
         merged[kind] = list(by_key.values())
     return replace(live, objects=merged, origins=origins)
+
+
+def _as_applied(files: RawSnapshot, live: RawSnapshot, base: RawSnapshot) -> RawSnapshot:
+    """Give each Ingress of files the class that it would have in the cluster."""
+    classes = _by_key(live, INGRESS_CLASS)
+    default_before = default_class.among(classes.values())
+    for key, body in _by_key(files, INGRESS_CLASS).items():
+        classes[key] = _merged(body, classes.get(key))
+    default = default_class.among(classes.values())
+    lives, bases = _by_key(live, INGRESS), _by_key(base, INGRESS)
+
+    def applied(body: Raw) -> Raw:
+        key = key_of(INGRESS, body)
+        if key in lives:
+            return default_class.on_update(body, lives[key], bases.get(key), default_before)
+        return default_class.on_create(body, default)
+
+    return _with_ingresses(files, applied)
+
+
+def as_created(files: RawSnapshot) -> RawSnapshot:
+    """Give the default class of files to their Ingresses, as an empty cluster would."""
+    default = default_class.among(files.objects.get(INGRESS_CLASS, ()))
+
+    def created(body: Raw) -> Raw:
+        is_saved_from_cluster = bool(word(body, "metadata", "uid"))
+        return body if is_saved_from_cluster else default_class.on_create(body, default)
+
+    return _with_ingresses(files, created)
+
+
+def _by_key(raw: RawSnapshot, kind: str) -> dict[tuple[str, str], Raw]:
+    return {key_of(kind, body): body for body in raw.objects.get(kind, ())}
+
+
+def _with_ingresses(files: RawSnapshot, change: Callable[[Raw], Raw]) -> RawSnapshot:
+    """Return the files with each Ingress changed, and still with its file and line."""
+    if INGRESS not in files.objects:
+        return files
+    ingresses, origins = list[Raw](), dict(files.origins)
+    for body in files.objects[INGRESS]:
+        changed = change(body)
+        ingresses.append(changed)
+        if origin := origins.pop(id(body), ""):
+            origins[id(changed)] = origin
+    return replace(files, objects={**files.objects, INGRESS: ingresses}, origins=origins)
 
 
 def remove(raw: RawSnapshot, removed: RawSnapshot, unless: RawSnapshot) -> RawSnapshot:

@@ -231,7 +231,8 @@ def test_a_variable_in_a_path_is_named(capsys: Capture) -> None:
 def test_a_review_of_ingresses_of_other_classes_says_so(capsys: Capture) -> None:
     write("deploy/a.yaml", ingress("a", "nginx"))
 
-    assert says(diff(capsys)[2], "nginx", 1, """--config ingressClasses='["nginx"]'""")
+    assert says(diff(capsys)[2], "nginx", 1, "pic:controllers")
+    assert "--config" not in diff(capsys)[2]
     assert diff(capsys, "--quiet")[2] == ""
 
 
