@@ -137,6 +137,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
 def _record_value(entry: RecordEntry) -> dict[str, object]:
     return _present(
         ip=entry.ip,
+        proxy=entry.proxy,
         namespace=entry.namespace,
         source=entry.source,
         held=" ".join(entry.held),

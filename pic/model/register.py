@@ -153,6 +153,7 @@ class RecordEntry:
         record: The id of the record, such as `app.example.com/A`.
         namespace: The namespace of the Ingress that asks for it.
         source: As in `HostEntry`, like `since`, `serial`, `gone`, `gone_by` and `held`.
+        proxy: The ingress class or the Gateway from which it got its address; else empty.
     """
 
     record: str
@@ -164,6 +165,7 @@ class RecordEntry:
     gone: str = ""
     gone_by: GoneBy | None = None
     held: tuple[str, ...] = ()
+    proxy: str = ""
 
     @property
     def host(self) -> str:

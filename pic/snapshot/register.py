@@ -275,6 +275,7 @@ def _records(host: str, value: Raw) -> Iterator[RecordEntry]:
                 gone=text(entry.get("gone")),
                 gone_by=_gone_by(entry),
                 held=tuple(text(entry.get("held")).split()),
+                proxy=text(entry.get("proxy")),
             )
 
 
