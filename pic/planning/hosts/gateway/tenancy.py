@@ -9,6 +9,7 @@ import math
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
+from pic.model.ingress import ServiceBackend
 from pic.model.notices import Reason, digest_of
 from pic.model.policy import declared
 from pic.model.register import HostEntry
@@ -22,6 +23,7 @@ def settled(
     contest: Contest, entry: HostEntry | None, memory: Memory, notices: NoticeLog
 ) -> Contest:
     """Return a contest with its tenants, whose claims come first, and warn the guests."""
+    contest = _at_one_proxy(contest, entry.owners if entry else (), notices)
     asking = _asking(contest)
     tenants = asking
     if entry and entry.passes_to(asking):
@@ -38,6 +40,28 @@ def settled(
     # The first claim decides the tunnel. The sort is stable, so that is the oldest of an owner.
     claims = sorted(contest.claims, key=lambda it: it.ingress.namespace not in tenants)
     return replace(contest, claims=tuple(claims), tenants=tuple(sorted(tenants)))
+
+
+def _at_one_proxy(contest: Contest, owners: Collection[str], notices: NoticeLog) -> Contest:
+    """Refuse the namespaces whose routes no visitor reaches, since they have another proxy."""
+    claims, host = contest.claims, contest.host
+    head = min(claims, key=lambda it: (not it.is_of(owners), it.by_wildcard))
+    gateway, services = head.ingress.owner, _services(head)
+    sharing = set(owners)
+    for claim in claims:
+        if claim.ingress.owner.about == gateway.about or services & _services(claim):
+            sharing.add(claim.ingress.namespace)
+    message = f"{host} belongs to {head.ingress.about.title}, and leads to {gateway.about.title}"
+    for claim in claims:
+        if claim.ingress.namespace not in sharing:
+            notices.refuse(claim.ingress, host, Problem(Reason.HOST_CONFLICT, message, host))
+            notices.trail.gateways[gateway.namespace, host].discard(str(claim.ingress.owner.about))
+    return replace(contest, claims=tuple(it for it in claims if it.ingress.namespace in sharing))
+
+
+def _services(claim: Claim) -> set[tuple[str, str]]:
+    backends = (it.backend for it in claim.paths)
+    return {(it.namespace, it.service) for it in backends if isinstance(it, ServiceBackend)}
 
 
 def _asking(contest: Contest) -> set[str]:

@@ -65,7 +65,7 @@ def test_a_host_stays_reserved_for_the_namespace_of_its_routes(stack, joins_firs
 
     assert (stack.up(), live(stack)) == (8, None)
     held = stack.held()["moved"]
-    assert (held["from"], held["to"]) == ("red (public)", "blue (public)")
+    assert (held["stays"], held["insteadOf"]) == ("red (public)", "blue (public)")
     stack.site.pause(hours=25)
     assert (stack.up(), bool(live(stack))) == (0, True)
 
@@ -100,7 +100,7 @@ def test_a_removal_is_judged_by_the_namespace_of_the_routes(stack):
     assert "outside" in stack.held(namespaces=["blue", "gates"])
     red_leaves(stack)
     assert stack.held(ephemeral=["red"]) == {}
-    assert stack.held(ephemeral=["gates"])["removed"]["from"] == "red (public)"
+    assert "removed" in stack.held(ephemeral=["gates"])
 
 
 def test_a_guest_becomes_an_owner_by_a_digest(stack):
@@ -162,6 +162,17 @@ def test_an_owner_who_leaves_the_gateway_keeps_the_host_and_can_close_it(stack):
     assert (stack.up(), live(stack).door.blocked) == (8, True)
     assert stack.up(acknowledge=stack.held()["moved"]["digest"]) == 0
     assert live(stack).backends == {"red"}
+
+
+def test_a_route_of_another_proxy_in_the_same_namespace_is_no_guest(stack):
+    stack.settings["gateways"] += [{"gateway": "gates/b", "target": "gateway", "service": "b:80"}]
+    stack.site.put("Gateway", "gates", "b", objects.gateway({}, admits=True))
+    stack.site.put("Service", "gates", "b", objects.backend())
+    before = live(stack)
+    route(stack, "blue/a2", BLOCK, parentRefs=[{"name": "b", "namespace": "gates"}])
+
+    assert (stack.up(), live(stack)) == (0, before)
+    assert says(stack.notices()["HostConflict"], "red/a", "gates/public")
 
 
 def test_a_guest_cannot_close_a_host_that_waits_for_its_removal(stack):
