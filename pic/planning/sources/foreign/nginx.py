@@ -143,6 +143,7 @@ F5_NGINX = Controller(
     rewrite-target | rewrite | changes the path that the backend gets
     path-regex | regex | reads paths as regular expressions
     use-cluster-ip | setup | sends to the Service in place of its pods, as pic does
+    ssl-redirect | https | redirects to HTTPS
     redirect-to-https | https | redirects to HTTPS behind a load balancer
     http-redirect-code | detail | status of the redirect
     app-root | redirect | redirects / to another path
@@ -153,6 +154,7 @@ F5_NGINX = Controller(
     proxy-pass-headers | headers | passes hidden headers on
     proxy-set-headers | headers | sets headers for the backend
     add-header* | headers | adds headers to responses
+    client-body-buffer-size | tuning | buffer for a request
     client-max-body-size | tuning | size of a request
     proxy-* | tuning | timeouts and buffers of the backend
     server-tokens | headers | header Server

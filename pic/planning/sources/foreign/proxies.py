@@ -150,6 +150,31 @@ HAPROXY_INGRESS = Controller(
     health-check-* | health | checks the pods
     service-upstream | setup | sends to the Service in place of its pods, as pic does
     http-header-match* | routing | routes by headers
+    allowlist-source-header | detail | header with the address that the lists test
+    auth-external-placement | detail | whether the frontend or the backend asks the service
+    redirect-to-code | detail | status of the redirect
+    request-add-headers | headers | adds headers for the backend
+    request-set-headers | headers | sets headers for the backend
+    request-del-headers | headers | removes headers for the backend
+    response-add-headers | headers | adds headers to responses
+    response-set-headers | headers | sets headers of responses
+    response-del-headers | headers | removes headers from responses
+    ssl-fingerprint-* | detail | form of the header with the client certificate
+    ssl-always-* | https | serves HTTPS, also without a certificate
+    ssl-cipher* | tls | ciphers
+    tls-alpn | tls | protocols that TLS offers
+    cert-signer | tls | gets certificates by ACME
+    acme-preferred-chain | tls | chain of those certificates
+    agent-check-* | health | asks an agent about the pods
+    backend-check-interval | health | time between two checks
+    initial-weight | tuning | weight of a pod
+    maxqueue-server | tuning | requests that wait for a pod
+    proxy-protocol | tuning | PROXY protocol to the backend
+    backend-server-* | setup | names and places for pods
+    assign-backend-server-id | setup | stable numbers for pods
+    dynamic-scaling | setup | adds pods without a reload
+    slots-min-free | setup | places for pods
+    use-resolver | setup | finds the pods by DNS
     tcp-service-* | ports | serves plain TCP
     """,
     kinds=(INGRESS, SERVICE),

@@ -87,7 +87,7 @@ _PASSIVE = _any_of(r"""
     ssl_stapling(_verify)? ssl_(client_certificate|verify_depth) auth_basic_user_file
     auth_request_set set_real_ip_from real_ip_(header|recursive) break location limit_except
 """)
-_LEADING = frozenset({"rewrite", "try_files", "error_page", "return"})
+_LEADING = frozenset({"rewrite", "try_files", "error_page"})
 _LOGINS = frozenset({"auth_basic", "auth_request", "auth_jwt", "ssl_verify_client"})
 
 
@@ -142,8 +142,9 @@ class _Nginx:
             return self._access(name, " ".join(arguments))
         if name == "if":
             return self._depends_on(arguments)
-        if name == "internal":
-            return Check.REQUEST
+        if name in ("internal", "return"):
+            refuses = not arguments or arguments[0].startswith(("4", "5"))
+            return Check.REQUEST if refuses else Check.NOTHING
         if arguments and (name == "set" or name in _LEADING or name in _LOGINS):
             return self._deciding(name, arguments)
         is_passive = _PASSIVE.fullmatch(name) and "_by_lua" not in name
@@ -173,8 +174,7 @@ class _Nginx:
                 return Check.LOGIN
             # Outside a block of its own, it may switch off the login of an annotation.
             return Check.NOTHING if self._depth else Check.UNKNOWN
-        refuses = name == "return" and first.startswith(("4", "5"))
-        return Check.REQUEST if refuses else Check.NOTHING
+        return Check.NOTHING
 
     def _depends_on(self, arguments: Sequence[str]) -> Check:
         checks = []

@@ -229,3 +229,31 @@ def test_a_move_does_not_take_a_snapshot_without_routes_for_a_cluster_without_an
     code, _, error = run_pic(capsys, "plan", "--snapshot", "cluster.json", "--from", "p3l1")
 
     assert (code, "sources=ingress,httproute" in error) == (2, True)
+
+
+ALB = "alb.ingress.kubernetes.io/"
+FACING = {f"{ALB}scheme": "internet-facing"}
+DISABLE_SSO = "gateway.pangolin.net/disable-sso"
+ALICLOUD = "service.beta.kubernetes.io/alicloud-loadbalancer-address-type"
+
+
+@pytest.mark.parametrize(
+    ("objects", "is_held"),
+    [
+        ([ingress(), backend({"traefik.ingress.kubernetes.io/service.middlewares": "a"})], True),
+        ([ingress(), backend({"beta.cloud.google.com/backend-config": '{"default": "a"}'})], True),
+        ([having(ingress(), {f"{ALB}target-type": "ip"})], True),
+        ([having(ingress(), FACING, {f"{ALB}conditions.web": '[{"field": "source-ip"}]'})], True),
+        ([having(ingress(), FACING, {f"{ALB}conditions.web": '[{"field": "other"}]'})], False),
+        ([database({f"{ALB}target-type": "ip"})], False),
+        ([database({ALICLOUD: "intranet"})], True),
+        ([gateway(), having(route(), {DISABLE_SSO: "false"})], True),
+        ([gateway(), having(route(), {DISABLE_SSO: "yes"})], True),
+        ([gateway(), having(route(), {DISABLE_SSO: "true"})], False),
+        ([having(gateway(), {DISABLE_SSO: "false"}), route()], True),
+    ],
+)
+def test_defaults_conditions_and_older_keys_protect_too(objects, is_held) -> None:
+    plan = planned(*objects, foreignProtection="hold")
+
+    assert (bool(warnings(plan)), not plan.resources) == (is_held, is_held)
