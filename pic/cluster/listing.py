@@ -6,7 +6,6 @@ resource version, and anything less raises an error that names the scope and a r
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import TypeVar
@@ -26,7 +25,6 @@ from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.model import names
-from pic.model.ingress import UNLISTED
 from pic.model.operators import Schema
 from pic.settings.kinds import (
     BY_NAME,
@@ -34,7 +32,6 @@ from pic.settings.kinds import (
     INGRESS,
     NAMESPACE,
     NAMESPACE_KIND,
-    POLICY,
     RESOURCE,
     SERVICE,
     Kind,
@@ -153,7 +150,7 @@ def read_snapshot(transport: Transport, settings: Settings) -> RawSnapshot:
         cluster_id = pool.submit(read_cluster_id, transport, settings)
         schema = pool.submit(read_schema, transport, settings)
         namespaces = pool.submit(read_namespaces, transport, settings)
-        policies = pool.submit(read_policies, transport, settings)
+        optional = pool.submit(read_optional, transport, settings)
         jobs = [(it.kind.name, pool.submit(read_listing, it)) for it in listings(settings)]
         of_operator = pool.submit(
             lambda: read_objects_of_operator(transport, settings, known_register())
@@ -163,11 +160,11 @@ def read_snapshot(transport: Transport, settings: Settings) -> RawSnapshot:
             # missing CRDs.
             raw = RawSnapshot({}, cluster_id.result(), schema.result())
             objects: dict[str, list[Raw]] = {}
-            for name, job in jobs:
-                objects.setdefault(name, []).extend(job.result())
+            needed = [(name, job.result()) for name, job in jobs]
+            for name, bodies in (*needed, *optional.result().items()):
+                objects.setdefault(name, []).extend(bodies)
             objects.update(register.result())
             objects.update(of_operator.result())
-            objects.update(policies.result())
             # In another cluster they need not exist, and the guard refuses that cluster anyway.
             is_bound = settings.cluster_id in ("", raw.cluster_id)
             if is_bound and (read := namespaces.result()) is not None:
@@ -295,39 +292,17 @@ def read_objects_of_operator(
         raise
 
 
-def read_policies(transport: Transport, settings: Settings) -> dict[str, list[Raw]]:
-    """Return the SecurityPolicies and the Middlewares by their kind, as far as pic may read them.
+def read_optional(transport: Transport, settings: Settings) -> dict[str, list[Raw]]:
+    """Return the objects that a run reads only if RBAC allows, by their kind.
 
     Raises:
         ClusterError: They could not be read completely.
     """
-    return {it.name: _as_permitted(transport, it, settings) for it in optional_kinds(settings)}
+    if not optional_kinds(settings):
+        return {}
+    from pic.cluster import optional  # noqa: PLC0415 - a plain stack has none
 
-
-def _as_permitted(transport: Transport, kind: Kind, settings: Settings) -> list[Raw]:
-    """If pic may not list the SecurityPolicies of a cluster, one more object stands for them."""
-    found: list[Raw] = []
-    forbidden = False
-    for namespace in kind.namespaces(settings):
-        try:
-            found += list_objects(transport, Listing(kind, namespace))
-        except ForbiddenError:
-            forbidden = True
-    # RBAC also forbids a kind that the cluster does not have, and most clusters have none.
-    if forbidden and kind.name == POLICY and _is_served(transport, kind):
-        found.append({"metadata": {"name": UNLISTED}})
-    return found
-
-
-def _is_served(transport: Transport, kind: Kind) -> bool:
-    """Say whether discovery, which every account may read, shows a kind."""
-    with suppress(StatusError):
-        match transport.get(kind.path):
-            case {"resources": list() as served}:
-                return any(isinstance(it, dict) and it.get("name") == kind.plural for it in served)
-            case _:
-                pass
-    return False
+    return optional.read(transport, settings, lambda _, body: body)
 
 
 def read_cluster_id(transport: Transport, settings: Settings) -> str:
@@ -451,13 +426,22 @@ def list_objects(transport: Transport, listing: Listing) -> list[Raw]:
 
 
 def _pages(transport: Transport, listing: Listing) -> list["ListPage"]:
+    return map_pages(transport, listing, lambda page: page)
+
+
+def map_pages(transport: Transport, listing: Listing, keep: Callable[["ListPage"], T]) -> list[T]:
+    """Return what `keep` makes of each page, so that only one page need be in memory.
+
+    Raises:
+        ClusterError: The collection could not be read completely.
+    """
     for _ in range(LISTING_ATTEMPTS):
         try:
-            return read_served(listing, lambda served: list(list_pages(transport, served))) or []
+            return read_served(listing, lambda it: [*map(keep, list_pages(transport, it))]) or []
         except StatusError as error:
             # 504: the watch cache has not reached the version in time.
             if error.status == 504 and listing.not_older_than:
-                return _pages(transport, replace(listing, not_older_than=""))
+                return map_pages(transport, replace(listing, not_older_than=""), keep)
             if error.status != 410:  # 410 Gone: the continue token has expired.
                 raise listing_error(listing, "list", error) from error
     raise ClusterError(

@@ -190,7 +190,7 @@ class Ingress:
     Attributes:
         uid: Derived from namespace and name for an Ingress that only a manifest file has.
         created: The creation time in RFC 3339 and UTC; empty if unknown.
-        class_name: `spec.ingressClassName`, or `spec.gatewayClassName` of a Gateway; empty if absent.
+        class_name: `spec.ingressClassName`, or `gatewayClassName` of a Gateway; empty if absent.
         annotations: A value is None if a manifest file has a null.
         addresses: The names and addresses in `status.loadBalancer`. They decide nothing.
         going: The deletion of the Ingress or of its namespace; None if neither is being deleted.
@@ -201,10 +201,8 @@ class Ingress:
         gateway: The Gateway that owns its hosts in its place, with `target: gateway`.
         misplaced: Protecting annotations of ours on its Services, class, namespace or ListenerSets,
             each as `KEY on OBJECT`.
-        policies: The policies that protect a route or a Gateway, each with the section that it
-            names.
         filters: What policies, and the fields of a Gateway, put in front of a route or a listener.
-            Those that are harmless are left out.
+            Of the harmless ones it has only a SecurityPolicy that replaces that of the Gateway.
         guards: What limits its visitors under other tools, besides its own annotations: a field,
             or an annotation of a backend as `KEY on OBJECT`.
         has_tls: Whether it has `spec.tls`.
@@ -229,7 +227,6 @@ class Ingress:
     route: "HttpRoute | None" = None
     gateway: Owner | None = None
     misplaced: tuple[str, ...] = ()
-    policies: tuple[tuple[str, str], ...] = ()
     filters: tuple[Filter, ...] = ()
     guards: tuple[str, ...] = ()
     has_tls: bool = False
@@ -496,23 +493,6 @@ def is_granted(backend: ServiceBackend, namespace: str, grants: Iterable[Grant])
         for grant in grants
         if grant.namespace == backend.namespace and namespace in grant.origins
     )
-
-
-class PolicyTarget(NamedTuple):
-    """What a SecurityPolicy protects in its namespace: one object, or those with some labels.
-
-    Attributes:
-        policy: The policy, as messages name it.
-        name: None if the selector decides.
-        section: A listener or a rule; empty for the whole object.
-    """
-
-    policy: str
-    kind: str
-    namespace: str
-    name: str | None
-    section: str = ""
-    selector: tuple[Requirement, ...] = ()
 
 
 class Acceptance(NamedTuple):

@@ -464,11 +464,12 @@ class Reason(StrEnum):
         "Fix the cause that the message names. Until then pic plans records from the Ingresses"
         " alone, and deletes none.",
     )
-    POLICIES_UNREAD = _normal(
+    POLICIES_UNREAD = _warning(
         "PoliciesUnread",
-        "The cluster serves SecurityPolicies, but pic may not list them. So it cannot tell whether "
-        "one protects a route that it exposes.",
-        "Grant list on securitypolicies.gateway.envoyproxy.io, as the current roles of pic do.",
+        "pic may not list a kind that the cluster has, such as SecurityPolicy or IngressRoute, or "
+        "a snapshot file lacks it. So pic cannot tell what protects a host in the cluster.",
+        "Grant the permissions that the message names, as the current roles of pic do. Write a "
+        "snapshot file again.",
     )
     PORT_NOT_ALLOWED = _warning(
         "PortNotAllowed",

@@ -9,6 +9,7 @@ from pic.planning.changes import Changes
 from pic.planning.hosts import api_host
 from pic.planning.ownership import twins
 from pic.planning.ownership.memory import Memory, recall
+from pic.planning.sources.unreadable import set_apart
 from pic.planning.trail import Trail
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import HTTP_ROUTE, INGRESS, register_namespace
@@ -22,6 +23,7 @@ def memory_of(config: StackConfig, snapshot: Snapshot) -> Memory:
 
 def decided(config: StackConfig, snapshot: Snapshot) -> Snapshot:
     """Return a snapshot in which the register decides whose hosts and DNS records are."""
+    snapshot = set_apart(snapshot, config.settings)
     if config.sources is not None:
         snapshot = _restricted(snapshot, config.sources)
     snapshot = api_host.explained(snapshot, config.settings)
@@ -29,7 +31,7 @@ def decided(config: StackConfig, snapshot: Snapshot) -> Snapshot:
 
 
 def _restricted(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
-    unreadable = (
+    unreadable = tuple(
         it
         for it in snapshot.unreadable
         if it.kind not in (INGRESS, HTTP_ROUTE) or Ref(it.kind, it.namespace, it.name) in sources
@@ -38,7 +40,8 @@ def _restricted(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
     return replace(
         snapshot,
         ingresses=tuple(ingresses),
-        unreadable=tuple(unreadable),
+        unreadable=unreadable,
+        unchosen_unreadable=tuple(it for it in snapshot.all_unreadable if it not in unreadable),
         is_chosen=True,
         unchosen=(
             *snapshot.unchosen,

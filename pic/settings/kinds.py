@@ -20,8 +20,12 @@ HTTP_ROUTE, GATEWAY = names.HTTP_ROUTE, names.GATEWAY
 LISTENER_SET, GRANT = "ListenerSet", "ReferenceGrant"
 TUNNEL, ORGANIZATION, RESOURCE = "PangolinTunnel", "PangolinOrganization", "PangolinResource"
 NAMESPACE = "Namespace"
-POLICY, MIDDLEWARE = "SecurityPolicy", "Middleware"
-# The fields of such a policy that ask who a visitor is.
+TRAEFIK, ENVOY = "traefik.io", "gateway.envoyproxy.io"
+MIDDLEWARE, INGRESS_ROUTE, TRAEFIK_SERVICE = "Middleware", "IngressRoute", "TraefikService"
+GATEWAY_CLASS, TLS_POLICY, ISTIO_POLICY = "GatewayClass", "BackendTLSPolicy", "AuthorizationPolicy"
+POLICY, CLIENT_POLICY = "SecurityPolicy", "ClientTrafficPolicy"
+EXTENSION_POLICY, PATCH_POLICY = "EnvoyExtensionPolicy", "EnvoyPatchPolicy"
+# The fields of a SecurityPolicy that ask who a visitor is.
 POLICY_LOGINS = ("apiKeyAuth", "basicAuth", "extAuth", "jwt", "oidc")
 # The register is made of them. pic reads them by a label, so they are no row of the table below.
 CONFIG_MAP = "ConfigMap"
@@ -88,6 +92,24 @@ def _passes_gateways_by(settings: Settings) -> bool:
     return _has_gateways(settings) and any(it.target is Lead.ROUTES for it in settings.gateways)
 
 
+def _has_proxies(settings: Settings) -> bool:
+    return _exposes(settings) and settings.has_proxies
+
+
+def _judges_routes(settings: Settings) -> bool:
+    return _passes_gateways_by(settings) or _has_proxies(settings)
+
+
+def _looks_at_gateways(settings: Settings) -> bool:
+    # The DNS record of a route can take the address of its Gateway.
+    has_records = settings.capabilities.records and settings.reads(HTTP_ROUTE)
+    return has_records or _has_proxies(settings)
+
+
+def _never(_: Settings) -> bool:
+    return False
+
+
 def _exposes(settings: Settings) -> bool:
     return settings.capabilities.hosts
 
@@ -109,14 +131,16 @@ class Kind:
         plural: The name of the resource in RBAC rules.
         why: What pic needs it for, as docs/permissions.md explains it.
         namespaces: Returns the namespaces in which a run with these settings reads it.
-        needed: Returns whether a run with these settings reads it at all.
+        needed: Returns whether a run with these settings must read it. The watcher follows these.
+        wanted: Returns whether a run that does not need it reads it if RBAC allows.
+        wanted_everywhere: Whether such a run reads it in all namespaces, also if it needs some.
         remedy: What to change in the settings if RBAC forbids to list it.
         namespaced: Whether its objects live in namespaces.
         earlier_groups: API groups under which old manifest files still declare it.
         earlier_versions: What to ask for if the cluster does not serve `version`.
         optional: Whether a cluster that does not serve it just has none.
         source: The kind in `pic:sources` without which pic ignores it in files; empty for none.
-        required: Whether a run ends if RBAC forbids to list it. The watcher follows only these.
+        twin_group: An older API group in which a cluster may have more objects of this kind.
     """
 
     name: str
@@ -132,7 +156,26 @@ class Kind:
     earlier_versions: tuple[str, ...] = ()
     optional: bool = False
     source: str = ""
-    required: bool = True
+    wanted: Callable[[Settings], bool] = _never
+    wanted_everywhere: bool = False
+    twin_group: str = ""
+
+    @property
+    def groups(self) -> tuple[str, ...]:
+        """The API groups in which pic lists it."""
+        return (self.group, self.twin_group) if self.twin_group else (self.group,)
+
+    def needed_namespaces(self, settings: Settings) -> Sequence[str]:
+        """Return the namespaces in which a run must read it."""
+        return self.namespaces(settings) if self.needed(settings) else ()
+
+    def optional_namespaces(self, settings: Settings) -> Sequence[str]:
+        """Return the namespaces in which a run reads it only if RBAC allows."""
+        if not self.wanted(settings):
+            return ()
+        places = ("",) if self.wanted_everywhere else self.namespaces(settings)
+        needed = self.needed_namespaces(settings)
+        return tuple(it for it in places if it not in needed)
 
     @property
     def path(self) -> str:
@@ -141,7 +184,7 @@ class Kind:
 
     def is_in(self, group: str) -> bool:
         """Return whether an API group is the current one or an earlier one of this kind."""
-        return group in (self.group, *self.earlier_groups)
+        return group in (*self.groups, *self.earlier_groups)
 
 
 _of_gateway_api = partial(
@@ -153,6 +196,23 @@ _of_gateway_api = partial(
     optional=True,
     source=HTTP_ROUTE,
 )
+_policy = partial(
+    _of_gateway_api,
+    why="to see what a Gateway puts in front of a route",
+    version="v1alpha1",
+    earlier_versions=(),
+    namespaces=_listener_namespaces,
+    needed=_never,
+    wanted=_judges_routes,
+)
+_of_traefik = partial(
+    Kind,
+    version="v1alpha1",
+    needed=_never,
+    wanted=_has_proxies,
+    twin_group="traefik.containo.us",
+    optional=True,
+)
 KINDS = (
     Kind(
         INGRESS,
@@ -161,6 +221,7 @@ KINDS = (
         "to find the hosts to expose",
         namespaces=watched_namespaces,
         needed=lambda settings: settings.reads(INGRESS),
+        wanted=_has_proxies,
         source=INGRESS,
         remedy="narrow pic:namespaces",
         # Kubernetes 1.22 removed extensions/v1beta1, but old files still declare it.
@@ -172,6 +233,7 @@ KINDS = (
         "ingressclasses",
         "to find the default class",
         needed=_has_default_class,
+        wanted=_has_proxies,
         remedy='remove "" from pic:ingressClasses',
         namespaced=False,
         earlier_groups=("extensions",),
@@ -220,6 +282,7 @@ KINDS = (
         "httproutes",
         "to find the hosts of routes",
         needed=lambda settings: settings.reads(HTTP_ROUTE),
+        wanted=_has_proxies,
     ),
     _of_gateway_api(
         GATEWAY,
@@ -227,12 +290,15 @@ KINDS = (
         "gateways",
         "to see which routes are attached",
         namespaces=gateway_namespaces,
+        wanted=_looks_at_gateways,
+        wanted_everywhere=True,
     ),
     _of_gateway_api(
         LISTENER_SET,
         names.GATEWAY_API,
         "listenersets",
         "to find more listeners of a Gateway",
+        wanted=_looks_at_gateways,
         namespaces=_listener_namespaces,
         earlier_versions=(),
     ),
@@ -243,26 +309,49 @@ KINDS = (
         "to see which Services of other namespaces a route may use",
     ),
     _of_gateway_api(
-        POLICY,
-        "gateway.envoyproxy.io",
-        "securitypolicies",
-        "to see which routes only their Gateway protects",
-        version="v1alpha1",
-        namespaces=_listener_namespaces,
-        needed=_passes_gateways_by,
-        earlier_versions=(),
-        required=False,
+        GATEWAY_CLASS,
+        names.GATEWAY_API,
+        "gatewayclasses",
+        "to see which proxy serves a Gateway",
+        namespaces=everywhere,
+        namespaced=False,
+        needed=_never,
+        wanted=_judges_routes,
     ),
-    Kind(
-        MIDDLEWARE,
-        "traefik.io",
-        "middlewares",
-        "to see which middlewares of Traefik are address allow lists",
-        version="v1alpha1",
-        needed=lambda settings: _exposes(settings) and bool(settings.controllers),
-        optional=True,
-        source=INGRESS,
-        required=False,
+    _of_gateway_api(
+        TLS_POLICY,
+        names.GATEWAY_API,
+        "backendtlspolicies",
+        "to see which Services expect TLS from their Gateway",
+        earlier_versions=("v1alpha3",),
+        needed=_never,
+        wanted=_passes_gateways_by,
+    ),
+    _policy(POLICY, ENVOY, "securitypolicies"),
+    _policy(CLIENT_POLICY, ENVOY, "clienttrafficpolicies"),
+    _policy(EXTENSION_POLICY, ENVOY, "envoyextensionpolicies"),
+    _policy(PATCH_POLICY, ENVOY, "envoypatchpolicies"),
+    _policy(
+        ISTIO_POLICY,
+        "security.istio.io",
+        "authorizationpolicies",
+        version="v1",
+        earlier_versions=("v1beta1",),
+    ),
+    _of_traefik(MIDDLEWARE, TRAEFIK, "middlewares", "to see what Traefik puts in front of a route"),
+    _of_traefik(
+        INGRESS_ROUTE,
+        TRAEFIK,
+        "ingressroutes",
+        "to see what else Traefik serves for a host",
+        namespaces=watched_namespaces,
+    ),
+    _of_traefik(
+        TRAEFIK_SERVICE,
+        TRAEFIK,
+        "traefikservices",
+        "to see what Traefik puts in front of a route",
+        namespaces=watched_namespaces,
     ),
 )
 # Not in KINDS, because a run needs no permission to read it, and files do not say what is deleted.
@@ -279,9 +368,9 @@ BY_NAME = {kind.name: kind for kind in (*KINDS, NAMESPACE_KIND)}
 
 def optional_kinds(settings: Settings) -> list[Kind]:
     """Return the kinds that a run with these settings reads if it may."""
-    return [kind for kind in KINDS if not kind.required and kind.needed(settings)]
+    return [kind for kind in KINDS if kind.optional_namespaces(settings)]
 
 
 def needed_kinds(settings: Settings) -> list[Kind]:
     """Return the kinds that a run with these settings must read."""
-    return [kind for kind in KINDS if kind.required and kind.needed(settings)]
+    return [kind for kind in KINDS if kind.needed(settings)]

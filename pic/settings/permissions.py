@@ -5,9 +5,13 @@ The permissions to read come from `pic.settings.kinds`. Those to write come from
 """
 
 from collections.abc import Iterator
+from itertools import product
 
 from pic.core.frozen import frozen
 from pic.settings.kinds import (
+    HTTP_ROUTE,
+    INGRESS,
+    INGRESS_CLASS,
     NAMESPACE_KIND,
     needed_kinds,
     optional_kinds,
@@ -17,6 +21,11 @@ from pic.settings.kinds import (
 from pic.settings.parse import ResourceSchema, Settings
 
 LEASES = "coordination.k8s.io"
+# Why a stack with proxies reads the kinds that other stacks need for another reason.
+_OF_PROXIES = {
+    **dict.fromkeys((INGRESS, HTTP_ROUTE), "to see what else a proxy serves for a host"),
+    INGRESS_CLASS: "to see which proxy serves a class",
+}
 
 
 @frozen
@@ -80,9 +89,9 @@ def _namespace_permissions(settings: Settings) -> Iterator[Permission]:
 
 def _policy_permissions(settings: Settings) -> Iterator[Permission]:
     for kind in optional_kinds(settings):
-        why = f"optional, {kind.why}"
-        for namespace in kind.namespaces(settings):
-            yield Permission(kind.group, kind.plural, "list", why, namespace, optional=True)
+        why = f"optional, {_OF_PROXIES.get(kind.name, kind.why)}"
+        for group, namespace in product(kind.groups, kind.optional_namespaces(settings)):
+            yield Permission(group, kind.plural, "list", why, namespace, optional=True)
 
 
 def _needs_crd(settings: Settings) -> bool:

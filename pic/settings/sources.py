@@ -9,7 +9,8 @@ from importlib import import_module
 from types import ModuleType
 
 from pic.core.frozen import frozen
-from pic.model.names import GATEWAY, HTTP_ROUTE
+from pic.model.names import HTTP_ROUTE
+from pic.settings.kinds import KINDS, TRAEFIK
 from pic.settings.parse import Settings
 
 
@@ -20,7 +21,7 @@ class SourceKind:
     Attributes:
         kind: The Kubernetes kind. `pic:sources` names it in lower case.
         related: The other kinds that only this source has a use for.
-        parser: The module whose function `parse` turns these objects into a part of the snapshot.
+        parser: The module whose function `added_to` adds these objects to a snapshot.
         planner: The module whose function `claims_of` returns their claims on hosts. Once all
             contests are settled, its `whole_hosts` blocks those that it cannot serve whole.
     """
@@ -34,7 +35,7 @@ class SourceKind:
 SOURCES = (
     SourceKind(
         HTTP_ROUTE,
-        related=(GATEWAY,),
+        related=tuple(it.name for it in KINDS if it.source == HTTP_ROUTE),
         parser="pic.snapshot.gateway_api",
         planner="pic.planning.hosts.gateway.claiming",
     ),
@@ -46,6 +47,8 @@ def parsers(kinds: Collection[str]) -> Iterator[ModuleType]:
     for source in SOURCES:
         if any(kind in kinds for kind in (source.kind, *source.related)):
             yield import_module(source.parser)
+    if any(it.name in kinds for it in KINDS if it.group == TRAEFIK):
+        yield import_module("pic.snapshot.proxies.traefik")
 
 
 def planners(settings: Settings) -> Iterator[ModuleType]:

@@ -12,7 +12,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, text
 from pic.model import names
 from pic.model.files import FilesRead
-from pic.model.ingress import Deletion, Ingress, Namespace
+from pic.model.ingress import UNLISTED, Deletion, Ingress, Namespace
 from pic.model.operators import Schema
 from pic.model.plan import LiveRecord, LiveResource, Snapshot, Unanswered, Unreadable
 from pic.model.published import Published
@@ -21,9 +21,10 @@ from pic.model.servers import Server
 from pic.settings.kinds import (
     BY_NAME,
     CONFIG_MAP,
+    HTTP_ROUTE,
     INGRESS,
     INGRESS_CLASS,
-    MIDDLEWARE,
+    INGRESS_ROUTE,
     NAMESPACE,
     NAMESPACE_KIND,
     ORGANIZATION,
@@ -39,6 +40,7 @@ from pic.snapshot import (
     register,
     unused,
 )
+from pic.snapshot.loose import part, word
 from pic.snapshot.pangolin import SCHEMA_TARGETS
 
 if TYPE_CHECKING:
@@ -130,24 +132,23 @@ class Assembly:
         """Return all objects as values."""
         namespaces = self.read(NAMESPACE, parse.namespace)
         going = _deletions(namespaces or ())
-        parts: list[Snapshot] = [it.parse(self) for it in parsers(self.raw.objects)]
-        added = (source for part in parts for source in part.ingresses)
-        sources = (*self.sources(INGRESS, parse.ingress), *added)
-        services = self.read(SERVICE, parse.service)
-        ingresses = misplaced.marked((*sources, *self._port_sources()), self.raw.objects)
+        parsed = Snapshot(
+            ingresses=self.sources(INGRESS, parse.ingress),
+            services=self.read(SERVICE, parse.service),
+        )
+        for parser in parsers(self.raw.objects):
+            parsed = parser.added_to(parsed, self)
+        ingresses = misplaced.marked((*parsed.ingresses, *self._port_sources()), self.raw.objects)
         live = self.read(RESOURCE, pangolin.live_resource) or ()
         registers = self._registers()
-        return Snapshot(
+        return replace(
+            parsed,
             cluster_id=self.raw.cluster_id,
             ingresses=tuple(_with_namespace(ingress, going) for ingress in ingresses),
             classes=self.read(INGRESS_CLASS, parse.ingress_class),
-            services=services,
             tunnels=self.read(TUNNEL, parse.tunnel),
             organizations=self.read(ORGANIZATION, parse.organization),
             namespaces=namespaces,
-            middlewares=self.read(MIDDLEWARE, parse.middleware) or (),
-            gateways=tuple(it for part in parts for it in part.gateways),
-            grants=tuple(it for part in parts for it in part.grants),
             live=tuple(_with_namespace(resource, going) for resource in live),
             # The arguments are evaluated in order, so every kind has been read by now.
             unreadable=tuple(self.unreadable),
@@ -201,14 +202,24 @@ class Assembly:
         if kind not in self.raw.objects:
             return None
         parsed: list[T] = []
+        is_listed = True
         for body in self.raw.objects[kind] if bodies is None else bodies:
+            if _metadata(body).get("name") == UNLISTED and "spec" not in body:
+                is_listed = False
+                self.unreadable.append(_unreadable(kind, body, word(body, "problem")))
+                continue
             try:
                 parsed.append(reader(body))
             except MalformedError as error:
                 origin = self.raw.origins.get(id(body))
                 problem = f"{error} ({origin})" if origin else str(error)
                 self.unreadable.append(_unreadable(kind, body, problem))
-        return tuple(parsed)
+        return tuple(parsed) if parsed or is_listed else None
+
+
+def unlisted(problem: str = "") -> Raw:
+    """Return what stands for the unread objects of a kind. Without a problem, RBAC forbade it."""
+    return {"metadata": {"name": UNLISTED}, "problem": problem}
 
 
 def _deletions(namespaces: Iterable[Namespace]) -> Mapping[str, Deletion]:
@@ -235,7 +246,21 @@ def _unreadable(kind: str, body: Raw, problem: str) -> Unreadable:
         # Uid and age count although the rest cannot be read: an Ingress keeps its live hosts.
         uid=text(metadata.get("uid")) or names.derived_uid(kind, namespace, name),
         created=parse.timestamp(metadata.get("creationTimestamp")),
+        hosts=_legible_hosts(kind, part(body, "spec")),
     )
+
+
+def _legible_hosts(kind: str, spec: Raw) -> tuple[str, ...]:
+    """Return the hosts of a route that cannot be parsed. An empty one stands for any host."""
+    if kind not in (INGRESS, HTTP_ROUTE, INGRESS_ROUTE):
+        return ()
+    written = spec.get("rules" if kind == INGRESS else "hostnames")
+    if not isinstance(written, list) or spec.get("defaultBackend") or spec.get("backend"):
+        return ("",)
+    hosts = [part(it).get("host") for it in written] if kind == INGRESS else written
+    if not hosts or not all(isinstance(it, str) and it for it in hosts):
+        return ("",)
+    return tuple(dict.fromkeys(map(text, hosts)))
 
 
 def _metadata(body: Raw) -> Raw:

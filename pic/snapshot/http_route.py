@@ -26,7 +26,8 @@ from pic.model.notices import Reason
 from pic.settings.kinds import SERVICE
 from pic.snapshot import parse
 from pic.snapshot.gateway import condition, parent_ref
-from pic.snapshot.loose import kind_of
+from pic.snapshot.loose import kind_of, maps_at
+from pic.snapshot.proxies.route_rules import proxy_rule
 
 _PATH_TYPES = {
     "PathPrefix": PathType.PREFIX,
@@ -59,12 +60,17 @@ def route(body: Raw) -> Ingress:
     namespace = head.keywords["namespace"]
     hostnames = [text(it) for it in sequence(spec.get("hostnames"), "spec.hostnames")]
     parents = [parent_ref(it, namespace) for it in maps(spec.get("parentRefs"), "spec.parentRefs")]
+    written = maps(spec.get("rules"), "spec.rules") or [{}]
     rules = [
         _RuleReader(f"spec.rules[{at}]", namespace).read(rule)
-        for at, rule in enumerate(maps(spec.get("rules"), "spec.rules") or [{}])
+        for at, rule in enumerate(written)
         if not _redirects_to_https(rule, hostnames)
     ]
-    parsed = HttpRoute(tuple(parents), tuple(rules), _status(body, namespace))
+    title = f"{names.HTTP_ROUTE} {namespace}/{head.keywords['name']}"
+    served = (
+        proxy_rule(it, namespace, title, redirects=_has_redirect(it, hostnames)) for it in written
+    )
+    parsed = HttpRoute(tuple(parents), tuple(rules), _status(body, namespace), tuple(served))
     return head(rules=tuple(map(Rule, hostnames)), route=parsed)
 
 
@@ -84,6 +90,11 @@ def _status(body: Raw, namespace: str) -> tuple[Acceptance, ...] | None:
         for it in maps(entry.get("conditions"), "conditions")
         if it.get("type") == "Accepted"
     )
+
+
+def _has_redirect(rule: Raw, hostnames: Sequence[str]) -> bool:
+    """Say whether a rule redirects to HTTPS, whatever its other filters do."""
+    return any(_redirects_to_https({"filters": [it]}, hostnames) for it in maps_at(rule, "filters"))
 
 
 def _redirects_to_https(rule: Raw, hostnames: Sequence[str]) -> bool:

@@ -27,7 +27,6 @@ from pic.model.ingress import (
     IngressBackend,
     IngressClass,
     IngressPath,
-    Middleware,
     Namespace,
     PathType,
     PortRules,
@@ -134,21 +133,6 @@ def has_own_address(body: object) -> bool:
         if "f:ingress" in part(entry, "fieldsV1", "f:status", "f:loadBalancer")
     }
     return managers == {names.STATUS_MANAGER}
-
-
-def middleware(body: Raw) -> Middleware:
-    """Parse a Middleware of Traefik. One that has another shape has no type.
-
-    Raises:
-        MalformedError: Its name is not legal.
-    """
-    namespace, name = identity(body)
-    links = (
-        (word(it, "namespace") or namespace, word(it, "name"))
-        for it in maps_at(body, "spec", "chain", "middlewares")
-    )
-    chain = (link if "@" in link else f"{place}-{link}@kubernetescrd" for place, link in links)
-    return Middleware(namespace, name, tuple(map(str, part(body, "spec"))), tuple(chain))
 
 
 def source(body: Raw, kind: str) -> partial[Ingress]:

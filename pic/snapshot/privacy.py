@@ -4,14 +4,13 @@ Planning reads them only where a Gateway or a policy names them. A projection se
 cannot know that.
 """
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Collection, Mapping, Sequence
 
-from pic.core.json_values import MalformedError, Raw
-from pic.settings.kinds import GATEWAY, HTTP_ROUTE, LISTENER_SET, NAMESPACE, POLICY, SERVICE
+from pic.core.json_values import Raw
+from pic.settings.kinds import GATEWAY, HTTP_ROUTE, LISTENER_SET, NAMESPACE, SERVICE
 from pic.snapshot import assemble, projection
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.security_policy import targets
+from pic.snapshot.proxies.policies import selected_labels
 
 
 def needed(objects: Mapping[str, Sequence[Raw]]) -> Mapping[str, Sequence[Raw]]:
@@ -20,7 +19,7 @@ def needed(objects: Mapping[str, Sequence[Raw]]) -> Mapping[str, Sequence[Raw]]:
     gateways = assemble.snapshot(RawSnapshot(parents)).gateways
     addresses = [address for gateway in gateways for address in gateway.addresses]
     keys = {key for gateway in gateways for key in gateway.label_keys}
-    selected = _selected_labels(objects.get(POLICY, ()))
+    selected = set(selected_labels(objects))
     reduced = {
         SERVICE: [_service(body, addresses) for body in objects.get(SERVICE, ())],
         NAMESPACE: [_labelled(body, keys) for body in objects.get(NAMESPACE, ())],
@@ -30,14 +29,6 @@ def needed(objects: Mapping[str, Sequence[Raw]]) -> Mapping[str, Sequence[Raw]]:
         },
     }
     return {kind: reduced.get(kind, bodies) for kind, bodies in objects.items()}
-
-
-def _selected_labels(policies: Iterable[Raw]) -> set[str]:
-    keys: set[str] = set()
-    for body in policies:
-        with suppress(MalformedError):
-            keys |= {term.key for target in targets(body) for term in target.selector}
-    return keys
 
 
 def _service(body: Raw, addresses: Sequence[str]) -> Raw:

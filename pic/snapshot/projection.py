@@ -7,9 +7,12 @@ the wrong type keeps its type but loses its content, so that the notice about it
 I/O.
 """
 
+import hashlib
+import json
+import re
 from collections.abc import Callable, Iterable, Mapping
 
-from pic.core.json_values import text
+from pic.core.json_values import Raw, text
 from pic.model import access, names
 from pic.model import plan as model
 from pic.planning.dns import requests
@@ -21,6 +24,40 @@ from pic.snapshot import misplaced, parse, unused
 from pic.snapshot.loose import part
 
 Projection = Callable[[object], object]
+ISTIO_TLS_MODE = "gateway.istio.io/tls-terminate-mode"
+_HASH = re.compile(r"sha256:[0-9a-f]{16}")
+# The API server fills these in, and a file must have the same hash as the live object.
+_DEFAULTS = (
+    ("action", "ALLOW"),
+    ("kind", "Secret"),
+    ("kind", "Service"),
+    ("type", "Inline"),
+    ("weight", 1),
+)
+
+
+def projected(kind: str, body: Raw) -> Raw:
+    """Return what planning reads of an object."""
+    return part(PROJECTIONS[kind](body))
+
+
+def hashed(value: object) -> str:
+    """Return a hash that stands for a value, such as a script; empty for an empty value."""
+    if not value:
+        return ""
+    if isinstance(value, str) and _HASH.fullmatch(value):
+        return value
+    content = json.dumps(_without_defaults(value), sort_keys=True)
+    return f"sha256:{hashlib.sha256(content.encode()).hexdigest()[:16]}"
+
+
+def _without_defaults(value: object) -> object:
+    if isinstance(value, list):
+        return [_without_defaults(it) for it in value]
+    if isinstance(value, dict):
+        given = ((key, it) for key, it in value.items() if it and (key, it) not in _DEFAULTS)
+        return {key: _without_defaults(it) for key, it in given}
+    return text(value)
 
 
 def _scalar(value: object) -> object:
@@ -148,13 +185,13 @@ def _keys(inner: Projection) -> Projection:
     return project
 
 
-def _with_others(fields: Mapping[str, Projection]) -> Projection:
-    """Return a projection of maps that keeps of all other fields whether they are set."""
+def _with_others(fields: Mapping[str, Projection], other: Projection = bool) -> Projection:
+    """Return a projection of maps that keeps of other fields, by default, whether they are set."""
 
     def project(value: object) -> object:
         if not isinstance(value, dict):
             return _emptied(value)
-        return {key: fields.get(key, bool)(value[key]) for key in sorted(value)}
+        return {key: fields.get(key, other)(value[key]) for key in sorted(value)}
 
     return project
 
@@ -230,41 +267,177 @@ _MODIFIER = _with_others({"set": _list(_header), "add": _list(_header), "remove"
 _FILTER = _map(
     {
         "type": _scalar,
+        "extensionRef": _fields("group", "kind", "name"),
         "urlRewrite": _NEW_URL,
         "requestRedirect": _NEW_URL,
         "requestHeaderModifier": _MODIFIER,
         "responseHeaderModifier": _MODIFIER,
     }
 )
+
+
+def _backend_filters(value: object) -> object:
+    return _list(_FILTER)(value) if isinstance(value, list) else bool(value)
+
+
 _ROUTE_RULE = _with_others(
     {
+        "name": _scalar,
         "matches": _list(_with_others({"path": _fields("type", "value")})),
         "filters": _list(_FILTER),
-        "backendRefs": _list(_with_others({**_REFERENCE, "weight": _scalar})),
+        "backendRefs": _list(
+            _with_others({**_REFERENCE, "weight": _scalar, "filters": _backend_filters})
+        ),
     }
 )
 _EXPRESSION = _map({"key": _scalar, "operator": _scalar, "values": _list(_scalar)})
 _TERMS = {"matchLabels": _keys(_scalar), "matchExpressions": _list(_EXPRESSION)}
 _SELECTOR = _map(_TERMS)
-_POLICY = _map(
+_TARGETS = {
+    "targetRef": _PARENT,
+    "targetRefs": _list(_PARENT),
+    "targetSelectors": _list(_map({"kind": _scalar, "namespaces": _fields("from"), **_TERMS})),
+}
+
+
+def _envoy_policy(fields: Mapping[str, Projection], harmless: Iterable[str]) -> Projection:
+    """Return a projection that drops the harmless fields, and keeps a hash of unknown ones."""
+    dropped: dict[str, Projection] = dict.fromkeys(harmless, lambda _: None)
+    return _object({"spec": _with_others({**_TARGETS, **fields, **dropped}, hashed)})
+
+
+def _jwt(value: object) -> object:
+    return _fields("optional", "failOpen")(value) if isinstance(value, dict) else bool(value)
+
+
+# The harmless fields follow https://gateway.envoyproxy.io/docs/api/extension_types/.
+_PRINCIPAL = _with_others(
+    {"clientCIDRs": _list(_scalar), "headers": _list(_fields("name")), "jwt": bool}, hashed
+)
+_AUTHORIZATION_RULE = _with_others(
+    {"name": bool, "operation": bool, "action": _scalar, "principal": _PRINCIPAL}, hashed
+)
+_SECURITY_POLICY = _envoy_policy(
     {
-        "targetRef": _PARENT,
-        "targetRefs": _list(_PARENT),
-        "targetSelectors": _list(_map({"kind": _scalar, **_TERMS})),
-        "authorization": _map({"defaultAction": _scalar, "rules": _list(_fields("action"))}),
         **dict.fromkeys(kinds.POLICY_LOGINS, bool),
+        "jwt": _jwt,
+        "mergeType": _scalar,
+        "authorization": _map({"defaultAction": _scalar, "rules": _list(_AUTHORIZATION_RULE)}),
+    },
+    harmless=("cors", "csrf"),
+)
+_CLIENT_POLICY = _envoy_policy(
+    {"tls": _map({"clientValidation": _fields("optional", "mode")})},
+    harmless=(
+        "clientIPDetection",
+        "connection",
+        "enableProxyProtocol",
+        "grpc",
+        "headers",
+        "healthCheck",
+        "http1",
+        "http2",
+        "http3",
+        "path",
+        "proxyProtocol",
+        "scheme",
+        "tcpKeepalive",
+        "timeout",
+    ),
+)
+
+
+def _istio_condition(value: object) -> object:
+    """Keep only addresses. The values of another key, such as a header, may be secret."""
+    if part(value).get("key") in ("source.ip", "remote.ip"):
+        return _map({"key": _scalar, "values": _list(_scalar), "notValues": _list(_scalar)})(value)
+    return _fields("key")(value)
+
+
+_BLOCKS = ("ipBlocks", "notIpBlocks", "remoteIpBlocks", "notRemoteIpBlocks")
+_ISTIO_RULE = _with_others(
+    {
+        "from": _list(_map({"source": _with_others(dict.fromkeys(_BLOCKS, _list(_scalar)))})),
+        "to": _list(_map({"operation": _keys(hashed)})),
+        "when": _list(_istio_condition),
     }
+)
+
+
+def _match(value: object) -> object:
+    from pic.planning.hosts.proxies import traefik_rules  # noqa: PLC0415 - few stacks need it
+
+    return traefik_rules.redacted(value) if isinstance(value, str) else _emptied(value)
+
+
+def _of_traefik(spec: Projection, **metadata: Projection) -> Projection:
+    # Objects of its two API groups may have the same name.
+    return _object({"apiVersion": _scalar, "spec": spec}, **metadata)
+
+
+_NAMES = _list(_fields("namespace", "name"))
+_TRAEFIK_BACKEND = _map({**_REFERENCE, "middlewares": _NAMES})
+_BALANCED = _map({"services": _list(_TRAEFIK_BACKEND)})
+_ALLOW_LIST = _map({"sourceRange": _list(_scalar)})
+_MIDDLEWARE = _with_others(
+    {
+        "chain": _map({"middlewares": _NAMES}),
+        "ipAllowList": _ALLOW_LIST,
+        "ipWhiteList": _ALLOW_LIST,
+        "plugin": _keys(bool),
+    }
+)
+_INGRESS_ROUTE = _map(
+    {
+        "ingressClassName": _scalar,
+        "entryPoints": _list(_scalar),
+        "parentRefs": _NAMES,
+        "routes": _list(
+            _map(
+                {
+                    "match": _match,
+                    "priority": _scalar,
+                    "middlewares": _NAMES,
+                    "services": _list(_TRAEFIK_BACKEND),
+                }
+            )
+        ),
+        "tls": _emptied,
+    }
+)
+_TRAEFIK_SERVICE = _with_others(
+    {
+        "weighted": _BALANCED,
+        "highestRandomWeight": _BALANCED,
+        "mirroring": _TRAEFIK_BACKEND,
+        "failover": _map({"service": _TRAEFIK_BACKEND, "fallback": _TRAEFIK_BACKEND}),
+    }
+)
+_VALIDATED = _map({"validation": _fields("mode")})
+_FRONTEND = _map(
+    {"default": _VALIDATED, "perPort": _list(_map({"port": _scalar, "tls": _VALIDATED}))}
 )
 _ALLOWED = _map(
     {"namespaces": _map({"from": _scalar, "selector": _SELECTOR}), "kinds": _list(_PARENT)}
 )
 _LISTENER = _map(
-    {**dict.fromkeys(("name", "hostname", "port", "protocol"), _scalar), "allowedRoutes": _ALLOWED}
+    {
+        **dict.fromkeys(("name", "hostname", "port", "protocol"), _scalar),
+        "allowedRoutes": _ALLOWED,
+        "filters": hashed,
+        "tls": _map({"frontendValidation": _fields("mode"), "options": _texts([ISTIO_TLS_MODE])}),
+    }
 )
 _GATEWAY = _object(
     {
         "spec": _map(
-            {"parentRef": _PARENT, "listeners": _list(_LISTENER), "allowedListeners": _ALLOWED}
+            {
+                "parentRef": _PARENT,
+                "listeners": _list(_LISTENER),
+                "allowedListeners": _ALLOWED,
+                "gatewayClassName": _scalar,
+                "tls": _map({"frontend": _FRONTEND}),
+            }
         ),
         "status": _map(
             {
@@ -351,14 +524,22 @@ PROJECTIONS: Mapping[str, Projection] = {
     kinds.GATEWAY: _GATEWAY,
     kinds.LISTENER_SET: _GATEWAY,
     kinds.GRANT: _object({"spec": _map({"from": _list(_PARENT), "to": _list(_PARENT)})}),
-    kinds.POLICY: _object({"spec": _POLICY}),
-    kinds.MIDDLEWARE: _object(
+    kinds.GATEWAY_CLASS: _object({"spec": _fields("controllerName")}),
+    kinds.POLICY: _SECURITY_POLICY,
+    kinds.CLIENT_POLICY: _CLIENT_POLICY,
+    kinds.EXTENSION_POLICY: _envoy_policy({}, harmless=("mergeType",)),
+    kinds.PATCH_POLICY: _envoy_policy({}, harmless=("priority", "type")),
+    kinds.ISTIO_POLICY: _object(
         {
-            "spec": _with_others(
-                {"chain": _map({"middlewares": _list(_fields("namespace", "name"))})}
+            "spec": _map(
+                {**_TARGETS, "selector": _SELECTOR, "action": _scalar, "rules": _list(_ISTIO_RULE)}
             )
         }
     ),
+    kinds.TLS_POLICY: _object({"spec": _map(_TARGETS)}),
+    kinds.MIDDLEWARE: _of_traefik(_MIDDLEWARE),
+    kinds.INGRESS_ROUTE: _of_traefik(_INGRESS_ROUTE, annotations=_texts(_INGRESS_ANNOTATIONS)),
+    kinds.TRAEFIK_SERVICE: _of_traefik(_TRAEFIK_SERVICE),
     kinds.INGRESS_CLASS: _with_misplaced(
         _object({"spec": _fields("controller")}, annotations=_texts([parse.DEFAULT_CLASS]))
     ),

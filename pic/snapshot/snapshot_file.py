@@ -20,6 +20,7 @@ from pic.model.plan import PANGOLIN_API, PIHOLE, LiveRecord, Maker, Unanswered
 from pic.model.published import Published
 from pic.model.servers import Server
 from pic.planning.dns import requests as dns_requests
+from pic.planning.sources.unreadable import set_apart
 from pic.settings import permissions
 from pic.settings.kinds import CONFIG_MAP, optional_kinds
 from pic.settings.parse import Settings
@@ -67,16 +68,17 @@ def render(raw: RawSnapshot, settings: Settings) -> str:
         "listings": listing_names(settings),
         **({"servers": dict(sorted(raw.servers.items()))} if raw.servers else {}),
     }
-    objects = privacy.needed(raw.objects)
+    objects = privacy.needed({**{it.name: () for it in optional_kinds(settings)}, **raw.objects})
     kinds = ",\n".join(_section(kind, objects[kind]) for kind in sorted(objects))
     pihole = _pihole(raw, settings) if settings.capabilities.records else ""
-    pangolin_api = _pangolin_api(raw) if settings.capabilities.direct else ""
+    pangolin_api = _pangolin_api(raw, settings) if settings.capabilities.direct else ""
     return f'{json.dumps(head)[:-1]}, {pangolin_api}{pihole}"objects": {{\n{kinds}\n}}}}\n'
 
 
-def _pangolin_api(raw: RawSnapshot) -> str:
+def _pangolin_api(raw: RawSnapshot, settings: Settings) -> str:
     """Return what Pangolin has, or why it did not answer."""
-    hosts = {rule.host.lower() for it in assemble.snapshot(raw).ingresses for rule in it.rules}
+    sources = set_apart(assemble.snapshot(raw), settings).ingresses
+    hosts = {rule.host.lower() for it in sources for rule in it.rules}
     return f'"pangolin": {json.dumps(published_file.content(raw, frozenset(hosts)))}, '
 
 
@@ -87,7 +89,7 @@ def _pihole(raw: RawSnapshot, settings: Settings) -> str:
     head = f'"unanswered": {json.dumps(why)}, "records": '
     if raw.records is None:
         return f"{head}null, "
-    snapshot = assemble.snapshot(raw)
+    snapshot = set_apart(assemble.snapshot(raw), settings)
     needed = dns_requests.requested_hosts(snapshot, settings)
     # Where Pi-hole's interface has no markers, the register says which records are ours.
     for register in (snapshot.registers or {}).values():
@@ -166,10 +168,10 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
     fixed = pangolin.SCHEMA_API if settings.capabilities.direct else fixed
     published, silent = _published(where, content)
     unread = {PANGOLIN_API: silent, PIHOLE: _unanswered(where, content.get("unanswered"))}
-    # Earlier releases read no policies. Those of a branch count all the same.
-    policies: dict[str, list[Raw]] = {it.name: [] for it in optional_kinds(settings)}
+    # An earlier release, or a stack with other settings, has read fewer kinds.
+    lacking = {it.name: [assemble.unlisted("not in the file")] for it in optional_kinds(settings)}
     raw = RawSnapshot(
-        {**policies, **_objects(where, content.get("objects"))},
+        {**lacking, **_objects(where, content.get("objects"))},
         cluster_id,
         fixed or _schema(where, content.get("schema")),
         _records(where, content.get("records")),

@@ -81,7 +81,7 @@ def of(body: Raw, namespace: str = "", origin: str = "") -> Unused | None:
     kind, group = text(body.get("kind")), group_of(body)
     is_known = kind in BY_NAME and BY_NAME[kind].is_in(group)
     keys, is_route = our_keys(body), kind in _ROUTES.get(group, ())
-    class_name = class_of(body) if kind == names.INGRESS or not is_known else ""
+    class_name = class_of(body) if kind == names.INGRESS or is_route or not is_known else ""
     if is_known and kind == names.SERVICE and any(map(names.is_port_list, keys)):
         # It is a source of ports, and gets the notices of one.
         keys = tuple(it for it in keys if it.startswith(names.DNS_PREFIX))

@@ -12,6 +12,7 @@ from pic.core.frozen import frozen
 from pic.model.plan import OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE, Plan, Snapshot
 from pic.planning import plan as planning
 from pic.planning.ownership.memory import Memory, Ownership, PlanRequest, recall
+from pic.planning.sources.unreadable import set_apart
 from pic.planning.trail import Trail
 from pic.settings import targets as named
 from pic.settings.parse import Settings
@@ -82,6 +83,7 @@ def build_plan(  # noqa: PLR0913 - the parts of a request, and the trail
     closes_only: bool = False,
 ) -> Plan:
     """Return the plan of all active targets; the trail gets its decisions."""
+    snapshot = set_apart(snapshot, settings)
     memory = recall(snapshot, ownership, settings)
     request = PlanRequest(snapshot, settings, stack, memory, closes_only)
     return planning.build(request, active(settings), trail)

@@ -10,7 +10,7 @@ import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from pic.cluster import listing, secrets, write_backs
+from pic.cluster import listing, optional, secrets, write_backs
 from pic.cluster.listing import Transport
 from pic.cluster.write_backs import WriteBack
 from pic.core.frozen import frozen
@@ -250,8 +250,12 @@ class Evaluator:
         if namespaces is not None:
             objects = {**objects, NAMESPACE: UnpackedObjects(namespaces)}
         # No follower watches them, since roles grant at most `list`, and most clusters have none.
-        listed = listing.read_policies(self.transport, self.config.settings)
-        policies = {kind: sorted(pack(kind, it) for it in listed[kind]) for kind in listed}
+        packed = optional.read(self.transport, self.config.settings, pack)
+        unwatched = {kind: sorted(bodies) for kind, bodies in packed.items()}
+        listed: dict[str, Sequence[Raw]] = {}
+        for kind, bodies in unwatched.items():
+            followed = (pack(kind, it) for it in objects.get(kind, ()))
+            listed[kind] = UnpackedObjects([*followed, *bodies])
         # The register of the last plan says what a target need not read again.
         known = {**objects, **listed, **self._register}
         raw = RawSnapshot(known, *(self._cluster or ("", Schema())), now=self.transport.now())
@@ -259,7 +263,7 @@ class Evaluator:
             settings = self.config.settings
             raw = reading.read_targets(raw, settings, self.environment, self.timeouts)
             self._reading = TargetReading.of(raw)
-        version = change_count, self._reading, namespaces, policies
+        version = change_count, self._reading, namespaces, unwatched
         return self._reading.added_to(raw), version
 
     @property

@@ -1,29 +1,90 @@
-"""Reports the objects that pic could not parse, or may not list."""
+"""Reports what pic could not parse or list, and sets apart the routes that are no sources."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 
-from pic.model.ingress import UNLISTED
+from pic.model.ingress import UNLISTED, Gateway
+from pic.model.names import DNS_PREFIX
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import Plan, Snapshot
-from pic.settings.kinds import HTTP_ROUTE, POLICY
+from pic.model.plan import Plan, Snapshot, Unreadable
+from pic.planning.sources.annotations import PREFIX
+from pic.settings.kinds import (
+    BY_NAME,
+    GATEWAY,
+    GATEWAY_CLASS,
+    HTTP_ROUTE,
+    INGRESS,
+    LISTENER_SET,
+    POLICY,
+    optional_kinds,
+)
 from pic.settings.parse import ForeignProtection, Settings
 
-_POLICIES = (
-    "pic may not list SecurityPolicies, so it cannot warn about a route that only a policy"
-    " protects. Grant list on securitypolicies.gateway.envoyproxy.io, or apply the roles of pic"
-    " again"
-)
+_NO_POLICIES = frozenset({GATEWAY, GATEWAY_CLASS, LISTENER_SET})
+
+
+def set_apart(snapshot: Snapshot, settings: Settings) -> Snapshot:
+    """Return a snapshot in which what pic has read only to judge a proxy asks for nothing."""
+
+    def is_apart(kind: str, namespace: str) -> bool:
+        if kind in (INGRESS, HTTP_ROUTE):
+            return not settings.reads(kind)
+        if kind in (GATEWAY, LISTENER_SET) and BY_NAME[kind].wanted(settings):
+            return {"", namespace}.isdisjoint(BY_NAME[kind].needed_namespaces(settings))
+        return False
+
+    unchosen = (it for it in snapshot.ingresses if not settings.reads(it.kind))
+    broken = (it for it in snapshot.unreadable if is_apart(it.kind, it.namespace))
+    return replace(
+        snapshot,
+        ingresses=tuple(it for it in snapshot.ingresses if settings.reads(it.kind)),
+        unchosen=(*snapshot.unchosen, *unchosen),
+        unreadable=tuple(it for it in snapshot.unreadable if not is_apart(it.kind, it.namespace)),
+        unchosen_unreadable=(*snapshot.unchosen_unreadable, *broken),
+        gateways=tuple(
+            _without_our_keys(it) if is_apart(it.head.kind, it.head.namespace) else it
+            for it in snapshot.gateways
+        ),
+        unused=tuple(
+            it for it in snapshot.unused if not is_apart(it.about.kind, it.about.namespace)
+        ),
+    )
+
+
+def _without_our_keys(gateway: Gateway) -> Gateway:
+    written = gateway.head.annotations
+    others = {key: it for key, it in written.items() if not key.startswith((PREFIX, DNS_PREFIX))}
+    return gateway._replace(head=replace(gateway.head, annotations=others))
 
 
 def notices(snapshot: Snapshot, settings: Settings, plan: Plan) -> Iterator[Notice]:
-    """Yield a notice for each such object, and one for all policies where they matter."""
+    """Yield a notice for each object that cannot be parsed, and one for all unread kinds."""
+    optional = {it.name for it in optional_kinds(settings)}
     for it in snapshot.unreadable:
-        if (it.kind, it.name) != (POLICY, UNLISTED):
+        if it.name != UNLISTED or (it.problem and it.kind not in optional):
             yield Notice(Reason.INVALID_OBJECT, Ref(it.kind, it.namespace, it.name), it.problem)
-        elif settings.foreign_protection is not ForeignProtection.IGNORE and any(
-            # A host that leads through its Gateway has that as its owner, and keeps its policies.
-            owner.kind == HTTP_ROUTE
-            for resource in plan.resources
-            for owner in resource.owners
-        ):
-            yield Notice(Reason.POLICIES_UNREAD, Ref(POLICY, "", UNLISTED), _POLICIES)
+    unread = [it for it in snapshot.all_unreadable if it.name == UNLISTED and it.kind in optional]
+    kinds = {it.kind for it in unread}
+    if kinds and _matter(kinds, settings, plan):
+        about = Ref(POLICY if POLICY in kinds else min(kinds), "", UNLISTED)
+        yield Notice(Reason.POLICIES_UNREAD, about, _message(unread))
+
+
+def _matter(kinds: set[str], settings: Settings, plan: Plan) -> bool:
+    if settings.has_proxies and settings.capabilities.hosts:
+        return True
+    if settings.foreign_protection is ForeignProtection.IGNORE or kinds <= _NO_POLICIES:
+        return False
+    if settings.foreign_protection is ForeignProtection.HOLD:
+        return True
+    return any(owner.kind == HTTP_ROUTE for it in plan.resources for owner in it.owners)
+
+
+def _message(unread: list[Unreadable]) -> str:
+    sentences = ["pic cannot see everything that may protect a host in the cluster"]
+    forbidden = [BY_NAME[it.kind] for it in unread if not it.problem]
+    if resources := sorted(f"{it.plural}.{group}" for it in forbidden for group in it.groups):
+        sentences.append(f"Grant list on {', '.join(resources)}, or apply the roles of pic again")
+    if lacking := sorted(BY_NAME[it.kind].plural for it in unread if it.problem):
+        sentences.append(f"The snapshot file lacks {', '.join(lacking)}. Run pic snapshot again")
+    return ". ".join(sentences)

@@ -18,7 +18,16 @@ from pic.model.operators import Schema
 from pic.model.plan import PIHOLE, OutsideExposure, Snapshot
 from pic.planning.sources import selection
 from pic.settings.fields import SourceName
-from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, INGRESS_CLASS, KINDS, RESOURCE, SERVICE
+from pic.settings.kinds import (
+    BY_NAME,
+    HTTP_ROUTE,
+    INGRESS,
+    INGRESS_CLASS,
+    KINDS,
+    RESOURCE,
+    SERVICE,
+    optional_kinds,
+)
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot
@@ -99,7 +108,13 @@ def read_files(
     """
     read = manifests.read(paths, sys.stdin.buffer if stdin is None else stdin, options)
     raw = assemble.from_manifests(read, schema)
-    return assemble.with_namespaces(raw, read) if SourceName.HTTP_ROUTE in options.sources else raw
+    has_routes = SourceName.HTTP_ROUTE in options.sources or HTTP_ROUTE in options.also
+    return assemble.with_namespaces(raw, read) if has_routes else raw
+
+
+def _for_stack(options: FileOptions, settings: Settings) -> FileOptions:
+    also = tuple(kind.name for kind in optional_kinds(settings))
+    return replace(options, sources=settings.sources, also=also)
 
 
 def offline_snapshot(
@@ -122,7 +137,7 @@ def offline_snapshot(
     Raises:
         ManifestError: A file cannot be read.
     """
-    options = replace(options or FileOptions(), sources=settings.sources)
+    options = _for_stack(options or FileOptions(), settings)
     raw = read_files(paths, offline_schema(settings), options, stdin)
     return as_cluster(raw, settings, complete=complete)
 
@@ -179,7 +194,7 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
         return Proposal(raw)
     paths = (_existing_manifests(branch), branch.base, branch.removed)
     _refuse_empty([*paths[0], *branch.base] if branch.base else ())
-    options = replace(branch.careful_options, sources=settings.sources)
+    options = _for_stack(branch.careful_options, settings)
     new, old, removed = (
         as_read(read_files(group, raw.schema, options), settings) for group in paths
     )
@@ -330,5 +345,7 @@ def as_read(files: RawSnapshot, settings: Settings) -> RawSnapshot:
 
 def namespaces_read(settings: Settings) -> dict[str, Sequence[str]]:
     """Return the namespaces that a live run reads, by kind, without kinds that it reads in all."""
-    namespaces = {kind.name: kind.namespaces(settings) for kind in KINDS}
+    namespaces = {
+        kind.name: kind.optional_namespaces(settings) or kind.namespaces(settings) for kind in KINDS
+    }
     return {name: places for name, places in namespaces.items() if any(places)}

@@ -22,7 +22,7 @@ from pic.model.secrets import LABEL
 from pic.model.unused import Unused
 from pic.planning.sources.annotations import LEGACY_CLASS
 from pic.settings.fields import SourceName
-from pic.settings.kinds import HTTP_ROUTE, INGRESS, KINDS, RESOURCE, Kind
+from pic.settings.kinds import HTTP_ROUTE, INGRESS, KINDS, RESOURCE, TRAEFIK, Kind
 from pic.snapshot import unused
 from pic.snapshot.files import encodings, feeds, manifest_files, unrendered, unused_values
 from pic.snapshot.files.feeds import CHART, PlainFile
@@ -58,6 +58,7 @@ class FileOptions:
         release: The name of the release that Helm renders; empty if the user has not said it.
         sources: `pic:sources`. The kinds of other sources are like any kind that pic does not read.
         variables: The values for `${NAME}`. Without any, nothing is filled in, as in Flux.
+        also: The kinds that the stack reads whatever its sources are, to judge a proxy.
     """
 
     namespace: str = ""
@@ -68,6 +69,7 @@ class FileOptions:
     sources: Sequence[str] = (SourceName.INGRESS,)
     variables: Mapping[str, str] = field(default_factory=dict, repr=False)
     release: str = ""
+    also: Sequence[str] = ()
 
 
 @frozen
@@ -126,6 +128,9 @@ def read(
     if options.render is Tool.HELM:
         producers = (*map(unrendered.with_default_values, producers), *unused_values.of(paths))
     wanted = [document for document in found if _is_wanted(document, options)]
+    ingresses = [
+        it for it in wanted if _kind(it.body) is _INGRESS and _has_source(_INGRESS, options)
+    ]
     placed = [_placed(document, options) for document in wanted]
     return Manifests(
         tuple(_distinct(placed, filter_)),
@@ -135,7 +140,7 @@ def read(
             excluded=filter_.excluded,
             skipped=tuple(filter_.skipped),
             assumed=0 if options.namespace else sum(map(_lacks_namespace, wanted)),
-            classes=Counter(class_of(it.body) for it in wanted if _kind(it.body) is _INGRESS),
+            classes=Counter(class_of(it.body) for it in ingresses),
             routes=sum(_kind(it.body) is _KINDS[HTTP_ROUTE] for it in found),
             kustomizations=tuple(filter_.kustomizations),
             namespaces=frozenset(filter(None, (_created_namespace(it.body) for it in found))),
@@ -207,10 +212,12 @@ def _unused(
     told = {it.problem.partition(": ")[0] for it in misspelt}
     for document in found:
         kind = _kind(document.body)
-        is_source = kind and kind.name in (INGRESS, HTTP_ROUTE) and _is_wanted(document, options)
+        is_source = kind and kind.name in (INGRESS, HTTP_ROUTE) and _has_source(kind, options)
         if is_source or kind is _KINDS[RESOURCE] or document.where in told:
             continue
-        namespace = options.namespace or (DEFAULT_NAMESPACE if kind else "")
+        namespace = options.namespace or (
+            DEFAULT_NAMESPACE if kind and kind.group != TRAEFIK else ""
+        )
         if said := unused.of(document.body, namespace, document.where):
             yield said
 
@@ -234,7 +241,13 @@ def _created_namespace(body: Mapping[str, object]) -> str:
 
 def _is_wanted(document: Document, options: FileOptions) -> bool:
     kind = _kind(document.body)
-    return kind is None or not kind.source or kind.source.lower() in options.sources
+    if kind is None or kind.name in options.also:
+        return True
+    return kind.group != TRAEFIK and _has_source(kind, options)
+
+
+def _has_source(kind: Kind, options: FileOptions) -> bool:
+    return not kind.source or kind.source.lower() in options.sources
 
 
 def _is_of_flux(document: Document) -> bool:
@@ -430,6 +443,8 @@ def _identity(body: _Raw) -> tuple[str, str, str] | None:
     name, namespace = metadata.get("name"), metadata.get("namespace") or DEFAULT_NAMESPACE
     if not isinstance(name, str) or not name or not isinstance(namespace, str):
         return None
+    if _group(body) in kind.groups[1:]:
+        return f"{kind.name}.{kind.twin_group}", namespace, name
     return kind.name, namespace if kind.namespaced else "", name
 
 

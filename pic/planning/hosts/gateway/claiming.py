@@ -16,6 +16,7 @@ from pic.model.ingress import HttpRoute, Ingress, Owner, Rule, is_granted
 from pic.model.notices import Ignored, Notice, Reason, Stop
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.plan import LiveResource, Snapshot
+from pic.model.proxies import FilterKind
 from pic.planning.hosts import access_merge, through
 from pic.planning.hosts.claims import Claim, Claims, Contest
 from pic.planning.hosts.gateway import direct
@@ -86,12 +87,13 @@ def passing_by(
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
     if ignoring or reading.is_decided(own, route.annotations):
         return own
-    lost = {policy for policy, _ in route.policies}
+    filters, lost = list(route.filters), set[str]()
     for door in doors:
         for head in (door.gateway.head, door.parent):
-            lost |= {it for it, section in head.policies if section in ("", door.listener.name)}
+            filters += (it for it in head.filters if it.section in ("", door.listener.name))
             keys = reading.protecting(reading.read(head.annotations), own, {})
             lost |= {f"{key} on {head.about.title}" for key in keys if not key.startswith(PREFIX)}
+    lost |= {it.name for it in filters if it.kind is not FilterKind.HARMLESS}
     return replace(own, unguarded=(*own.unguarded, *sorted(lost))) if lost else own
 
 

@@ -1,0 +1,66 @@
+"""Says what an AuthorizationPolicy of Istio puts in front of a Gateway. No I/O."""
+
+from collections.abc import Iterator
+
+from pic.core.json_values import Raw, maps, sequence, text
+from pic.model.proxies import Filter, FilterKind
+from pic.snapshot.loose import part
+
+# By action: the fields of a source, and the field of a condition, with the addresses that get in.
+_ADMITTING = {
+    "ALLOW": (("ipBlocks", "remoteIpBlocks"), "values"),
+    "DENY": (("notIpBlocks", "notRemoteIpBlocks"), "notValues"),
+}
+_TOKENS = {"ALLOW": "requestPrincipals", "DENY": "notRequestPrincipals"}
+
+
+def authorization(spec: Raw, title: str) -> Iterator[Filter]:
+    """Yield the filter of a policy, from its projected spec.
+
+    Raises:
+        MalformedError: A field has the wrong type.
+    """
+    action, rules = text(spec.get("action")) or "ALLOW", maps(spec.get("rules"), "spec.rules")
+    has_catch_all = any(not any(rule.values()) for rule in rules)
+    if action == "AUDIT" or (action == "ALLOW" and has_catch_all):
+        return
+    lists = [_admitted(rule, action) for rule in rules]
+    if any(map(_names_hosts, rules)):
+        # As an address list, it would block the other hosts of the Gateway too.
+        yield Filter(FilterKind.UNKNOWN, title, "has rules for some hosts")
+    elif any(lists):
+        ranges = tuple(it for listed in lists for it in listed) if all(lists) else ()
+        yield Filter(FilterKind.ADDRESS_LIST, title, ranges=ranges)
+    elif action == "CUSTOM" and has_catch_all:
+        yield Filter(FilterKind.LOGIN, title, "asks an external service")
+    elif rules and all(_asks_for_token(rule, action) for rule in rules):
+        yield Filter(FilterKind.LOGIN, title)
+    else:
+        yield Filter(FilterKind.UNKNOWN, title, "denies some requests")
+
+
+def _sources(rule: Raw) -> list[Raw]:
+    return [part(it, "source") for it in maps(rule.get("from"), "from")]
+
+
+def _names_hosts(rule: Raw) -> bool:
+    operations = (part(it, "operation") for it in maps(rule.get("to"), "to"))
+    return any(it.get("hosts") or it.get("notHosts") for it in operations)
+
+
+def _admitted(rule: Raw, action: str) -> list[str]:
+    # CUSTOM picks the requests to check, as DENY picks those to refuse.
+    of_source, of_condition = _ADMITTING.get(action, _ADMITTING["DENY"])
+    lists = [source.get(key) for source in _sources(rule) for key in of_source]
+    conditions = maps(rule.get("when"), "when")
+    lists += (
+        it.get(of_condition) for it in conditions if it.get("key") in ("source.ip", "remote.ip")
+    )
+    return [text(it) for listed in lists for it in sequence(listed, "a list of addresses")]
+
+
+def _asks_for_token(rule: Raw, action: str) -> bool:
+    sources = _sources(rule)
+    if not sources or rule.get("to") or rule.get("when"):
+        return False
+    return all(list(source) == [_TOKENS.get(action)] for source in sources)

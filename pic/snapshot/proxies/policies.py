@@ -1,0 +1,190 @@
+"""Finds the routes, Gateways and listeners that each policy is attached to. No I/O."""
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+
+from pic.core.frozen import frozen
+from pic.core.json_values import MalformedError, Raw, mapping, maps, text
+from pic.model.ingress import Gateway, Ingress, Requirement
+from pic.model.proxies import Filter, FilterKind
+from pic.settings import kinds
+from pic.snapshot import parse
+from pic.snapshot.assemble import Assembly
+from pic.snapshot.gateway import selector
+from pic.snapshot.loose import maps_at, part, word
+from pic.snapshot.projection import hashed, projected
+from pic.snapshot.proxies import envoy, istio
+
+_READERS: Mapping[str, Callable[[Raw, str], Iterable[Filter]]] = {
+    kinds.POLICY: envoy.security,
+    kinds.CLIENT_POLICY: envoy.client_traffic,
+    kinds.EXTENSION_POLICY: envoy.unknown_fields,
+    kinds.PATCH_POLICY: envoy.unknown_fields,
+    kinds.ISTIO_POLICY: istio.authorization,
+}
+# A policy of Istio may select the pods of a Gateway, and one in this namespace those of all.
+_POD, _ISTIO_ROOT = "Pod", "istio-system"
+_POD_LABELS = (parse.GATEWAY_LABEL, "istio.io/gateway-name")
+
+
+@frozen
+class Target:
+    """What a policy names: one object, or those with some labels.
+
+    Attributes:
+        namespace: Empty for all namespaces, and for a GatewayClass.
+        name: None if the selector decides.
+        section: A listener, a rule or a port; empty for the whole object.
+    """
+
+    kind: str
+    namespace: str
+    name: str | None = None
+    section: str = ""
+    selector: tuple[Requirement, ...] = ()
+
+
+def targets(kind: str, body: Raw, grants: Sequence[Raw] = ()) -> list[Target]:
+    """Return what a policy names.
+
+    Raises:
+        MalformedError: A field has the wrong type, or a target lacks its kind or its name.
+    """
+    namespace, spec = namespace_of(body), mapping(body.get("spec"), "spec")
+    one = mapping(spec.get("targetRef"), "spec.targetRef")
+    references = [it for it in (one, *maps(spec.get("targetRefs"), "spec.targetRefs")) if it]
+    found = [_named(it, kind, namespace) for it in references]
+    for terms in maps(spec.get("targetSelectors"), "spec.targetSelectors"):
+        places = {namespace}
+        if word(terms, "namespaces", "from") in ("All", "Selector"):
+            places.update(_granting(grants, kind, namespace))
+        found += (Target(word(terms, "kind"), it, selector=selector(terms)) for it in places)
+    if kind == kinds.ISTIO_POLICY and not found:
+        pods = selector(mapping(spec.get("selector"), "spec.selector"))
+        # The label `istio` marks pods that were deployed by hand, and may serve any Gateway.
+        pods = tuple(it for it in pods if it.key != "istio")
+        found.append(Target(_POD, "" if namespace == _ISTIO_ROOT else namespace, selector=pods))
+    if any(not it.kind or it.name == "" for it in found):
+        raise MalformedError("a target lacks its kind or its name")
+    return found
+
+
+def namespace_of(body: Raw) -> str:
+    """Return the namespace of an object whose name need not be legal."""
+    return word(body, "metadata", "namespace") or "default"
+
+
+def title_of(kind: str, body: Raw) -> str:
+    """Return an object as messages name it."""
+    return f"{kind} {namespace_of(body)}/{word(body, 'metadata', 'name')}"
+
+
+def _named(reference: Raw, policy_kind: str, namespace: str) -> Target:
+    kind = word(reference, "kind")
+    reaches_classes = policy_kind == kinds.PATCH_POLICY or namespace == _ISTIO_ROOT
+    if kind == kinds.GATEWAY_CLASS and reaches_classes:
+        namespace = ""
+    return Target(kind, namespace, word(reference, "name"), text(reference.get("sectionName")))
+
+
+def _granting(grants: Sequence[Raw], kind: str, namespace: str) -> Iterator[str]:
+    """Yield the namespaces whose ReferenceGrants let in the policies of a kind and a namespace."""
+    for grant in grants:
+        for origin in maps_at(grant, "spec", "from"):
+            if (origin.get("kind"), origin.get("namespace")) == (kind, namespace):
+                yield namespace_of(grant)
+
+
+def selected_labels(objects: Mapping[str, Sequence[Raw]]) -> Iterator[str]:
+    """Yield the keys of the labels by which policies select."""
+    for kind in _READERS:
+        for body in objects.get(kind, ()):
+            try:
+                yield from (term.key for it in targets(kind, body) for term in it.selector)
+            except MalformedError:
+                continue
+
+
+class Policies:
+    """Finds the filters that policies put in front of routes and listeners."""
+
+    def __init__(self, assembly: Assembly) -> None:
+        self._grants = list(assembly.raw.objects.get(kinds.GRANT, ()))
+        self._attached: dict[tuple[str, str, str | None], list[tuple[Target, Filter]]]
+        self._attached = defaultdict(list)
+        for kind in _READERS:
+            assembly.read(kind, partial(self._add, kind))
+
+    def _add(self, kind: str, body: Raw) -> None:
+        """Attach a policy. One that cannot be parsed is attached as unknown, and then reported."""
+        body = projected(kind, body)
+        title = title_of(kind, body)
+        every_kind = (kinds.GATEWAY, kinds.LISTENER_SET, kinds.HTTP_ROUTE)
+        named = [Target(it, namespace_of(body)) for it in every_kind]
+        try:
+            named = targets(kind, body, self._grants)
+            found = list(_READERS[kind](mapping(body.get("spec"), "spec"), title))
+        except MalformedError as error:
+            unknown = Filter(FilterKind.UNKNOWN, title, f"cannot be read ({error})")
+            self._attach([unknown], named, body)
+            raise
+        if not found and kind == kinds.POLICY and not word(body, "spec", "mergeType"):
+            # It replaces the policy of the Gateway, whose login then does not apply.
+            found = [Filter(FilterKind.HARMLESS, title)]
+            named = [it for it in named if it.kind != kinds.GATEWAY or it.section]
+        self._attach(found, named, body)
+        parse.identity(body)
+
+    def _attach(self, filters: Sequence[Filter], named: Sequence[Target], body: Raw) -> None:
+        # Another target does not change what the policy does, so it must not end an approval.
+        spec = {key: it for key, it in part(body, "spec").items() if not key.startswith("target")}
+        content = hashed(spec)
+        for target in named:
+            self._attached[target.kind, target.namespace, target.name] += (
+                (target, replace(it, content=content, section=target.section)) for it in filters
+            )
+
+    def _of(self, kind: str, namespace: str, name: str, labels: Mapping[str, str]) -> list[Filter]:
+        return [
+            found
+            for key in (name, None)
+            for target, found in self._attached.get((kind, namespace, key), ())
+            if all(term.holds(labels) for term in target.selector)
+        ]
+
+    def of(self, head: Ingress) -> list[Filter]:
+        """Return the filters of the policies that name or select an object."""
+        return self._of(head.kind, head.namespace, head.name, head.labels)
+
+    def of_parent(self, parent: Gateway, gateway: Ingress, controller: str) -> Iterator[Filter]:
+        """Yield the filters of a Gateway or a ListenerSet.
+
+        Args:
+            parent: The Gateway or the ListenerSet.
+            gateway: The head of that Gateway, or of the Gateway of that ListenerSet.
+            controller: The controller of the Gateway, or else the name of its class.
+        """
+        head = parent.head
+        found = self.of(head)
+        if parent.parent:
+            found += (it for it in self.of(gateway) if _needs_tls(it) and not it.section)
+        else:
+            found += self._of(kinds.GATEWAY_CLASS, "", head.class_name, {})
+            if "istio" in controller:
+                labels = {**head.labels, **dict.fromkeys(_POD_LABELS, head.name)}
+                for namespace in ("", head.namespace):
+                    found += self._of(_POD, namespace, "", labels)
+        secure = [it.name for it in parent.listeners if it.protocol == "HTTPS"]
+        for it in found:
+            if _needs_tls(it):
+                yield from (
+                    replace(it, section=name) for name in secure if it.section in ("", name)
+                )
+            else:
+                yield it
+
+
+def _needs_tls(found: Filter) -> bool:
+    return found.kind is FilterKind.LOGIN and found.name.startswith(kinds.CLIENT_POLICY)
