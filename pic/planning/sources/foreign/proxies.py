@@ -40,6 +40,7 @@ TRAEFIK = Controller(
     app-root | redirect | redirects / to another path (Traefik 1)
     redirect-entry-point | https | redirects to HTTPS (Traefik 1)
     redirect-* | redirect | redirects requests (Traefik 1)
+    affinity | sticky | leads a visitor to the same pod (Traefik 1)
     rate-limit | limits | limits requests (Traefik 1)
     preserve-host | visitors-host | sends the host of the visitor to the backend (Traefik 1)
     frontend-entry-points | setup | entry points (Traefik 1)

@@ -66,7 +66,7 @@ _REQUEST_VARIABLES = _any_of(r"""
     args is_args query_string arg_\w+ cookie_\w+ content_(type|length) req(uest)?_id
     host best_http_host server_name server_protocol scheme pass_access_scheme https invalid_referer
     http_(host|user_agent|origin|referer|upgrade|connection|cookie|authorization|accept\w*)
-    http_(content_type|range|x_forwarded_(proto|host)|x_requested_with|x_plex_device_name)
+    http_(content_type|range|x_forwarded_(proto|host)|x_requested_with|x_plex_\w+)
     namespace ingress_name service_name service_port location_path
 """)
 # These decide neither whether a request is served nor by whom, whatever their arguments are.
@@ -124,8 +124,10 @@ class _Nginx:
 
     def read(self, text: str) -> Summary:
         checks, escapes = [], False
+        names = set[str]()
         for words, end in _statements(text):
             if words and end in (";", "{"):
+                names.add(words[0])
                 checks.append(self._directive(words[0], words[1:]))
             elif words or end != "}":
                 checks.append(Check.UNKNOWN)
@@ -133,6 +135,9 @@ class _Nginx:
             escapes = escapes or self._depth < 0
         if self._depth or escapes:
             checks.append(Check.UNKNOWN)
+        # A snippet that only notes the address is no list, but something else may act on the note.
+        if Check.ADDRESS in checks and all(map(_PASSIVE.fullmatch, names - {"if", "set"})):
+            return Summary(Check.UNKNOWN, escapes=escapes)
         only_allows = checks.count(Check.ADDRESS) == len(self._allowed)
         is_plain = only_allows and Check.REQUEST in checks and Check.UNKNOWN not in checks
         return Summary(_strictest(checks), tuple(self._allowed) if is_plain else (), escapes)
@@ -220,14 +225,19 @@ def haproxy(text: str) -> Summary:
         except ValueError:
             checks.append(Check.UNKNOWN)
             continue
-        match words:
-            case ["acl", name, fetch, *_]:
-                acls[name] = _strictest([_fetched(fetch), acls.get(name, Check.NOTHING)])
-                # Lines with one name add up, so it may extend an ACL that is used elsewhere.
-                if acls[name] is not Check.NOTHING:
-                    checks.append(Check.UNKNOWN)
-            case [_, *_]:
-                checks += [_action(" ".join(words)), *_conditions(words, acls)]
+        if words[:1] == ["acl"] and words[2:]:
+            name, fetch = words[1:3]
+            acls[name] = _strictest([_fetched(fetch), acls.get(name, Check.NOTHING)])
+            # Lines with one name add up, so it may extend an ACL that is used elsewhere.
+            if acls[name] is not Check.NOTHING:
+                checks.append(Check.UNKNOWN)
+        elif words:
+            action = _action(" ".join(words))
+            condition = _strictest(list(_conditions(words, acls)))
+            only_notes = action is Check.NOTHING and "redirect" not in words
+            if only_notes and condition is Check.ADDRESS:
+                condition = Check.UNKNOWN
+            checks += [action, condition]
     return Summary(_strictest(checks))
 
 

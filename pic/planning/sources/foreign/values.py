@@ -28,7 +28,7 @@ _AUTH_TYPES = {
 }
 # These two patterns only make a verdict stricter. What they miss is still not harmless.
 _TESTS_ADDRESS = re.compile(
-    r"""^[ \t]*SecRule[ \t]+"?REMOTE_ADDR\b | \b(ClientIP|Source|SourceFromLast)\(
+    r"""^[ \t]*SecRule[ \t]+"?REMOTE_ADDR"?[ \t]+"?! | \b(ClientIP|Source|SourceFromLast)\(
     | "source-ip" | \A!?src[ ]""",
     re.VERBOSE | re.MULTILINE,
 )
