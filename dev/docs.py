@@ -16,8 +16,13 @@ from pic.planning.sources import annotations
 from pic.planning.sources.foreign.balancers import LOAD_BALANCERS
 from pic.planning.sources.foreign.reading import CONTROLLERS
 from pic.planning.sources.foreign.words import Controller, Effect
-from pic.settings.parse import Settings, TargetName, settings_table
-from pic.settings.permissions import Permission, read_permissions, watch_permissions
+from pic.settings.parse import Settings, TargetName, parse, settings_table
+from pic.settings.permissions import (
+    Permission,
+    optional_permissions,
+    read_permissions,
+    watch_permissions,
+)
 from pic.targets.registry import write_permissions
 
 DOCS = Path(__file__).resolve().parent.parent / "docs"
@@ -292,17 +297,43 @@ def _permissions() -> str:
         "- With `pic:events: false`, it creates no Events. With `pic:piholeAnnotate: false`, it"
         " changes no Ingress.\n"
         "- With `httproute` in `pic:sources`, it also lists and watches `httproutes`, `gateways`,"
-        " `listenersets` and `referencegrants`: see [Gateway API](gateway-api.md). If it may, it"
-        " lists `securitypolicies` too.\n"
-        "- With `pic:controllers`, it lists `middlewares.traefik.io` if it may: see"
-        " [Keep your ingress controller](keep-your-ingress-controller.md).\n"
+        " `listenersets` and `referencegrants`: see [Gateway API](gateway-api.md).\n"
+        "- With `pic:controllers` or `pic:gateways`, it lists [more kinds](#behind-a-proxy) if it"
+        " may.\n"
+        "- A review and `pic snapshot` list `ingressclasses` if they may, to find the default"
+        " class.\n"
         '- With `""` in `pic:ingressClasses`, it also lists and watches `ingressclasses`.\n\n'
         "`pic init` and `pic doctor` check each permission on the cluster. The roles in"
         " [deploy/roles](../deploy/roles) grant exactly these permissions. The permission to"
         " annotate Ingresses for Pi-hole is a separate kustomize component. See"
         " [deploying](deploying.md).",
-        _table(("for", "API group", "resource", "verb", "where", "what for"), rows),
+        _table(("for", "API group", "resource", "verb", "where", "what for"), rows)
+        + _proxy_permissions(),
     )
+
+
+def _proxy_permissions() -> str:
+    stacks: dict[str, dict[str, object]] = {
+        "`pic:controllers`": {"controllers": [{"class": "any", "service": "edge/proxy:443"}]}
+    }
+    for target in ("gateway", "routes"):
+        gateways = [{"gateway": "edge/public", "target": target}]
+        stacks[f"`target: {target}`"] = {"sources": "httproute", "gateways": gateways}
+    users: dict[tuple[str, str, str], list[str]] = {}
+    for name, values in stacks.items():
+        for it in optional_permissions(parse(values, {})[0]):
+            why = it.why.removeprefix("optional, ")
+            users.setdefault((it.group, it.resource, why), []).append(name)
+    rows = [(*key, ", ".join(users[key])) for key in sorted(users)]
+    return (
+        "\n## Behind a proxy\n\n"
+        "pic needs `list` on these resources to see what an ingress controller or a Gateway serves"
+        " and protects. The chart grants it by your settings. With kustomize, add the component"
+        " `gateway-api` for Gateways, and the component `traefik` for any ingress controller.\n\n"
+        "A kind that your cluster does not have needs no permission. If another permission is"
+        " missing, the run goes on and warns with `PoliciesUnread`. The watcher notices a change of"
+        " these objects within `pic:resyncPeriod`.\n\n"
+    ) + _table(("API group", "resource", "what for", "with"), rows)
 
 
 def _roles() -> dict[str, Iterable[Permission]]:

@@ -131,7 +131,7 @@ rbac:
   defaultClass: false
   # For httproute in pic:sources.
   gatewayApi: false
-  # pic:controllers has Traefik.
+  # For pic:controllers, whichever controller it names.
   traefik: false
   # For pic:ingressStatus.
   ingressStatus: false

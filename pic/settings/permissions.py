@@ -64,7 +64,7 @@ def read_permissions(settings: Settings) -> Iterator[Permission]:
     if namespace := register_namespace(settings):
         yield Permission("", "configmaps", "list", "to read the register", namespace)
     yield from _namespace_permissions(settings)
-    yield from _policy_permissions(settings)
+    yield from optional_permissions(settings)
     # The uid of kube-system identifies the cluster: it exists in every cluster and never changes.
     yield Permission("", "namespaces", "get", "to identify the cluster", name="kube-system")
     # With a fixed pic:resourceSchema, pic works without this permission for the whole cluster.
@@ -87,7 +87,8 @@ def _namespace_permissions(settings: Settings) -> Iterator[Permission]:
         yield Permission(kind.group, kind.plural, "get", why, namespace, optional=True)
 
 
-def _policy_permissions(settings: Settings) -> Iterator[Permission]:
+def optional_permissions(settings: Settings) -> Iterator[Permission]:
+    """Yield what pic needs for the kinds that it reads only if it may."""
     for kind in optional_kinds(settings):
         why = f"optional, {_OF_PROXIES.get(kind.name, kind.why)}"
         for group, namespace in product(kind.groups, kind.optional_namespaces(settings)):

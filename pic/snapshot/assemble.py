@@ -255,7 +255,8 @@ def _legible_hosts(kind: str, spec: Raw) -> tuple[str, ...]:
     if kind not in (INGRESS, HTTP_ROUTE, INGRESS_ROUTE):
         return ()
     written = spec.get("rules" if kind == INGRESS else "hostnames")
-    if not isinstance(written, list) or spec.get("defaultBackend") or spec.get("backend"):
+    has_default = spec.get("defaultBackend", spec.get("backend")) is not None
+    if has_default or not isinstance(written, list):
         return ("",)
     hosts = [part(it).get("host") for it in written] if kind == INGRESS else written
     if not hosts or not all(isinstance(it, str) and it for it in hosts):

@@ -25,6 +25,7 @@ from pic.snapshot.loose import part
 
 Projection = Callable[[object], object]
 ISTIO_TLS_MODE = "gateway.istio.io/tls-terminate-mode"
+_DEEPEST = 100
 _HASH = re.compile(r"sha256:[0-9a-f]{16}")
 # The API server fills these in, and a file must have the same hash as the live object.
 _DEFAULTS = (
@@ -51,12 +52,15 @@ def hashed(value: object) -> str:
     return f"sha256:{hashlib.sha256(content.encode()).hexdigest()[:16]}"
 
 
-def _without_defaults(value: object) -> object:
+def _without_defaults(value: object, depth: int = 0) -> object:
+    # A policy may hold JSON of any depth, which must not end the run.
+    if depth > _DEEPEST:
+        return None
     if isinstance(value, list):
-        return [_without_defaults(it) for it in value]
+        return [_without_defaults(it, depth + 1) for it in value]
     if isinstance(value, dict):
         given = ((key, it) for key, it in value.items() if it and (key, it) not in _DEFAULTS)
-        return {key: _without_defaults(it) for key, it in given}
+        return {key: _without_defaults(it, depth + 1) for key, it in given}
     return text(value)
 
 

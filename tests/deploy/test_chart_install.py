@@ -79,6 +79,11 @@ def test_the_pod_writes_its_stack_first_and_needs_only_the_key(workload):
         {"namespaces": ["shop"], "readSecrets": True},
         {"ingressClasses": ["edge", "edge-*", ""]},
         {"sources": ["ingress", "httproute"], "gateways": ["edge/*"]},
+        {
+            "gateways": [{"gateway": "edge/public", "target": "gateway"}],
+            "sources": ["httproute"],
+            "tenants": "one",
+        },
         {"controllers": [{"class": "traefik", "service": "edge/traefik:443"}], "tenants": "one"},
         {"targets": ["pangolin-api", "pihole"], "piholeTargetIp": "192.0.2.1"},
     ],
@@ -92,7 +97,9 @@ def test_the_roles_follow_from_the_settings(settings):
         str(it)
         for it in (*permissions_for_up(parsed), *watch_permissions(parsed, "pic"))
         if not any(
-            it.resource in rule["resources"] and it.verb in rule["verbs"]
+            it.group in rule["apiGroups"]
+            and it.resource in rule["resources"]
+            and it.verb in rule["verbs"]
             for rule in rules_in(objects, it.namespace)
         )
     ]

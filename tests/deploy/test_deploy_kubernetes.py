@@ -72,6 +72,8 @@ READ_SECRETS = DEPLOY / "components/read-secrets/role.yaml"
 PANGOLIN = Settings(register_namespace="pic")
 BOTH = Settings(register_namespace="pic", targets=(TargetName.PANGOLIN, TargetName.PIHOLE))
 LISTED = needed(*read_permissions(Settings(register_namespace="pic", namespaces=("apps",))))
+# A review asks for the default class with any settings.
+CLASSES = {("networking.k8s.io", "ingressclasses", "list", "")}
 UP = (*read_permissions(PANGOLIN), *write_permissions(PANGOLIN))
 
 
@@ -87,7 +89,10 @@ def test_each_account_has_exactly_the_permissions_that_pic_needs(
     account: str, permissions: tuple[Permission, ...]
 ) -> None:
     # The role for the namespaces of the Ingresses serves stacks with pic:namespaces as well.
-    assert granted(DEPLOY / "roles" / account / "roles.yaml") == needed(*permissions) | LISTED
+    assert (
+        granted(DEPLOY / "roles" / account / "roles.yaml")
+        == needed(*permissions) | LISTED | CLASSES
+    )
 
 
 def test_a_component_grants_the_additional_permissions_of_a_setting() -> None:
@@ -106,17 +111,18 @@ def test_a_component_grants_the_additional_permissions_of_a_setting() -> None:
 
 
 def test_a_component_grants_what_routes_need() -> None:
-    routes, _ = parse({"sources": "ingress,httproute", "gateways": "edge/*"}, {})
+    gateways = ["edge/*", {"gateway": "proxy/public", "target": "gateway"}]
+    routes, _ = parse({"sources": "ingress,httproute", "gateways": gateways}, {})
 
-    assert granted(DEPLOY / "components/gateway-api/role.yaml") == needed(
+    assert granted(DEPLOY / "components/gateway-api/role.yaml") | CLASSES == needed(
         *read_permissions(routes), *watch_permissions(routes, "pic")
     ) - needed(*UP, *watch_permissions(PANGOLIN, "pic"))
 
 
-def test_a_component_grants_what_traefik_needs() -> None:
+def test_a_component_grants_what_controllers_need() -> None:
     through, _ = parse({"controllers": [{"class": "traefik", "service": "edge/traefik:443"}]}, {})
 
-    assert granted(DEPLOY / "components/traefik/role.yaml") == needed(
+    assert granted(DEPLOY / "components/traefik/role.yaml") | CLASSES == needed(
         *read_permissions(through)
     ) - needed(*UP)
 

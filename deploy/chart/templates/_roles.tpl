@@ -18,6 +18,7 @@ tunnels:
 cluster:
   - {apiGroups: [""], resources: [namespaces], resourceNames: [kube-system], verbs: [get]}
   - {apiGroups: [""], resources: [namespaces], verbs: [list]}
+  - {apiGroups: [networking.k8s.io], resources: [ingressclasses], verbs: [list]}
   - apiGroups: [apiextensions.k8s.io]
     resources: [customresourcedefinitions]
     resourceNames: [pangolinresources.tunnel.pangolin.io]
@@ -33,6 +34,19 @@ lease:
 {{- end }}
 {{- end }}
 
+{{/* What ingress controllers and Gateways serve, and what they put in front of it. */}}
+{{- define "pic.proxyRules" }}
+  - apiGroups: [gateway.envoyproxy.io]
+    resources: [clienttrafficpolicies, envoyextensionpolicies, envoypatchpolicies, securitypolicies]
+    verbs: [list]
+  - apiGroups: [security.istio.io]
+    resources: [authorizationpolicies]
+    verbs: [list]
+  - apiGroups: [traefik.io, traefik.containo.us]
+    resources: [ingressroutes, middlewares, traefikservices]
+    verbs: [list]
+{{- end }}
+
 {{/* The rules that settings add, by role. */}}
 {{- define "pic.optionalRules" -}}
 {{- if .Values.rbac.defaultClass }}
@@ -44,11 +58,17 @@ gateway-api:
   - apiGroups: [gateway.networking.k8s.io]
     resources: [gateways, httproutes, listenersets, referencegrants]
     verbs: [list, watch]
-  - {apiGroups: [gateway.envoyproxy.io], resources: [securitypolicies], verbs: [list]}
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [backendtlspolicies, gatewayclasses]
+    verbs: [list]
+  {{- include "pic.proxyRules" . }}
 {{- end }}
 {{- if .Values.rbac.traefik }}
 traefik:
-  - {apiGroups: [traefik.io], resources: [middlewares], verbs: [list]}
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [gatewayclasses, gateways, httproutes, listenersets]
+    verbs: [list]
+  {{- include "pic.proxyRules" . }}
 {{- end }}
 {{- if .Values.rbac.ingressStatus }}
 ingress-status:

@@ -6,8 +6,17 @@ rules:
   - apiGroups: ["gateway.networking.k8s.io"]
     resources: [gateways, httproutes, listenersets, referencegrants]
     verbs: [list, watch]
+  - apiGroups: ["gateway.networking.k8s.io"]
+    resources: [backendtlspolicies, gatewayclasses]
+    verbs: [list]
   - apiGroups: ["gateway.envoyproxy.io"]
-    resources: [securitypolicies]
+    resources: [clienttrafficpolicies, envoyextensionpolicies, envoypatchpolicies, securitypolicies]
+    verbs: [list]
+  - apiGroups: ["security.istio.io"]
+    resources: [authorizationpolicies]
+    verbs: [list]
+  - apiGroups: ["traefik.io", "traefik.containo.us"]
+    resources: [ingressroutes, middlewares, traefikservices]
     verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,4 +1,4 @@
-# Add this if pic:controllers has Traefik: see docs/keep-your-ingress-controller.md.
+# Add this with pic:controllers, for any controller: see docs/keep-your-ingress-controller.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -3,8 +3,17 @@ kind: ClusterRole
 metadata:
   name: pic-traefik
 rules:
-  - apiGroups: ["traefik.io"]
-    resources: [middlewares]
+  - apiGroups: ["gateway.networking.k8s.io"]
+    resources: [gatewayclasses, gateways, httproutes, listenersets]
+    verbs: [list]
+  - apiGroups: ["gateway.envoyproxy.io"]
+    resources: [clienttrafficpolicies, envoyextensionpolicies, envoypatchpolicies, securitypolicies]
+    verbs: [list]
+  - apiGroups: ["security.istio.io"]
+    resources: [authorizationpolicies]
+    verbs: [list]
+  - apiGroups: ["traefik.io", "traefik.containo.us"]
+    resources: [ingressroutes, middlewares, traefikservices]
     verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -59,6 +59,10 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [list]
+  # The default class, and the controller of each class.
+  - apiGroups: ["networking.k8s.io"]
+    resources: [ingressclasses]
+    verbs: [list]
   # The schema of the installed CRD.
   - apiGroups: ["apiextensions.k8s.io"]
     resources: [customresourcedefinitions]

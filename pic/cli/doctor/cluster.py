@@ -9,6 +9,7 @@ from pic.cli.doctor.project import Stack
 from pic.cli.setup import register
 from pic.cluster import listing, review_access
 from pic.cluster.listing import StatusError, Timeouts, Transport
+from pic.cluster.optional import Discovery
 from pic.core.errors import ClusterError
 from pic.core.json_values import mapping, text
 from pic.report.findings import (
@@ -20,10 +21,12 @@ from pic.report.findings import (
     passed,
     run_check,
     skipped,
+    warned,
 )
 from pic.run import stack_config
-from pic.settings.kinds import PANGOLIN, register_namespace
+from pic.settings.kinds import PANGOLIN, optional_kinds, register_namespace
 from pic.settings.parse import ResourceSchema, Settings
+from pic.settings.permissions import optional_permissions
 from pic.settings.targets import CAPABILITIES
 from pic.targets.base.doctor_context import DoctorContext
 from pic.targets.registry import load, permissions_for_up
@@ -168,16 +171,30 @@ def _generation(transport: Transport, settings: Settings) -> str:
 
 def _permissions(transport: Transport, settings: Settings) -> Iterator[Finding]:
     name, permissions = "permissions", list(permissions_for_up(settings))
+    # A kind that the cluster does not have needs no permission.
+    of_proxies, discovery = set(optional_permissions(settings)), Discovery(transport)
+    absent = {
+        (group, kind.plural)
+        for kind in optional_kinds(settings)
+        for group in kind.groups
+        if not discovery.has(replace(kind, group=group))
+    }
+    permissions = [
+        it for it in permissions if not it.optional or (it.group, it.resource) not in absent
+    ]
     denied = [
         permission
         for permission in permissions
         if not review_access.is_allowed(transport, permission)
     ]
+    advice = "grant the permission (pic help permissions)"
     for permission in denied:
         message = f"pic is not allowed to {permission} ({permission.why})"
-        if permission.optional:
+        if permission in of_proxies:
+            yield warned(name, message, advice)
+        elif permission.optional:
             yield skipped(name, message)
         else:
-            yield failed(name, message, "grant the permission (pic help permissions)")
+            yield failed(name, message, advice)
     if not denied:
         yield passed(name, f"all {len(permissions)} are granted")

@@ -84,7 +84,7 @@ def _message(unread: list[Unreadable]) -> str:
     sentences = ["pic cannot see everything that may protect a host in the cluster"]
     forbidden = [BY_NAME[it.kind] for it in unread if not it.problem]
     if resources := sorted(f"{it.plural}.{group}" for it in forbidden for group in it.groups):
-        sentences.append(f"Grant list on {', '.join(resources)}, or apply the roles of pic again")
+        sentences.append(f"Grant list on {', '.join(resources)} (pic help permissions)")
     if lacking := sorted(BY_NAME[it.kind].plural for it in unread if it.problem):
         sentences.append(f"The snapshot file lacks {', '.join(lacking)}. Run pic snapshot again")
     return ". ".join(sentences)

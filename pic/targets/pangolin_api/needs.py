@@ -4,12 +4,15 @@ Each of them costs a request or an action of the key, which no other stack has t
 """
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 
 from pic.core.frozen import frozen
 from pic.model.access import NAMES
 from pic.planning.sources.annotations import MEMBERS, PREFIX
-from pic.settings.kinds import CONFIG_MAP, GATEWAY, HTTP_ROUTE, INGRESS
+from pic.settings.kinds import CONFIG_MAP, GATEWAY, HTTP_ROUTE, INGRESS, optional_kinds
+from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.loose import word
 
 _VISIBILITY = f"{PREFIX}visibility"
 _LOCKS = {
@@ -39,6 +42,16 @@ class Needs:
 
 
 NOTHING = Needs()
+
+
+def asking(raw: RawSnapshot, settings: Settings) -> RawSnapshot:
+    """Return the objects without those that pic has read only to judge a proxy."""
+    objects = dict(raw.objects)
+    for kind in optional_kinds(settings):
+        needed = kind.needed_namespaces(settings)
+        bodies = objects.get(kind.name, ()) if needed else ()
+        objects[kind.name] = [it for it in bodies if word(it, "metadata", "namespace") in needed]
+    return replace(raw, objects=objects)
 
 
 def of(raw: RawSnapshot) -> Needs:

@@ -71,7 +71,8 @@ class PangolinApi(Target):
         is_due = remembered is not None and known.is_due(remembered, raw.now, _age(settings))
         memory = None if is_due else remembered
         try:
-            published = reading.read(settings, environment, timeouts, memory, needs=needs.of(raw))
+            asked = needs.of(needs.asking(raw, settings))
+            published = reading.read(settings, environment, timeouts, memory, needs=asked)
         except PangolinError as error:
             why = Unanswered(settings.pangolin_url, error)
             return replace(raw, unread={**raw.unread, self.name: why})

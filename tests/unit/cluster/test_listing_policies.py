@@ -41,11 +41,11 @@ def test_a_cluster_without_the_kind_has_none(status, tmp_path):
         ("securitypolicies", {}, [route(), route(rule(), key="apps/other")], 1),
         ("backends", {}, [route()], 0),
         ("securitypolicies", {}, [], 0),
-        ("securitypolicies", {"gateways": [THROUGH]}, [route()], 0),
+        ("securitypolicies", {"gateways": [THROUGH]}, [route()], 1),
         ("securitypolicies", {"foreignProtection": "ignore"}, [route()], 0),
     ],
 )
-def test_forbidden_policies_get_one_remark_where_they_matter(
+def test_forbidden_policies_get_one_warning_where_they_matter(
     served, settings, routes, count, tmp_path
 ):
     unread = read(Answer({"kind": "Status", "message": "no"}, 403), tmp_path, served)
@@ -55,7 +55,7 @@ def test_forbidden_policies_get_one_remark_where_they_matter(
 
     told = [it for it in world.plan.notices if it.about.kind == "SecurityPolicy"]
     assert hosts == (EXPOSED if routes else {})
-    assert [(it.reason, it.level) for it in told] == [("PoliciesUnread", "Normal")] * count
+    assert [(it.reason, it.level) for it in told] == [("PoliciesUnread", "Warning")] * count
 
 
 def test_another_answer_is_an_error(tmp_path):

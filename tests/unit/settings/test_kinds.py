@@ -131,8 +131,7 @@ def test_files_can_name_an_earlier_group_of_ingresses_and_classes() -> None:
     groups = ("networking.k8s.io", "extensions", "")
 
     assert {name: [BY_NAME[name].is_in(group) for group in groups] for name in BY_NAME} == {
-        **{it: [False] * 3 for it in ("Gateway", "HTTPRoute", "ListenerSet", "ReferenceGrant")},
-        **{it: [False] * 3 for it in ("SecurityPolicy", "Middleware")},
+        **{it: [False] * 3 for it in BY_NAME},
         INGRESS: [True, True, False],
         INGRESS_CLASS: [True, True, False],
         SERVICE: [False, False, True],

@@ -77,7 +77,8 @@ def test_a_malformed_object_is_reported_with_everything_known_about_it() -> None
 
     unreadable = assemble.snapshot(RawSnapshot(malformed)).unreadable
 
-    assert [replace(it, problem="") for it in unreadable] == [
+    assert [it.hosts for it in unreadable] == [("",), ("",), ()]
+    assert [replace(it, problem="", hosts=()) for it in unreadable] == [
         Unreadable("Ingress", "prod", "web", "", uid="u", created="2025-01-01T00:00:00+00:00"),
         Unreadable("Ingress", "default", "", "", uid=derived_uid("Ingress", "default", "")),
         Unreadable("IngressClass", "", "X", "", uid=derived_uid("IngressClass", "", "X")),

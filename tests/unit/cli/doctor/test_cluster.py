@@ -11,11 +11,12 @@ from pic.cli.doctor.project import Stack
 from pic.cluster.listing import CRD, IDENTITY, PANGOLIN, Timeouts
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.report.findings import Finding, passed
-from pic.settings.parse import ResourceSchema, Settings, TargetName
+from pic.settings.parse import ResourceSchema, Settings, TargetName, parse
 from pic.targets.operator import doctor as operator
 from tests.support.api import CLUSTER, Answer, Api, serving
 from tests.support.doctor_contexts import FakeCheckout
-from tests.support.doctor_findings import fails, passes, skips
+from tests.support.doctor_findings import fails, passes, skips, warns
+from tests.support.proxy_objects import CONTROLLERS
 from tests.support.wording import says
 
 KINDS = ("pangolinresources", "pangolintunnels", "pangolinorganizations")
@@ -47,6 +48,16 @@ def findings(checkout: FakeCheckout, api: Api, settings: Settings = BOUND) -> li
     found = everything(checkout, api, settings)
     # Files of their own test the operator and what the cluster has.
     return [it for it in found if it.name not in (operator.NAME, *contents.CHECKS)]
+
+
+def test_a_kind_of_a_proxy_needs_a_permission_only_if_the_cluster_has_it(checkout, api):
+    api.set_answers(REVIEWS_PATH, Answer({"status": {"allowed": False}}))
+    api.set_answers("/apis/traefik.io/v1alpha1", Answer({"resources": [{"name": "middlewares"}]}))
+
+    found = findings(checkout, api, parse({"controllers": CONTROLLERS}, {})[0])
+
+    (finding,) = (it for it in found if "traefik" in it.message or "envoy" in it.message)
+    assert warns(finding, "permissions", "middlewares.traefik.io")
 
 
 def test_a_healthy_cluster_passes_every_check(checkout: FakeCheckout, api: Api) -> None:
