@@ -119,8 +119,7 @@ def hold(changes: Sequence[Change]) -> Hold:
     foreign = [lock for it in changes for lock in it.foreign_locks]
     is_only_access = all(it.verdict is Verdict.WEAKENED or it.foreign_locks for it in changes)
     if host.is_moved_by(resource) and not is_only_access:
-        # A move is one step. The access of the new namespace must not open the old backend.
-        return as_it_is(host)
+        return as_it_is(host) if foreign else _unmoved(resource, host)
     parts = frozenset(part for it in changes for part in it.parts)
     wanted = weakening.after(resource, host.current)
     if foreign:
@@ -136,6 +135,15 @@ def hold(changes: Sequence[Change]) -> Hold:
             return Hold(None)
         resource = _at_its_address(resource, live, is_private=wanted.private)
     return _restricted(resource, host, limit, wanted)
+
+
+def _unmoved(resource: Resource, host: Host) -> Hold:
+    """Keep a host where it is. Owners who only ask for another way to it can still close it."""
+    # A move is one step. The access of the new namespace must not open the old backend.
+    if host.live is None or moves.changes_hands(host.entry, resource):
+        return as_it_is(host)
+    wanted = weakening.after(resource, host.current)
+    return _restricted(live_form(host.live), host, host.approved, wanted)
 
 
 def _without_locks(resource: Resource, host: Host, locks: Sequence[Part]) -> AccessPolicy:

@@ -144,6 +144,7 @@ def settle(
 
             known = entry if entry and _is_known(entry, incumbents, inventory) else None
             contest = tenancy.settled(contest, known, memory, notices)
+            contest = tenancy.closed_by_owners(contest, contenders)
         yield contest
 
 

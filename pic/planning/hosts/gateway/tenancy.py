@@ -16,6 +16,7 @@ from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge, protections
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.ownership.memory import Memory
+from pic.planning.sources.annotations import IngressOptions
 from pic.planning.trail import NoticeLog, Problem, Trail
 
 
@@ -40,6 +41,28 @@ def settled(
     # The first claim decides the tunnel. The sort is stable, so that is the oldest of an owner.
     claims = sorted(contest.claims, key=lambda it: it.ingress.namespace not in tenants)
     return replace(contest, claims=tuple(claims), tenants=tuple(sorted(tenants)))
+
+
+def closed_by_owners(contest: Contest, claims: Sequence[Claim]) -> Contest:
+    """Add the block and the first login of the owners' claims that lead another way.
+
+    Those have lost, since the host has one object. But they are as much the owners' word.
+    """
+    head, *others = contest.claims
+    owners = contest.tenants or (head.ingress.namespace,)
+    lost = [
+        it.options for it in claims if it.is_of(owners) and it.ingress.home != head.ingress.home
+    ]
+    options = head.options
+    if any(it.block_access for it in lost):
+        options = replace(options, block_access=True)
+    if any(map(_has_login, lost)) and not any(_has_login(it.options) for it in contest.claims):
+        options = replace(options, sso=True)
+    return replace(contest, claims=(replace(head, options=options), *others))
+
+
+def _has_login(options: IngressOptions) -> bool:
+    return options.sso or options.unclear or access_merge.has_other(options)
 
 
 def _at_one_proxy(contest: Contest, owners: Collection[str], notices: NoticeLog) -> Contest:

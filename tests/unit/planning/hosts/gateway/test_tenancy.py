@@ -164,6 +164,23 @@ def test_an_owner_who_leaves_the_gateway_keeps_the_host_and_can_close_it(stack):
     assert live(stack).backends == {"red"}
 
 
+@pytest.mark.parametrize(("asked", "part"), [(BLOCK, "blocked"), (DOOR, "sso")])
+def test_the_owner_closes_the_host_by_an_ingress_that_does_not_get_it(stack, asked, part):
+    stack.site.put("Ingress", "red", "a2", objects.ingress("a2", asked, 80))
+
+    assert (stack.up(), getattr(live(stack).door, part)) == (0, True)
+
+
+@only_api
+def test_the_owner_removes_a_role_while_the_way_from_the_gateway_is_held(stack):
+    route(stack, "red/a", {"sso-roles": "Devs, Ops"})
+    stack.up()
+    red_leaves(stack)
+    stack.site.put("Ingress", "red", "a", objects.ingress("a", {"sso-roles": "Devs"}, 80))
+
+    assert (stack.up(), len(live(stack).door.roles), live(stack).backends) == (8, 1, set())
+
+
 def test_a_route_of_another_proxy_in_the_same_namespace_is_no_guest(stack):
     stack.settings["gateways"] += [{"gateway": "gates/b", "target": "gateway", "service": "b:80"}]
     stack.site.put("Gateway", "gates", "b", objects.gateway({}, admits=True))
