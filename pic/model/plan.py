@@ -536,12 +536,14 @@ class Record:
         ip: An IPv4 or IPv6 address in its canonical form.
         owners: The Ingresses that it comes from.
         held: Its sources cannot be resolved at the moment, so pic declares its live form again.
+        proxy: The ingress class or the Gateway whose own address it has; else empty.
     """
 
     host: str
     ip: str
     owners: tuple[Owner, ...]
     held: bool = False
+    proxy: str = field(default="", compare=False)
 
     @property
     def key(self) -> tuple[str, Family]:

@@ -164,7 +164,7 @@ def _addresses(body: Raw) -> tuple[str, ...]:
     if not balancer:
         return ()
     items = [mapping(it, "an address") for it in sequence(balancer.get("ingress"), "ingress")]
-    return tuple(text(item.get("hostname") or item.get("ip")) for item in items)
+    return tuple(text(item[key]) for item in items for key in ("hostname", "ip") if item.get(key))
 
 
 def timestamp(value: object) -> str:

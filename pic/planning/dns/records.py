@@ -253,7 +253,7 @@ def _records(requests: Sequence[DnsRequest], context: _Context) -> Iterator[Reco
         problem = Problem(Reason.RECORD_SHADOWED, message, first.host)
         context.notices.add(first.ingress, problem)
     for address in addresses:
-        record = Record(first.host, address, owners, held=held)
+        record = Record(first.host, address, owners, held=held, proxy=first.proxy_at(address))
         if _may_declare(record, first.ingress, context):
             yield record
 

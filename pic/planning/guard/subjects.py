@@ -239,8 +239,10 @@ class DnsRecord:
         return None
 
     def other_address(self) -> Difference | None:
-        """Return both addresses if they differ."""
+        """Return both addresses if they differ, unless the record only follows its proxy."""
         live, planned = self.live, self.planned
+        if planned and planned.proxy and planned.proxy == self.entry.proxy:
+            return None
         return (live.ip, planned.ip) if live and planned and live.ip != planned.ip else None
 
 

@@ -258,7 +258,12 @@ class Registrar:
             owner = record.owners[0] if record.owners else None
             namespace = owner.namespace if owner else old.namespace if old else ""
             source = owner.entry if owner else old.source if old else ""
-            yield name, RecordEntry(name, record.ip, namespace, source)
+            proxy = record.proxy
+            # After a change of the class, the status has the former controller's address for a
+            # while. The step to the new controller must not look like one between its nodes.
+            if old and old.proxy and old.ip == record.ip and not old.gone:
+                proxy = old.proxy
+            yield name, RecordEntry(name, record.ip, namespace, source, proxy=proxy)
 
     def _after(
         self, old: Mapping[str, Entry], new: Mapping[str, Entry], reasons: Mapping[str, GoneBy]

@@ -337,7 +337,8 @@ def _existing_manifests(branch: Branch) -> Sequence[str]:
 def as_read(files: RawSnapshot, settings: Settings) -> RawSnapshot:
     """Return as much of the objects of files as a deployment would read of them."""
     files = overlay.restrict(files, namespaces_read(settings))
-    if INGRESS_CLASS not in files.objects or BY_NAME[INGRESS_CLASS].needed(settings):
+    kind = BY_NAME[INGRESS_CLASS]
+    if INGRESS_CLASS not in files.objects or kind.needed(settings) or kind.wanted(settings):
         return files
     classes = list(map(default_class.bare, files.objects[INGRESS_CLASS]))
     return replace(files, objects={**files.objects, INGRESS_CLASS: classes})
