@@ -3,9 +3,44 @@
 A proxy is an ingress controller, or a Gateway with `target: gateway`.
 """
 
+from collections.abc import Iterable
 from enum import StrEnum
+from ipaddress import ip_network
 
 from pic.core.frozen import frozen
+
+# Stands for all ranges in which no tunnel runs. RFC 5737 reserves it for documentation.
+ELSEWHERE = "192.0.2.0/24"
+_POD_NETWORKS = tuple(
+    map(
+        ip_network,
+        ("10.0.0.0/8", "172.16.0.0/12", "100.64.0.0/10", "127.0.0.0/8", "fc00::/7", "::1"),
+    )
+)
+# Some clusters give all of it to their pods, but a part of it is usually a home network.
+_HOME = ip_network("192.168.0.0/16")
+
+
+def coarse_ranges(written: Iterable[str]) -> tuple[str, ...]:
+    """Return the well-known blocks that stand for the ranges of an address list.
+
+    They say whether a list can admit the tunnel, and keep its addresses out of a snapshot file.
+    The result stands for itself. It is empty if an entry is no address.
+    """
+    try:
+        networks = [ip_network(it.strip(), strict=False) for it in written]
+    except ValueError:
+        return ()
+    found: set[str] = set()
+    for network in networks:
+        if network.prefixlen == 0:
+            found.add("0.0.0.0/0" if network.version == 4 else "::/0")
+            continue
+        blocks = [str(it) for it in _POD_NETWORKS if it.overlaps(network)]
+        if _HOME[0] in network and _HOME[-1] in network:
+            blocks.append(str(_HOME))
+        found.update(blocks or [ELSEWHERE])
+    return tuple(sorted(found))
 
 
 class FilterKind(StrEnum):
@@ -34,7 +69,7 @@ class Filter:
         name: The key of an annotation, the full name of a Middleware, or `Kind namespace/name`.
         detail: Why it has its kind, as it completes "NAME, which …"; empty if the name says it.
         content: A hash or a summary of what it holds, so that an approval ends when that changes.
-        ranges: The addresses that a list admits; empty if pic cannot tell.
+        ranges: What a list admits, from `coarse_ranges`; empty if pic cannot tell.
         section: The listener or the rule that a policy names; empty for the whole object.
         whole_host: Whether it also applies to the other routes of the host.
     """
@@ -98,6 +133,7 @@ class ProxyRule:
         backends: Its Services, and its backends of other kinds.
         filters: Its other filters that are not harmless.
         redirects: Whether it redirects to HTTPS.
+        priority: That of a rule of an IngressRoute; 0 if it has none.
     """
 
     name: str = ""
@@ -107,6 +143,7 @@ class ProxyRule:
     backends: tuple[Reference, ...] = ()
     filters: tuple[Filter, ...] = ()
     redirects: bool = False
+    priority: int = 0
 
 
 @frozen

@@ -11,7 +11,7 @@ RUN = (
     " print(*(name for name in sys.modules if name.partition('.')[0] == 'pic')); sys.exit(code)"
 )
 OF_OTHER_STACKS = re.compile(
-    r"pangolin_api|pihole|\.dns\b|gateway|http_route|security_policy|\.forge\b|\.page$"
+    r"pangolin_api|pihole|\.dns\b|gateway|http_route|snapshot\.proxies|\.forge\b|\.page$"
 )
 MOST_WITH_NOTHING_TO_DO = 205
 

@@ -7,7 +7,7 @@ The projection has dropped the harmless fields, so a field that is left over is 
 from collections.abc import Iterator
 
 from pic.core.json_values import Raw, mapping, maps, sequence, text
-from pic.model.proxies import Filter, FilterKind
+from pic.model.proxies import Filter, FilterKind, coarse_ranges
 from pic.settings.kinds import POLICY_LOGINS
 from pic.snapshot.loose import part, word
 
@@ -55,7 +55,7 @@ def _authorization(body: Raw, title: str) -> Iterator[Filter]:
     if any(lists):
         # If a visitor can also get in otherwise, the ranges do not say who is kept out.
         is_whole = all(lists) and body.get("defaultAction") != "Allow"
-        ranges = tuple(text(it) for listed in lists for it in listed) if is_whole else ()
+        ranges = coarse_ranges(text(it) for listed in lists for it in listed) if is_whole else ()
         yield Filter(FilterKind.ADDRESS_LIST, title, ranges=ranges)
         if allowing == rules:
             return

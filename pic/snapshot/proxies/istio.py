@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from pic.core.json_values import Raw, maps, sequence, text
-from pic.model.proxies import Filter, FilterKind
+from pic.model.proxies import Filter, FilterKind, coarse_ranges
 from pic.snapshot.loose import part
 
 # By action: the fields of a source, and the field of a condition, with the addresses that get in.
@@ -29,7 +29,7 @@ def authorization(spec: Raw, title: str) -> Iterator[Filter]:
         # As an address list, it would block the other hosts of the Gateway too.
         yield Filter(FilterKind.UNKNOWN, title, "has rules for some hosts")
     elif any(lists):
-        ranges = tuple(it for listed in lists for it in listed) if all(lists) else ()
+        ranges = coarse_ranges(it for listed in lists for it in listed) if all(lists) else ()
         yield Filter(FilterKind.ADDRESS_LIST, title, ranges=ranges)
     elif action == "CUSTOM" and has_catch_all:
         yield Filter(FilterKind.LOGIN, title, "asks an external service")

@@ -25,6 +25,9 @@ def proxy_rule(body: Raw, namespace: str, title: str, *, redirects: bool) -> Pro
         namespace: That of the route.
         title: The route, as messages name it.
         redirects: Whether the rule redirects to HTTPS.
+
+    Raises:
+        MalformedError: Its matches are not a list of maps.
     """
     backends = list(maps_at(body, "backendRefs"))
     found = [_unknown(key, title) for key in sorted(body.keys() - _FIELDS) if body[key]]
@@ -48,7 +51,7 @@ def proxy_rule(body: Raw, namespace: str, title: str, *, redirects: bool) -> Pro
             found.append(_unknown(kind or "a filter without a type", title))
     return ProxyRule(
         name=word(body, "name"),
-        paths=tuple(map(_path, list(maps_at(body, "matches")) or [{}])),
+        paths=tuple(map(_path, maps(body.get("matches"), "matches") or [{}])),
         extensions=tuple(extensions),
         backends=tuple(_backend(it, namespace) for it in backends),
         filters=tuple(found),

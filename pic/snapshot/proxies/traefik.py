@@ -6,10 +6,10 @@ A rule that cannot be parsed gets an unknown filter, so it affects only the host
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pic.core.json_values import MalformedError, Raw, mapping, maps, sequence, text
+from pic.core.json_values import MalformedError, Raw, integer, mapping, maps, sequence, text
 from pic.model.ingress import Middleware
 from pic.model.plan import Snapshot
-from pic.model.proxies import Filter, FilterKind, IngressRoute, ProxyRule, Reference
+from pic.model.proxies import Filter, FilterKind, IngressRoute, ProxyRule, Reference, coarse_ranges
 from pic.planning.sources.annotations import LEGACY_CLASS, PREFIX
 from pic.settings.kinds import INGRESS_ROUTE, MIDDLEWARE, SERVICE, TRAEFIK, TRAEFIK_SERVICE
 from pic.snapshot.assemble import Assembly
@@ -55,7 +55,7 @@ def middleware(body: Raw) -> Middleware:
     for key in _ALLOW_LISTS:
         listed = part(spec, key).get("sourceRange")
         if isinstance(listed, list):
-            ranges += map(text, listed)
+            ranges += coarse_ranges(map(text, listed))
     return Middleware(
         namespace,
         name,
@@ -128,7 +128,7 @@ def _members(spec: Raw) -> Iterator[Raw]:
 
 
 def _rule(body: Raw, namespace: str, title: str) -> ProxyRule:
-    rule = ProxyRule(expression=word(body, "match"))
+    rule = ProxyRule(expression=word(body, "match"), priority=integer(body.get("priority")) or 0)
     try:
         rule = replace(rule, extensions=_middlewares(body, namespace))
         rule = _with_services(rule, maps(body.get("services"), "services"), namespace)

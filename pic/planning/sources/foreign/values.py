@@ -5,11 +5,11 @@ that form is a comment or an illegal name. So whoever writes it into an annotati
 """
 
 import hashlib
-import ipaddress
 import re
 from collections.abc import Iterable
 from dataclasses import replace
 
+from pic.model.proxies import coarse_ranges
 from pic.planning.sources.foreign import nginx, proxies, snippets
 from pic.planning.sources.foreign.snippets import Check, Summary
 from pic.planning.sources.foreign.words import Controller, Topic, Word
@@ -102,13 +102,8 @@ def _parts(text: str) -> list[str]:
 
 
 def _ranges(parts: Iterable[str]) -> tuple[str, ...]:
-    """Return addresses as CIDRs; none if any part is something else, such as the name of a file."""
-    try:
-        ranges = [str(ipaddress.ip_network(it, strict=False)) for it in parts if it]
-    except ValueError:
-        return ()
-    # The zone of an IPv6 address is free text.
-    return () if any("%" in it for it in ranges) else tuple(dict.fromkeys(ranges))
+    """Return what stands for addresses; nothing if a part is something else, such as a file."""
+    return coarse_ranges(filter(None, parts))
 
 
 def hosts(key: str, value: str) -> tuple[str, ...]:

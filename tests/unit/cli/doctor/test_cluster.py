@@ -15,7 +15,7 @@ from pic.settings.parse import ResourceSchema, Settings, TargetName, parse
 from pic.targets.operator import doctor as operator
 from tests.support.api import CLUSTER, Answer, Api, serving
 from tests.support.doctor_contexts import FakeCheckout
-from tests.support.doctor_findings import fails, passes, skips, warns
+from tests.support.doctor_findings import fails, passes, skips
 from tests.support.proxy_objects import CONTROLLERS
 from tests.support.wording import says
 
@@ -57,7 +57,8 @@ def test_a_kind_of_a_proxy_needs_a_permission_only_if_the_cluster_has_it(checkou
     found = findings(checkout, api, parse({"controllers": CONTROLLERS}, {})[0])
 
     (finding,) = (it for it in found if "traefik" in it.message or "envoy" in it.message)
-    assert warns(finding, "permissions", "middlewares.traefik.io")
+    assert finding.is_warning
+    assert says(finding.message, "middlewares.traefik.io")
 
 
 def test_a_healthy_cluster_passes_every_check(checkout: FakeCheckout, api: Api) -> None:

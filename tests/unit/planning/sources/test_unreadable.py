@@ -58,8 +58,7 @@ def test_files_have_the_other_kinds_only_for_a_stack_with_proxies(world, tmp_pat
         tmp_path / "all.yaml",
         gateway(),
         route(),
-        annotated(TWINS[0], sso="true"),
-        TWINS[1],
+        *(annotated(it, sso="true") for it in TWINS),
         custom("Middleware"),
     )
     plain = World(sources="ingress", gateways=[])

@@ -37,6 +37,7 @@ def test_a_broken_chain_does_not_pass_for_an_empty_one():
 def test_an_ingress_route():
     body = ingress_route(
         match=f"Host(`a`) && Header(`Key`, `{PRIVATE}`)",
+        priority=7,
         middlewares=[{"name": "gzip", "namespace": "edge"}],
         services=[WEB, {"name": "pool", "kind": "TraefikService"}],
     )
@@ -48,6 +49,7 @@ def test_an_ingress_route():
     assert (route.has_tls, route.entry_points) == (True, ("websecure",))
     assert route.parents == (Reference("traefik.io", "IngressRoute", "apps", "root"),)
     assert route.annotations == (("pangolin.ingress.k8s.io/enabled", "true"),)
+    assert rule.priority == 7
     assert "`a`" in rule.expression
     assert [(it.namespace, it.name) for it in rule.extensions] == [
         ("edge", "gzip"),

@@ -90,7 +90,11 @@ def test_the_filters_that_a_proxy_makes_of_annotations(proxy, annotations, kinds
 
 @pytest.mark.parametrize(
     ("value", "ranges"),
-    [("10.1.2.3/8, ::1", (LAN, "::1/128")), (f"{LAN},patterns/office", ()), ("fe80::1%a", ())],
+    [
+        ("10.1.2.3/8, ::1", (LAN, "::1/128")),
+        (f"{LAN},patterns/office", ()),
+        ("fd00::1%a", ("fc00::/7",)),
+    ],
 )
 def test_a_list_has_ranges_if_all_its_entries_are_addresses(value, ranges):
     (found,) = filters.of(kept({"haproxy.org/allow-list": value}), PROXIES)
