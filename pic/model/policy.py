@@ -18,6 +18,8 @@ from pic.model.access import ALLOW, DENY, LOCKS, Access, AccessRule
 NOT_READ = "pic has not read it"
 # In place of a `AccessLevel`, where something that pic could not read may let anyone in.
 UNKNOWN = "unknown"
+# Together these refuse every request. `deny path /*` misses a path of a hundred segments.
+DENY_EVERY_ADDRESS = frozenset(AccessRule(DENY, "cidr", it) for it in ("0.0.0.0/0", "::/0"))
 
 
 class Part(StrEnum):
@@ -210,8 +212,18 @@ def is_bypassed(in_force: AccessPolicy, asked: AccessPolicy) -> bool:
 
 
 def reached(rules: tuple[AccessRule, ...]) -> tuple[AccessRule, ...]:
-    """Return the rules up to the first that fits every request."""
-    return rules[: next((at + 1 for at, it in enumerate(rules) if it.is_total), None)]
+    """Return the rules up to the one after which no request is left."""
+    missing = set(DENY_EVERY_ADDRESS)
+    for count, rule in enumerate(rules, start=1):
+        missing.discard(rule)
+        if rule.is_total or not missing:
+            return rules[:count]
+    return rules
+
+
+def is_exhaustive(rules: tuple[AccessRule, ...]) -> bool:
+    """Say whether every request matches one of the rules."""
+    return DENY_EVERY_ADDRESS.issubset(rules) or any(rule.is_total for rule in rules)
 
 
 def _by_rules(policy: AccessPolicy) -> AccessLevel:
@@ -226,7 +238,7 @@ def _by_rules(policy: AccessPolicy) -> AccessLevel:
 
 def _is_allow_list(rules: tuple[AccessRule, ...]) -> bool:
     """Say whether rules refuse every visitor but those whom they name by address or origin."""
-    if not (rules and rules[-1].is_total and rules[-1].action == DENY):
+    if not (is_exhaustive(rules) and rules[-1].action == DENY):
         return False
     opening = [rule for rule in rules if rule.action != DENY]
     is_open = any(rule.match == "path" or rule.concerns_everyone for rule in opening)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from pic.core.frozen import frozen
 from pic.model.access import ALLOW, DENY, LOCKS, AccessRule
 from pic.model.plan import LiveResource
-from pic.model.policy import MEMBERS, OPEN, WORDS, AccessPolicy, Part, reached
+from pic.model.policy import MEMBERS, OPEN, WORDS, AccessPolicy, Part, is_exhaustive, reached
 from pic.model.serialise import Json
 
 if TYPE_CHECKING:
@@ -122,7 +122,7 @@ class Ways:
             rest = rules[MOST_NAMED:-1]
             allowing = sum(it.action == ALLOW for it in rest)
             told[MOST_NAMED:-1] = [f"{len(rest)} more rules follow, of which {allowing} allow"]
-        is_total = rules[-1].is_total
+        is_total = is_exhaustive(rules)
         if not is_total:
             told.append(f"all others {'must log in' if methods else 'get in'}")
         asks = not is_total or any(it.action not in (ALLOW, DENY) for it in rules)

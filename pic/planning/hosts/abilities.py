@@ -73,7 +73,8 @@ class Can:
         if self.schema.access and (rule := _spares_private(claim.options.access.rules or ())):
             message = (
                 f"{rule} does not refuse private addresses, such as that of a proxy in front of"
-                " Pangolin. To refuse everyone else, end the rules with deny path /*"
+                " Pangolin. To refuse everyone else, end the rules with deny cidr 0.0.0.0/0 and"
+                " deny cidr ::/0"
             )
             self.notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
         if not cannot:

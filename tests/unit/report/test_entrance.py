@@ -162,3 +162,11 @@ def test_unread_rules_make_the_access_unknown_and_a_cause_is_given_once() -> Non
     assert says(text.splitlines()[0], HOST, "unknown")
     assert text.count("no action") == 1
     assert says(blocked.splitlines()[0], HOST, "blocked")
+
+
+def test_nobody_is_left_after_rules_that_deny_every_address() -> None:
+    own = Access(rules=rules("allow ip 192.0.2.1", "deny cidr 0.0.0.0/0", "deny cidr ::/0"))
+
+    said = sentence(AccessPolicy(rules=own.rules), access=own)
+
+    assert says(said, "192.0.2.1", "0.0.0.0/0", "::/0")

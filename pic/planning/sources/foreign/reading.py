@@ -400,8 +400,8 @@ def unprotected(host: str, options: IngressOptions, *, hold: bool) -> Problem:
         message += f". Alternatively, {closest}"
     if options.access.rules:
         message += (
-            ". Access rules count as protection only if they open no path, and end with deny path"
-            " /*"
+            ". Access rules count as protection only if they open no path, and end with deny cidr"
+            " 0.0.0.0/0 and deny cidr ::/0"
         )
     return Problem(Reason.FOREIGN_PROTECTION, message, host)
 

@@ -138,7 +138,8 @@ REMEDIES: Mapping[Topic, Remedy] = {
     Topic.OPT_OUT: _protection(f'`{_OURS}enabled: "false"` keeps pic from exposing it'),
     Topic.GATEWAY: _protection("`target: gateway` in `pic:gateways` leads through the Gateway"),
     Topic.ALLOWED: _protection(
-        f"{_API}, `{_OURS}rules` that end with `deny path /*` allow only some addresses"
+        f"{_API}, `{_OURS}rules` that end with `deny cidr 0.0.0.0/0` and `deny cidr ::/0` allow"
+        " only some addresses"
     ),
     Topic.DENIED: _protection(f"{_API}, `{_OURS}rules` can deny addresses"),
     Topic.CERTIFICATE: _NO_CERTIFICATES,
