@@ -100,20 +100,37 @@ class Merger:
             contest, flaws = checker.checked(contest)
         resource = self._wanted(contest, self._access(contest))
         logins.report(contest, flaws, resource, self.inventory, self.notices)
-        return None if resource and self._is_withheld(contest, resource) else resource
+        return resource and self._without_unguarded(contest, resource)
 
-    def _is_withheld(self, contest: Contest, resource: Resource) -> bool:
-        """Say whether to withhold a new host that only another controller protects; report it."""
-        if resource.spec.policy.level is not _PUBLIC:
-            return False
-        hold = self.settings.foreign_protection is ForeignProtection.HOLD and contest.live is None
+    def _without_unguarded(self, contest: Contest, resource: Resource) -> Resource | None:
+        """Report what only another controller protects, and with `hold` add none of it."""
         claims = [claim for claim in contest.claims if claim.options.unguarded]
+        if not claims or resource.spec.policy.level is not _PUBLIC:
+            return resource
+        waiting = {claim.ingress.key for claim in self._withheld(contest, claims, resource)}
         for claim in claims:
-            problem = reading.unprotected(contest.host, claim.options, hold=hold)
+            hold, is_live = claim.ingress.key in waiting, contest.live is not None
+            problem = reading.unprotected(contest.host, claim.options, hold=hold, is_live=is_live)
             self.notices.add(claim.ingress, problem)
             if hold:
                 self._stop(contest, problem)
-        return hold and bool(claims)
+        return self._held(contest) if waiting else resource
+
+    def _withheld(
+        self, contest: Contest, claims: Sequence[Claim], resource: Resource
+    ) -> Sequence[Claim]:
+        if self.settings.foreign_protection is not ForeignProtection.HOLD or resource.held:
+            return ()
+        if contest.live is None:
+            return claims
+        entry = self.inventory.remembered(contest.host, contest.live.namespace)
+        if entry and entry.form == serialise.form(resource.spec):
+            return ()
+        from pic.planning.hosts import joining  # noqa: PLC0415 - few runs need it
+
+        serving = [claim for claim in contest.claims if not _waits(claim, contest.live)]
+        routing = self._routes(contest.host, serving)
+        return joining.among(claims, routing.routes, resource.spec, contest.live)
 
     def _wanted(self, contest: Contest, access: Access) -> Resource | None:
         # This check comes first, so that it is reported even where something else holds the host.

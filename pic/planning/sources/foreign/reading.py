@@ -373,13 +373,16 @@ def protecting(
     return tuple(it.key for it in found if not (denies and it.word.topic is Topic.DENIED))
 
 
-def unprotected(host: str, options: IngressOptions, *, hold: bool) -> Problem:
+def unprotected(
+    host: str, options: IngressOptions, *, hold: bool, is_live: bool = False
+) -> Problem:
     """Return the warning about a host that only another controller protects.
 
     Args:
         host: The public host, or the name of a port.
         options: Has the annotations and policies that protect it there.
         hold: The host is not exposed for this reason.
+        is_live: The host exists already, so `hold` keeps only new paths out.
     """
     keys = options.unguarded
     lost = f"{_listed(keys)} {'has' if len(keys) == 1 else 'have'} no effect here"
@@ -391,8 +394,11 @@ def unprotected(host: str, options: IngressOptions, *, hold: bool) -> Problem:
             Reason.FOREIGN_PROTECTION, f"{lost}, so {host} {effect}. To fix this, {way_out}", host
         )
     public = f"remove {_listed(shared)}" if shared else "to false"
+    effect = "is public"
+    if hold:
+        effect = "keeps its present paths and backends" if is_live else "is not exposed"
     message = (
-        f"{lost}, so the host is {'not exposed' if hold else 'public'}. Set {_SSO} to true to"
+        f"{lost}, so the host {effect}. Set {_SSO} to true to"
         f" require a login, or {public} if it should be public"
     )
     words = filter(None, (find(key.partition(" ")[0]) for key in keys))

@@ -1,0 +1,41 @@
+"""Finds the sources that would add a path to a live host, and lose their protection there."""
+
+from collections.abc import Sequence
+
+from pic.model.backends import Backend
+from pic.model.plan import LiveResource, Spec
+from pic.planning.hosts.claims import Claim
+from pic.planning.hosts.routes import Route
+from pic.planning.sources import paths
+
+
+def among(
+    claims: Sequence[Claim], routes: Sequence[Route], planned: Spec, live: LiveResource
+) -> list[Claim]:
+    """Return the claims with a path or a backend that a live host does not serve yet.
+
+    Args:
+        claims: The claims that only another controller protects.
+        routes: The routes of all claims of the host.
+        planned: What the host would become.
+        live: What it is.
+    """
+
+    def key(target: Backend) -> tuple[object, ...]:
+        if planned.single or target.path is None:
+            return target.ip, target.port
+        return target.ip, target.port, target.match, target.path
+
+    added = set(map(key, planned.targets))
+    # Pangolin's list has no paths. A host that is kept for this reason is read and planned again.
+    if not live.shallow:
+        added -= set(map(key, live.spec.targets))
+    served = paths.served([it.target for it in routes])
+    adding = {
+        route.ingress.key
+        for route, target in zip(routes, served, strict=True)
+        if key(route.target) in added or key(target) in added
+    }
+    # A proxy serves the whole host, so keeping the targets would keep no path out.
+    direct = (it for it in claims if not (it.ingress.gateway or it.ingress.controller))
+    return [it for it in direct if it.ingress.key in adding]
