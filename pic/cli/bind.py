@@ -4,6 +4,7 @@ The id of the cluster in the stack file is what later keeps a wrong kubeconfig f
 the guard refuses any other cluster.
 """
 
+import json
 import secrets
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
@@ -11,7 +12,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from pic.cli.setup import controllers, register, target, tenants, tunnels
+from pic.cli.setup import controllers, gateways, register, target, tenants, tunnels
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.cluster.review_access import CRDS, is_allowed, served_kinds
@@ -86,11 +87,9 @@ def bind_stack(  # noqa: PLR0913 - the last two are optional
     if review.site:
         overrides = {**overrides, _SITE: review.site}
         settings, _ = parse({**stored, **overrides}, environment)
-    offered: Sequence[str] = ()
-    if "controllers" not in given and settings.capabilities.hosts:
-        chosen, offered = controllers.offer(transport, settings, ask, stack)
-        overrides = {**overrides, **({"controllers": chosen} if chosen else {})}
-        settings, _ = parse({**stored, **overrides}, environment)
+    proxies, offered = _proxies(given, transport, settings, ask, stack)
+    overrides = {**overrides, **proxies}
+    settings, _ = parse({**stored, **overrides}, environment)
     result = write_stack_file(
         file, overrides, settings, transport, ask, review=review, is_asked=is_asked
     )
@@ -102,6 +101,23 @@ def bind_stack(  # noqa: PLR0913 - the last two are optional
     return replace(
         result, text="\n".join([result.text, *advice, *([""] if offered else []), *offered])
     )
+
+
+def _proxies(
+    given: Mapping[str, object], transport: Transport, settings: Settings, ask: Ask, stack: str
+) -> tuple[dict[str, object], list[str]]:
+    """Return the settings for the proxies that the user wants, and lines about the others."""
+    values: dict[str, object] = {}
+    lines: list[str] = []
+    if "controllers" not in given and settings.capabilities.hosts:
+        chosen, lines = controllers.offer(transport, settings, ask, stack)
+        if chosen:
+            values["controllers"] = chosen
+    if "gateways" not in given and settings.capabilities.hosts:
+        of_gateways, others = gateways.offer(transport, settings, ask, stack)
+        values.update(of_gateways)
+        lines += others
+    return values, lines
 
 
 def _review(
@@ -214,10 +230,16 @@ def _no_target(stack: str) -> Sequence[str]:
 def _unwritten(stack: str, answers: Mapping[str, object], why: Sequence[str]) -> BindResult:
     """Say why there is no stack. Each command in the text carries the answers so far."""
     init = f"pic init --stack {stack}"
-    values = {key: ",".join(it) if isinstance(it, list) else it for key, it in answers.items()}
+    values = {key: _as_flag(it) for key, it in answers.items()}
     flags = "".join(f" --config {shlex.quote(f'{key}={it}')}" for key, it in values.items())
     lines = ["", "pic wrote no stack, because the stack would not expose your hosts.", *why]
     return BindResult("\n".join(lines).replace(init, init + flags), ClusterError.exit_code)
+
+
+def _as_flag(value: object) -> object:
+    if not isinstance(value, list):
+        return value
+    return ",".join(value) if all(isinstance(it, str) for it in value) else json.dumps(value)
 
 
 def _with_chosen(settings: Settings, chosen: Mapping[str, str]) -> Settings:

@@ -36,12 +36,12 @@ def say_unselected(
 ) -> None:
     """Say that none of the Ingresses in the files counts, and how to try them."""
     files = snapshot.files
-    has_gateways = settings.gateways and settings.reads(HTTP_ROUTE)
-    if files and files.routes and not has_gateways and not (plan.resources or plan.records):
-        flags = "--config sources=ingress,httproute --config 'gateways=*/*'"
+    if files and files.routes and not settings.gateways and not (plan.resources or plan.records):
+        flags = "--config sources=ingress,httproute --config gateways=NAMESPACE/NAME"
         common.say(
             options,
-            f"the files have {_many(files.routes, HTTP_ROUTE)}. To include them, add {flags}",
+            f"the files have {_many(files.routes, HTTP_ROUTE)}. To include those of a Gateway that"
+            f" is meant for the internet, add {flags}",
         )
     if files is None or not files.ingresses or _counts(snapshot, files, plan, settings):
         return

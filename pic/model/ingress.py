@@ -343,7 +343,6 @@ class Service:
         foreign: The annotations that other controllers read at a backend, each with what a
             snapshot keeps of its value.
         labels: Only those by which proxies mark their Services.
-        tls_policies: Its BackendTLSPolicies, each with the name of a port, or empty for all ports.
     """
 
     namespace: str
@@ -356,7 +355,6 @@ class Service:
     addresses: tuple[str, ...] = ()
     foreign: tuple[tuple[str, str], ...] = ()
     labels: Mapping[str, str] = field(default_factory=dict)
-    tls_policies: tuple[tuple[str, str], ...] = ()
 
 
 @frozen
@@ -447,6 +445,18 @@ class ParentRef(NamedTuple):
         return f"{self.kind} {self.namespace}/{self.name}"
 
 
+class Installation(NamedTuple):
+    """What a GatewayClass says about its controller. No tenant can write such an object.
+
+    Attributes:
+        namespaces: That of its Helm release, and that of its parameters.
+        labels: Those by which a chart marks its objects.
+    """
+
+    namespaces: tuple[str, ...] = ()
+    labels: tuple[tuple[str, str], ...] = ()
+
+
 class Gateway(NamedTuple):
     """A Gateway, or a ListenerSet.
 
@@ -454,7 +464,7 @@ class Gateway(NamedTuple):
         head: Its metadata.
         parent: The Gateway of a ListenerSet; None for a Gateway.
         allowed: Whose ListenerSets a Gateway admits.
-        has_status: Whether it has conditions.
+        has_status: Whether a controller has written conditions.
         trouble: As in `Listener`.
     """
 
@@ -465,6 +475,7 @@ class Gateway(NamedTuple):
     has_status: bool
     trouble: str
     addresses: tuple[str, ...]
+    installation: Installation = Installation()
 
     @property
     def label_keys(self) -> set[str]:
@@ -550,12 +561,14 @@ class HttpRoute(NamedTuple):
         rules: Without those that only redirect to HTTPS, which Pangolin does anyway.
         status: None for a route of a branch, which no controller has seen yet.
         proxy_rules: All rules, as its Gateway serves them.
+        tls_policies: The BackendTLSPolicies of its backends, as messages name them.
     """
 
     parents: tuple[ParentRef, ...]
     rules: tuple[RouteRule, ...]
     status: tuple[Acceptance, ...] | None
     proxy_rules: tuple[ProxyRule, ...] = ()
+    tls_policies: tuple[str, ...] = ()
 
 
 def managed_hosts(ingresses: Iterable[Ingress]) -> frozenset[str]:

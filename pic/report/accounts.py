@@ -92,7 +92,14 @@ def _kinds(sources: Sequence[Source]) -> str:
 
 def _hosts(sources: Sequence[Source], absent: Mapping[str, str]) -> str:
     """Return the counts of the hosts that the Ingresses ask for; empty for none."""
-    words = [state(fate, absent) for source in sources for fate in source.hosts]
+    by_host: dict[object, str] = {}
+    for source in sources:
+        for fate in source.hosts:
+            key = fate.host or source.about
+            # A host that several sources ask for counts once, as that of a source which gets it.
+            if by_host.get(key) in (None, Ending.IGNORED, Ending.REFUSED):
+                by_host[key] = state(fate, absent)
+    words = by_host.values()
     noun = "host" if len(words) == 1 else "hosts"
     return f"; {len(words):,} {noun}: {_tally(words)}" if words else ""
 

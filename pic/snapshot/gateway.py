@@ -19,6 +19,14 @@ from pic.snapshot import parse
 from pic.snapshot.loose import kind_of
 
 _BAD = {"Accepted": "False", "Programmed": "False", "Conflicted": "True"}
+# A tunnel needs no load balancer. Older versions of Cilium report its lack as ListenersNotReady,
+# and a ListenerSet repeats the state of its Gateway, which pic checks anyway.
+_WITHOUT_ADDRESS = (
+    "AddressNotAssigned",
+    "AddressNotUsable",
+    "ListenersNotReady",
+    "ParentNotProgrammed",
+)
 # Whether an operator of a label selector takes values, and whether it negates.
 _OPERATORS = {
     "In": (True, False),
@@ -34,13 +42,19 @@ def gateway(body: Raw, kind: str = GATEWAY) -> Gateway:
     states = {text(it.get("name")): it for it in maps(status.get("listeners"), "status.listeners")}
     listeners = maps(spec.get("listeners"), "spec.listeners")
     addresses = maps(status.get("addresses"), "status.addresses")
+    conditions = maps(status.get("conditions"), "conditions")
+    # Cilium leaves its listeners pending until the Gateway has an address.
+    lacks_address = any(_is_unprogrammed(it, _WITHOUT_ADDRESS) for it in conditions)
+    tolerated = ("Pending", *_WITHOUT_ADDRESS) if lacks_address else ()
     return Gateway(
         head=parse.source(body, kind)(),
-        listeners=tuple(_listener(it, states.get(text(it.get("name")), {})) for it in listeners),
+        listeners=tuple(
+            _listener(it, states.get(text(it.get("name")), {}), tolerated) for it in listeners
+        ),
         parent=None,
         allowed=_allowed(mapping(spec.get("allowedListeners"), "allowedListeners"), From.NONE),
-        has_status=bool(status.get("conditions")),
-        trouble=_trouble(status),
+        has_status=not all(map(_is_default, conditions)),
+        trouble=_trouble(status, _WITHOUT_ADDRESS),
         addresses=tuple(text(it.get("value")) for it in addresses),
     )
 
@@ -85,15 +99,24 @@ def condition(body: Raw) -> str:
     return f"{text(body.get('type'))}: {text(body.get('status'))}{reason and f' ({reason})'}"
 
 
-def _trouble(status: Raw) -> str:
-    conditions = maps(status.get("conditions"), "conditions")
-    bad = (
-        it for it in conditions if _BAD.get(text(it.get("type"))) == text(it.get("status")).title()
-    )
-    return next(map(condition, bad), "")
+def _is_default(body: Raw) -> bool:
+    """Say whether a condition is one of those that the CRD gives to every new object."""
+    return body.get("status") == "Unknown" and not body.get("observedGeneration")
 
 
-def _listener(body: Raw, status: Raw) -> Listener:
+def _is_unprogrammed(body: Raw, reasons: tuple[str, ...]) -> bool:
+    return body.get("type") == "Programmed" and body.get("reason") in reasons
+
+
+def _trouble(status: Raw, tolerated: tuple[str, ...]) -> str:
+    for it in maps(status.get("conditions"), "conditions"):
+        is_bad = _BAD.get(text(it.get("type"))) == text(it.get("status")).title()
+        if is_bad and not _is_unprogrammed(it, tolerated):
+            return condition(it)
+    return ""
+
+
+def _listener(body: Raw, status: Raw, tolerated: tuple[str, ...]) -> Listener:
     allowed = mapping(body.get("allowedRoutes"), "allowedRoutes")
     kinds = [kind_of(it) for it in maps(allowed.get("kinds"), "allowedRoutes.kinds")]
     return Listener(
@@ -103,7 +126,7 @@ def _listener(body: Raw, status: Raw) -> Listener:
         hostname=text(body.get("hostname")),
         allowed=_allowed(allowed, From.SAME),
         takes_routes=not kinds or HTTP_ROUTE in kinds,
-        trouble=_trouble(status),
+        trouble=_trouble(status, tolerated),
     )
 
 

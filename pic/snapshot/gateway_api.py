@@ -5,14 +5,14 @@ from dataclasses import replace
 from functools import partial
 
 from pic.core.json_values import Raw
-from pic.model.ingress import Gateway, Ingress
+from pic.model.ingress import Gateway, Ingress, Installation
 from pic.model.plan import Snapshot
 from pic.model.proxies import Filter
 from pic.settings.kinds import GATEWAY, GATEWAY_CLASS, GRANT, HTTP_ROUTE, LISTENER_SET
 from pic.snapshot import gateway, http_route
 from pic.snapshot.assemble import Assembly
 from pic.snapshot.loose import part, word
-from pic.snapshot.parse import identity
+from pic.snapshot.parse import PROXY_LABELS, identity
 from pic.snapshot.projection import projected
 from pic.snapshot.proxies import backend_tls, listeners
 from pic.snapshot.proxies.policies import Policies
@@ -21,21 +21,32 @@ from pic.snapshot.proxies.policies import Policies
 def added_to(snapshot: Snapshot, assembly: Assembly) -> Snapshot:
     """Return a snapshot with the routes, the Gateways and all that belongs to them."""
     policies = Policies(assembly)
-    classes = dict(assembly.read(GATEWAY_CLASS, _gateway_class) or ())
+    read = assembly.read(GATEWAY_CLASS, _gateway_class) or ()
+    classes = {name: controller for name, controller, _ in read}
+    installations = {name: installation for name, _, installation in read}
     routes = (_marked(it, policies.of(it)) for it in assembly.sources(HTTP_ROUTE, http_route.route))
-    services = backend_tls.marked(snapshot.services or (), assembly)
+    tls_policies = backend_tls.TlsPolicies(snapshot.services or (), assembly)
     return replace(
         snapshot,
-        ingresses=(*snapshot.ingresses, *routes),
-        services=None if snapshot.services is None else services,
-        gateways=tuple(_parents(assembly, policies, classes)),
+        ingresses=(*snapshot.ingresses, *map(tls_policies.marked, routes)),
+        gateways=tuple(
+            it._replace(installation=installations.get(it.head.class_name, it.installation))
+            for it in _parents(assembly, policies, classes)
+        ),
         gateway_classes=classes,
         grants=assembly.read(GRANT, gateway.grant) or (),
     )
 
 
-def _gateway_class(body: Raw) -> tuple[str, str]:
-    return identity(body, namespaced=False)[1], word(body, "spec", "controllerName")
+def _gateway_class(body: Raw) -> tuple[str, str, Installation]:
+    namespaces = (
+        word(body, "metadata", "annotations", "meta.helm.sh/release-namespace"),
+        word(body, "spec", "parametersRef", "namespace"),
+    )
+    written = part(body, "metadata", "labels")
+    labels = tuple((key, word(written, key)) for key in PROXY_LABELS if key in written)
+    installation = Installation(tuple(filter(None, namespaces)), labels)
+    return identity(body, namespaced=False)[1], word(body, "spec", "controllerName"), installation
 
 
 def _parents(

@@ -528,7 +528,11 @@ PROJECTIONS: Mapping[str, Projection] = {
     kinds.GATEWAY: _GATEWAY,
     kinds.LISTENER_SET: _GATEWAY,
     kinds.GRANT: _object({"spec": _map({"from": _list(_PARENT), "to": _list(_PARENT)})}),
-    kinds.GATEWAY_CLASS: _object({"spec": _fields("controllerName")}),
+    kinds.GATEWAY_CLASS: _object(
+        {"spec": _map({"controllerName": _scalar, "parametersRef": _fields("namespace")})},
+        labels=_texts(parse.PROXY_LABELS),
+        annotations=_texts(["meta.helm.sh/release-namespace"]),
+    ),
     kinds.POLICY: _SECURITY_POLICY,
     kinds.CLIENT_POLICY: _CLIENT_POLICY,
     kinds.EXTENSION_POLICY: _envoy_policy({}, harmless=("mergeType",)),

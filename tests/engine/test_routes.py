@@ -8,7 +8,7 @@ import pytest
 
 from dev.controlplane.api import APPLY
 from dev.controlplane.crds import GATEWAY_API
-from dev.gateway_api.objects import Object, gateway, route, rule
+from dev.gateway_api.objects import Object, gateway, listener, route, rule
 from tests.engine.stage import MERGE, SECONDS, Stage
 from tests.engine.watcher import watching
 from tests.support.facts import mentions
@@ -62,7 +62,7 @@ def up(stage: Stage) -> str:
 
 @pytest.mark.parametrize("first", ["apply", "delete"])
 def test_hosts_move_to_routes_and_back_as_the_same_objects(stage: Stage, first: str) -> None:
-    with_gateway(stage, status="ignore")
+    with_gateway(stage)
     # With a reference, Kubernetes itself would delete the object together with its only owner.
     stage.settings(ownerReferences=first == "apply", events=False)
     create(stage, "Ingress", WORDS)
@@ -84,7 +84,7 @@ def test_hosts_move_to_routes_and_back_as_the_same_objects(stage: Stage, first: 
 
 
 def test_a_watcher_exposes_a_route_once_it_is_accepted(stage: Stage) -> None:
-    with_gateway(stage)
+    with_gateway(stage, status="require")
     create(stage, "HTTPRoute", ["web"])
     accepted = {
         "type": "Accepted",
@@ -114,7 +114,8 @@ def test_a_watcher_exposes_a_route_once_it_is_accepted(stage: Stage) -> None:
 
 
 def test_a_gateway_does_not_take_its_hosts_with_it(stage: Stage) -> None:
-    with_gateway(stage, status="ignore", target="gateway", service="app:other")
+    with_gateway(stage, target="gateway", service="app:other")
+    apply(stage, gateway(listener(port=81), key=f"{stage.name}/public"))
     create(stage, "HTTPRoute", ["web"])
     up(stage)
     before = stage.identities()

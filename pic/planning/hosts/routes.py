@@ -352,10 +352,13 @@ class Routes:
     broken: list[tuple[Ingress, Problem]] = field(default_factory=list)
     _taken: dict[tuple[str | None, str | None], Ingress] = field(default_factory=dict)
     _expressions: dict[str, int] = field(default_factory=dict)
+    _first_claims: dict[tuple[str, str], Claim] = field(default_factory=dict)
     _defaulted: bool = False
 
     def add(self, claim: Claim) -> None:
         """Add every path of a claim, except those that an earlier path equals."""
+        if claim.ingress.route:
+            self._first_claims.setdefault(claim.ingress.key, claim)
         for path in claim.paths:
             self._add_path(path, claim)
         if not claim.paths and claim.ingress.default_backend is None:
@@ -415,6 +418,9 @@ class Routes:
     def _report_repeated(
         self, path: IngressPath, match: PathMatch, claim: Claim, first: Ingress
     ) -> None:
+        # A route claims its host once for each of its Gateways, and one of them is enough.
+        if self._first_claims.get(claim.ingress.key, claim) is not claim:
+            return
         written, reason = paths.shown(path), Reason.DUPLICATE_PATH
         message = (
             f"{written}, {path.kind}, appears more than once for this host. The first occurrence"

@@ -5,7 +5,7 @@ from fnmatch import fnmatchcase
 
 from pic.model.ingress import Ingress
 from pic.model.names import GATEWAY, HTTP_ROUTE, INGRESS, SERVICE, is_port_list
-from pic.model.notices import Ending, Ignored, Notice, Reason, Source, Stop
+from pic.model.notices import Ending, Ignored, Notice, Reason, Ref, Source, Stop
 from pic.model.plan import PIHOLE, Snapshot
 from pic.model.unused import Unused
 from pic.planning.sources import annotations, selection
@@ -67,6 +67,12 @@ def notices(
             yield Notice(Reason.OBJECT_IGNORED, source.about, message)
     yield from _misspelt_opt_ins(snapshot.ingresses, trail)
     yield from _without_target(sources, settings)
+    if settings.gateways and not settings.reads(HTTP_ROUTE):
+        message = (
+            "this stack ignores the routes of the Gateways in pic:gateways. To expose all those"
+            " routes, add httproute to pic:sources. Otherwise remove pic:gateways"
+        )
+        yield Notice(Reason.OBJECT_IGNORED, Ref("Setting", "", "gateways"), message, urgent=True)
 
 
 def way_to_expose(source: Ingress, settings: Settings, *, is_misspelt: bool = False) -> str:

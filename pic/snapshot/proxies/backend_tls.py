@@ -1,35 +1,52 @@
-"""Finds the BackendTLSPolicies of Services. No I/O."""
+"""Finds the BackendTLSPolicies that the backends of routes have. No I/O."""
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from pic.core.json_values import MalformedError, Raw
-from pic.model.ingress import Service
+from pic.model.ingress import Ingress, Service, ServiceBackend
 from pic.settings.kinds import SERVICE, TLS_POLICY
 from pic.snapshot.assemble import Assembly
 from pic.snapshot.proxies.policies import namespace_of, targets, title_of
 
 
-def marked(services: Sequence[Service], assembly: Assembly) -> tuple[Service, ...]:
-    """Return the Services with their policies. One with illegible targets has its namespace."""
-    policies: dict[tuple[str, str | None], list[tuple[str, str]]] = defaultdict(list)
+class TlsPolicies:
+    """The policies of a snapshot. One with illegible targets counts for its whole namespace."""
 
-    def add(body: Raw) -> None:
+    def __init__(self, services: Iterable[Service], assembly: Assembly) -> None:
+        self._ports = {(it.namespace, it.name): it.ports for it in services}
+        self._policies: dict[tuple[str, str | None], list[tuple[str, str]]] = defaultdict(list)
+        assembly.read(TLS_POLICY, self._add)
+
+    def marked(self, source: Ingress) -> Ingress:
+        """Return a route with the policies of its backends."""
+        route = source.route
+        if route is None or not self._policies:
+            return source
+        found = set[str]()
+        for path in (it for rule in route.rules for it in rule.paths):
+            for backend in (path.backend, *path.others):
+                if isinstance(backend, ServiceBackend):
+                    found.update(self._of(backend))
+        return replace(source, route=route._replace(tls_policies=tuple(sorted(found))))
+
+    def _add(self, body: Raw) -> None:
         title = title_of(TLS_POLICY, body)
         try:
             named = targets(TLS_POLICY, body)
         except MalformedError:
-            policies[namespace_of(body), None].append((title, ""))
+            self._policies[namespace_of(body), None].append((title, ""))
             raise
         for target in named:
             if target.kind == SERVICE:
-                policies[target.namespace, target.name].append((title, target.section))
+                self._policies[target.namespace, target.name].append((title, target.section))
 
-    def with_policies(service: Service) -> Service:
-        keys = (service.namespace, service.name), (service.namespace, None)
-        found = sorted(it for key in keys for it in policies.get(key, ()))
-        return replace(service, tls_policies=tuple(found)) if found else service
-
-    assembly.read(TLS_POLICY, add)
-    return tuple(map(with_policies, services))
+    def _of(self, backend: ServiceBackend) -> Iterator[str]:
+        ports = self._ports.get((backend.namespace, backend.service), ())
+        named = [it.name for it in ports if it.port == backend.port]
+        for service in (backend.service, None):
+            for title, section in self._policies.get((backend.namespace, service), ()):
+                # Files may lack the Service, which alone knows the names of its ports.
+                if not section or not named or section in named:
+                    yield title

@@ -134,6 +134,7 @@ class RouteClaims:
             partial=bool(snapshot.files and snapshot.files.partial),
         )
         self._through = Through(snapshot)
+        self._unread = direct.unread_policies(snapshot)
         heads = (gateway.head for gateway in snapshot.gateways)
         self._defaults = {
             it.key: (
@@ -197,7 +198,20 @@ class RouteClaims:
                 for host, attached in by_host.items():
                     yield from self._claim(self._led(selected, host, [it.door for it in attached]))
             else:
-                yield from self._claim(selected)
+                yield from map(self._awaiting_policies, self._claim(selected))
+
+    def _awaiting_policies(self, claim: Claim) -> Claim:
+        """Block the claim on a new public host that an unread policy may protect."""
+        settings = self._settings
+        if self._unread is None or settings.foreign_protection is not ForeignProtection.HOLD:
+            return claim
+        if settings.default_login or reading.is_decided(claim.options, claim.ingress.annotations):
+            return claim
+        if claim.blocked or self._inventory.ours_for(claim.host):
+            return claim
+        problem = replace(self._unread, host=claim.host)
+        self._notices.add(claim.ingress, problem)
+        return replace(claim, blocked=problem)
 
     def _covering(self, route: _Route, shared: Mapping[str, Owner]) -> Iterator[Claim]:
         """Protect the hosts of other routes, at which a Gateway serves a wildcard route too."""

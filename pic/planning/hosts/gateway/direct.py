@@ -4,17 +4,26 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pic.model.access import NO_ACCESS
-from pic.model.ingress import HttpRoute, PathType, ServiceBackend, is_granted
+from pic.model.ingress import UNLISTED, HttpRoute, PathType, ServiceBackend, is_granted
 from pic.model.notices import Reason
 from pic.model.operators import Schema
 from pic.model.plan import Snapshot
 from pic.planning.hosts.gateway import header_variables
-from pic.planning.sources.annotations import IngressOptions
+from pic.planning.sources.annotations import PREFIX, IngressOptions
 from pic.planning.trail import Problem
+from pic.settings import kinds
 from pic.settings.fields import GatewayEntry
 
 _WAY_OUT = "set target: gateway in pic:gateways"
 _MOST_FIELDS = 3
+_POLICIES = {
+    kinds.POLICY,
+    kinds.CLIENT_POLICY,
+    kinds.EXTENSION_POLICY,
+    kinds.PATCH_POLICY,
+    kinds.ISTIO_POLICY,
+    kinds.TLS_POLICY,
+}
 
 
 def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
@@ -34,6 +43,10 @@ def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | N
             f" {_listed(places)}"
         )
         return unsupported(what, "upgrade Pangolin to 1.24 or later")
+    return _of_backends(route, namespace, snapshot)
+
+
+def _of_backends(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
     for where, backend in backends(route):
         if not is_granted(backend, namespace, snapshot.grants):
             message = (
@@ -41,7 +54,26 @@ def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | N
                 f" HTTPRoutes of namespace {namespace} use Service {backend.service}"
             )
             return Problem(Reason.REF_NOT_PERMITTED, message)
+    if route.tls_policies:
+        message = (
+            "pic cannot make Pangolin verify the certificate of a backend, as required by"
+            f" {_listed(route.tls_policies)}. To fix this, {_WAY_OUT}"
+        )
+        return Problem(Reason.ROUTE_UNSUPPORTED, message)
     return None
+
+
+def unread_policies(snapshot: Snapshot) -> Problem | None:
+    """Return why pic cannot tell what a Gateway does for a route; None if it can."""
+    unread = {it.kind for it in snapshot.all_unreadable if it.name == UNLISTED} & _POLICIES
+    if not unread:
+        return None
+    plurals = ", ".join(sorted(kinds.BY_NAME[it].plural for it in unread))
+    message = (
+        f"pic has not read the {plurals} that may protect the route, so the host is not exposed."
+        f" Let pic list them, or set {PREFIX}sso to true or to false"
+    )
+    return Problem(Reason.FOREIGN_PROTECTION, message)
 
 
 def unsupported(what: str, remedy: str = "change the route") -> Problem:

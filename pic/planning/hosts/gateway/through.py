@@ -3,17 +3,39 @@
 The Gateway then follows the rules itself, so none of them is refused.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
-from pic.model.ingress import Gateway, Service, ServiceBackend
+from pic.model.ingress import Gateway, Listener, ServiceBackend, ServicePort
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
 from pic.planning.hosts import through
 from pic.planning.hosts.gateway.attachment import Door
+from pic.planning.hosts.gateway.services import GatewayServices
 from pic.planning.sources.selection import Selected
 from pic.planning.trail import Problem
 from pic.settings.fields import GatewayEntry
+
+_HTTPS = frozenset({443, 8443, "https", "websecure"})
+_HTTP = frozenset({80, "http", "web"})
+
+
+class _Way(NamedTuple):
+    """The port of a Service through which a host reaches its Gateway.
+
+    Attributes:
+        listener: What the port leads to; None if pic cannot tell.
+        is_astray: Whether it seems to lead to none of the listeners that have the route.
+    """
+
+    backend: ServiceBackend
+    port: ServicePort
+    listener: Listener | None
+    is_astray: bool = False
+
+    def __str__(self) -> str:
+        return f"{self.backend.namespace}/{self.backend.service}:{self.backend.port}"
 
 
 class Through:
@@ -21,66 +43,70 @@ class Through:
 
     def __init__(self, snapshot: Snapshot) -> None:
         self._schema = snapshot.schema
-        self._services = {
-            it.head.key: _services(it, snapshot.services or ()) for it in snapshot.gateways
-        }
+        self._services = GatewayServices(snapshot)
+        self._ports = {(it.namespace, it.name): it.ports for it in snapshot.services or ()}
 
     def services(self, gateway: Gateway, entry: GatewayEntry | None) -> tuple[ServiceBackend, ...]:
         """Return the Services that may be those of a Gateway; only a named one has a port."""
         if entry and entry.service:
             return (_named(entry, gateway),)
-        found = self._services.get(gateway.head.key, ())
+        found = self._services.of(gateway)
         return tuple(ServiceBackend(it.name, None, it.namespace) for it in found)
 
     def lead(self, selected: Selected, host: str, doors: Sequence[Door]) -> Selected:
         """Return a route with one rule, which leads a host to one of the listeners that take it."""
         door = min(doors, key=self._rank)
-        head, backend = door.gateway.head, self._backend(door)
+        ways = [self._named_way(door, doors)] if door.entry.service else self._found_ways(door)
+        way = ways[0] if len(ways) == 1 else None
+        head, scheme = door.gateway.head, _scheme(way, door) if way else ""
         proxy = through.Proxy(
             head.about.title,
             "Gateway",
-            backend,
-            self._scheme(door, doors),
+            way.backend if way else None,
+            scheme or "https",
             [it.port for it in door.gateway.listeners],
             to_backends="use target: routes",
             to_http="attach the route to a listener for HTTP",
         )
         led = through.led(selected, host, proxy, self._schema)
-        options = led.options
-        if why := _other_listener(door, doors):
-            astray = Problem(Reason.TARGET_CANNOT, why, host)
-            options = replace(options, problems=(*options.problems, astray))
-        return replace(
-            led,
-            ingress=replace(led.ingress, gateway=head.owner),
-            options=options,
-            blocked=led.blocked if backend else {host: _unknown_service(door)},
-        )
+        led = replace(led, ingress=replace(led.ingress, gateway=head.owner))
+        if way is None:
+            return replace(led, blocked={host: _unknown_service(door, ways)})
+        if not scheme:
+            return replace(led, blocked={host: _unknown_scheme(door, way)})
+        if why := _mismatch(door, way, scheme):
+            problems = (*led.options.problems, Problem(Reason.TARGET_CANNOT, why, host))
+            return replace(led, options=replace(led.options, problems=problems))
+        return led
 
     def _rank(self, door: Door) -> tuple[bool, bool, int]:
         # A listener for HTTP often only redirects, so HTTPS comes first where it is possible.
         wanted = door.entry.scheme or ("https" if self._schema.access else "http")
         return door.listener.protocol.lower() != wanted, bool(door.trouble), door.listener.port or 0
 
-    def _scheme(self, best: Door, doors: Sequence[Door]) -> str:
-        if best.entry.scheme:
-            return best.entry.scheme.value
-        port = best.entry.service.partition(":")[2]
-        listeners = (*(door.listener for door in doors), *best.gateway.listeners)
-        named = (it for it in listeners if port in (it.name, str(it.port)))
-        protocol = next((it.protocol for it in named), "HTTP") if port else best.listener.protocol
-        return "https" if protocol == "HTTPS" else "http"
+    def _found_ways(self, door: Door) -> list[_Way]:
+        """Return one way for each Service of the Gateway that leads to a listener."""
+        ways = []
+        for service in self._services.of(door.gateway):
+            if ports := [it for it in service.ports if self._reaches(it, [door])]:
+                port = min(ports, key=lambda it: (it.port != door.listener.port, it.port))
+                backend = ServiceBackend(service.name, port.port, service.namespace)
+                ways.append(_Way(backend, port, door.listener))
+        return ways
 
-    def _backend(self, door: Door) -> ServiceBackend | None:
-        head, number = door.gateway.head, door.listener.port
-        if door.entry.service:
-            return _named(door.entry, door.gateway)
-        serving = [
-            ServiceBackend(service.name, number, service.namespace)
-            for service in self._services.get(head.key, ())
-            if any(it.port == number for it in service.ports)
-        ]
-        return serving[0] if len(serving) == 1 else None
+    def _named_way(self, door: Door, doors: Sequence[Door]) -> _Way:
+        backend = _named(door.entry, door.gateway)
+        ports = self._ports.get((backend.namespace, backend.service), ())
+        named = (it for it in ports if backend.port in (it.port, it.name) and it.protocol == "TCP")
+        port = next(named, _unread_port(backend))
+        listener = self._services.listener_at(port, door.gateway, [it.listener for it in doors])
+        is_known = listener is not None or any(self._reaches(it, doors) for it in ports)
+        return _Way(backend, port, listener, is_known and not self._reaches(port, doors))
+
+    def _reaches(self, port: ServicePort, doors: Sequence[Door]) -> bool:
+        attached = [it.listener for it in doors]
+        listener = self._services.listener_at(port, doors[0].gateway, attached)
+        return listener is not None and any(it.port == listener.port for it in attached)
 
 
 def _named(entry: GatewayEntry, gateway: Gateway) -> ServiceBackend:
@@ -91,37 +117,67 @@ def _named(entry: GatewayEntry, gateway: Gateway) -> ServiceBackend:
     )
 
 
-def _unknown_service(door: Door) -> Problem:
+def _unread_port(backend: ServiceBackend) -> ServicePort:
+    """Return what the settings alone say about a port."""
+    if isinstance(backend.port, int):
+        return ServicePort("", backend.port)
+    return ServicePort(backend.port or "", 0)
+
+
+def _scheme(way: _Way, door: Door) -> str:
+    """Return what a port speaks; empty if nothing says so."""
+    if door.entry.scheme:
+        return door.entry.scheme.value
+    port = way.port
+    if way.listener and way.listener.protocol in ("HTTPS", "TLS"):
+        return "https"
+    if way.listener and way.listener.protocol == "HTTP":
+        # Traefik's chart turns TLS on for this entry point, whatever the listener says.
+        return "" if port.target == "websecure" else "http"
+    words = {port.port, port.name, port.app_protocol.lower()}
+    if words & _HTTPS:
+        return "https"
+    protocols = {it.protocol for it in (door.listener, *door.gateway.listeners)}
+    if words & _HTTP or (protocols == {"HTTP"} and not way.is_astray):
+        return "http"
+    return ""
+
+
+def _unknown_service(door: Door, ways: Sequence[_Way]) -> Problem:
+    choice = f"one of {', '.join(sorted(map(str, ways)))}" if ways else "NAMESPACE/NAME:PORT"
     message = (
-        f"pic cannot tell which Service has port {door.listener.port} of"
-        f" {door.gateway.head.about.title}. Set service in pic:gateways"
+        f"pic cannot tell which Service leads to port {door.listener.port} of"
+        f" {door.gateway.head.about.title}. Set service in pic:gateways to {choice}"
     )
     return Problem(Reason.BACKEND_NOT_FOUND, message)
 
 
-def _other_listener(best: Door, doors: Sequence[Door]) -> str:
-    """Say so if the port in the settings is that of a listener which lacks the route."""
-    port = best.entry.service.partition(":")[2]
-    named = [it for it in best.gateway.listeners if port and port in (it.name, str(it.port))]
-    if not named or any(door.listener.port == it.port for door in doors for it in named):
-        return ""
-    return (
-        f"service {best.entry.service} in pic:gateways leads to listener {named[0].name} of"
-        f" {best.gateway.head.about.title}, to which the route is not attached, so visitors may"
-        " get 404 or endless redirects. Attach the route to that listener, or name the port of"
-        f" {best.listener.name}"
+def _unknown_scheme(door: Door, way: _Way) -> Problem:
+    message = (
+        f"pic cannot tell whether {door.gateway.head.about.title} speaks HTTP or HTTPS at Service"
+        f" {way}. Set scheme in pic:gateways"
     )
+    return Problem(Reason.BACKEND_INVALID, message)
 
 
-def _services(gateway: Gateway, services: Iterable[Service]) -> list[Service]:
-    """Return the Services that have the label of a Gateway, else those with its addresses."""
-    head, addresses = gateway.head, frozenset(gateway.addresses)
-    labelled, addressed = list[Service](), list[Service]()
-    for service in services:
-        # Anyone can write the label in a namespace of their own.
-        if (service.namespace, service.gateway) == (head.namespace, head.name):
-            labelled.append(service)
-        local = f"{service.name}.{service.namespace}.svc."
-        if any(it in service.addresses or it.startswith(local) for it in addresses):
-            addressed.append(service)
-    return labelled or addressed
+def _mismatch(door: Door, way: _Way, scheme: str) -> str:
+    """Say so if the port or the scheme in the settings does not fit the route's listeners."""
+    title, listener = door.gateway.head.about.title, way.listener
+    if way.is_astray and listener:
+        return (
+            f"service {door.entry.service} in pic:gateways leads to listener {listener.name} of"
+            f" {title}, to which the route is not attached, so visitors may get 404 or endless"
+            " redirects. Attach the route to that listener, or name the port of"
+            f" {door.listener.name}"
+        )
+    if way.is_astray:
+        return (
+            f"service {door.entry.service} in pic:gateways matches no listener of {title}, so"
+            f" visitors may get 404. Name the port of listener {door.listener.name}"
+        )
+    if listener and listener.protocol == "HTTPS" and scheme == "http":
+        return (
+            f"scheme in pic:gateways is http, but listener {listener.name} of {title} speaks"
+            " HTTPS. Remove scheme, or attach the route to a listener for HTTP"
+        )
+    return ""

@@ -79,5 +79,5 @@ def test_routes_in_files_count_only_if_they_are_a_source(capsys: Capture) -> Non
     twins = file("routes.yaml", route(), route(rule("/a")))
 
     assert main(["plan", "--offline", "--manifests", twins], {}) == 0
-    flags = ("--config sources=ingress,httproute", "--config 'gateways=*/*'")
+    flags = ("--config sources=ingress,httproute", "--config gateways=NAMESPACE/NAME")
     assert says(capsys.readouterr().err, 2, *flags)

@@ -1,22 +1,39 @@
-"""Tests which Services have a BackendTLSPolicy."""
+"""Tests that a route is not led past the BackendTLSPolicy of its backend."""
 
 import pytest
 
-from dev.gateway_api.objects import named
-from tests.support.proxy_objects import custom, parsed
+from dev.gateway_api.objects import gateway, named, route
+from tests.support.routes import EXPOSED, HELD, THROUGH, World
+from tests.support.wording import says
+
+WEB = {"group": "", "kind": "Service", "name": "web"}
+SERVICE = named("Service", "apps/web", {"ports": [{"name": "main", "port": 80}]})
+
+
+def policy(targets, key="apps/verified"):
+    return named("BackendTLSPolicy", key, {"targetRefs": targets})
 
 
 @pytest.mark.parametrize(
-    ("targets", "sections"),
+    ("objects", "hosts"),
     [
-        ([{"kind": "Service", "name": "web", "sectionName": "https"}], [["https"], [], []]),
-        ([{"kind": "Backend", "name": "web"}], [[], [], []]),
-        ("illegible", [[""], [""], []]),
+        ([SERVICE, policy([WEB])], {}),
+        ([SERVICE, policy([{**WEB, "sectionName": "main"}])], {}),
+        ([SERVICE, policy([{**WEB, "sectionName": "other"}])], EXPOSED),
+        ([policy([{**WEB, "sectionName": "other"}])], {}),
+        ([policy([{**WEB, "kind": "Backend"}])], EXPOSED),
+        ([policy([{**WEB, "name": "other"}])], EXPOSED),
+        ([policy("illegible")], {}),
+        ([policy("illegible", "other/verified")], EXPOSED),
     ],
 )
-def test_a_policy_marks_the_services_that_it_may_name(targets, sections):
-    services = (named("Service", key, {}) for key in ("apps/web", "apps/b", "other/web"))
+def test_a_policy_refuses_the_routes_whose_backend_it_may_name(objects, hosts):
+    assert World().see(gateway(), route(), *objects) == hosts
 
-    snapshot = parsed(*services, custom("BackendTLSPolicy", targetRefs=targets))
 
-    assert [[port for _, port in it.tls_policies] for it in snapshot.services] == sections
+def test_a_live_host_is_kept_and_told_the_way_out():
+    world, objects = World().deploy(gateway(), route()), (gateway(), route(), policy([WEB]))
+
+    assert world.see(*objects) == HELD
+    assert says(world.notices[0], "BackendTLSPolicy apps/verified", "target: gateway")
+    assert World(gateways=[THROUGH]).see(*objects) == EXPOSED

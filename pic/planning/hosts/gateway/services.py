@@ -1,0 +1,128 @@
+"""Finds the Service of a Gateway, and the listener behind each of its ports.
+
+The Gateway API names neither, so this follows what the controllers and their charts create.
+"""
+
+from collections import defaultdict
+from collections.abc import Sequence
+
+from pic.model.ingress import Gateway, Listener, Service, ServicePort
+from pic.model.plan import Snapshot
+
+_NAME, _INSTANCE = "app.kubernetes.io/name", "app.kubernetes.io/instance"
+_ENVOY_NAME = "gateway.envoyproxy.io/owning-gateway-name"
+_ENVOY_NAMESPACE = "gateway.envoyproxy.io/owning-gateway-namespace"
+_ENVOY_CLASS = "gateway.envoyproxy.io/owning-gatewayclass"
+_CILIUM_NAME = "io.cilium.gateway/owning-gateway"
+_TRAEFIK = "traefik"
+# The Service of Traefik's chart names the ports of the pods, while listeners have their numbers.
+_TRAEFIK_PORTS: dict[object, int] = {"web": 8000, "websecure": 8443}
+
+
+class GatewayServices:
+    """Looks up the Services of the Gateways of a snapshot."""
+
+    def __init__(self, snapshot: Snapshot) -> None:
+        self._services, self._controllers = snapshot.services or (), snapshot.gateway_classes
+        self._found: dict[tuple[str, str], Sequence[Service]] = {}
+        self._class_ports: dict[str, set[int | None]] = defaultdict(set)
+        for gateway in snapshot.gateways:
+            self._class_ports[gateway.head.class_name].update(it.port for it in gateway.listeners)
+
+    def of(self, gateway: Gateway) -> Sequence[Service]:
+        """Return the Services of a Gateway; empty if pic cannot tell."""
+        if gateway.head.key not in self._found:
+            self._found[gateway.head.key] = self._find(gateway)
+        return self._found[gateway.head.key]
+
+    def listener_at(
+        self, port: ServicePort, gateway: Gateway, attached: Sequence[Listener] = ()
+    ) -> Listener | None:
+        """Return a listener that a port of a Service leads to; None if pic cannot tell.
+
+        Args:
+            port: The port.
+            gateway: The Gateway of the Service.
+            attached: The listeners to prefer, which may be those of a ListenerSet.
+        """
+        if port.protocol != "TCP":
+            return None
+        listeners = [it for it in (*attached, *gateway.listeners) if it.protocol != "UDP"]
+        candidates = (port.target, port.port, _TRAEFIK_PORTS.get(port.target))
+        numbers = [it for it in candidates if isinstance(it, int)]
+        for number in numbers:
+            for listener in listeners:
+                if listener.port == number:
+                    return listener
+        # Gateways that share a proxy may use one name for listeners on different ports.
+        if not self._class_ports[gateway.head.class_name].isdisjoint(numbers):
+            return None
+        return next((it for it in listeners if it.name in (port.name, port.target)), None)
+
+    def _find(self, gateway: Gateway) -> Sequence[Service]:
+        head, trusted = gateway.head, self._trusted_namespaces(gateway)
+        services = [it for it in self._services if not _is_of_another(it, gateway)]
+        if own := [it for it in services if (it.namespace, it.gateway) == _place(gateway)]:
+            return own
+        addressed = [it for it in services if _has_address(it, gateway)]
+        # Anyone can write a label in a namespace of their own.
+        nearby = [it for it in services if it.namespace in (head.namespace, *trusted)]
+        labelled = [it for it in nearby if self._is_labelled(it, gateway)]
+        for found in (
+            [it for it in labelled if it in addressed],
+            [it for it in nearby if it in addressed],
+            labelled,
+        ):
+            if serving := [it for it in found if self._has_listener(it, gateway)]:
+                return serving
+        if labelled:
+            return labelled
+        if len(addressed) == 1:
+            return addressed
+        # Load balancers share addresses among the Services of all namespaces, as that of k3s does.
+        marked = [it for it in addressed if self._is_labelled(it, gateway)]
+        return marked if len({it.namespace for it in marked}) == 1 else ()
+
+    def _has_listener(self, service: Service, gateway: Gateway) -> bool:
+        return any(self.listener_at(port, gateway) for port in service.ports)
+
+    def _is_traefik(self, gateway: Gateway) -> bool:
+        name = gateway.head.class_name
+        return _TRAEFIK in (self._controllers.get(name) or name)
+
+    def _trusted_namespaces(self, gateway: Gateway) -> tuple[str, ...]:
+        """Return where the controller runs, by its GatewayClass or its installation guide."""
+        if self._is_traefik(gateway):
+            return gateway.installation.namespaces or (_TRAEFIK, "kube-system")
+        return (*gateway.installation.namespaces, "envoy-gateway-system")
+
+    def _is_labelled(self, service: Service, gateway: Gateway) -> bool:
+        head, labels = gateway.head, service.labels
+        if _ENVOY_NAME in labels:
+            return not _is_of_another(service, gateway)
+        if _ENVOY_CLASS in labels:  # with mergeGateways
+            return labels[_ENVOY_CLASS] == head.class_name
+        if _CILIUM_NAME in labels:
+            return (service.namespace, labels[_CILIUM_NAME]) == _place(gateway)
+        if not self._is_traefik(gateway):
+            return False
+        # The chart gives the same labels to its Service, its GatewayClass and its own Gateway.
+        for chart in (dict(gateway.installation.labels), head.labels):
+            if _TRAEFIK in chart.get(_NAME, "") and _INSTANCE in chart:
+                return all(labels.get(key) == chart[key] for key in (_NAME, _INSTANCE))
+        return labels.get(_NAME) == _TRAEFIK
+
+
+def _place(gateway: Gateway) -> tuple[str, str]:
+    return gateway.head.namespace, gateway.head.name
+
+
+def _is_of_another(service: Service, gateway: Gateway) -> bool:
+    # Envoy Gateway copies labels from any tenant's Gateway to a Service in its own namespace.
+    owner = service.labels.get(_ENVOY_NAMESPACE), service.labels.get(_ENVOY_NAME)
+    return _ENVOY_NAME in service.labels and owner != _place(gateway)
+
+
+def _has_address(service: Service, gateway: Gateway) -> bool:
+    local = f"{service.name}.{service.namespace}.svc."
+    return any(it in service.addresses or it.startswith(local) for it in gateway.addresses)

@@ -1,0 +1,81 @@
+"""Tests what `pic:foreignProtection: hold` keeps out of new and of live hosts."""
+
+import pytest
+
+from dev.gateway_api.objects import HOST, gateway, named, route, rule
+from pic.model.ingress import UNLISTED
+from pic.settings.parse import ForeignProtection
+from tests.support import api, publishing
+from tests.support.installed_gateways import secure
+from tests.support.routes import EXPOSED, HELD, World, annotated
+from tests.support.wording import says
+
+ADMIN = route(rule("/admin"), key="apps/admin")
+TARGETS = [{"kind": "HTTPRoute", "name": "admin"}]
+POLICY = named("SecurityPolicy", "apps/guard", {"targetRefs": TARGETS, "oidc": {"clientID": "a"}})
+
+
+def test_a_protected_route_does_not_join_but_closings_arrive():
+    world = World(foreignProtection="hold").deploy(gateway(), route())
+    before, others = world.backends, (gateway(), ADMIN, POLICY)
+
+    assert world.deploy(route(), *others).see(route(), *others) == HELD
+    assert world.backends == before
+    assert says(world.notices, "SecurityPolicy apps/guard", "sso")
+    assert world.see(annotated(route(), sso="true"), *others) == {HOST: "login"}
+    assert world.see(annotated(route(), block_access="true"), *others) == {HOST: "blocked"}
+    assert world.see(gateway(), route(), annotated(ADMIN, sso="false"), POLICY) == EXPOSED
+
+
+def test_a_served_route_stays_and_lets_others_change_but_does_not_grow():
+    world = World().deploy(gateway(), route(), ADMIN, POLICY)
+    world.values["foreignProtection"] = "hold"
+    grown = route(rule("/admin"), rule("/more"), key="apps/admin")
+
+    assert world.see(gateway(), route(rule("/new")), ADMIN, POLICY) == EXPOSED
+    assert world.see(gateway(), route(), grown, POLICY) == HELD
+
+
+def at(path, **annotations):
+    body = api.ingress(path.strip("/") or "web", publishing.HOST)
+    body["spec"]["rules"][0]["http"]["paths"][0]["path"] = path
+    body["metadata"]["annotations"] = annotations
+    return body
+
+
+def test_an_ingress_does_not_join_a_host_in_pangolin_itself(tmp_path):
+    admin = at("/admin", **{"nginx.ingress.kubernetes.io/auth-url": "https://sso.example.com"})
+    hold = {"foreign_protection": ForeignProtection.HOLD}
+    with publishing.publishing(tmp_path) as stack:
+
+        def deployed(*ingresses, **settings):
+            stack.ingresses(*ingresses)
+            (resource,) = stack.deploy(**settings).plan.resources
+            return len(resource.spec.targets), resource.held
+
+        assert deployed(at("/"), **hold) == (1, False)
+        assert [deployed(at("/"), admin, **hold) for _ in range(2)] == [(1, True)] * 2
+        assert deployed(at("/"), admin) == (2, False)
+        assert deployed(at("/"), admin, **hold) == (2, False)
+        assert deployed(at("/"), admin, at("/new"), **hold) == (3, False)
+
+
+def test_client_certificates_are_not_dropped_silently():
+    validation = {"caCertificateRefs": [{"group": "", "kind": "ConfigMap", "name": "ca"}]}
+    mutual = gateway(secure(), tls={"frontend": {"default": {"validation": validation}}})
+    world = World()
+
+    assert world.see(mutual, route()) == EXPOSED
+    assert says(world.notices, "ForeignProtection", "edge/public")
+    assert World(foreignProtection="hold").see(mutual, route()) == {}
+
+
+@pytest.mark.parametrize("kind", ["SecurityPolicy", "BackendTLSPolicy"])
+def test_only_new_public_hosts_wait_for_unread_policies(kind):
+    objects = gateway(), {"kind": kind, "metadata": {"name": UNLISTED}}
+    world = World(foreignProtection="hold")
+
+    assert world.see(*objects, route()) == {}
+    assert says(world.notices, "ForeignProtection", "PoliciesUnread")
+    assert world.see(*objects, annotated(route(), sso="true")) == {HOST: "login"}
+    assert world.deploy(gateway(), route()).see(*objects, route()) == EXPOSED
