@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterable, Mapping
 from pic.core.json_values import Raw, text
 from pic.model import access, names
 from pic.model import plan as model
+from pic.model.proxies import coarse_ranges
 from pic.planning.dns import requests
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations, selection
@@ -310,13 +311,20 @@ def _envoy_policy(fields: Mapping[str, Projection], harmless: Iterable[str]) -> 
     return _object({"spec": _with_others({**_TARGETS, **fields, **dropped}, hashed)})
 
 
+def _ranges(value: object) -> object:
+    """Keep no address of a list. One that cannot be read keeps that it has entries."""
+    if not isinstance(value, list):
+        return _emptied(value)
+    return list(coarse_ranges(map(text, value))) or _scalar(value)
+
+
 def _jwt(value: object) -> object:
     return _fields("optional", "failOpen")(value) if isinstance(value, dict) else bool(value)
 
 
 # The harmless fields follow https://gateway.envoyproxy.io/docs/api/extension_types/.
 _PRINCIPAL = _with_others(
-    {"clientCIDRs": _list(_scalar), "headers": _list(_fields("name")), "jwt": bool}, hashed
+    {"clientCIDRs": _ranges, "headers": _list(_fields("name")), "jwt": bool}, hashed
 )
 _AUTHORIZATION_RULE = _with_others(
     {"name": bool, "operation": bool, "action": _scalar, "principal": _PRINCIPAL}, hashed
@@ -354,14 +362,14 @@ _CLIENT_POLICY = _envoy_policy(
 def _istio_condition(value: object) -> object:
     """Keep only addresses. The values of another key, such as a header, may be secret."""
     if part(value).get("key") in ("source.ip", "remote.ip"):
-        return _map({"key": _scalar, "values": _list(_scalar), "notValues": _list(_scalar)})(value)
+        return _map({"key": _scalar, "values": _ranges, "notValues": _ranges})(value)
     return _fields("key")(value)
 
 
 _BLOCKS = ("ipBlocks", "notIpBlocks", "remoteIpBlocks", "notRemoteIpBlocks")
 _ISTIO_RULE = _with_others(
     {
-        "from": _list(_map({"source": _with_others(dict.fromkeys(_BLOCKS, _list(_scalar)))})),
+        "from": _list(_map({"source": _with_others(dict.fromkeys(_BLOCKS, _ranges))})),
         "to": _list(_map({"operation": _keys(hashed)})),
         "when": _list(_istio_condition),
     }
@@ -382,7 +390,7 @@ def _of_traefik(spec: Projection, **metadata: Projection) -> Projection:
 _NAMES = _list(_fields("namespace", "name"))
 _TRAEFIK_BACKEND = _map({**_REFERENCE, "middlewares": _NAMES})
 _BALANCED = _map({"services": _list(_TRAEFIK_BACKEND)})
-_ALLOW_LIST = _map({"sourceRange": _list(_scalar)})
+_ALLOW_LIST = _map({"sourceRange": _ranges})
 _MIDDLEWARE = _with_others(
     {
         "chain": _map({"middlewares": _NAMES}),

@@ -3,7 +3,7 @@
 import pytest
 
 from dev.gateway_api.objects import gateway, listener, named, route
-from tests.support.proxy_objects import LAN, PRIVATE, custom, parsed
+from tests.support.proxy_objects import LAN, PRIVATE, by_kind, custom, parsed, projections
 from tests.support.routes import World, with_metadata
 
 GATEWAY, ROUTE = {"kind": "Gateway", "name": "public"}, {"kind": "HTTPRoute", "name": "web"}
@@ -95,6 +95,18 @@ def test_a_policy_of_istio(spec, expected):
 )
 def test_a_client_traffic_policy(spec, expected):
     assert [(it.kind, it.section) for it in at_gateway("ClientTrafficPolicy", spec)] == expected
+
+
+def test_a_snapshot_file_has_no_address_of_a_list():
+    own = ["203.0.113.7/32"]
+    rule = {**origin(ipBlocks=own), "when": [{"key": "source.ip", "notValues": own}]}
+    bodies = [
+        custom("SecurityPolicy", **rules(allow(clientCIDRs=own))),
+        custom("AuthorizationPolicy", rules=[rule]),
+        custom("Middleware", ipAllowList={"sourceRange": own}),
+    ]
+
+    assert "203.0" not in str(projections(by_kind(bodies)))
 
 
 def test_the_content_changes_with_a_script_but_not_with_defaults():

@@ -96,3 +96,4 @@ def test_a_snapshot_has_all_that_decides(stack):
     file.write_text(stack.pic("snapshot").out)
 
     assert stack.pic("diff", "--snapshot", str(file)).out == stack.pic("diff").out
+    assert "10.1.0.0" not in file.read_text()
