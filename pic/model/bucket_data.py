@@ -15,7 +15,7 @@ from dataclasses import replace
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.model import access, names, unmanaged
 from pic.model.ports import Port
-from pic.model.register import Bucket, HostEntry, RecordEntry
+from pic.model.register import Bucket, HostEntry, ProxyEntry, RecordEntry
 
 HEAD = "_bucket"
 MOST_BYTES = 2**20  # of the data of a ConfigMap
@@ -121,6 +121,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         gateways=" ".join(entry.gateways),
         lastMove=move and {"namespace": move.namespace, "backends": " ".join(move.backends)},
         held=" ".join(entry.held),
+        proxy=entry.proxy and _proxy_value(entry.proxy),
         movedFrom=entry.moved_from,
         formerUid=entry.former_uid,
         access=access.as_json(entry.access),
@@ -131,6 +132,16 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         serial=entry.serial,
         gone=entry.gone,
         goneBy=entry.gone_by,
+    )
+
+
+def _proxy_value(proxy: ProxyEntry) -> dict[str, object]:
+    return _present(
+        address=proxy.address,
+        logins=proxy.logins,
+        filters=proxy.filters,
+        public=" ".join(proxy.public),
+        sources=" ".join(proxy.sources),
     )
 
 

@@ -208,7 +208,7 @@ class Verdict(StrEnum):
     OUTSIDE: The host would be removed because pic:namespaces does not list its namespace any more.
     RETARGETED: The host would lead to another tunnel, address or port, together with many others.
     SHADOWING: A new host or record would take the name of a server that pic depends on.
-    SHARED: The ingress controller of a host would also expose an Ingress that has not agreed.
+    SHARED: A proxy would expose a route that has not agreed, or one with an unknown filter.
     """
 
     WEAKENED = "weakened"

@@ -38,7 +38,7 @@ from pic.model.policy import OPEN, SWITCHES, AccessPolicy, Part, declared
 from pic.model.ports import HostOrPort
 from pic.model.proxies import IngressRoute, ProxyRule
 from pic.model.published import Published
-from pic.model.register import HostEntry, Register, StateMemory
+from pic.model.register import HostEntry, ProxyEntry, Register, StateMemory
 from pic.model.resource_id import NO_ID, ResourceId
 from pic.model.secrets import Secret
 from pic.model.servers import Server
@@ -492,8 +492,8 @@ class Resource(HostOrPort):
         held: Its sources cannot be resolved at the moment, so pic declares its live form again.
         adopts: A live object has this namespace and name: one of ours, or one to take over.
         inherits: This live object belongs to the Go controller, whose fields pic takes over.
-        tenants: The namespaces with routes for it, if it leads through a Gateway.
-        shared: As in `HostEntry`.
+        tenants: The namespaces that own it, if it leads through a Gateway.
+        shared: As in `HostEntry`, like `proxy`.
         unmanaged: The protection of others that its resource in Pangolin keeps.
         leaves: It is only imported so that the engine can delete it, and must get no other write.
         keeps_rename: If someone has given it another host in the dashboard, it keeps that one.
@@ -513,6 +513,7 @@ class Resource(HostOrPort):
     unmanaged: AccessPolicy = field(default=OPEN, compare=False)
     leaves: bool = field(default=False, compare=False)
     keeps_rename: bool = False
+    proxy: ProxyEntry | None = None
 
     @property
     def policy(self) -> AccessPolicy:

@@ -83,11 +83,10 @@ class Reason(StrEnum):
     )
     ALLOW_LIST_BYPASSED = _warning(
         "AllowListBypassed",
-        "An Ingress that the ingress controller serves at this host has an address allow list, or"
-        " something that may be one. The controller sees only the address of the tunnel, so the"
-        " list would admit everyone. pic does not expose a new host, and blocks a live one.",
-        "Add a login, or rules that end by denying everyone, or remove the list. If pic cannot read"
-        " a Middleware of Traefik, grant list on middlewares.traefik.io.",
+        "A route that the ingress controller or Gateway serves at this host is behind an address"
+        " allow list. The proxy sees only the address of the tunnel, so the list cannot keep"
+        " strangers out. pic does not expose a new host, and blocks a live one.",
+        "Add a login, or rules that end by denying every address.",
     )
     ANNOTATION_CONFLICT = _warning(
         "AnnotationConflict",
@@ -159,9 +158,9 @@ class Reason(StrEnum):
     )
     CONTROLLER_LOGIN = _normal(
         "ControllerLogin",
-        "The host leads through an ingress controller, which asks for a login of its own. Reports"
-        " show only the access in Pangolin, so they may call the host public.",
-        "Nothing. pic does not hold the removal of that login.",
+        "The host leads through an ingress controller or a Gateway, which asks for a login of its"
+        " own. Reports show only the access in Pangolin, so they may call the host public.",
+        "Nothing. pic cannot hold the removal of that login at the proxy.",
     )
     DOMAIN_NOT_VERIFIED = _warning(
         "DomainNotVerified",
@@ -278,8 +277,8 @@ class Reason(StrEnum):
     )
     HOST_SHARED = _normal(
         "HostShared",
-        "The host leads through an ingress controller, which also serves the paths of other"
-        " Ingresses there.",
+        "The host leads through an ingress controller or a Gateway, which also serves the paths of"
+        " other routes there.",
         "Nothing, if visitors of the host may reach those paths. Otherwise give them another host.",
     )
     INVALID_ANNOTATION = _warning(
@@ -628,9 +627,9 @@ class Reason(StrEnum):
     )
     SHARED_UNAPPROVED = _warning(
         "SharedUnapproved",
-        "A host leads through an ingress controller, and an Ingress that has not agreed now has"
-        " paths there. The controller serves them already. pic status fails until this is settled.",
-        "Remove the host from one of the Ingresses, or approve the digest in the message.",
+        "The ingress controller or Gateway of a host serves a route there that has not agreed, or"
+        " a new route with an unknown filter. pic status fails until this is settled.",
+        "Remove the host from one of the routes, or approve the digest in the message.",
     )
     SINGLE_TARGET_ONLY = _warning(
         "SingleTargetOnly",
@@ -675,6 +674,12 @@ class Reason(StrEnum):
         "Check with pic status whether all hosts are ready. If your operator reads the whole list, "
         "set pic:operatorLimit to 0.",
     )
+    TUNNEL_FILTERED = _normal(
+        "TunnelFiltered",
+        "Pangolin protects the host, and an address allow list at the proxy applies to the tunnel"
+        " too. This is a warning if the list has no range that pods usually have.",
+        "Make sure that the list admits the address of the tunnel's pod.",
+    )
     TUNNEL_NOT_FOUND = _warning(
         "TunnelNotFound",
         "The tunnel or site does not exist, its name is ambiguous, or the namespace of the"
@@ -699,6 +704,12 @@ class Reason(StrEnum):
         " annotation that says who gets in, or misspell `enabled` with a value other than true,"
         " existing hosts change only to gain protection, and new hosts are not exposed.",
         "Correct the name of the annotation. The message suggests the right one.",
+    )
+    UNKNOWN_FILTER = _warning(
+        "UnknownFilter",
+        "The ingress controller or Gateway applies a plugin, snippet, policy or annotation that pic"
+        " does not know. If that trusts local addresses, it trusts every visitor of the tunnel.",
+        "Check it, and add it to trusted in pic:controllers or pic:gateways. Or add a login.",
     )
     UNSUPPORTED_PROTOCOL = _warning(
         "UnsupportedProtocol",

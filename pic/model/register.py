@@ -56,6 +56,25 @@ class LastMove:
 
 
 @frozen
+class ProxyEntry:
+    """What pic last saw at the proxy that a host leads to.
+
+    Attributes:
+        address: The proxy's Service and port.
+        logins: The names of the logins in front of the host's routes.
+        filters: The same for address lists and unknown filters.
+        public: A mark for each route that strangers reached, and each kind that pic could not list.
+        sources: A mark for each route that has asked for the host, as long as it is served there.
+    """
+
+    address: str
+    logins: tuple[str, ...] = ()
+    filters: tuple[str, ...] = ()
+    public: tuple[str, ...] = ()
+    sources: tuple[str, ...] = ()
+
+
+@frozen
 class HostEntry(HostOrPort):
     """What pic remembers of a public host.
 
@@ -76,11 +95,11 @@ class HostEntry(HostOrPort):
         withheld: Whether pic keeps the host blocked or unpublished while a change waits, since it
             cannot write this protection.
         former_uid: The object that this one replaced in a move. It is ours until it is gone.
-        shared: The Ingresses that its ingress controller may expose with it although they have not
-            agreed, each as `namespace/name`. `*` stands for those that pic does not read.
+        shared: A token for each thing at its proxy that someone has approved (`guard.consent`).
         gateways: The Gateways that it was published through, each as `namespace/name`.
         last_move: How it came to its namespace; None once it has changed after that.
         held: A mark for each kind of change that a limit holds (`guard.hold_marks`).
+        proxy: None if it leads to no proxy, or an earlier release has written the entry.
     """
 
     host: str
@@ -106,6 +125,7 @@ class HostEntry(HostOrPort):
     gateways: tuple[str, ...] = ()
     last_move: LastMove | None = None
     held: tuple[str, ...] = ()
+    proxy: ProxyEntry | None = None
 
     @property
     def declared(self) -> AccessPolicy:

@@ -52,6 +52,10 @@ _OF_HOST: Mapping[str, tuple[Raw, str]] = {
     "protocol": (_STRING, "tcp or udp. Only a port has a protocol."),
     "port": (_TYPES[int], "The public number of a port."),
 }
+_TRUSTED = (
+    {"type": "array", "items": _STRING},
+    "Middlewares, policies and annotations that let nobody in for having a local address.",
+)
 _OF_GATEWAY = {
     "gateway": (_STRING, "A pattern for the namespace/name of Gateways."),
     "tunnel": (_STRING, "The tunnel of their hosts. The default is defaultTunnel."),
@@ -59,12 +63,14 @@ _OF_GATEWAY = {
     "service": (_STRING, "The Gateway's Service as name:port. Only for the target gateway."),
     "scheme": (_STRING, "The protocol that Pangolin speaks to the backends: http or https."),
     "status": (_STRING, "Whether a controller must have accepted a route: require or ignore."),
+    "trusted": _TRUSTED,
 }
 _OF_CONTROLLER = {
     "class": (_STRING, "The ingress class."),
     "service": (_STRING, "The controller's Service as namespace/name:port."),
     "tunnel": (_STRING, "The tunnel of its hosts. The default is defaultTunnel."),
     "scheme": (_STRING, "The protocol of that port, if its number and name do not tell."),
+    "trusted": _TRUSTED,
 }
 
 

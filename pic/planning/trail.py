@@ -71,6 +71,7 @@ class Trail:
         closed_ports: Namespace and name of each port whose Service asks for protection or is off.
         perhaps_wanted: The live DNS records that an Ingress may want whose hosts pic cannot read.
         gateways: The Gateways through which a namespace claims a host, by namespace and host.
+        behind_proxy: The sources that ask for each host that leads to a proxy.
     """
 
     def __init__(self) -> None:
@@ -85,6 +86,7 @@ class Trail:
         self.closed_ports: set[tuple[str, str]] = set()
         self.perhaps_wanted: set[str] = set()
         self.gateways: dict[tuple[str, str], set[str]] = defaultdict(set)
+        self.behind_proxy: dict[str, Sequence[Ref]] = {}
         self._stops: dict[str, tuple[Stop, Collection[Key]]] = {}
 
     def refuse(self, ingress: Ingress, host: str, problem: "Problem") -> None:

@@ -18,7 +18,7 @@ WOULD = {
     Verdict.OUTSIDE: "would leave this stack",
     Verdict.RETARGETED: "would lead elsewhere",
     Verdict.SHADOWING: "would take a server's name",
-    Verdict.SHARED: "would expose other Ingresses",
+    Verdict.SHARED: "may expose more than intended",
 }
 # The reason of these says what would come instead.
 _UNNAMED = (Verdict.WEAKENED, Verdict.SHARED)

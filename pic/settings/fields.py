@@ -66,6 +66,7 @@ class GatewayEntry(NamedTuple):
         service: `[namespace/]name:port` of the Gateway's Service; empty lets pic find it.
         scheme: What Pangolin speaks to the backends; None leaves it to listener or Service.
         status: None requires it where the Gateway has conditions.
+        trusted: As in `ControllerEntry`.
     """
 
     gateway: str
@@ -74,8 +75,11 @@ class GatewayEntry(NamedTuple):
     service: str = ""
     scheme: Scheme | None = None
     status: StatusCheck | None = None
+    trusted: tuple[str, ...] = ()
 
 
+# A Middleware, another object, or an annotation with its value.
+_FILTER = re.compile(r"[\w.-]+@\w+|[A-Z]\w* [a-z0-9-]+/[a-z0-9.-]+|[\w.-]+/[\w.-]+=.+", re.DOTALL)
 _TUNNEL = readers.matching(re.compile(r"([a-z0-9-]+/)?[^/]+"))
 _READERS: Mapping[str, readers.Reader[Any]] = {
     "gateway": readers.matching(re.compile(r"[a-z0-9*?-]+/[a-z0-9*?.-]+"), longest=317),
@@ -84,6 +88,7 @@ _READERS: Mapping[str, readers.Reader[Any]] = {
     "service": readers.matching(re.compile(r"([a-z0-9-]+/)?[a-z0-9-]+:[a-z0-9-]+")),
     "scheme": readers.one_of(Scheme),
     "status": readers.one_of(StatusCheck),
+    "trusted": readers.list_of(readers.matching(_FILTER, longest=65536)),
 }
 
 
@@ -93,7 +98,7 @@ def _entry(value: object) -> GatewayEntry:
         raise InvalidValueError
     entry = GatewayEntry(**{key: _READERS[key](item) for key, item in fields.items()})
     # Its author expects the Gateway to see the requests, and perhaps to ask for a login.
-    if entry.service and entry.target is not Lead.GATEWAY:
+    if (entry.service or entry.trusted) and entry.target is not Lead.GATEWAY:
         raise InvalidValueError
     return entry
 
@@ -105,12 +110,14 @@ class ControllerEntry(NamedTuple):
         service: `namespace/name:port` of the controller's Service.
         tunnel: Empty for `pic:defaultTunnel`.
         scheme: What Pangolin speaks to it; None leaves that to the port.
+        trusted: The unknown filters that let nobody in for having a local address.
     """
 
     class_name: str
     service: str
     tunnel: str = ""
     scheme: Scheme | None = None
+    trusted: tuple[str, ...] = ()
 
     @property
     def backend(self) -> ServiceBackend:
@@ -125,6 +132,7 @@ _OF_CONTROLLER: Mapping[str, readers.Reader[Any]] = {
     "service": readers.matching(re.compile(r"[a-z0-9-]+/[a-z0-9-]+:[a-z0-9-]+")),
     "tunnel": _READERS["tunnel"],
     "scheme": _READERS["scheme"],
+    "trusted": _READERS["trusted"],
 }
 
 
@@ -565,7 +573,8 @@ class Settings:
             readers.list_of(_entry),
             "a list of namespace/name patterns, or of maps with gateway (a pattern), tunnel,"
             " target (routes or gateway), service (name:port, only with target gateway), scheme"
-            " (http or https) and status (require or ignore)",
+            " (http or https), status (require or ignore) and trusted (only with target gateway; a"
+            " list of middleware@provider, Kind namespace/name or annotation=value)",
         ),
         "The Gateways whose HTTPRoutes pic exposes. The first entry that matches applies.",
     )
@@ -573,8 +582,9 @@ class Settings:
         (),
         Values(
             readers.list_of(_controller),
-            "a list of maps with class, service (namespace/name:port), and optionally tunnel and"
-            " scheme (http or https)",
+            "a list of maps with class, service (namespace/name:port), and optionally tunnel,"
+            " scheme (http or https) and trusted (a list of middleware@provider, Kind"
+            " namespace/name or annotation=value)",
         ),
         "Your ingress controllers. An Ingress of such a class goes out through its controller if"
         " its annotation enabled is true. See keep-your-ingress-controller.md.",

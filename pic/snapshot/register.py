@@ -22,6 +22,7 @@ from pic.model.register import (
     GoneBy,
     HostEntry,
     LastMove,
+    ProxyEntry,
     RecordEntry,
     Register,
     RegisterStatus,
@@ -250,8 +251,21 @@ def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
         withheld=value.get("withheld") is True,
         former_uid=text(value.get("formerUid")),
         gateways=tuple(text(value.get("gateways")).split()),
+        proxy=_proxy(mapping(value.get("proxy"), "proxy")),
         last_move=_last_move(mapping(value.get("lastMove"), "lastMove")),
         held=tuple(text(value.get("held")).split()),
+    )
+
+
+def _proxy(value: Raw) -> ProxyEntry | None:
+    if not value:
+        return None
+    return ProxyEntry(
+        text(value.get("address")),
+        tuple(map(text, sequence(value.get("logins"), "logins"))),
+        tuple(map(text, sequence(value.get("filters"), "filters"))),
+        tuple(text(value.get("public")).split()),
+        tuple(text(value.get("sources")).split()),
     )
 
 

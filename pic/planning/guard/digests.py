@@ -6,21 +6,14 @@ the register. An approval raises that serial, so a digest works once. Nothing of
 it, and nothing that a review cannot know.
 """
 
-from collections import defaultdict
-from collections.abc import Collection, Mapping
-from functools import cached_property
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Collection, Mapping
 
-from pic.model import names
 from pic.model.notices import digest_of
 from pic.model.plan import Resource
 from pic.model.register import HostEntry, RecordEntry, Register
 from pic.planning.guard.subjects import REMOVALS, Change, Host, Subject
 from pic.planning.hosts import protections
 from pic.planning.ownership.memory import PlanRequest
-
-if TYPE_CHECKING:
-    from pic.planning.hosts.controllers.serving import Serving
 
 Entry = HostEntry | RecordEntry
 
@@ -30,11 +23,17 @@ class Digests:
 
     Args:
         request: What the plan is made for.
+        served: Returns the routes that a host exposes at its proxy; None without proxies.
         entries: The entries whose serial counts in place of the present one, by subject.
     """
 
-    def __init__(self, request: PlanRequest, entries: Mapping[str, Entry] | None = None) -> None:
-        self._request, self._entries = request, entries or {}
+    def __init__(
+        self,
+        request: PlanRequest,
+        served: Callable[[Resource], list[str]] | None = None,
+        entries: Mapping[str, Entry] | None = None,
+    ) -> None:
+        self._request, self._served, self._entries = request, served, entries or {}
         self._stack = request.snapshot.cluster_id, request.memory.ownership.stack
 
     def after(self, register: Register | None, used: Collection[str]) -> "Digests":
@@ -42,7 +41,9 @@ class Digests:
         if register is None or not used:
             return self
         entries: dict[str, Entry] = {**register.hosts, **register.records}
-        return Digests(self._request, {name: entries[name] for name in used if name in entries})
+        return Digests(
+            self._request, self._served, {name: entries[name] for name in used if name in entries}
+        )
 
     def of(self, change: Change) -> str:
         """Return the digest of a change."""
@@ -91,27 +92,11 @@ class Digests:
     def _routes(self, planned: Resource) -> list[str]:
         """Return the sources that a visitor reaches, if a host has several or leads to a proxy."""
         routes = set(planned.tenants)
-        for namespace in planned.tenants:
-            routes.update(self._http_routes.get((namespace, planned.host), ()))
         if len(planned.owners) > 1:
             routes.update(it.about.title for it in planned.owners)
-        if self._request.settings.controllers:
-            routes.update(map(str, self._serving.at(planned)))
+        if self._served:
+            routes.update(self._served(planned))
         return sorted(routes)
-
-    @cached_property
-    def _http_routes(self) -> Mapping[tuple[str, str], list[str]]:
-        found = defaultdict(list)
-        for source in self._request.snapshot.ingresses:
-            for host in source.hosts if source.route else ():
-                found[source.namespace, names.normalised(host)].append(source.about.title)
-        return found
-
-    @cached_property
-    def _serving(self) -> "Serving":
-        from pic.planning.hosts.controllers import serving  # noqa: PLC0415 - few runs need it
-
-        return serving.Serving(self._request)
 
 
 def _instance(subject: Subject) -> object:

@@ -117,7 +117,7 @@ def hold(changes: Sequence[Change]) -> Hold:
     if resource is None or Verdict.SHADOWING in hosts or any(it.vacates for it in changes):
         return Hold(None)
     foreign = [lock for it in changes for lock in it.foreign_locks]
-    is_only_access = all(it.verdict is Verdict.WEAKENED or it.foreign_locks for it in changes)
+    is_only_access = all(it.is_about_access for it in changes)
     if host.is_moved_by(resource) and not is_only_access:
         return as_it_is(host) if foreign else _unmoved(resource, host)
     parts = frozenset(part for it in changes for part in it.parts)

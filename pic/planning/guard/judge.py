@@ -72,15 +72,15 @@ class _Guard:
         self._hosts = Hosts(request, self._inventory, self._asked | unmoved)
         records = {record_id(record): record for record in plan.records}
         self._records = Records(request, records, trail.perhaps_wanted)
-        self._sharing = _sharing(request, self._inventory, self._hosts)
-        self._digests = Digests(request)
+        self._sharing = _sharing(request, self._hosts, notices)
+        self._digests = Digests(request, self._sharing.routes if self._sharing else None)
         self._approvals = Approvals(request, self._digests, trail)
 
     def decide(self) -> _Decision:
         """Find what needs an approval, and which of it the digests of this run approve."""
         of_hosts, of_records = self._verdicts()
-        shared = list(self._sharing.changes()) if self._sharing else []
-        offers = list(self._sharing.offers()) if self._sharing else []
+        shared = self._sharing.changes if self._sharing else []
+        offers = self._sharing.offers if self._sharing else []
         found = [*of_hosts.changes, *of_records.changes, *shared]
         passing = self._approvals.of_held(found) + self._approvals.of_offers(offers)
         if not (of_hosts.nothing_survives or of_records.nothing_survives):
@@ -108,10 +108,9 @@ class _Guard:
             refused_run.restrict(draft, request, hosts, self._trail)
         closings.add(draft, request, hosts, self._asked, self._trail)
         draft.block_unfinished_moves(hosts, notices)
-        resources = draft.resources
         if self._sharing:
-            resources = self._sharing.settled(resources, decision.passing, notices)
-        resources = {host: _with_unmanaged(it, hosts) for host, it in resources.items()}
+            self._sharing.settle(draft, decision.passing)
+        resources = {host: _with_unmanaged(it, hosts) for host, it in draft.resources.items()}
         return replace(draft, resources=protection.expressed(request, resources, notices))
 
     def remember(self, decision: _Decision, draft: Draft) -> Register | None:
@@ -153,7 +152,7 @@ class _Guard:
             notices.put(_notice(change))
         protection.report_opened(request, decision.of_hosts.opened, resources, notices)
         if self._sharing:
-            self._sharing.warn(decision.offers, resources, digests, notices)
+            self._sharing.warn(resources, digests)
         held, planned = [_held(it, digests.of(it)) for it in waiting], self._hosts.planned
         judged = Plan(
             resources=tuple(resources[host] for host in sorted(resources)),
@@ -170,12 +169,14 @@ class _Guard:
         return judged
 
 
-def _sharing(request: PlanRequest, inventory: Inventory, hosts: Hosts) -> "Sharing | None":
-    if not request.settings.controllers:
+def _sharing(request: PlanRequest, hosts: Hosts, notices: NoticeLog) -> "Sharing | None":
+    # The settings may just have lost the proxy that a host still leads to.
+    had_proxies = any(it.proxy or it.tenants for it in hosts.entries)
+    if not (request.settings.has_proxies or had_proxies):
         return None
     from pic.planning.guard.sharing import Sharing  # noqa: PLC0415 - few runs need it
 
-    return Sharing(request, inventory, hosts)
+    return Sharing(request, hosts, notices)
 
 
 def _held(change: Change, digest: str) -> Held:
@@ -185,7 +186,7 @@ def _held(change: Change, digest: str) -> Held:
 
 def _with_fate(change: Change, withheld: Collection[str], declared: Collection[str]) -> Change:
     """Return a change that says so if its host is withheld."""
-    if change.subject.id not in withheld:
+    if change.subject.id not in withheld or change.verdict is Verdict.SHARED:
         return change
     fate = "blocked" if change.subject.id in declared else "not published"
     return replace(change, reason=change.reason + _WITHHELD.format(fate))

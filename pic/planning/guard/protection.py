@@ -9,6 +9,7 @@ from dataclasses import replace
 from pic.core.frozen import frozen
 from pic.model.access import LOCKS
 from pic.model.ingress import Ingress
+from pic.model.names import GATEWAY
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import KIND, Resource
 from pic.model.policy import LOGINS, SECRETS, AccessPolicy, Part
@@ -66,7 +67,10 @@ def weakened(request: PlanRequest, hosts: Hosts, moving: Collection[str]) -> Ite
 def _with_list(request: PlanRequest, change: Change, ingresses: Mapping[Key, Ingress]) -> Change:
     """Correct why a block would end, if an address allow list may have been its cause."""
     source = ingresses.get(change.subject.about.key)
-    if change.difference[0] != BLOCK or not (source and controller_of(source, request.settings)):
+    has_proxy = change.subject.about.kind == GATEWAY or (
+        source and controller_of(source, request.settings)
+    )
+    if change.difference[0] != BLOCK or not has_proxy:
         return change
     reason = f"neither {departures.BLOCK} nor an address allow list keeps the host blocked any more"
     return replace(change, reason=reason)

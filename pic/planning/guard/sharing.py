@@ -1,148 +1,277 @@
-"""Finds the hosts at which an ingress controller would expose an Ingress that has not agreed.
+"""Guards the hosts that lead to a proxy, which serves every route of a host.
 
-Such a host waits for an acknowledgement before it leads to the controller. Once it does, the
-controller serves each new Ingress at once, so pic can only warn. The register remembers which
-Ingresses were acknowledged.
+What `consent` finds holds a host before strangers can reach it. Once they can, the proxy serves
+each change at once, and pic mostly warns. It blocks a host only for an address list, or for an
+unknown filter on a new route of the host's owner.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from pic.model.notices import Notice, Reason, Verdict, digest_of
+from pic.core.frozen import frozen
+from pic.model.notices import Notice, Reason, Ref, Stop, Verdict
 from pic.model.plan import Resource
-from pic.model.policy import declared
-from pic.model.register import HostEntry
-from pic.model.widening import widenings
+from pic.model.policy import OPEN, AccessPolicy, Part
+from pic.model.register import HostEntry, ProxyEntry
+from pic.planning.guard import consent, detours
 from pic.planning.guard.digests import Digests
-from pic.planning.guard.subjects import Change, Host, Hosts
+from pic.planning.guard.holding import Draft, Hold
+from pic.planning.guard.subjects import Change, Host, Hosts, ids_of
 from pic.planning.hosts import weakening
-from pic.planning.hosts.controllers.serving import Served, Serving
-from pic.planning.ownership.inventory import Inventory
+from pic.planning.hosts.proxies import exposure, strangers
+from pic.planning.hosts.proxies.serving import Check, Reach, Serving, mark_of
+from pic.planning.ownership import moves
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.sources import annotations, selection
-from pic.planning.sources.annotations import PREFIX, Switch
+from pic.planning.ownership.registering import Withheld
 from pic.planning.trail import NoticeLog
+from pic.settings.parse import ForeignProtection
 
-# Stands for the Ingresses of the namespaces that pic does not read. Digests are made of both words.
-_UNREAD, _STAYS = "*", "away from the ingress controller"
+
+@frozen
+class _Questions:
+    """What a host exposes without an approval.
+
+    Attributes:
+        routes: The words for each route that has not agreed, by its token.
+        unknown: The unknown filters that strangers get to.
+        arrivals: Those of them whose route was not public in the last run.
+        owners: The namespaces that own the host.
+    """
+
+    reach: Reach
+    routes: Mapping[str, str]
+    unknown: Sequence[Check]
+    arrivals: Sequence[Check]
+    owners: Collection[str]
+
+    @property
+    def tokens(self) -> tuple[str, ...]:
+        return tuple(dict.fromkeys((*self.routes, *map(consent.token_of, self.unknown))))
+
+    @property
+    def blocks(self) -> bool:
+        # Another namespace must not be able to close the host in this way.
+        return any(it.route.about.namespace in self.owners for it in self.arrivals)
+
+    def in_words(self, exposes: str) -> str:
+        sentences = []
+        if self.unknown:
+            sentences.append(exposure.unknown_in_words(self.reach, self.unknown))
+        if self.routes:
+            routes = " and ".join(self.routes.values())
+            sentences.insert(0, f"the {self.reach.proxy.noun} {exposes} {routes}")
+        return ". ".join(sentences)
 
 
 class Sharing:
-    """Judges the hosts of one plan."""
+    """Judges the hosts of one plan.
 
-    def __init__(self, request: PlanRequest, inventory: Inventory, hosts: Hosts) -> None:
-        self._request, self._inventory, self._hosts = request, inventory, hosts
-        self._serving = Serving(request)
+    Attributes:
+        changes: What waits for an approval.
+        offers: What visitors can reach already. An approval only ends the warning.
+    """
 
-    def changes(self) -> Iterator[Change]:
-        """Yield each host that would begin to lead to a controller with strangers."""
-        # Files alone do not show what is new.
-        for host, planned in (
-            self._hosts.planned.items() if self._request.snapshot.cluster_id else ()
-        ):
-            new = self._unapproved(planned, self._strangers(planned))
-            if new and not self._is_served(planned):
-                known = self._hosts.known.get(host)
-                subject = known or Host(host, HostEntry(host, *planned.key), None, planned)
-                reason = f"the ingress controller would also expose {' and '.join(new.values())}"
-                yield Change(Verdict.SHARED, subject, (_STAYS, ", ".join(new)), reason)
+    def __init__(self, request: PlanRequest, hosts: Hosts, notices: NoticeLog) -> None:
+        self._request, self._hosts, self._notices = request, hosts, notices
+        self._serving = Serving(request.snapshot, request.settings)
+        self._consent = consent.Consent(request)
+        self.changes: list[Change] = []
+        self.offers: list[Change] = []
+        for planned in hosts.planned.values():
+            self._judge(planned)
 
-    def offers(self) -> Iterator[Change]:
-        """Yield each host that already exposes strangers. An approval only ends the warning."""
-        for host, planned in self._hosts.planned.items():
-            if not self._is_served(planned):
-                continue
-            if new := self._unapproved(planned, self._strangers(planned)):
-                yield Change(Verdict.SHARED, self._hosts.known[host], ("", ", ".join(new)), "")
+    def routes(self, resource: Resource) -> list[str]:
+        """Return the routes that a visitor of a host reaches at its proxy, with their paths."""
+        reach = self._serving.at(resource)
+        return [it.shown for it in reach.served] if reach else []
 
-    def settled(
-        self, resources: Mapping[str, Resource], passing: Iterable[Change], notices: NoticeLog
-    ) -> dict[str, Resource]:
-        """Return the hosts with the strangers that are accepted.
+    def _judge(self, planned: Resource) -> None:
+        approved, past = self._approved(planned), self._hosts.with_a_past(planned)
+        detour = detours.change(past, planned, self._serving) if past else None
+        if detour and not approved.issuperset(detour.tokens):
+            self.changes.append(detour)
+        if not (reach := self._serving.at(planned)):
+            return
+        host = self._hosts.known.get(planned.host)
+        asked = self._questions(planned, reach, approved)
+        if host and self._leads_there(host, reach) and not moves.changes_hands(host.entry, planned):
+            self._judge_served(host, asked)
+        elif self._request.snapshot.cluster_id:  # files alone do not show what is new
+            new = Host(planned.host, HostEntry(planned.host, *planned.key), None, planned)
+            asked = replace(asked, routes={**asked.routes, **self._unlisted(approved)})
+            if asked.tokens:
+                stays = f"away from the {reach.proxy.noun}"
+                self.changes.append(_change(host or new, stays, asked))
 
-        Args:
-            resources: What the run declares, once the guard has held what waits.
-            passing: The changes that this run acknowledges.
-            notices: Gets the warnings.
-        """
-        lives = {
-            it: live
-            for it, resource in resources.items()
-            if (live := self._hosts.current(resource))
-        }
-        settled = {**resources, **dict(self._serving.closed(resources, lives, notices))}
-        approved = {it.subject.id for it in passing if it.verdict is Verdict.SHARED}
-        for host, resource in settled.items():
-            if not (strangers := self._strangers(resource)):
-                continue
-            new = {} if host in approved else self._unapproved(resource, strangers)
-            settled[host] = replace(resource, shared=tuple(sorted(strangers.keys() - new.keys())))
-        return settled
+    def _judge_served(self, host: Host, asked: _Questions) -> None:
+        if _would_open(host, asked):
+            change = _change(host, "as closed as it is", asked)
+            self.changes.append(replace(change, parts=frozenset(Part)))
+        elif asked.blocks and self._request.snapshot.schema.protection:
+            self.changes.append(_change(host, "blocked", asked))
+        elif asked.tokens:
+            self.offers.append(_change(host, "", asked))
 
-    def warn(
-        self,
-        offers: Iterable[Change],
-        settled: Mapping[str, Resource],
-        digests: Digests,
-        notices: NoticeLog,
-    ) -> None:
-        """Warn of the strangers that visitors can reach, and that nobody has accepted."""
-        for offer in offers:
-            resource = settled.get(offer.subject.id)
-            if resource is None or resource.spec.http.block_access:
-                continue
-            strangers = self._strangers(resource)
-            if new := {name: it for name, it in strangers.items() if name not in resource.shared}:
-                notices.put(self._warning(resource, new, digests.of(offer)))
+    def _leads_there(self, host: Host, reach: Reach) -> bool:
+        now = self._serving.at(host.live) if host.live and not host.live.going else None
+        return now is not None and now.proxy.address == reach.proxy.address
 
-    def _warning(self, resource: Resource, new: Mapping[str, str], digest: str) -> Notice:
-        host = resource.host
-        message = (
-            f"{host} exposes {' and '.join(new.values())}, and nobody has approved that. The"
-            " ingress controller serves every Ingress of a host. Remove the host from one of the"
-            f" Ingresses, or to accept this, run pic up --acknowledge {digest}"
-        )
-        return Notice(Reason.SHARED_UNAPPROVED, self._hosts.known[host].about, message, host)
-
-    def _is_served(self, planned: Resource) -> bool:
-        """Say whether a host already leads to the controller that it is planned with."""
-        classes_at = self._serving.ways.classes_at
-        wanted = {*classes_at(planned.spec.targets)}
-        lives = (it for it in self._inventory.ours_for(planned.host) if not it.going)
-        return bool(wanted) and any(wanted <= {*classes_at(it.spec.targets)} for it in lives)
-
-    def _unapproved(self, resource: Resource, strangers: Mapping[str, str]) -> dict[str, str]:
-        entry = self._request.memory.entry(resource.host) if strangers else None
-        is_own = entry and not entry.gone and entry.namespace == resource.namespace
-        approved = entry.shared if entry and is_own else ()
-        return {name: it for name, it in strangers.items() if name not in approved}
-
-    def _strangers(self, resource: Resource) -> dict[str, str]:
-        """Return what a host exposes without its agreement, by name, each in words."""
-        if not self._serving.ways.classes_at(resource.spec.targets) or resource.port:
+    def _unlisted(self, approved: Collection[str]) -> dict[str, str]:
+        kinds = self._consent.unlisted
+        token = "+".join(("unlisted", *kinds))
+        is_strict = self._request.settings.foreign_protection is ForeignProtection.HOLD
+        if not (kinds and is_strict) or token in approved:
             return {}
-        served = (it for it in self._serving.at(resource) if not self._agrees(it, resource))
-        found = {_name(it): str(it) for it in served}
-        if self._request.settings.namespaces:
-            found[_UNREAD] = "any Ingress for it outside pic:namespaces, which pic does not read"
-        return found
+        return {token: f"whatever pic cannot see while it may not list {', '.join(kinds)}"}
 
-    def _agrees(self, served: Served, resource: Resource) -> bool:
-        ingress = served.ingress
-        if any(it.about == ingress.about for it in resource.owners):
-            return True
-        options = annotations.read(ingress.annotations, ingress.labels)
-        is_unreadable = options.holds or options.unclear or options.enabled is Switch.UNREADABLE
-        if is_unreadable or options.enabled is Switch.OFF:
-            return False
-        if ingress.namespace != resource.namespace and not selection.opts_in(ingress):
-            return False
-        # Its annotations do not count for the host, so it must not rely on them.
-        asked = declared(options.access, sso=options.sso, blocked=options.block_access)
-        return not widenings(asked, weakening.after(resource, self._hosts.current(resource)))
+    def _entry(self, resource: Resource) -> HostEntry | None:
+        """Return what the register has of a host, unless that was for other owners."""
+        entry = self._request.memory.entry(resource.host)
+        if entry is None or entry.gone or moves.changes_hands(entry, resource):
+            return None
+        return entry
+
+    def _approved(self, resource: Resource) -> set[str]:
+        entry = self._entry(resource)
+        return set(entry.shared) if entry else set()
+
+    def _policy(self, resource: Resource) -> AccessPolicy:
+        return weakening.after(resource, self._hosts.current(resource))
+
+    def _sources(self, resource: Resource) -> Sequence[Ref]:
+        """Return the routes whose annotations count for a host."""
+        planned = self._hosts.planned.get(resource.host)
+        entry = self._entry(resource)
+        if planned is None or (entry and moves.changes_hands(entry, planned)):
+            return ()
+        return self._notices.trail.behind_proxy.get(resource.host, ())
+
+    def _questions(self, resource: Resource, reach: Reach, approved: Collection[str]) -> _Questions:
+        entry, policy = self._entry(resource), self._policy(resource)
+        before = entry.proxy if entry else None
+        owners = resource.tenants or (entry.owners if entry else ()) or (resource.namespace,)
+        sources = set(self._sources(resource))
+        others = replace(reach, served=[it for it in reach.served if it.about not in sources])
+        missing = self._consent.missing(others, policy, owners, before.sources if before else ())
+        routes = {token: words for token, words in missing if token not in approved}
+        unknown = [it for it in reach.unknown(policy) if consent.token_of(it) not in approved]
+        arrivals = [it for it in unknown if not it.doubt and _is_new(it.route.about, before)]
+        return _Questions(reach, routes, unknown, arrivals, owners)
+
+    def settle(self, draft: Draft, passing: Iterable[Change]) -> None:
+        """Close what must be closed among the hosts that a run declares, and note the approvals."""
+        tokens: dict[str, set[str]] = defaultdict(set)
+        for change in passing:
+            tokens[change.subject.id].update(change.tokens)
+        judged = ids_of(it for it in self.changes if it.verdict is Verdict.SHARED)
+        for host, resource in list(draft.resources.items()):
+            approved, planned = self._approved(resource), self._hosts.planned.get(host)
+            # What was approved for new owners does not count while their move is held.
+            if planned and self._entry(planned) is self._entry(resource):
+                approved |= tokens[host]
+            if reach := self._serving.at(resource):
+                asked = self._questions(resource, reach, approved)
+                draft.resources[host] = self._noted(resource, asked, approved)
+                self._close(draft, asked, is_judged=host in judged)
+            elif resource.held and (entry := self._entry(resource)):
+                shared = tuple(sorted(approved))
+                draft.resources[host] = replace(resource, shared=shared, proxy=entry.proxy)
+
+    def _noted(self, resource: Resource, asked: _Questions, approved: set[str]) -> Resource:
+        """Return a host with what the register has to remember of its proxy."""
+        reach, entry, policy = asked.reach, self._entry(resource), self._policy(resource)
+        before = entry.proxy if entry else None
+        # A held host may need an approval for the way that it is about to take.
+        if approved and not resource.held:
+            present = self._questions(resource, reach, ()).tokens
+            approved = approved & {*present, *map(consent.token_of, reach.unknown(OPEN))}
+        waiting = {it.route.about for it in asked.arrivals}
+        public = [it.mark for it in reach.served if it.about not in waiting]
+        sources = {mark_of(it) for it in self._sources(resource)}
+        if before:
+            sources.update(it.mark for it in reach.served if it.mark in before.sources)
+        proxy = replace(
+            detours.passed(reach, before if resource.held else None),
+            public=(*public, *self._consent.unlisted) if strangers.enter(policy) else (),
+            sources=tuple(sorted(sources)),
+        )
+        return replace(resource, shared=tuple(sorted(approved)), proxy=proxy)
+
+    def _close(self, draft: Draft, asked: _Questions, *, is_judged: bool) -> None:
+        reach, host = asked.reach, asked.reach.host
+        resource = draft.resources[host]
+        if not self._request.snapshot.schema.protection:
+            return
+        policy, about = self._policy(resource), self._about(resource)
+        if lists := reach.bypassed(policy):
+            self._notices.put(exposure.list_notice(reach, lists, about, "is blocked"))
+            draft.resources[host] = exposure.blocked(resource)
+        elif asked.blocks:
+            # The register keeps the access without the block, so that it ends with its cause.
+            blocked = exposure.blocked(resource)
+            draft.put(host, Hold(blocked, Withheld(blocked, policy)))
+            if not is_judged:
+                message = f"{host} is blocked. {exposure.unknown_in_words(reach, asked.arrivals)}"
+                self._notices.put(Notice(Reason.UNKNOWN_FILTER, about, message, host))
+
+    def _about(self, resource: Resource) -> Ref:
+        named = (*self._sources(resource), *(it.about for it in resource.owners))
+        return named[0] if named else Ref("Host", "", resource.host)
+
+    def warn(self, declared: Mapping[str, Resource], digests: Digests) -> None:
+        """Warn of what visitors can reach, and nobody has approved."""
+        offers = {it.subject.id: it for it in self.offers}
+        for resource, reach in self._unblocked(declared):
+            self._correct_trail(reach)
+            if resource.host not in offers:
+                continue
+            asked = self._questions(resource, reach, resource.shared)
+            if not asked.tokens:
+                continue
+            reason = Reason.UNKNOWN_FILTER
+            if asked.routes or asked.arrivals:
+                reason = Reason.SHARED_UNAPPROVED
+            message = (
+                f"{asked.in_words('also exposes')}. Visitors of {resource.host} get there already,"
+                " and nobody has approved that. To accept it, run pic up --acknowledge"
+                f" {digests.of(offers[resource.host])}"
+            )
+            self._notices.put(Notice(reason, self._about(resource), message, resource.host))
+
+    def _unblocked(self, declared: Mapping[str, Resource]) -> Iterator[tuple[Resource, Reach]]:
+        for resource in declared.values():
+            if not resource.spec.http.block_access and (reach := self._serving.at(resource)):
+                yield resource, reach
+
+    def _correct_trail(self, reach: Reach) -> None:
+        """Do not let a report say that a route stays local which visitors reach."""
+        ignored = self._notices.trail.ignored
+        for served in reach.served:
+            stop = ignored.get(served.about.key)
+            if stop and stop.reason != Reason.HOST_SHARED:
+                message = (
+                    f"visitors of {reach.host} reach {', '.join(served.paths)} through the"
+                    f" {reach.proxy.noun}, although {stop.message}"
+                )
+                ignored[served.about.key] = Stop(Reason.HOST_SHARED, message)
 
 
-def _name(served: Served) -> str:
-    """Return what an approval covers: an Ingress with these paths and these wishes."""
-    wishes = (f"{k}={v}" for k, v in served.ingress.annotations.items() if k.startswith(PREFIX))
-    return f"{served.ingress.about}@{digest_of(*sorted(served.paths), *sorted(wishes))[:8]}"
+def _change(host: Host, stays: str, asked: _Questions) -> Change:
+    # Digests are made of the difference, so its words must stay.
+    difference, reason = (stays, ", ".join(asked.tokens)), asked.in_words("would also expose")
+    return Change(Verdict.SHARED, host, difference, reason, tokens=asked.tokens)
+
+
+def _would_open(host: Host, asked: _Questions) -> bool:
+    """Say whether it is pic's own change that lets strangers get to an unknown filter."""
+    if not asked.unknown:
+        return False
+    return not set(asked.unknown) <= set(asked.reach.unknown(host.approved))
+
+
+def _is_new(route: Ref, before: ProxyEntry | None) -> bool:
+    """Say whether pic knows that a route was not public. An earlier release has not noted that."""
+    if before is None or route.kind in before.public:
+        return False
+    return mark_of(route) not in before.public

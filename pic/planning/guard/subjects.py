@@ -262,6 +262,7 @@ class Change:
         ignores_limit: Whether it is held however many changes of its kind the settings allow.
         foreign_locks: The locks that would come from the Secret of another namespace.
         passes_in_time: Whether it only waits until earlier removals leave `pic:removalWindow`.
+        tokens: For a change of the way through a proxy, what the register notes of its approval.
     """
 
     verdict: Verdict
@@ -276,6 +277,12 @@ class Change:
     ignores_limit: bool = False
     foreign_locks: frozenset[Part] = frozenset()
     passes_in_time: bool = False
+    tokens: tuple[str, ...] = ()
+
+    @property
+    def is_about_access(self) -> bool:
+        """Whether a host can take its new backends while this change is held."""
+        return bool(self.foreign_locks) or (self.verdict is Verdict.WEAKENED and not self.tokens)
 
     @property
     def token(self) -> Difference:

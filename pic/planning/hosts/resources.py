@@ -84,12 +84,12 @@ def _services(request: PlanRequest) -> Services | None:
 def _merged(
     request: PlanRequest, merger: merge.Merger, contests: Iterable[Contest]
 ) -> Iterable[Resource | None]:
-    if not request.settings.controllers:
+    if not request.settings.has_proxies:
         return map(merger.resource, contests)
-    from pic.planning.hosts.controllers.serving import Serving  # noqa: PLC0415 - few runs need it
+    from pic.planning.hosts.proxies.exposure import Exposure  # noqa: PLC0415 - few runs need it
 
-    serving = Serving(request)
-    return (serving.planned(it, merger.resource(it), merger.notices) for it in contests)
+    exposure = Exposure(request, merger.notices)
+    return (exposure.planned(it, merger.resource(it)) for it in contests)
 
 
 def _ports(request: PlanRequest, merger: merge.Merger) -> list[Resource]:

@@ -264,7 +264,7 @@ class Memory:
             isinstance(entry, HostEntry)
             and not expired(entry.gone, self.now, _PROTECTED)
             and not self.limits.is_of_preview(entry)
-            and bool(widenings(entry.policy, OPEN))
+            and bool(widenings(entry.policy, OPEN) or (entry.proxy and entry.proxy.logins))
         )
 
     def inherited(self, host: str) -> Theirs[HostEntry] | None:

@@ -38,7 +38,7 @@ from pic.settings.parse import Settings
 Entry = TypeVar("Entry", HostEntry, RecordEntry)
 _UNREAD = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
 # What pic has only observed is no change of an entry, so it voids no digest.
-_OBSERVED = ("role_ids", "unmanaged", "former_uid", "gateways", "last_move", "held")
+_OBSERVED = ("role_ids", "unmanaged", "former_uid", "gateways", "last_move", "held", "proxy")
 # What an entry says, without its time and its serial.
 _CONTENT = {
     kind: attrgetter(
@@ -187,6 +187,7 @@ class Registrar:
             unmanaged=replace(others, enabled=False) if is_disabled else others,
             former_uid=self._former_uid(resource),
             shared=resource.shared,
+            proxy=resource.proxy,
             gateways=self._gateways(resource),
             last_move=moves.recorded(resource, self.inventory.ours_for(host), self.memory),
         )
@@ -375,7 +376,7 @@ class Registrar:
 
 
 def _observed(entry: HostEntry | RecordEntry) -> object:
-    return attrgetter(*_OBSERVED)(entry) if isinstance(entry, HostEntry) else None
+    return attrgetter(*_OBSERVED)(entry) if isinstance(entry, HostEntry) else entry.proxy
 
 
 def _leaving(entry: HostEntry, policy: AccessPolicy) -> HostEntry:

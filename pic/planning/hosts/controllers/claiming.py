@@ -9,11 +9,16 @@ from pic.model.notices import Reason, Stop
 from pic.model.plan import Snapshot
 from pic.planning.hosts import through
 from pic.planning.hosts.claims import Claim, Claims, Contest
-from pic.planning.hosts.controllers import annotations as theirs
 from pic.planning.hosts.controllers.ways import Ways
+from pic.planning.hosts.proxies.middlewares import Middlewares
+from pic.planning.hosts.proxies.routes import of_traefik
+from pic.planning.hosts.proxies.software import TRAEFIK, Classes
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, selection
+from pic.planning.sources.annotations import Switch
+from pic.planning.sources.foreign.filters import is_applied
+from pic.planning.sources.foreign.reading import HTTPS_REDIRECTS
 from pic.planning.sources.selection import Selected
 from pic.planning.trail import NoticeLog, Problem
 from pic.settings.field import Tenants
@@ -48,7 +53,8 @@ class _Leader:
     def __init__(self, request: PlanRequest, notices: NoticeLog) -> None:
         self._settings, self._schema = request.settings, request.snapshot.schema
         self._notices, self._ways = notices, Ways(request.snapshot, request.settings)
-        self._middlewares = theirs.Middlewares(request.snapshot.middlewares)
+        self._middlewares = Middlewares(request.snapshot.middlewares)
+        self._classes = Classes(request.snapshot)
 
     def hosts(self, ingress: Ingress, entry: ControllerEntry) -> Iterator[Selected]:
         """Yield an Ingress once for each of its hosts."""
@@ -77,17 +83,13 @@ class _Leader:
                 " controller. Use the controller's own annotations, or the host of the rule"
             )
             self._notices.add(ingress, Problem(Reason.TARGET_CANNOT, message))
-        if logins := [*theirs.logins(ingress, self._middlewares)]:
-            message = f"the ingress controller still asks for its own login ({', '.join(logins)})"
-            self._notices.add(ingress, Problem(Reason.CONTROLLER_LOGIN, message))
+        tables = self._classes.of_ingress(name).tables
         source = replace(ingress, annotations=through.unreserved(ingress.annotations))
         # What the controller applies is not lost, so nothing is said about it.
         ours = replace(
             source,
-            annotations={
-                k: v for k, v in source.annotations.items() if not theirs.is_applied(k, name)
-            },
-            guards=tuple(it for it in source.guards if not theirs.is_applied(it.split()[0], name)),
+            annotations={k: v for k, v in source.annotations.items() if not is_applied(k, tables)},
+            guards=tuple(it for it in source.guards if not is_applied(it.split()[0], tables)),
         )
         options = selection.options_of(ours, self._settings)
         tunnel = entry.tunnel or self._settings.default_tunnel
@@ -100,7 +102,7 @@ class _Leader:
         if problem := self._ways.problems.get(entry.class_name):
             return problem
         is_plain = self._ways.proxies[entry.class_name].scheme == "http"
-        if cause := is_plain and theirs.redirect(ingress, self._middlewares):
+        if cause := is_plain and self._redirect(ingress, entry):
             message = (
                 f"the Ingress redirects to HTTPS ({cause}), but {entry.service} speaks plain HTTP,"
                 " so visitors would be redirected for ever. Name the controller's port for HTTPS"
@@ -108,6 +110,20 @@ class _Leader:
             )
             return Problem(Reason.BACKEND_INVALID, message)
         return None
+
+    def _redirect(self, ingress: Ingress, entry: ControllerEntry) -> str:
+        """Return what redirects the visitors of an Ingress to HTTPS; empty if pic sees nothing."""
+        name, causes = self._classes.of_ingress(entry.class_name).name, []
+        if name in ("", TRAEFIK):
+            listed = of_traefik(ingress.annotations, "router.middlewares")
+            causes += self._middlewares.redirecting(listed)
+        if name != TRAEFIK:
+            switches = {it: annotations.switch(ingress.annotations, it) for it in HTTPS_REDIRECTS}
+            causes += [key for key, it in switches.items() if it is Switch.ON]
+            # Unlike Traefik, nginx and HAProxy redirect each host that has a certificate.
+            if ingress.has_tls and Switch.OFF not in switches.values():
+                causes.append("spec.tls")
+        return next(iter(causes), "")
 
 
 def whole_hosts(

@@ -1,9 +1,7 @@
 """Finds the way to each ingress controller, and the hosts that take it."""
 
-from collections.abc import Iterable
 from dataclasses import replace
 
-from pic.model.backends import Backend
 from pic.model.ingress import Service, ServicePort
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
@@ -50,14 +48,10 @@ class Ways:
         for entry in settings.controllers:
             self._add(entry)
 
-    def classes_at(self, targets: Iterable[Backend]) -> list[str]:
-        """Return the classes whose controller is among some targets, on whichever port."""
-        return [
-            name
-            for target in targets
-            for name, (address, port) in self._addresses.items()
-            if target.ip == address and port in (None, target.port)
-        ]
+    def classes_at(self, address: str, port: int) -> list[str]:
+        """Return the classes whose controller has an address, on whichever port."""
+        places = ((address, None), (address, port))
+        return [name for name, place in self._addresses.items() if place in places]
 
     def _add(self, entry: ControllerEntry) -> None:
         name, backend = entry.class_name, entry.backend

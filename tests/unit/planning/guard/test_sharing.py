@@ -11,7 +11,6 @@ OPEN = ("open", ADDRESS)
 DIGESTS = {"[0-9a-f]{16}": "DIGEST"}
 DIRECT = "http://web.red.svc.cluster.local:80"
 OWN = {"ingressClassName": "pangolin"}
-BACKEND = {"service": {"name": "web", "port": {"number": 80}}}
 
 
 @pytest.fixture
@@ -31,13 +30,13 @@ def level_of_host_shared(stack):
         ("blue/web2", "*.example.com", {}),
         ("blue/web2", "", {}),
         ("blue/web2", HOST, {"spec": {"ingressClassName": None}}),
-        ("blue/web2", "other.example.org", {"spec": {"defaultBackend": BACKEND}}),
+        ("red/web2", HOST, {"spec": {"ingressClassName": "traefik-internal"}}),
         ("blue/web2", HOST, {"enabled": "true", "sso": "true"}),
         ("red/web2", HOST, {"enabled": "false"}),
         ("red/web2", HOST, {"sso": "true"}),
         ("red/web2", HOST, {"sso": "ture"}),
     ],
-    ids=["host", "wildcard", "no host", "no class", "default", "login", "off", "own login", "typo"],
+    ids=["host", "wildcard", "no host", "no class", "class", "login", "off", "own login", "typo"],
 )
 def test_a_new_host_waits_for_an_ingress_that_has_not_agreed(stack, key, host, others):
     stack.exposed()
@@ -56,7 +55,7 @@ def test_an_ingress_of_the_same_namespace_or_one_that_opts_in_is_only_named(stac
     stack.exposed()
     stack.site.pause(seconds=1)
     stack.ingress(key, **ours)
-    stack.ingress("blue/elsewhere", spec={"ingressClassName": "nginx"})
+    stack.ingress("blue/elsewhere", spec={"ingressClassName": "envoy"})
 
     assert says(stack.notices()["HostShared"], key, "/admin")
     assert level_of_host_shared(stack) == "Warning"

@@ -3,31 +3,25 @@
 import pytest
 
 from tests.histories.objects import ALLOW_LIST
-from tests.support.controllers import ADDRESS, MIDDLEWARES, NGINX
+from tests.support.controllers import ADDRESS, MIDDLEWARES
 from tests.support.wording import says
 
-LISTED = {ALLOW_LIST: "192.168.0.0/16"}
+LISTED = {MIDDLEWARES: "red-lan@kubernetescrd"}
 BLOCKED = ("blocked", ADDRESS)
+
+
+@pytest.fixture(autouse=True)
+def _local_list(stack):
+    stack.middleware("lan", ipAllowList={"sourceRange": ["10.0.0.0/8"]})
 
 
 @pytest.mark.parametrize(
     "theirs",
-    [
-        LISTED,
-        {f"{NGINX}configuration-snippet": "allow 10.0.0.0/8; deny all;"},
-        {"konghq.com/plugins": "local-only"},
-        {MIDDLEWARES: "red-lan@kubernetescrd"},
-        {MIDDLEWARES: "red-gzip@kubernetescrd, red-all@kubernetescrd"},
-        {MIDDLEWARES: "red-geo@kubernetescrd"},
-        {MIDDLEWARES: "red-missing@kubernetescrd"},
-        {MIDDLEWARES: "red-gzip@file"},
-    ],
-    ids=["list", "snippet", "plugins", "middleware", "chain", "plugin", "missing", "file"],
+    [LISTED, {MIDDLEWARES: "red-gzip@kubernetescrd, red-all@kubernetescrd"}],
+    ids=["middleware", "chain"],
 )
-def test_a_new_host_with_what_may_be_a_list_is_not_exposed(stack, theirs):
-    stack.middleware("lan", ipAllowList={"sourceRange": ["10.0.0.0/8"]})
+def test_a_new_host_with_a_list_is_not_exposed(stack, theirs):
     stack.middleware("gzip", compress={})
-    stack.middleware("geo", plugin={"geoblock": {}})
     stack.middleware("all", chain={"middlewares": [{"name": "all"}, {"name": "lan"}]})
     stack.exposed(theirs=theirs)
     stack.settings["foreignProtection"] = "ignore"

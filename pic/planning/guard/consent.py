@@ -1,0 +1,105 @@
+"""Finds what a host exposes at its proxy that needs an approval.
+
+That is each route that has not agreed, and each filter that pic does not know. Each gets a token,
+which the register keeps once someone has approved it.
+"""
+
+from collections.abc import Collection, Iterator
+from functools import cache
+
+from pic.model import names
+from pic.model.ingress import UNLISTED
+from pic.model.notices import Ref, digest_of
+from pic.model.policy import AccessPolicy, declared
+from pic.model.widening import widenings
+from pic.planning.hosts.proxies.directory import Proxy
+from pic.planning.hosts.proxies.routes import Route
+from pic.planning.hosts.proxies.serving import Check, Reach, Served
+from pic.planning.ownership.memory import PlanRequest
+from pic.planning.sources import annotations
+from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
+from pic.settings.kinds import optional_kinds
+
+# The token for the routes of the namespaces that pic does not read.
+_UNREAD = "*"
+
+
+class Consent:
+    """Tells which routes have not agreed to be exposed.
+
+    Attributes:
+        unlisted: The kinds that pic may not list.
+    """
+
+    def __init__(self, request: PlanRequest) -> None:
+        self._settings = request.settings
+        forbidden = {it.kind for it in request.snapshot.all_unreadable if it.name == UNLISTED}
+        self.unlisted = sorted(forbidden & {it.name for it in optional_kinds(request.settings)})
+        # A route without a host counts for every host.
+        self._options, self._token = cache(_options), cache(_token)
+
+    def missing(
+        self, reach: Reach, policy: AccessPolicy, owners: Collection[str], former: Collection[str]
+    ) -> Iterator[tuple[str, str]]:
+        """Yield the token and the words for each route that has not agreed.
+
+        Args:
+            reach: What the host exposes.
+            policy: Who gets into the host.
+            owners: The namespaces that own the host.
+            former: The marks of the routes that have asked for the host before.
+        """
+        for served in reach.served:
+            has_withdrawn = served.mark in former
+            is_owner = served.about.namespace in owners and not has_withdrawn
+            if not self._agrees(served, reach.proxy, policy, is_owner=is_owner):
+                yield self._token(served), served.shown
+        if self._settings.namespaces:
+            yield _UNREAD, "any route for it outside pic:namespaces, which pic does not read"
+
+    def _agrees(
+        self, served: Served, proxy: Proxy, policy: AccessPolicy, *, is_owner: bool
+    ) -> bool:
+        if all(it.rule.redirects and not it.rule.backends for it in served.routes):
+            return True
+        route = next((it for it in served.routes if _is_listed(it, proxy)), served.routes[0])
+        options = self._options(route)
+        if options.holds or options.unclear or options.enabled in (Switch.OFF, Switch.UNREADABLE):
+            return False
+        # Another class or Gateway says that the route is meant for other visitors.
+        is_meant = _is_listed(route, proxy) and (is_owner or route.door is not None)
+        if options.enabled is not Switch.ON and not is_meant:
+            return False
+        # Its annotations do not count for the host, so it must not rely on them.
+        asked = declared(options.access, sso=options.sso, blocked=options.block_access)
+        return not widenings(asked, policy)
+
+
+def _is_listed(route: Route, proxy: Proxy) -> bool:
+    if route.door:
+        return route.door.gateway.head.about in proxy.listed
+    return route.class_name in ("", *proxy.classes)
+
+
+def _options(route: Route) -> IngressOptions:
+    written, enabled = dict(route.annotations), f"{PREFIX}enabled"
+    if route.door and enabled in route.door.gateway.head.annotations:
+        written.setdefault(enabled, route.door.gateway.head.annotations[enabled])
+    return annotations.read(written, route.source.labels if route.source else {})
+
+
+def _token(served: Served) -> str:
+    """Return what an approval covers: a route with these paths and these wishes."""
+    written = served.routes[0].annotations
+    wishes = (f"{key}={value}" for key, value in written.items() if key.startswith(PREFIX))
+    return _named(served.about, *sorted(served.paths), *sorted(wishes))
+
+
+def token_of(check: Check) -> str:
+    """Return what an approval covers: a filter with this content, in front of this route."""
+    return _named(check.route.about, check.filter.name, check.filter.content, check.doubt)
+
+
+def _named(about: Ref, *parts: str) -> str:
+    kind = "" if about.kind == names.INGRESS else f"{about.kind}/"
+    return f"{kind}{about}@{digest_of(*parts)[:8]}"

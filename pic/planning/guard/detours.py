@@ -1,0 +1,51 @@
+"""Finds the changes that would lead visitors around a login or a list of a proxy.
+
+A new class or `target` changes only the backend of a host, so its access in Pangolin looks the
+same. The register remembers what stood in the old way, since the settings may no longer name it.
+"""
+
+from pic.model.notices import Verdict, digest_of
+from pic.model.plan import Resource
+from pic.model.proxies import FilterKind
+from pic.model.register import ProxyEntry
+from pic.planning.guard.subjects import Change, Host
+from pic.planning.hosts import weakening
+from pic.planning.hosts.proxies import strangers
+from pic.planning.hosts.proxies.serving import Reach, Serving
+from pic.planning.ownership import moves
+
+
+def passed(reach: Reach, before: ProxyEntry | None = None) -> ProxyEntry:
+    """Return the filters that visitors pass at a proxy, added to those of an earlier entry."""
+    logins = {it.filter.name for it in reach.of_kind(FilterKind.LOGIN)}
+    # A plugin may be a login too, even if it is trusted not to go by addresses.
+    others = {it.filter.name for it in reach.checks if it.may_protect} - logins
+    if before and before.address == reach.proxy.address:
+        logins.update(before.logins)
+        others.update(before.filters)
+    return ProxyEntry(reach.proxy.address, tuple(sorted(logins)), tuple(sorted(others)))
+
+
+def change(host: Host, planned: Resource, serving: Serving) -> Change | None:
+    """Return the change by which a host would leave the protection of its proxy, if it would."""
+    before = host.entry.proxy
+    if host.live and (now := serving.at(host.live)):
+        before = passed(now, before)
+    if before is None or planned.held or moves.changes_hands(host.entry, planned):
+        return None
+    reach = serving.at(planned)
+    after = passed(reach) if reach else ProxyEntry("")
+    if after.address == before.address:
+        return None
+    lost = set(before.logins) - set(after.logins)
+    if strangers.enter(weakening.after(planned, host.current)):
+        lost |= set(before.filters) - set(after.filters)
+    if not lost:
+        return None
+    what = " and ".join(sorted(lost))
+    backends = ", ".join(sorted({f"{it.ip}:{it.port}" for it in planned.spec.targets}))
+    reason = f"the host would lead to {backends}, so visitors would no longer pass {what}"
+    difference = f"way through {before.address}", f"{backends} without {what}"
+    return Change(
+        Verdict.WEAKENED, host, difference, reason, tokens=(f"detour@{digest_of(*difference)[:8]}",)
+    )

@@ -1,0 +1,144 @@
+"""Reports what a host exposes at its proxy, and closes a host that would open an address list.
+
+The proxy sees the address of the tunnel in place of the visitor's. That address is inside the
+cluster, so a list of local addresses would admit the whole internet.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from ipaddress import ip_network
+
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import Resource
+from pic.model.policy import AccessPolicy
+from pic.model.proxies import FilterKind
+from pic.planning.hosts import weakening
+from pic.planning.hosts.claims import Contest
+from pic.planning.hosts.proxies import filters, strangers
+from pic.planning.hosts.proxies.serving import Check, Reach, Serving
+from pic.planning.ownership.memory import PlanRequest
+from pic.planning.trail import NoticeLog
+
+# Where clusters usually have their pods. Calico takes all of the last one, and homes a part of it.
+_POD_RANGES = ("10.0.0.0/8", "172.16.0.0/12", "100.64.0.0/10", "fc00::/7", "127.0.0.0/8")
+_CALICO = ip_network("192.168.0.0/16")
+_TIGHT_RULES = "deny cidr 0.0.0.0/0 and deny cidr ::/0"
+
+
+class Exposure:
+    """Looks at each planned host that leads to a proxy."""
+
+    def __init__(self, request: PlanRequest, log: NoticeLog) -> None:
+        self._snapshot, self._log = request.snapshot, log
+        self._serving = Serving(request.snapshot, request.settings)
+
+    def planned(self, contest: Contest, resource: Resource | None) -> Resource | None:
+        """Name what else a host serves, and return the host as far as it may be exposed."""
+        if resource is None or not (reach := self._serving.at(resource)):
+            return resource
+        live, policy = contest.live, weakening.after(resource, contest.live)
+        sources = [it.ingress.about for it in contest.claims]
+        self._log.trail.behind_proxy[resource.host] = sources
+        is_new = not (live and self._serving.at(live))
+        for notice in _of_routes(reach, sources, is_new=is_new):
+            self._log.put(notice)
+        if lists := reach.bypassed(policy):
+            if live and not live.offered and self._snapshot.schema.protection:
+                self._log.put(list_notice(reach, lists, sources[0], "is blocked"))
+                return blocked(resource)
+            self._refuse(contest, list_notice(reach, lists, sources[0], "is not exposed"))
+            return None
+        # The guard holds such a host, but it does not judge a plan from files alone.
+        if not (self._snapshot.cluster_id or live) and (unknown := reach.unknown(policy)):
+            message = (
+                f"{reach.host} is not exposed until you approve the digest that pic diff shows for"
+                f" the cluster. {unknown_in_words(reach, unknown)}"
+            )
+            self._refuse(contest, Notice(Reason.UNKNOWN_FILTER, sources[0], message, reach.host))
+            return None
+        for notice in _of_filters(reach, policy, sources[0]):
+            self._log.put(notice)
+        return resource
+
+    def _refuse(self, contest: Contest, notice: Notice) -> None:
+        self._log.put(notice)
+        self._log.trail.stop(contest.host, contest.claimants, notice.reason, notice.message)
+
+
+def blocked(resource: Resource) -> Resource:
+    """Return a host that lets nobody in."""
+    http = replace(resource.spec.http, block_access=True)
+    return replace(resource, spec=replace(resource.spec, http=http))
+
+
+def list_notice(reach: Reach, lists: Sequence[Check], about: Ref, fate: str) -> Notice:
+    """Return the warning about a host that is closed because of an address list."""
+    message = (
+        f"{reach.host} {fate}, because {lists[0]}. The {reach.proxy.noun} sees only the address of"
+        " the tunnel, so the list cannot tell a stranger from a local visitor. Add a login, or move"
+        f" the list into rules that end with {_TIGHT_RULES}"
+    )
+    return Notice(Reason.ALLOW_LIST_BYPASSED, about, message, reach.host)
+
+
+def unknown_in_words(reach: Reach, checks: Sequence[Check]) -> str:
+    """Name some unknown filters, and say how to vouch for them."""
+    sentences = list(dict.fromkeys(map(str, checks)))
+    names = dict.fromkeys(filters.vouchable(it.filter) for it in checks if not it.doubt)
+    if listed := " and ".join(filter(None, names)):
+        sentences.append(
+            f"If that lets nobody in for having a local address, you can add {listed} to trusted in"
+            f" {reach.proxy.setting}"
+        )
+    return ". ".join(sentences)
+
+
+def _of_routes(reach: Reach, sources: Sequence[Ref], *, is_new: bool) -> Iterator[Notice]:
+    host, proxy, own = reach.host, reach.proxy, set(sources)
+    if others := [it.shown for it in reach.served if it.about not in own]:
+        message = f"the {proxy.noun} also serves {', '.join(others)} at {host}"
+        # The plan that opens those paths must show them.
+        yield Notice(Reason.HOST_SHARED, sources[0], message, host, urgent=is_new)
+    for served, logins in reach.logins:
+        message = (
+            f"the {proxy.noun} still asks for its own login ({', '.join(logins)}) at {served.shown}"
+        )
+        about = served.about if served.about in own else sources[0]
+        yield Notice(Reason.CONTROLLER_LOGIN, about, message, host)
+    for source in own & reach.missed.keys():
+        message = (
+            f"the tunnel leads to {proxy.address}, which may answer 404 for this Ingress, because"
+            f" {reach.missed[source]}. Change the Ingress, or the service in {proxy.setting}"
+        )
+        yield Notice(Reason.TARGET_CANNOT, source, message, host)
+
+
+def _of_filters(reach: Reach, policy: AccessPolicy, about: Ref) -> Iterator[Notice]:
+    host, lists = reach.host, reach.of_kind(FilterKind.ADDRESS_LIST)
+    if unlisted := reach.open_to_strangers(FilterKind.UNLISTED, policy):
+        yield Notice(Reason.UNKNOWN_FILTER, about, unknown_in_words(reach, unlisted), host)
+    if lists and strangers.can_evade(policy):
+        message = (
+            f"{lists[0]}, and only deny path /* keeps strangers from it. Pangolin skips that rule"
+            f" for a very long path. End the rules with {_TIGHT_RULES}"
+        )
+        yield Notice(Reason.TARGET_CANNOT, about, message, host)
+    for check in () if policy.blocked else lists:
+        is_closed = bool(check.filter.ranges) and not any(map(_has_pods, check.filter.ranges))
+        message = f"{check}, which must admit the address of the tunnel's pod"
+        if is_closed:
+            message = (
+                f"{check}, which has no usual range of pods. The {reach.proxy.noun} will probably"
+                " refuse every visitor. Add the address of the tunnel's pod to the list"
+            )
+        yield Notice(Reason.TUNNEL_FILTERED, about, message, host, urgent=is_closed)
+
+
+def _has_pods(written: str) -> bool:
+    try:
+        network = ip_network(written, strict=False)
+    except ValueError:
+        return True
+    if network.overlaps(_CALICO) and network.prefixlen <= _CALICO.prefixlen:
+        return True
+    return any(network.overlaps(ip_network(it)) for it in _POD_RANGES)

@@ -1,0 +1,79 @@
+"""Says what the Middlewares of Traefik do to a visitor. Only the listed types are harmless."""
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+
+from pic.model.ingress import Middleware
+from pic.model.proxies import Filter, FilterKind, Reference
+
+PROVIDER = "@kubernetescrd"
+UNREAD = "pic cannot read"
+_LISTS = frozenset({"ipAllowList", "ipWhiteList"})
+_LOGINS = frozenset({"basicAuth", "digestAuth", "forwardAuth"})
+_HARMLESS = frozenset(
+    {
+        *("addPrefix", "replacePath", "replacePathRegex", "stripPrefix", "stripPrefixRegex"),
+        *("redirectRegex", "redirectScheme", "errors", "chain"),
+        *("headers", "contentType", "passTLSClientCert", "encodedCharacters", "grpcWeb"),
+        *("buffering", "circuitBreaker", "compress", "inFlightReq", "rateLimit", "retry"),
+    }
+)
+
+
+def full_name(reference: Reference) -> str:
+    """Return the name by which an annotation calls a Middleware."""
+    if "@" in reference.name:
+        return reference.name
+    return normalised(f"{reference.namespace}-{reference.name}{PROVIDER}")
+
+
+def normalised(name: str) -> str:
+    """Return a full name as Traefik has it, with dashes in place of dots."""
+    if not name.endswith(PROVIDER):
+        return name
+    return re.sub(r"[^A-Za-z0-9]+", "-", name.removesuffix(PROVIDER)) + PROVIDER
+
+
+class Middlewares:
+    """The Middlewares of a snapshot."""
+
+    def __init__(self, middlewares: Iterable[Middleware]) -> None:
+        # Two of them may have one full name, and then either may apply.
+        self._by_name: dict[str, list[Middleware]] = defaultdict(list)
+        for it in middlewares:
+            self._by_name[normalised(f"{it.namespace}-{it.name}{PROVIDER}")].append(it)
+
+    def filters(self, listed: Iterable[str]) -> Iterator[Filter]:
+        """Yield what some Middlewares, and those in their chains, put in front of a route."""
+        for name, matches in self._called(listed).items():
+            if not matches:
+                yield Filter(FilterKind.UNKNOWN, name, UNREAD)
+            elif all(_LOGINS.intersection(it.types) for it in matches):
+                yield Filter(FilterKind.LOGIN, name)
+            for middleware in matches:
+                yield from _risks(name, middleware)
+
+    def redirecting(self, listed: Iterable[str]) -> list[str]:
+        """Return those of some Middlewares and their chains that redirect to another scheme."""
+        called = self._called(listed)
+        return [name for name in called if any("redirectScheme" in it.types for it in called[name])]
+
+    def _called(self, listed: Iterable[str]) -> dict[str, list[Middleware]]:
+        waiting, found = list(listed), dict[str, list[Middleware]]()
+        while waiting:
+            name = normalised(waiting.pop(0))
+            if name not in found:
+                found[name] = self._by_name.get(name, [])
+                waiting += [link for it in found[name] for link in it.chain]
+        return found
+
+
+def _risks(name: str, middleware: Middleware) -> Iterator[Filter]:
+    if _LISTS.intersection(middleware.types) and "0.0.0.0/0" not in middleware.ranges:
+        yield Filter(FilterKind.ADDRESS_LIST, name, ranges=middleware.ranges)
+    if middleware.plugins:
+        plugins = " and ".join(middleware.plugins)
+        yield Filter(FilterKind.UNKNOWN, name, f"runs the plugin {plugins}", plugins)
+    elif others := " and ".join(sorted(set(middleware.types) - _HARMLESS - _LISTS - _LOGINS)):
+        yield Filter(FilterKind.UNKNOWN, name, f"has the type {others}", others)

@@ -1,0 +1,158 @@
+"""Decides whether a proxy serves a route. It does, unless pic knows that another one does."""
+
+from collections import defaultdict
+from collections.abc import Set as AbstractSet
+from enum import Enum, auto
+from functools import cache
+
+from pic.model import names
+from pic.model.plan import Snapshot
+from pic.planning.hosts.proxies.directory import Directory, Proxy
+from pic.planning.hosts.proxies.routes import Route, of_traefik
+from pic.planning.hosts.proxies.software import (
+    CILIUM,
+    ENVOY,
+    INGRESS_ROUTE,
+    NGINX,
+    TRAEFIK,
+    Classes,
+)
+from pic.planning.sources import selection
+from pic.settings.parse import Settings
+
+_DEDICATED = "ingress.cilium.io/loadbalancer-mode"
+# What Traefik's chart calls its entry points.
+_USUAL = {"web": "http", "websecure": "https"}
+
+
+class Place(Enum):
+    """Where a route is served.
+
+    Attributes:
+        LIKELY_ELSEWHERE: Only a status or the name of a port says so, and those can mislead.
+    """
+
+    HERE = auto()
+    LIKELY_ELSEWHERE = auto()
+    ELSEWHERE = auto()
+
+
+class Placement:
+    """Places the routes of a snapshot."""
+
+    def __init__(self, snapshot: Snapshot, settings: Settings, directory: Directory) -> None:
+        self._settings, self._directory, self._classes = settings, directory, Classes(snapshot)
+        self._of_gateways = {it.head.about: it.addresses for it in snapshot.gateways}
+        self._of_classes: dict[str, set[str]] = defaultdict(set)
+        for source in (*snapshot.ingresses, *snapshot.unchosen):
+            name = selection.class_of(source)
+            if source.kind == names.INGRESS and name and not source.has_own_address:
+                self._of_classes[name].update(source.addresses)
+        self._of_proxy = cache(self._find_addresses)
+
+    def of(self, route: Route, proxy: Proxy) -> Place:
+        """Return whether the tunnel's requests to a proxy can reach a route."""
+        place = Place.HERE if is_own(route, proxy) else self._of_another_class(route, proxy)
+        if place is Place.HERE and _is_at_another_port(route, proxy):
+            return Place.LIKELY_ELSEWHERE
+        return place
+
+    def _of_another_class(self, route: Route, proxy: Proxy) -> Place:
+        if self._has_another_proxy(route, proxy):
+            return Place.ELSEWHERE
+        theirs, ours = self._addresses(route), self._of_proxy(proxy)
+        if not theirs or not ours or not theirs.isdisjoint(ours):
+            return Place.HERE
+        if any(route.software.is_same(it) for it in proxy.software):
+            return Place.LIKELY_ELSEWHERE
+        return Place.ELSEWHERE
+
+    def _has_another_proxy(self, route: Route, proxy: Proxy) -> bool:
+        software = route.software
+        if route.door and software.name != TRAEFIK:
+            # Traefik mixes the routes of all its Gateways. Others give each Gateway its Service.
+            has_service = self._directory.services.get(route.door.gateway.head.about)
+            if has_service and proxy.gateways:
+                return True
+        if route.about.kind == names.INGRESS:
+            if not software.controller and selection.is_ours(route.class_name, self._settings):
+                return True
+            if not proxy.classes and all(it.name == ENVOY for it in proxy.software):
+                return True
+        is_for_traefik = software.name == TRAEFIK or (software.name == NGINX and not route.door)
+        if is_for_traefik and self.may_be_traefik(proxy):
+            return False
+        return all(software.is_other(it) for it in proxy.software)
+
+    def may_be_traefik(self, proxy: Proxy) -> bool:
+        """Say whether a proxy may be Traefik, which can also serve the class of nginx."""
+        if any(it.name == TRAEFIK or not (it.name or it.controller) for it in proxy.software):
+            return True
+        if all(it.name != NGINX for it in proxy.software):
+            return False
+        if TRAEFIK in proxy.address or NGINX not in proxy.address:
+            return True
+        return any(
+            self._classes.of_ingress(name).name == TRAEFIK and addresses & self._of_proxy(proxy)
+            for name, addresses in self._of_classes.items()
+        )
+
+    def _addresses(self, route: Route) -> AbstractSet[str]:
+        if route.door:
+            return set(route.door.gateway.addresses)
+        if route.source and route.source.addresses and not route.source.has_own_address:
+            return set(route.source.addresses)
+        if route.about.kind == INGRESS_ROUTE and route.class_name == TRAEFIK:
+            return set()  # every Traefik takes this class, unless it is told otherwise
+        # A new Ingress, one of a branch and an IngressRoute have no status of their own.
+        return self._of_classes.get(route.class_name, set())
+
+    def _find_addresses(self, proxy: Proxy) -> set[str]:
+        addresses = {it for name in proxy.classes for it in self._of_classes.get(name, ())}
+        return addresses | {it for name in proxy.gateways for it in self._of_gateways.get(name, ())}
+
+
+def is_own(route: Route, proxy: Proxy) -> bool:
+    """Say whether a route has a class or a Gateway that is known to lead to a proxy."""
+    if route.door:
+        return route.door.gateway.head.about in proxy.gateways
+    return route.about.kind == names.INGRESS and route.class_name in proxy.classes
+
+
+def _is_at_another_port(route: Route, proxy: Proxy) -> bool:
+    if route.door:
+        protocols = {it.protocol.lower() for it in route.door.gateway.listeners}
+        return proxy.scheme in protocols and route.door.listener.protocol.lower() != proxy.scheme
+    if route.software.name != TRAEFIK or not route.entry_points:
+        return False
+    return route.entry_points <= proxy.other_port_names
+
+
+def missed(route: Route, proxy: Proxy) -> str:
+    """Return why the tunnel's port does not seem to serve an Ingress; empty if it does."""
+    name, is_https = route.software.name, proxy.scheme == "https"
+    if name in ("", TRAEFIK):
+        if _lacks_entry_point(route.entry_points, proxy):
+            return f"router.entrypoints names only {', '.join(sorted(route.entry_points))}"
+        if not is_https and _needs_tls(route):
+            return "router.tls confines it to HTTPS"
+    if name in ("", CILIUM) and route.annotations.get(_DEDICATED) == "dedicated":
+        return f"{_DEDICATED} gives it a Service of its own"
+    has_tls = route.source is None or route.source.has_tls
+    if name in ("f5-nginx", "contour", CILIUM) and is_https and not has_tls:
+        return "the controller serves HTTPS only with spec.tls"
+    return ""
+
+
+def _lacks_entry_point(named: frozenset[str], proxy: Proxy) -> bool:
+    if not named or named & proxy.port_names:
+        return False
+    if named <= proxy.other_port_names or proxy.port_names & _USUAL.keys():
+        return True
+    return all(_USUAL.get(it, proxy.scheme) != proxy.scheme for it in named)
+
+
+def _needs_tls(route: Route) -> bool:
+    if any("/router.tls." in key.lower() for key in route.annotations):
+        return True
+    return [it.lower() for it in of_traefik(route.annotations, "router.tls")] == ["true"]

@@ -1,0 +1,267 @@
+"""Gives Ingresses, HTTPRoutes and IngressRoutes one form, and finds those that can match a host."""
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+
+from pic.model import names
+from pic.model.ingress import (
+    UNLISTED,
+    Allowed,
+    From,
+    Gateway,
+    Ingress,
+    IngressBackend,
+    IngressPath,
+    PathType,
+    ServiceBackend,
+)
+from pic.model.notices import Ref
+from pic.model.plan import Snapshot, Unreadable
+from pic.model.proxies import (
+    Filter,
+    FilterKind,
+    IngressRoute,
+    MatchKind,
+    PathMatch,
+    ProxyRule,
+    Reference,
+)
+from pic.planning.hosts.gateway.attachment import Door, Parents
+from pic.planning.hosts.proxies import traefik_rules
+from pic.planning.hosts.proxies.software import (
+    INGRESS_ROUTE,
+    NGINX,
+    OF_INGRESS_ROUTES,
+    Classes,
+    Software,
+)
+from pic.planning.sources import selection
+from pic.planning.sources.foreign import filters as keys
+from pic.settings.fields import GatewayEntry, StatusCheck
+
+KINDS = (names.INGRESS, names.HTTP_ROUTE, INGRESS_ROUTE)
+EVERY_HOST = ""
+EVERY_PATH = PathMatch(MatchKind.PREFIX, "/")
+_TRAEFIK = "traefik.ingress.kubernetes.io/"
+_PLAIN_PATH = re.compile(r"[\w/.~-]*")
+_EVERY_GATEWAY = GatewayEntry("*/*", status=StatusCheck.IGNORE)
+
+
+@dataclass(frozen=True, eq=False)
+class Route:
+    """One rule of an object, for one hostname.
+
+    Attributes:
+        host: It may be a wildcard, or `EVERY_HOST`.
+        software: What serves its class.
+        source: The Ingress or HTTPRoute; None for an IngressRoute, or what pic cannot parse.
+        door: The listener that an HTTPRoute is attached to.
+        entry_points: Those of Traefik to which it is confined; empty for all.
+        parents: The IngressRoutes whose requests it gets.
+        is_default: Whether it is the default backend of an Ingress.
+    """
+
+    about: Ref
+    host: str
+    rule: ProxyRule
+    software: Software
+    class_name: str = ""
+    annotations: Mapping[str, str | None] = field(default_factory=dict)
+    source: Ingress | None = None
+    door: Door | None = None
+    entry_points: frozenset[str] = frozenset()
+    parents: tuple[Ref, ...] = ()
+    is_default: bool = False
+
+    @property
+    def shown(self) -> list[str]:
+        """Its paths as a message shows them. Approvals are made of these words."""
+        if self.is_default:
+            return ["the default backend"]
+        where = ""
+        if not self.host or "*" in self.host:
+            where = f" of {self.host or 'every host'}"
+        return [f"{it.path}{where}" for it in self.rule.paths]
+
+
+def of_traefik(annotations: Mapping[str, str | None], name: str) -> list[str]:
+    """Return the items of an annotation of Traefik, which ignores the case of the key."""
+    values = [it or "" for key, it in annotations.items() if key.lower() == _TRAEFIK + name]
+    return [it.strip() for it in ",".join(values).split(",") if it.strip()]
+
+
+class Routes:
+    """All routes of a snapshot, whichever proxy serves them.
+
+    Attributes:
+        defaults: The default backends. One of them may answer for any host.
+    """
+
+    def __init__(self, snapshot: Snapshot) -> None:
+        self.defaults: list[Route] = []
+        self._by_host: dict[str, list[Route]] = defaultdict(list)
+        for route in _routes(snapshot):
+            if route.is_default:
+                self.defaults.append(route)
+            else:
+                self._by_host[route.host].append(route)
+
+    def at(self, host: str) -> list[Route]:
+        """Return the routes that can match a host, without the default backends."""
+        labels = host.split(".")
+        # The wildcards of nginx and of the Gateway API match several labels.
+        wildcards = [".".join(["*", *labels[at:]]) for at in range(1, len(labels))]
+        found = []
+        for key in (host, *wildcards, EVERY_HOST):
+            for route in self._by_host.get(key, ()):
+                found += _matching(route, host)
+        return _without_orphans(found)
+
+
+def _matching(route: Route, host: str) -> list[Route]:
+    if route.rule.paths:
+        return [route]
+    paths = traefik_rules.paths(traefik_rules.parse(route.rule.expression), host)
+    if route.parents:
+        # A Middleware of the parent may have changed the path.
+        paths = tuple(replace(it, kind=MatchKind.EXPRESSION) for it in paths)
+    return [replace(route, host=host, rule=replace(route.rule, paths=paths))] if paths else []
+
+
+def _without_orphans(routes: list[Route]) -> list[Route]:
+    while True:
+        present = {it.about for it in routes}
+        kept = [it for it in routes if not it.parents or not present.isdisjoint(it.parents)]
+        if len(kept) == len(routes):
+            return kept
+        routes = kept
+
+
+def _routes(snapshot: Snapshot) -> Iterator[Route]:
+    classes, sources = Classes(snapshot), (*snapshot.ingresses, *snapshot.unchosen)
+    for source in sources:
+        if source.kind == names.INGRESS:
+            yield from _of_ingress(source, classes)
+    yield from _of_http_routes(sources, snapshot, classes)
+    for ingress_route in snapshot.ingress_routes:
+        yield from _of_ingress_route(ingress_route)
+    for it in snapshot.all_unreadable:
+        if it.kind in KINDS and it.name != UNLISTED:
+            yield from _of_unreadable(it)
+
+
+def _hostname(written: str) -> str:
+    host = written.lower().rstrip(".")
+    if host in ("_", "*"):
+        return EVERY_HOST
+    return host if host.isascii() else names.normalised(host)
+
+
+def _of_ingress(ingress: Ingress, classes: Classes) -> Iterator[Route]:
+    class_name, written = selection.class_of(ingress), ingress.annotations
+    software = classes.of_ingress(class_name)
+    fallback = Route(
+        ingress.about,
+        EVERY_HOST,
+        ProxyRule(paths=(EVERY_PATH,), backends=_services(ingress, ingress.default_backend)),
+        software,
+        class_name,
+        written,
+        ingress,
+        entry_points=frozenset(of_traefik(written, "router.entrypoints")),
+    )
+    # Traefik may serve the class of nginx, and then lets an alias join any host.
+    aliases = keys.aliases(written, (*software.tables, *OF_INGRESS_ROUTES.tables))
+    for rule in ingress.rules:
+        rules = [
+            ProxyRule(paths=(_match(it, software),), backends=_services(ingress, it.backend))
+            for it in rule.paths
+        ]
+        # Some controllers give a rule without paths to the default backend, and others drop it.
+        pathless = replace(fallback.rule, paths=(replace(EVERY_PATH, conditional=True),))
+        for host in (rule.host, *aliases):
+            for it in rules or [pathless]:
+                yield replace(fallback, host=_hostname(host), rule=it)
+    if ingress.default_backend:
+        yield replace(fallback, is_default=True)
+
+
+def _services(ingress: Ingress, backend: IngressBackend | None) -> tuple[Reference, ...]:
+    if not isinstance(backend, ServiceBackend):
+        return ()
+    return (Reference("", names.SERVICE, ingress.namespace, backend.service),)
+
+
+def _match(path: IngressPath, software: Software) -> PathMatch:
+    kind = MatchKind.PREFIX
+    if not _PLAIN_PATH.fullmatch(path.path):
+        kind = MatchKind.EXPRESSION
+    elif path.kind is PathType.EXACT:
+        kind = MatchKind.EXACT
+    elif path.kind is PathType.PREFIX and software.name == NGINX:
+        kind = MatchKind.ELEMENTS
+    return PathMatch(kind, path.path or "/")
+
+
+def _of_http_routes(
+    sources: Sequence[Ingress], snapshot: Snapshot, classes: Classes
+) -> Iterator[Route]:
+    # A Gateway that pic cannot see may exist, and a selector may admit labels that it cannot read.
+    partial = bool(snapshot.files and snapshot.files.partial)
+    partial = partial or any(it.kind == names.GATEWAY for it in snapshot.all_unreadable)
+    read = {it.name for it in snapshot.namespaces or ()}
+    exact = Parents(snapshot.gateways, snapshot.namespaces or (), [_EVERY_GATEWAY], partial=partial)
+    lenient = Parents(map(_unselective, snapshot.gateways), (), [_EVERY_GATEWAY], partial=partial)
+    for source in sources:
+        if source.route is None:
+            continue
+        parents = exact if source.namespace in read else lenient
+        hostnames = [_hostname(it) for it in source.hosts] or [EVERY_HOST]
+        attached, _ = parents.attach(source.route, source.namespace, hostnames)
+        for it in attached:
+            software = classes.of_gateway(it.door.gateway.head.class_name)
+            for rule in source.route.proxy_rules:
+                yield Route(
+                    source.about, it.host, rule, software, "", source.annotations, source, it.door
+                )
+
+
+def _unselective(gateway: Gateway) -> Gateway:
+    def widened(allowed: Allowed) -> Allowed:
+        # pic knows the label with the name of a namespace without reading it.
+        known = tuple(it for it in allowed.selector if it.key == "kubernetes.io/metadata.name")
+        return allowed._replace(selector=known) if allowed.origin is From.SELECTOR else allowed
+
+    listeners = tuple(it._replace(allowed=widened(it.allowed)) for it in gateway.listeners)
+    return gateway._replace(listeners=listeners, allowed=widened(gateway.allowed))
+
+
+def _of_ingress_route(route: IngressRoute) -> Iterator[Route]:
+    for rule in route.rules:
+        term, filters = traefik_rules.parse(rule.expression), list(rule.filters)
+        if not traefik_rules.is_readable(term):
+            filters.append(Filter(FilterKind.UNKNOWN, "a rule", "pic cannot parse"))
+        if traefik_rules.checks_address(term):
+            filters.append(Filter(FilterKind.ADDRESS_LIST, "ClientIP"))
+        for host in sorted(traefik_rules.hosts(term) or [EVERY_HOST]):
+            yield Route(
+                Ref(INGRESS_ROUTE, route.namespace, route.name),
+                host,
+                replace(rule, filters=tuple(filters)),
+                OF_INGRESS_ROUTES,
+                route.class_name,
+                dict(route.annotations),
+                entry_points=frozenset(route.entry_points),
+                parents=tuple(Ref(INGRESS_ROUTE, it.namespace, it.name) for it in route.parents),
+            )
+
+
+def _of_unreadable(broken: Unreadable) -> Iterator[Route]:
+    unknown = Filter(FilterKind.UNKNOWN, "a spec", "pic cannot parse")
+    rule = ProxyRule(paths=(replace(EVERY_PATH, conditional=True),), filters=(unknown,))
+    software = OF_INGRESS_ROUTES if broken.kind == INGRESS_ROUTE else Software("", broken.kind)
+    for host in broken.hosts:
+        about = Ref(broken.kind, broken.namespace, broken.name)
+        yield Route(about, _hostname(host), rule, software)

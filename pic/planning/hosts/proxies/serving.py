@@ -1,0 +1,257 @@
+"""Tells what a visitor of a host reaches at its proxy, and what stands in front of it."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import cache, cached_property
+
+from pic.core.frozen import frozen
+from pic.model.notices import Ref, digest_of
+from pic.model.plan import LiveResource, Resource, Snapshot
+from pic.model.policy import AccessPolicy
+from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch
+from pic.planning.hosts.proxies import placement, strangers
+from pic.planning.hosts.proxies.directory import Directory, Proxy
+from pic.planning.hosts.proxies.filters import Filters, asked_lists, is_trusted
+from pic.planning.hosts.proxies.placement import Place, Placement
+from pic.planning.hosts.proxies.routes import EVERY_PATH, Route, Routes, of_traefik
+from pic.planning.hosts.proxies.software import NGINX, TRAEFIK
+from pic.planning.sources import selection
+from pic.planning.sources.foreign import filters as keys
+from pic.settings.parse import Settings
+
+_ELSEWHERE = "It seems to be served at another address or port, but by the same controller"
+_IGNORED = "That annotation is for another proxy, so this one lets everyone in"
+_BY_PATH = "The rules deny its paths, but a path with ..%2F in it can get past such a rule"
+
+
+@dataclass(frozen=True, eq=False)
+class Served:
+    """An object that serves some paths of a host."""
+
+    about: Ref
+    routes: Sequence[Route]
+
+    @cached_property
+    def paths(self) -> tuple[str, ...]:
+        """Its paths as a message shows them."""
+        return tuple(dict.fromkeys(path for it in self.routes for path in it.shown))
+
+    @cached_property
+    def shown(self) -> str:
+        """Its name with those paths."""
+        return f"{self.about.title} ({', '.join(self.paths)})"
+
+    @cached_property
+    def mark(self) -> str:
+        """What the register calls it."""
+        return mark_of(self.about)
+
+
+def mark_of(route: Ref) -> str:
+    """Return a short name for a route, since the register has little room for each host."""
+    return digest_of(route.title)[:8]
+
+
+@frozen
+class Check:
+    """A filter in front of a route.
+
+    Attributes:
+        paths: The paths at which it applies.
+        doubt: Why an address list needs an approval, and does not close the host; else empty.
+        is_trusted: Whether the settings vouch for it.
+    """
+
+    route: Route
+    filter: Filter
+    paths: tuple[PathMatch, ...]
+    doubt: str = ""
+    is_trusted: bool = False
+
+    @property
+    def may_protect(self) -> bool:
+        """Whether it may keep visitors of the tunnel out."""
+        return not self.doubt and self.filter.kind is not FilterKind.UNLISTED
+
+    def __str__(self) -> str:
+        title, found = self.route.about.title, self.filter
+        if found.kind is not FilterKind.ADDRESS_LIST:
+            return f"{title} has {found.name}, which {found.detail or 'pic does not know'}"
+        words = f"{title} is behind the address allow list {found.name}"
+        return f"{words}. {self.doubt}" if self.doubt else words
+
+
+@frozen
+class Reach:
+    """What the visitors of a host reach at its proxy.
+
+    Attributes:
+        missed: The objects that the tunnel's port does not seem to serve, each with the reason.
+        logins: The paths at which the proxy surely asks for a login, and the names of the logins.
+    """
+
+    host: str
+    proxy: Proxy
+    served: Sequence[Served]
+    checks: Sequence[Check]
+    missed: Mapping[Ref, str]
+    logins: Sequence[tuple[Served, Sequence[str]]]
+
+    def of_kind(self, kind: FilterKind) -> list[Check]:
+        """Return the filters of a kind that are known to apply, and that nobody vouches for."""
+        counting = (it for it in self.checks if not it.doubt and not it.is_trusted)
+        return [it for it in counting if it.filter.kind is kind]
+
+    def open_to_strangers(self, kind: FilterKind, policy: AccessPolicy) -> list[Check]:
+        """Return the filters of a kind that strangers get to under a policy of Pangolin."""
+        return [it for it in self.of_kind(kind) if strangers.reach(it.paths, policy)]
+
+    def bypassed(self, policy: AccessPolicy) -> list[Check]:
+        """Return the address lists that strangers would pass."""
+        return self.open_to_strangers(FilterKind.ADDRESS_LIST, policy)
+
+    def unknown(self, policy: AccessPolicy) -> list[Check]:
+        """Return the filters of which pic cannot tell whether strangers would pass them."""
+        if not self.checks or not strangers.enter(policy):
+            return []
+        found = self.open_to_strangers(FilterKind.UNKNOWN, policy)
+        found += [it for it in self.checks if it.doubt and strangers.reach(it.paths, policy)]
+        for it in self.of_kind(FilterKind.ADDRESS_LIST):
+            if not strangers.reach(it.paths, policy):
+                found.append(replace(it, doubt=_BY_PATH))
+        return found
+
+
+class Serving:
+    """Knows what the proxies of a stack serve."""
+
+    def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
+        self._directory = Directory(snapshot, settings)
+        self._placement = Placement(snapshot, settings, self._directory)
+        self._routes, self._filters = Routes(snapshot), Filters(snapshot, settings)
+        self._reach, self._place = cache(self._find), cache(self._placement.of)
+        self._filters_of = cache(self._filters.of)
+
+    def at(self, resource: Resource | LiveResource) -> Reach | None:
+        """Return what a visitor of a host reaches; None if the host leads to no proxy."""
+        proxy = self._directory.of(resource)
+        return self._reach(resource.host, proxy) if proxy else None
+
+    def _find(self, host: str, proxy: Proxy) -> Reach:
+        routes = self._reachable(host, proxy)
+        here = [it for it in routes if self._place(it, proxy) is Place.HERE]
+        served = _by_object(here)
+        present = {it.about for it in served}
+        absent = [it for it in routes if it.about not in present]
+        return Reach(
+            host,
+            proxy,
+            served,
+            [
+                *self._checks(here, proxy),
+                *self._lists_elsewhere(absent, proxy),
+                *self._ignored_lists(here, proxy),
+            ],
+            {it.about: why for it in routes if (why := _missed(it, proxy))},
+            list(self._logins(here, proxy)),
+        )
+
+    def _reachable(self, host: str, proxy: Proxy) -> list[Route]:
+        """Return the routes of a host, without those that only get what no other route takes."""
+        routes = self._routes.at(host)
+        if any(it.host == host and self._takes_every_path(it, proxy) for it in routes):
+            return [it for it in routes if not self._is_fallback(it, host, proxy)]
+        return [*routes, *self._routes.defaults]
+
+    def _takes_every_path(self, route: Route, proxy: Proxy) -> bool:
+        if not placement.is_own(route, proxy) or self._place(route, proxy) is not Place.HERE:
+            return False
+        if _missed(route, proxy) or self._filters.is_broken(route, self._filters_of(route, proxy)):
+            return False
+        if route.source and selection.ignored(route.source):
+            return False
+        if route.software.name == TRAEFIK and (_has_expressions(route) or _has_priority(route)):
+            return False
+        return any(
+            it.path == "/"
+            and not it.conditional
+            and it.kind in (MatchKind.PREFIX, MatchKind.ELEMENTS)
+            for it in route.rule.paths
+        )
+
+    def _is_fallback(self, route: Route, host: str, proxy: Proxy) -> bool:
+        if self._placement.may_be_traefik(proxy):
+            # Traefik prefers the longer rule, whatever its host, and no rule is shorter than that.
+            return not route.parents and 0 < route.rule.priority < len(host)
+        # nginx and the Gateway API prefer the exact host.
+        return route.host != host and (route.software.name == NGINX or route.door is not None)
+
+    def _checks(self, routes: Sequence[Route], proxy: Proxy) -> Iterator[Check]:
+        found = [(route, it) for route in routes for it in self._filters_of(route, proxy)]
+        # In nginx, one such Ingress turns the paths of all others into expressions.
+        is_vague = bool(found) and any(map(_has_expressions, routes))
+        for route, it in found:
+            paths = (EVERY_PATH,) if it.whole_host or is_vague else route.rule.paths
+            yield Check(route, it, paths, is_trusted=is_trusted(it, proxy))
+
+    def _lists_elsewhere(self, routes: Iterable[Route], proxy: Proxy) -> Iterator[Check]:
+        doubtful = [it for it in routes if self._place(it, proxy) is Place.LIKELY_ELSEWHERE]
+        for check in self._checks(doubtful, proxy):
+            if check.filter.kind is FilterKind.ADDRESS_LIST:
+                yield replace(check, doubt=_ELSEWHERE)
+
+    def _ignored_lists(self, routes: Iterable[Route], proxy: Proxy) -> Iterator[Check]:
+        for route in routes:
+            for it in asked_lists(route):
+                if it not in self._filters_of(route, proxy):
+                    yield Check(route, it, route.rule.paths, _IGNORED)
+
+    def _logins(self, routes: Sequence[Route], proxy: Proxy) -> Iterator[tuple[Served, list[str]]]:
+        asking: dict[Route, list[str]] = {}
+        for route in routes:
+            found = self._filters_of(route, proxy)
+            logins = [it.name for it in found if it.kind is FilterKind.LOGIN]
+            if logins and not (_missed(route, proxy) or self._filters.is_broken(route, found)):
+                asking[route] = logins
+        others = [it for it in routes if it not in asking and not it.is_default]
+        sure = [
+            route
+            for route in asking
+            if placement.is_own(route, proxy) or route.source is None
+            if not route.is_default and not any(_may_replace(it, route) for it in others)
+        ]
+        for served in _by_object(sure):
+            yield served, sorted({name for it in served.routes for name in asking[it]})
+
+
+def _by_object(routes: Iterable[Route]) -> list[Served]:
+    grouped: dict[Ref, list[Route]] = defaultdict(list)
+    for route in routes:
+        grouped[route.about].append(route)
+    return [Served(about, grouped[about]) for about in sorted(grouped)]
+
+
+def _missed(route: Route, proxy: Proxy) -> str:
+    return "" if route.door else placement.missed(route, proxy)
+
+
+def _has_expressions(route: Route) -> bool:
+    return keys.has_expressions(route.annotations, route.software.tables)
+
+
+def _has_priority(route: Route) -> bool:
+    return bool(of_traefik(route.annotations, "router.priority"))
+
+
+def _may_replace(other: Route, route: Route) -> bool:
+    """Say whether another route may answer at the very paths of a route."""
+    is_alike = other.source and (other.software, other.host) == (route.software, route.host)
+    longer_wins = is_alike and not (_has_priority(other) or _has_priority(route))
+    for theirs in other.rule.paths:
+        if theirs.kind is MatchKind.EXPRESSION:
+            return True
+        for own in route.rule.paths:
+            if own.path == theirs.path or (own.path.startswith(theirs.path) and not longer_wins):
+                return True
+    return False

@@ -1,0 +1,86 @@
+"""Tells which proxy an IngressClass or a GatewayClass stands for."""
+
+from pic.core.frozen import frozen
+from pic.model.names import HTTP_ROUTE, INGRESS
+from pic.model.plan import Snapshot
+from pic.planning.sources.foreign import peers, reading
+from pic.planning.sources.foreign.words import Controller
+
+TRAEFIK, NGINX, ENVOY, CILIUM = "traefik", "nginx", "envoy", "cilium"
+INGRESS_ROUTE = "IngressRoute"
+# A part of the controller's name, and the name of the proxy in the tables. The first match counts.
+_BY_CONTROLLER = {
+    "traefik": TRAEFIK,
+    "nginx.org/": "f5-nginx",
+    "nginx": NGINX,
+    "envoyproxy.io/": ENVOY,
+    "cilium": CILIUM,
+    "haproxy.org/": "haproxy",
+    "haproxy-ingress.github.io/": "haproxy-ingress",
+    "konghq.com/": "kong",
+    "projectcontour.io/": "contour",
+    "apisix.apache.org/": "apisix",
+    "zalando.org/": "skipper",
+    "openshift.io/ingress-to-route": "openshift",
+}
+TABLES = tuple(it for it in reading.CONTROLLERS if it not in peers.PEERS)
+
+
+@frozen
+class Software:
+    """The program that serves a class.
+
+    Attributes:
+        name: Empty if pic does not know it.
+        kind: The kind of the routes of that class.
+        controller: What the object of the class names; empty if pic has no such object.
+    """
+
+    name: str
+    kind: str
+    controller: str = ""
+
+    @property
+    def tables(self) -> tuple[Controller, ...]:
+        """The tables of the annotations that count. For an unknown proxy, all of them do."""
+        return tuple(it for it in TABLES if self.name in ("", it.name))
+
+    def is_same(self, other: "Software") -> bool:
+        """Say whether two classes are known to have one controller."""
+        if self.kind == other.kind and self.controller and other.controller:
+            return self.controller == other.controller
+        return bool(self.name) and self.name == other.name
+
+    def is_other(self, other: "Software") -> bool:
+        """Say whether two classes are known to have different controllers."""
+        if self.is_same(other) or not all(it.name or it.controller for it in (self, other)):
+            return False
+        # A proxy that pic does not know may use one name for Ingresses, and another for Gateways.
+        return bool(self.name or other.name) or self.kind == other.kind
+
+
+OF_INGRESS_ROUTES = Software(TRAEFIK, INGRESS_ROUTE)
+
+
+class Classes:
+    """The IngressClasses and GatewayClasses of a snapshot."""
+
+    def __init__(self, snapshot: Snapshot) -> None:
+        self._of_ingresses = {it.name: it.controller for it in snapshot.classes or ()}
+        self._of_gateways = snapshot.gateway_classes
+
+    def of_ingress(self, name: str) -> Software:
+        """Return what serves an ingress class."""
+        return _software(name, INGRESS, self._of_ingresses.get(name, ""))
+
+    def of_gateway(self, name: str) -> Software:
+        """Return what serves a GatewayClass."""
+        return _software(name, HTTP_ROUTE, self._of_gateways.get(name, ""))
+
+
+def _software(class_name: str, kind: str, controller: str) -> Software:
+    if controller:
+        known = (name for part, name in _BY_CONTROLLER.items() if part in controller)
+        return Software(next(known, ""), kind, controller)
+    named = [it for it in (TRAEFIK, NGINX, ENVOY) if it in class_name]
+    return Software(named[0] if len(named) == 1 else "", kind)

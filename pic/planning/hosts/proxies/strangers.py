@@ -1,0 +1,57 @@
+"""Says whether Pangolin keeps strangers away from a route, so that its filters do not matter."""
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from pic.model.access import DENY, AccessRule
+from pic.model.policy import AccessLevel, AccessPolicy
+from pic.model.proxies import MatchKind, PathMatch
+
+_OPEN = (AccessLevel.PUBLIC, AccessLevel.LOGIN_OR_RULE)
+_DENY_ALL = AccessRule(DENY, "path", "/*")
+
+
+def enter(policy: AccessPolicy) -> bool:
+    """Say whether a stranger gets to any part of a host."""
+    if policy.level not in _OPEN:
+        return False
+    return AccessPolicy(rules=policy.rules).level is not AccessLevel.RULES_ONLY
+
+
+def can_evade(policy: AccessPolicy) -> bool:
+    """Say whether only `deny path /*` closes a host. Pangolin gives up on very long paths."""
+    by_address = tuple(it for it in policy.rules if (it.action, it.match) != (DENY, "path"))
+    return not enter(policy) and enter(replace(policy, rules=by_address))
+
+
+def reach(paths: Iterable[PathMatch], policy: AccessPolicy) -> bool:
+    """Say whether a stranger gets to any of some paths."""
+    for match in paths:
+        rules = tuple(_DENY_ALL if _denies(it, match) else it for it in policy.rules)
+        if enter(replace(policy, rules=rules)):
+            return True
+    return False
+
+
+def _denies(rule: AccessRule, match: PathMatch) -> bool:
+    """Say whether a rule denies every path of a match.
+
+    In Pangolin, the segment `*` stands for any number of segments, also for none.
+    """
+    if (rule.action, rule.match) != (DENY, "path") or match.kind is MatchKind.EXPRESSION:
+        return False
+    pattern, path = _segments(rule.value), _segments(match.path)
+    if pattern[-1:] != ["*"]:
+        return match.kind is MatchKind.EXACT and pattern == path
+    if match.kind is MatchKind.PREFIX and path and not match.path.endswith("/"):
+        path[-1] += "*"
+    head = pattern[:-1]
+    return len(head) <= len(path) and all(map(_covers, head, path))
+
+
+def _segments(path: str) -> list[str]:
+    return [it for it in path.split("/") if it]
+
+
+def _covers(pattern: str, segment: str) -> bool:
+    return pattern == segment or (pattern.endswith("*") and segment.startswith(pattern[:-1]))
