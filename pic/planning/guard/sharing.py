@@ -187,13 +187,16 @@ class Sharing:
             present = self._questions(resource, reach, ()).tokens
             approved = approved & {*present, *map(consent.token_of, reach.unknown(OPEN))}
         waiting = {it.route.about for it in asked.arrivals}
-        public = [it.mark for it in reach.served if it.about not in waiting]
+        public = {it.mark for it in reach.served if it.about not in waiting}
+        public.update(self._consent.unlisted)
+        if before and resource.held:
+            public.update(before.public)  # a route that is detached for a while is not new
         sources = {mark_of(it) for it in self._sources(resource)}
         if before:
             sources.update(it.mark for it in reach.served if it.mark in before.sources)
         proxy = replace(
             detours.passed(reach, before if resource.held else None),
-            public=(*public, *self._consent.unlisted) if strangers.enter(policy) else (),
+            public=tuple(sorted(public)) if strangers.enter(policy) else (),
             sources=tuple(sorted(sources)),
         )
         return replace(resource, shared=tuple(sorted(approved)), proxy=proxy)

@@ -6,12 +6,11 @@ cluster, so a list of local addresses would admit the whole internet.
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from ipaddress import ip_network
 
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Resource
 from pic.model.policy import AccessPolicy
-from pic.model.proxies import FilterKind
+from pic.model.proxies import ELSEWHERE, FilterKind
 from pic.planning.hosts import weakening
 from pic.planning.hosts.claims import Contest
 from pic.planning.hosts.proxies import filters, strangers
@@ -19,9 +18,6 @@ from pic.planning.hosts.proxies.serving import Check, Reach, Serving
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.trail import NoticeLog
 
-# Where clusters usually have their pods. Calico takes all of the last one, and homes a part of it.
-_POD_RANGES = ("10.0.0.0/8", "172.16.0.0/12", "100.64.0.0/10", "fc00::/7", "127.0.0.0/8")
-_CALICO = ip_network("192.168.0.0/16")
 _TIGHT_RULES = "deny cidr 0.0.0.0/0 and deny cidr ::/0"
 
 
@@ -120,11 +116,11 @@ def _of_filters(reach: Reach, policy: AccessPolicy, about: Ref) -> Iterator[Noti
     if lists and strangers.can_evade(policy):
         message = (
             f"{lists[0]}, and only deny path /* keeps strangers from it. Pangolin skips that rule"
-            f" for a very long path. End the rules with {_TIGHT_RULES}"
+            f" for a very long path. Add the rules {_TIGHT_RULES}"
         )
         yield Notice(Reason.TARGET_CANNOT, about, message, host)
     for check in () if policy.blocked else lists:
-        is_closed = bool(check.filter.ranges) and not any(map(_has_pods, check.filter.ranges))
+        is_closed = set(check.filter.ranges) - {"::/0", "::1/128"} == {ELSEWHERE}
         message = f"{check}, which must admit the address of the tunnel's pod"
         if is_closed:
             message = (
@@ -132,13 +128,3 @@ def _of_filters(reach: Reach, policy: AccessPolicy, about: Ref) -> Iterator[Noti
                 " refuse every visitor. Add the address of the tunnel's pod to the list"
             )
         yield Notice(Reason.TUNNEL_FILTERED, about, message, host, urgent=is_closed)
-
-
-def _has_pods(written: str) -> bool:
-    try:
-        network = ip_network(written, strict=False)
-    except ValueError:
-        return True
-    if network.overlaps(_CALICO) and network.prefixlen <= _CALICO.prefixlen:
-        return True
-    return any(network.overlaps(ip_network(it)) for it in _POD_RANGES)
