@@ -82,7 +82,7 @@ def way_to_expose(source: Ingress, settings: Settings, *, is_misspelt: bool = Fa
     ours = ", ".join(filter(None, settings.ingress_classes)) or selection.OWN_CLASS
     directly = f"give it a class of pic ({ours})"
     name = selection.class_of(source)
-    if is_misspelt:
+    if is_misspelt or name.startswith(selection.OWN_CLASS):
         return directly
     through = f"add the controller of the class {name[:MOST_SHOWN]} to pic:controllers"
     if not name:
