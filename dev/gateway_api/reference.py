@@ -76,4 +76,6 @@ def _outcome(planned: Plan) -> str:
     reasons = ", ".join(sorted({f"`{notice.reason}`" for notice in planned.notices}))
     if planned.resources:
         return f"no effect: {reasons}" if reasons else "yes"
+    if reasons == "`UnknownFilter`":
+        return "held, unless pic knows the filter"
     return f"refused: {reasons}" if reasons else "nothing to do"

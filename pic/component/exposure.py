@@ -217,11 +217,14 @@ class Exposure(pulumi.ComponentResource):
             gateways: The Gateways whose HTTPRoutes pic exposes. The first entry that matches
                 applies. Allowed: a list of namespace/name patterns, or of maps with gateway (a
                 pattern), tunnel, target (routes or gateway), service (name:port, only with target
-                gateway), scheme (http or https) and status (require or ignore).
+                gateway), scheme (http or https), status (require or ignore) and trusted (only with
+                target gateway; a list of middleware@provider, Kind namespace/name or
+                annotation=value).
             controllers: Your ingress controllers. An Ingress of such a class goes out through its
                 controller if its annotation enabled is true. See keep-your-ingress-controller.md.
                 Allowed: a list of maps with class, service (namespace/name:port), and optionally
-                tunnel and scheme (http or https).
+                tunnel, scheme (http or https) and trusted (a list of middleware@provider, Kind
+                namespace/name or annotation=value).
             pangolin_url: The URL of Pangolin's Integration API, such as https://api.example.com,
                 for the target pangolin-api. Allowed: an http or https URL without user, password
                 and query.

@@ -223,7 +223,7 @@ class Reason(StrEnum):
         " host or port is public. If pic:foreignProtection is hold, pic does not expose a new"
         " host or port like this.",
         'Set the annotation sso to "true", or to "false" if the host should be public. Access'
-        " rules also count as protection if they end with `deny path /*`. A SecurityPolicy"
+        " rules also count as protection if they end by denying everyone. A SecurityPolicy"
         ' applies if you use `target: gateway`. For a port, set sso to "false" on the Service'
         " to confirm that everyone may connect.",
     )

@@ -45,6 +45,11 @@ class Stack:
     def middleware(self, name, **spec):
         self.site.put("Middleware", "red", name, {"spec": spec})
 
+    def ingress_route(self, key, match, *middlewares, **rule):
+        rule = {"kind": "Rule", "match": match, "services": [{"name": "web", "port": 80}], **rule}
+        rule["middlewares"] = [{"name": it} for it in middlewares]
+        self.site.put("IngressRoute", *key.split("/"), {"spec": {"routes": [rule]}})
+
     def pic(self, *words, **settings):
         given = {key: it for key, it in (self.settings | settings).items() if it is not None}
         return self.site.ask("prod", given, *words)

@@ -191,12 +191,12 @@ def _may_fit(term: Term, host: str) -> bool:
 def _may_match(expression: str, host: str) -> bool:
     if re.search(r"(?<!\\[pPx])\{[A-Za-z_]", expression):
         return fnmatchcase(host, re.sub(r"\{.*\}", "*", expression).lower())
-    # A tenant writes the expression. Python backtracks, so it gets only those that stay quick, and
-    # that Go reads in the same way.
-    repeats, choices = len(re.findall(r"[*+{]", expression)), len(re.findall(r"[?|]", expression))
-    if repeats > 2 or choices > 6 or re.search(r"\)[*+{]|\[[\[:]|--|&&|\|\||~~", expression):
-        return True
+    import re2  # noqa: PLC0415 - few rules have an expression
+
+    # RE2 has the syntax of Go, and no expression of a tenant can make it slow.
+    options = re2.Options()
+    options.log_errors, options.case_sensitive = False, False
     try:
-        return re.search(expression, host, re.IGNORECASE) is not None
-    except (re.error, OverflowError, RecursionError):
+        return re2.search(expression, host, options) is not None
+    except (re2.error, UnicodeError):
         return True

@@ -136,3 +136,35 @@ def test_a_stack_that_reads_only_some_namespaces_holds_the_host(stack):
     assert says(held["reason"], "pic:namespaces")
     assert (stack.up(), stack.route()) == (8, None)
     assert (stack.up(acknowledge=held["digest"]), stack.up(), stack.route()) == (0, 0, OPEN)
+
+
+def test_an_ingress_that_has_lost_its_opt_in_is_not_called_local(stack):
+    stack.exposed()
+    stack.exposed("red/web2")
+    stack.up()
+    stack.ingress("red/web2")
+    stack.up()
+
+    warning = stack.notices()["SharedUnapproved"]
+    assert says(warning, "red/web2 (/admin)", varying=DIGESTS)
+    assert "StaysLocal" not in stack.pic("explain", "ingress", "red/web2").out
+    assert "reach /admin" in stack.pic("explain", "ingress", "red/web2").out
+    stack.up(acknowledge=warning.split()[-1])
+    assert (stack.up(), [*stack.notices()]) == (0, ["HostShared"])
+
+
+def test_an_ingress_without_paths_exposes_the_ingress_routes_of_its_namespace(stack):
+    stack.exposed(spec={"rules": [{"host": HOST}]})
+    stack.ingress_route("red/app", f"Host(`{HOST}`)")
+
+    assert says(stack.notices()["HostShared"], "IngressRoute red/app")
+    assert (stack.up(), stack.route()) == (0, OPEN)
+
+
+@pytest.mark.parametrize(("key", "held"), [("red/web", []), ("red/web2", ["shared"])])
+def test_a_default_backend_counts_only_where_a_path_is_left_for_it(stack, key, held):
+    backend = {"service": {"name": "web", "port": {"number": 80}}}
+    stack.exposed(key)
+    stack.ingress("blue/errors", spec={"rules": [], "defaultBackend": backend})
+
+    assert [*stack.held()] == held

@@ -91,3 +91,61 @@ def test_a_snapshot_has_all_that_decides(stack):
 
     assert stack.pic("diff", "--snapshot", str(file)).out == stack.pic("diff").out
     assert "10.1.0.0" not in file.read_text()
+
+
+@pytest.mark.parametrize("place", ["class", "service", "route", "matcher"])
+def test_a_list_counts_wherever_the_proxy_finds_it(stack, place):
+    stack.exposed()
+    if place == "class":
+        stack.ingress("blue/web2", theirs=LISTED, spec={"ingressClassName": "traefik-internal"})
+    if place == "service":
+        written = {MIDDLEWARES.replace("router", "service"): LISTED[MIDDLEWARES]}
+        body = {"metadata": {"annotations": written}, "spec": {"ports": [{"port": 80}]}}
+        stack.site.put("Service", "red", "web", body)
+    if place == "route":
+        stack.ingress_route("red/admin", "Host(`a.example.com`) && PathPrefix(`/admin`)", "lan")
+    if place == "matcher":
+        stack.ingress_route("red/admin", "Host(`a.example.com`) && ClientIP(`10.0.0.0/8`)")
+
+    assert "AllowListBypassed" in stack.notices()
+    assert (stack.up(), stack.route()) == (0, None)
+
+
+@pytest.mark.parametrize(
+    ("denied", "held"),
+    [("/admin", []), ("/admin/*", []), ("/admin*", []), ("/admin*/*", ["shared"])],
+)
+def test_a_list_can_be_approved_if_rules_deny_all_its_paths(stack, denied, held):
+    stack.exposed(rules=f"- deny path {denied}")
+    stack.ingress("red/web2", theirs=LISTED)
+
+    assert [*stack.held()] == held
+    assert ("AllowListBypassed" in stack.notices()) == (not held)
+
+
+def test_a_list_for_another_proxy_still_shows_that_a_host_is_meant_to_be_local(stack):
+    stack.exposed(theirs={ALLOW_LIST: "10.0.0.0/8"})
+
+    assert says(stack.held()["shared"]["reason"], ALLOW_LIST)
+    assert "ForeignProtection" in stack.notices()
+
+
+@pytest.mark.parametrize(
+    ("admitted", "level"),
+    [("10.0.0.0/8", "Normal"), ("192.168.1.0/24", "Warning"), ("203.0.113.0/24", "Warning")],
+)
+def test_a_list_behind_a_login_must_admit_the_tunnel(stack, admitted, level):
+    stack.middleware("lan", ipAllowList={"sourceRange": [admitted]})
+    stack.exposed(theirs=LISTED, sso="true")
+
+    (notice,) = stack.diff()["notices"]
+    assert (notice["reason"], notice["level"]) == ("TunnelFiltered", level)
+    assert says(notice["message"], "red-lan")
+
+
+def test_a_list_should_not_rely_on_a_rule_for_paths(stack):
+    stack.exposed(theirs=LISTED, rules="- deny path /*")
+    assert says(stack.notices()["TargetCannot"], "deny cidr ::/0")
+
+    stack.exposed(theirs=LISTED, rules="- deny path /*\n- deny cidr 0.0.0.0/0\n- deny cidr ::/0")
+    assert "TargetCannot" not in stack.notices()

@@ -21,7 +21,7 @@ PATHS = {
     r'HostRegexp("^.+\\.example\\.org$")': [],
     "HostRegexp(`{name:[a-z]{1,3}}.example.com`)": ALL,
     "HostRegexp(`{name:.+}.example.org`)": [],
-    "HostRegexp(`^(.*)*x$`)": ALL,
+    "HostRegexp(`^(.*)*x$`)": [],
     "HostRegexp(`(`)": ALL,
     "Header(`X-Token`, `hunter2`) && Query(`key=hunter2`)": ALL,
 }

@@ -1,0 +1,63 @@
+"""A new class must not lead visitors around what the proxy has asked of them."""
+
+import pytest
+
+from tests.support.controllers import ADDRESS, MIDDLEWARES, TRAEFIK, stack_with_traefik
+from tests.support.wording import says
+
+DOOR = {MIDDLEWARES: "red-door@kubernetescrd"}
+OWN = {"ingressClassName": "pangolin"}
+DIRECT = "http://web.red.svc.cluster.local:80"
+
+
+@pytest.fixture
+def stack():
+    with stack_with_traefik() as stack:
+        stack.middleware("door", basicAuth={"secret": "users"})
+        yield stack
+
+
+@pytest.mark.parametrize("settings", [{}, {"controllers": None}, {"maxWeakened": 5}])
+@pytest.mark.parametrize("theirs", [DOOR, {}])
+def test_a_host_stays_behind_the_login_of_its_proxy(stack, settings, theirs):
+    stack.exposed(theirs=DOOR)
+    stack.up()
+    stack.ingress("red/web", theirs=theirs, spec=OWN)
+    stack.settings |= settings
+
+    held = stack.held()["weakened"]
+    assert says(held["reason"], "red-door")
+    assert (stack.up(), stack.up(), stack.route()) == (8, 8, ("open", ADDRESS))
+    assert (stack.up(acknowledge=held["digest"]), stack.up()) == (0, 0)
+    assert stack.route() == ("open", DIRECT)
+
+
+def test_a_host_does_not_return_around_the_login(stack):
+    stack.exposed(theirs=DOOR)
+    stack.exposed("red/other", "b.example.com")
+    stack.up()
+    stack.site.delete("Ingress", "red", "web")
+    stack.up()
+    stack.site.pause(days=10)
+    stack.ingress("red/web", spec=OWN)
+
+    assert (stack.up(), stack.route()) == (8, None)
+
+
+def test_a_trusted_plugin_may_be_a_login_too(stack):
+    stack.middleware("door", plugin={"oidc": {}})
+    stack.settings["controllers"] = [{**TRAEFIK, "trusted": [*DOOR.values()]}]
+    stack.exposed(theirs=DOOR)
+    stack.up()
+
+    stack.ingress("red/web", spec=OWN)
+    assert [*stack.held()] == ["weakened"]
+    stack.ingress("red/web", spec=OWN, sso="true")
+    assert (stack.up(), stack.route()) == (0, ("login", DIRECT))
+
+
+def test_another_port_with_the_same_login_is_no_detour(stack):
+    stack.exposed(theirs=DOOR)
+    stack.up()
+
+    assert stack.held(controllers=[{**TRAEFIK, "service": "edge/traefik:80"}]) == {}
