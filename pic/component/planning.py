@@ -20,7 +20,7 @@ from pic.core.json_values import Raw
 from pic.engine.drive import migration, private_kubeconfig
 from pic.engine.prepare import repair, unread, unread_register
 from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
-from pic.model.names import HTTP_ROUTE, SOURCE_KINDS
+from pic.model.names import DNS_REGISTER, HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ref
 from pic.planning.guard import refusals as guard
 from pic.planning.sources import selection
@@ -32,6 +32,7 @@ from pic.run.reading import Closer
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings, parse
+from pic.snapshot.loose import part
 
 Connect: TypeAlias = Callable[[Settings, Mapping[str, str]], Transport]
 
@@ -175,12 +176,19 @@ def _place(cluster: Cluster) -> dict[str, object]:
 
 def route_problems(objects: Sequence[Object], settings: Settings) -> Iterator[str]:
     """Yield what the settings lack for the HTTPRoutes that the program names."""
+    if settings.capabilities.records and settings.reads(HTTP_ROUTE):
+        # A DNS record needs no entry in pic:gateways, which would expose the routes of the Gateway.
+        objects = [it for it in objects if it.body and not _requests_record(it)]
     routes = [it.ref for it in objects if it.is_alone and it.ref.kind == HTTP_ROUTE]
     if routes and not (settings.gateways and settings.reads(HTTP_ROUTE)):
         yield (
             f"ingresses has {routes[0].title}: name its Gateway in pic:gateways, such as"
             ' ["infra/public"], and leave out pic:sources or add "httproute" to it'
         )
+
+
+def _requests_record(source: Object) -> bool:
+    return DNS_REGISTER in part(source.body, "metadata", "annotations")
 
 
 def _refuse_unread(errors: Mapping[str, TargetError]) -> None:

@@ -21,11 +21,14 @@ from pic.report.findings import NOT_NEEDED, Finding, failed, passed, run_check, 
 from pic.run.reading import Reading, assembled
 from pic.run.situation import gather
 from pic.run.stack_config import StackConfig
-from pic.settings.fields import GatewayEntry
+from pic.settings.parse import Settings
 
 INGRESSES, TUNNELS, DOMAINS = CHECKS = ("ingresses", "tunnels", "domains")
 GATEWAYS = "gateways"
-NO_GATEWAY = "add a Gateway from kubectl get gateways -A to pic:gateways (pic help gateway-api)"
+NO_GATEWAY = (
+    "to expose the routes of a Gateway from kubectl get gateways -A, add it to pic:gateways. Leave"
+    " out internal Gateways (pic help gateway-api)"
+)
 NO_TUNNEL = (
     "create a PangolinTunnel, or set pic:tunnelNamespace to its namespace (pic help operator)"
 )
@@ -65,7 +68,7 @@ def _examine(
     if resolve:
         yield from public_dns.examine(plan, config.settings, resolve)
     if config.settings.capabilities.hosts and config.settings.reads(HTTP_ROUTE):
-        yield from _gateways(snapshot, plan, config.settings.gateways)
+        yield from _gateways(snapshot, plan, config.settings)
     if not config.settings.capabilities.objects:
         yield from (skipped(name, NOT_NEEDED) for name in (TUNNELS, DOMAINS))
         return
@@ -86,9 +89,12 @@ def _ingresses(plan: Plan) -> Finding:
     return passed(INGRESSES, count)
 
 
-def _gateways(snapshot: Snapshot, plan: Plan, entries: Sequence[GatewayEntry]) -> Iterator[Finding]:
+def _gateways(snapshot: Snapshot, plan: Plan, settings: Settings) -> Iterator[Finding]:
     names = [str(it.head.about) for it in snapshot.gateways if it.parent is None]
-    if not entries:
+    entries = settings.gateways
+    if not entries and settings.capabilities.records:
+        yield passed(GATEWAYS, "pic:gateways is empty, so HTTPRoutes get only DNS records")
+    elif not entries:
         yield failed(GATEWAYS, "pic:gateways is empty, so pic ignores every HTTPRoute", NO_GATEWAY)
     for entry in entries:
         if matching := [name for name in names if fnmatchcase(name, entry.gateway)]:

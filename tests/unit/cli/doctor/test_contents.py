@@ -135,8 +135,8 @@ def test_each_entry_of_the_gateways_needs_a_gateway(api: Api, transport: Transpo
     fill_cluster(api, [])
     api.set_objects(f"{GATEWAY_API}/gateways", gateway())
 
-    def of_gateways(entries: str) -> list[Finding]:
-        settings, _ = parse({"sources": "httproute", "gateways": entries}, {})
+    def of_gateways(entries: str, **others) -> list[Finding]:
+        settings, _ = parse({"sources": "httproute", "gateways": entries, **others}, {})
         return [it for it in findings(transport, settings) if it.name == "gateways"]
 
     public, typo = of_gateways("*/public,edge/typo")
@@ -145,3 +145,5 @@ def test_each_entry_of_the_gateways_needs_a_gateway(api: Api, transport: Transpo
     assert passes(public, "gateways", "edge/public", "routes")
     assert fails(typo, "gateways", "edge/typo", contents.NO_GATEWAY)
     assert fails(empty, "gateways", "pic:gateways", contents.NO_GATEWAY)
+    (local,) = of_gateways("", targets="pangolin,pihole")
+    assert passes(local, "gateways", "pic:gateways")
