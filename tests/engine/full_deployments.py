@@ -16,7 +16,8 @@ import json
 import re
 import shutil
 import sys
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 from pic.model.names import BUCKET_LABEL
@@ -34,6 +35,8 @@ from tests.engine.deployments import (
 from tests.engine.records import IP
 from tests.support.hand_made import HandMade
 from tests.support.released import COLLECTIONS, USER, effect, pangolin_for
+
+Kinds = Mapping[str, tuple[str, str]]
 
 PREFIX = "pangolin.ingress.k8s.io/"
 SSO, BLOCK = {"sso": "true"}, {"block-access": "true"}
@@ -201,25 +204,27 @@ def record(commit: str, target: str) -> None:
         history.approve()
         history.depart()
         history.hold()
-        folder.mkdir(exist_ok=True)
-        assert old.stage.pic("snapshot", "--out", str(folder / "snapshot.json")).code == 0
-        diff = _diff(old)
-        digests = re.findall(r"\b[0-9a-f]{16}\b", json.dumps([diff["held"], diff["heldCommand"]]))
-        offers = re.findall(r"--acknowledge ([0-9a-f]{16})", json.dumps(diff["notices"]))
-        effects = {
-            it: effect(_diff(old, "--config", f"acknowledge={it}")) for it in digests + offers
-        }
-        write_json(folder / "diff.json", diff)
-        write_json(folder / "acknowledged.json", effects)
-        write_json(
-            folder / "world.json", _world(old, json.loads((folder / "snapshot.json").read_text()))
-        )
-        write_json(folder / "checkpoint.json", checkpoint_of(old))
-        shutil.copy(old.stack_file, folder / "stack.yaml")
+        keep(old, folder, COLLECTIONS)
         write_json(folder / "watcher.json", release_sequels.watcher(old))
         if history.direct:
             write_json(folder / "failed.json", release_sequels.failed_block(old))
             write_json(folder / "pod.json", release_sequels.pod(old))
+
+
+def keep(old: World, folder: Path, kinds: Kinds) -> None:
+    """Write what the release has stored, what it says of that, and the objects of some kinds."""
+    folder.mkdir(exist_ok=True)
+    assert old.stage.pic("snapshot", "--out", str(folder / "snapshot.json")).code == 0
+    diff = _diff(old)
+    digests = re.findall(r"\b[0-9a-f]{16}\b", json.dumps([diff["held"], diff["heldCommand"]]))
+    offers = re.findall(r"--acknowledge ([0-9a-f]{16})", json.dumps(diff["notices"]))
+    effects = {it: effect(_diff(old, "--config", f"acknowledge={it}")) for it in digests + offers}
+    write_json(folder / "diff.json", diff)
+    write_json(folder / "acknowledged.json", effects)
+    snapshot = json.loads((folder / "snapshot.json").read_text())
+    write_json(folder / "world.json", _world(old, snapshot, kinds))
+    write_json(folder / "checkpoint.json", checkpoint_of(old))
+    shutil.copy(old.stack_file, folder / "stack.yaml")
 
 
 def _diff(old: World, *flags: str) -> Any:
@@ -228,24 +233,24 @@ def _diff(old: World, *flags: str) -> Any:
     return json.loads(run.out)
 
 
-def _world(old: World, snapshot: dict[str, Any]) -> dict[str, object]:
+def _world(old: World, snapshot: dict[str, Any], kinds: Kinds) -> dict[str, object]:
     return {
         "stack": old.stage.name,
         "cluster": snapshot["clusterId"],
         "now": snapshot["now"],
         "addresses": {"pangolin": old.pangolin.url, "pihole": old.pihole.url},
         "namespaces": old.stage.namespaces,
-        "objects": {kind: _objects(old, kind) for kind in COLLECTIONS},
+        "objects": {kind: _objects(old, kind, *kinds[kind]) for kind in kinds},
         "pihole": list(old.pihole.lines),
         "pangolin": writes_to(old.pangolin),
     }
 
 
-def _objects(old: World, kind: str) -> Sequence[object]:
-    group, plural = COLLECTIONS[kind]
+def _objects(old: World, kind: str, group: str, plural: str) -> Sequence[object]:
     selector = f"?labelSelector={BUCKET_LABEL}" if kind == "ConfigMap" else ""
     listed = old.stage.cluster.api.request("GET", f"{group}/{plural}{selector}")["items"]
-    objects = [it for it in listed if it["metadata"]["namespace"] in old.stage.namespaces]
+    places = (None, *old.stage.namespaces)
+    objects = [it for it in listed if it["metadata"].get("namespace") in places]
     # pic reads the field managers only of what it declares for the operator.
     for body in objects if kind != "PangolinResource" else ():
         body["metadata"].pop("managedFields", None)

@@ -13,8 +13,11 @@ from dev.pihole import PiHole
 from pic.backend import checkpoint, state
 from pic.backend.state import StackState
 from pic.cluster.listing import CORE, IDENTITY, NETWORKING, PANGOLIN
+from pic.engine.outcome.events import Outcome
+from tests.support import engine as mocks
 from tests.support import secrets
-from tests.support.api import Answer, Api, serving
+from tests.support.api import GATEWAY_API, Answer, Api, serving
+from tests.support.fakes import FakeEngine
 
 COLLECTIONS = {
     "Ingress": (NETWORKING, "ingresses"),
@@ -24,6 +27,15 @@ COLLECTIONS = {
     "PangolinOrganization": (PANGOLIN, "pangolinorganizations"),
     "PangolinTunnel": (PANGOLIN, "pangolintunnels"),
     "PangolinResource": (PANGOLIN, "pangolinresources"),
+}
+PROXY_COLLECTIONS = {
+    "IngressClass": (NETWORKING, "ingressclasses"),
+    "GatewayClass": (GATEWAY_API, "gatewayclasses"),
+    "Gateway": (GATEWAY_API, "gateways"),
+    "HTTPRoute": (GATEWAY_API, "httproutes"),
+    "Middleware": ("/apis/traefik.io/v1alpha1", "middlewares"),
+    "IngressRoute": ("/apis/traefik.io/v1alpha1", "ingressroutes"),
+    "SecurityPolicy": ("/apis/gateway.envoyproxy.io/v1alpha1", "securitypolicies"),
 }
 USER = "ada@example.org"
 
@@ -43,10 +55,9 @@ def pangolin_for(stack: str) -> Pangolin:
 
 def effect(diff: dict[str, Any]) -> dict[str, list[str]]:
     """Return the hosts and records that the JSON of `pic diff` would change, and how."""
-    found = {
-        **{it: diff[it] for it in ("created", "updated", "removed", "moved", "weakened")},
-        **{f"records {it}": diff["records"][it] for it in ("created", "updated", "removed")},
-    }
+    found = {it: diff[it] for it in ("created", "updated", "removed", "moved", "weakened")}
+    if "records" in diff:
+        found |= {f"records {it}": diff["records"][it] for it in ("created", "updated", "removed")}
     return {how: sorted(it["host"] for it in rows) for how, rows in found.items() if rows}
 
 
@@ -88,9 +99,9 @@ class Released:
 
     def serve(self, kind: str, objects: list[dict[str, Any]]) -> None:
         """Let the cluster have these objects of a kind, and no others."""
-        group, plural = COLLECTIONS[kind]
+        group, plural = (COLLECTIONS | PROXY_COLLECTIONS)[kind]
         for namespace in ("", *self.recorded["namespaces"]):
-            items = [it for it in objects if namespace in ("", it["metadata"]["namespace"])]
+            items = [it for it in objects if namespace in ("", it["metadata"].get("namespace"))]
             scope = f"namespaces/{namespace}/" if namespace else ""
             listed = {"kind": f"{kind}List", "metadata": {}, "items": items}
             self.api.set_answers(f"{group}/{scope}{plural}", Answer(listed))
@@ -121,3 +132,11 @@ def released(folder: Path, project: Path) -> Iterator[Released]:
         (project / "stacks").mkdir()
         (project / "stacks" / f"Pulumi.{world.stack}.yaml").write_text(world.text("stack.yaml"))
         yield world
+
+
+class Recording(FakeEngine):
+    """Keeps what the last deployment has declared."""
+
+    def up(self, program):
+        self.declared = mocks.run(program)
+        return Outcome({})

@@ -9,15 +9,13 @@ import json
 import pytest
 
 from dev.workspace import ROOT
-from pic.engine.outcome.events import Outcome
 from pic.model.notices import Reason
-from tests.support import engine as mocks
 from tests.support.api import ingress
 from tests.support.fakes import FakeEngine, run_pic, use_engine
 from tests.support.json_keys import keys
-from tests.support.released import effect, released
+from tests.support.released import Recording, effect, released
 
-FOLDERS = sorted(path.parent for path in ROOT.glob("tests/releases/*/*/world.json"))
+FOLDERS = sorted(path.parent for path in ROOT.glob("tests/releases/*/full-*/world.json"))
 SOURCES = pytest.mark.parametrize("source", [(), ("--snapshot", "old.json")], ids=["live", "file"])
 
 
@@ -75,7 +73,9 @@ def test_there_is_nothing_to_do_and_nothing_new_is_held(world, pic, source):
     old, new = world.json("diff.json"), pic("diff", *source)
 
     assert (changed(new, source), waiting(new), new["refusal"]) == ({}, waiting(old), None)
-    assert warned(new) <= warned(old)
+    # An old snapshot lacks kinds that pic now reads for a controller.
+    unread = {(Reason.POLICIES_UNREAD, None)} if source else set()
+    assert warned(new) <= warned(old) | unread
     assert len(strangers(new)) == len(strangers(old))
     assert not any("approved-internal" in it for it in strangers(new)), "its approval is stored"
     assert set(keys(old)) <= set(keys(new))
@@ -142,11 +142,3 @@ def test_a_departed_host_stays_reserved_with_its_login(world, pic):
         world.serve("Ingress", [*ingresses, asking])
 
         assert (host, verdict) in waiting(pic("diff"))
-
-
-class Recording(FakeEngine):
-    """Keeps what the last deployment has declared."""
-
-    def up(self, program):
-        self.declared = mocks.run(program)
-        return Outcome({})
