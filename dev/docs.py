@@ -148,7 +148,8 @@ def _moving() -> str:
         '- `pangolin.ingress.k8s.io/sso: "false"` says that the host should be public, and ends'
         " the warning.\n\n"
         "With `pic:foreignProtection: hold`, pic does not expose a new host that only another"
-        " controller would protect. With `ignore`, pic does not warn. pic lists all other"
+        " controller would protect, and adds no such path to a public host."
+        " With `ignore`, pic does not warn. pic lists all other"
         " annotations without effect in one remark for each Ingress (`ForeignAnnotation`).\n\n"
         "Protection can also come from outside the Ingress:\n\n"
         f"- These controllers read annotations of Services too: {at_services}. pic warns about the"

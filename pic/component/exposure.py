@@ -157,9 +157,9 @@ class Exposure(pulumi.ComponentResource):
             path_routing: Set it to trusted if your operator can send the paths of one host to
                 different backends. pic then stops warning about them. Allowed: warn or trusted.
             foreign_protection: What pic does with a host that only another controller's annotations
-                protect. warn exposes the host with a warning, hold does not expose a new host, and
-                ignore exposes it silently. See moving-from-another-controller.md. Allowed: warn,
-                hold or ignore.
+                protect. warn exposes the host with a warning, hold does not expose a new host or
+                path, and ignore exposes it silently. See moving-from-another-controller.md.
+                Allowed: warn, hold or ignore.
             operator_limit: The number of PangolinResources beyond which pic warns that the Pangolin
                 operator does not find all of them in Pangolin. 0 means that there is no limit.
             tenants: With many, one namespace cannot take a host from another without approval. With

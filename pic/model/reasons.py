@@ -218,10 +218,10 @@ class Reason(StrEnum):
     )
     FOREIGN_PROTECTION = _warning(
         "ForeignProtection",
-        "An annotation of another controller, a SecurityPolicy, or the load balancer of a Service"
-        " restricts access to the host or port. Pangolin does not apply that restriction, so the"
-        " host or port is public. If pic:foreignProtection is hold, pic does not expose a new"
-        " host or port like this.",
+        "An annotation of another controller, a policy or client certificate of a Gateway, or the"
+        " load balancer of a Service restricts access to the host or port. Pangolin does not apply"
+        " that restriction, so the host or port is public. If pic:foreignProtection is hold, pic"
+        " does not expose a new host, path or port like this.",
         'Set the annotation sso to "true", or to "false" if the host should be public. Access'
         " rules also count as protection if they end by denying everyone. A SecurityPolicy"
         ' applies if you use `target: gateway`. For a port, set sso to "false" on the Service'

@@ -337,8 +337,8 @@ class Settings:
         ForeignProtection.WARN,
         Values(readers.one_of(ForeignProtection), "warn, hold or ignore"),
         "What pic does with a host that only another controller's annotations protect. warn"
-        " exposes the host with a warning, hold does not expose a new host, and ignore exposes it"
-        " silently. See moving-from-another-controller.md.",
+        " exposes the host with a warning, hold does not expose a new host or path, and ignore"
+        " exposes it silently. See moving-from-another-controller.md.",
     )
     operator_limit: int = setting(
         20,

@@ -56,7 +56,7 @@ def delete(stage: Stage, kind: str, words: Iterable[str]) -> None:
 
 def up(stage: Stage) -> str:
     run = stage.pic("up")
-    assert (run.code, run.err) == (0, "")
+    assert (run.code, run.err) == (0, ""), run.out
     return run.out
 
 
@@ -117,7 +117,9 @@ def test_a_gateway_does_not_take_its_hosts_with_it(stage: Stage) -> None:
     with_gateway(stage, target="gateway", service="app:other")
     apply(stage, gateway(listener(port=81), key=f"{stage.name}/public"))
     create(stage, "HTTPRoute", ["web"])
-    up(stage)
+    # The Gateway may have more routes for the host outside of pic:namespaces.
+    digest = stage.pic("up").out.partition("--acknowledge ")[2].split()[0]
+    assert stage.pic("up", "--acknowledge", digest).code == 0
     before = stage.identities()
 
     delete(stage, "Gateway", ["public"])

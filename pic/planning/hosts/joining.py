@@ -4,9 +4,17 @@ from collections.abc import Sequence
 
 from pic.model.backends import Backend
 from pic.model.plan import LiveResource, Spec
+from pic.model.register import HostEntry
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.routes import Route
 from pic.planning.sources import paths
+
+
+def leaves_protecting_proxy(entry: HostEntry, planned: Spec, live: LiveResource) -> bool:
+    """Say whether a host would leave its proxy's protection, which the guard holds for approval."""
+    if entry.proxy is None or not (entry.proxy.logins or entry.proxy.filters):
+        return False
+    return {it.ip for it in planned.targets}.isdisjoint(it.ip for it in live.spec.targets)
 
 
 def among(

@@ -128,6 +128,8 @@ class Merger:
             return ()
         from pic.planning.hosts import joining  # noqa: PLC0415 - few runs need it
 
+        if entry and joining.leaves_protecting_proxy(entry, resource.spec, contest.live):
+            return ()
         serving = [claim for claim in contest.claims if not _waits(claim, contest.live)]
         routing = self._routes(contest.host, serving)
         return joining.among(claims, routing.routes, resource.spec, contest.live)

@@ -6,6 +6,7 @@ from dev.gateway_api.objects import HOST, gateway, named, route, rule
 from pic.model.ingress import UNLISTED
 from pic.settings.parse import ForeignProtection
 from tests.support import api, publishing
+from tests.support.controllers import ADDRESS, MIDDLEWARES, stack_with_traefik
 from tests.support.installed_gateways import secure
 from tests.support.routes import EXPOSED, HELD, World, annotated
 from tests.support.wording import says
@@ -58,6 +59,22 @@ def test_an_ingress_does_not_join_a_host_in_pangolin_itself(tmp_path):
         assert deployed(at("/"), admin) == (2, False)
         assert deployed(at("/"), admin, **hold) == (2, False)
         assert deployed(at("/"), admin, at("/new"), **hold) == (3, False)
+
+
+def test_leaving_a_proxy_can_be_approved():
+    door = {MIDDLEWARES: "red-auth@kubernetescrd"}
+    own = {"ingressClassName": "pangolin"}
+    with stack_with_traefik() as stack:
+        stack.settings["foreignProtection"] = "hold"
+        stack.middleware("auth", basicAuth={"secret": "users"})
+        stack.exposed(theirs=door)
+        stack.up()
+        stack.ingress("red/web", theirs=door, spec=own)
+
+        digest = stack.held()["weakened"]["digest"]
+        assert (stack.up(), stack.up(), stack.route()) == (8, 8, ("open", ADDRESS))
+        assert (stack.up(acknowledge=digest), stack.up()) == (0, 0)
+        assert stack.route() == ("open", "http://web.red.svc.cluster.local:80")
 
 
 def test_client_certificates_are_not_dropped_silently():

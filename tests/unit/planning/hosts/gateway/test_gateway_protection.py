@@ -23,7 +23,7 @@ def selecting(value):
     ("guard", "hosts"),
     [
         (policy("apps", targetRefs=[WEB], **LOGIN), {}),
-        (policy("apps", targetRef=WEB, authorization={"defaultAction": "Deny"}), {}),
+        (policy("apps", targetRef=WEB, **LOGIN), {}),
         (policy("edge", targetRefs=[{"kind": "Gateway", "name": "public"}], **LOGIN), {}),
         (policy("apps", targetSelectors=selecting("inner"), **LOGIN), {}),
         (policy("apps", targetSelectors=selecting("outer"), **LOGIN), EXPOSED),
@@ -32,10 +32,20 @@ def selecting(value):
     ],
 )
 def test_a_policy_holds_what_it_protects_unless_requests_pass_the_gateway(guard, hosts):
-    objects = gateway(), with_metadata(route(), labels={"tier": "inner"}), guard
+    objects = (
+        gateway(gatewayClassName="envoy"),
+        with_metadata(route(), labels={"tier": "inner"}),
+        guard,
+    )
 
     assert World(foreignProtection="hold").see(*objects) == hosts
     assert World(foreignProtection="hold", gateways=[THROUGH]).see(*objects) == EXPOSED
+
+
+def test_a_policy_that_denies_holds_too():
+    guard = policy("apps", targetRef=WEB, authorization={"defaultAction": "Deny"})
+
+    assert World(foreignProtection="hold").see(gateway(), route(), guard) == {}
 
 
 @pytest.mark.parametrize(
