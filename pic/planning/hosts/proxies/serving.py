@@ -1,5 +1,6 @@
 """Tells what a visitor of a host reaches at its proxy, and what stands in front of it."""
 
+import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -160,8 +161,9 @@ class Serving:
     def _reachable(self, host: str, proxy: Proxy) -> list[Route]:
         """Return the routes of a host, without those that only get what no other route takes."""
         routes = self._routes.at(host)
-        if any(it.host == host and self._takes_every_path(it, proxy) for it in routes):
-            return [it for it in routes if not self._is_fallback(it, host, proxy)]
+        taking = [it for it in routes if it.host == host and self._takes_every_path(it, proxy)]
+        if priority := max(map(_least_priority, taking), default=0):
+            return [it for it in routes if not self._is_fallback(it, host, proxy, priority)]
         return [*routes, *self._routes.defaults]
 
     def _takes_every_path(self, route: Route, proxy: Proxy) -> bool:
@@ -171,7 +173,7 @@ class Serving:
             return False
         if route.source and selection.ignored(route.source):
             return False
-        if route.software.name == TRAEFIK and (_has_expressions(route) or _has_priority(route)):
+        if route.software.name == TRAEFIK and _has_expressions(route):
             return False
         return any(
             it.path == "/"
@@ -180,10 +182,10 @@ class Serving:
             for it in route.rule.paths
         )
 
-    def _is_fallback(self, route: Route, host: str, proxy: Proxy) -> bool:
+    def _is_fallback(self, route: Route, host: str, proxy: Proxy, priority: int) -> bool:
         if self._placement.may_be_traefik(proxy):
-            # Traefik prefers the longer rule, whatever its host, and no rule is shorter than that.
-            return not route.parents and 0 < route.rule.priority < len(host)
+            # Traefik prefers the higher priority, whatever the host of the rule.
+            return not route.parents and 0 < route.rule.priority < priority
         # nginx and the Gateway API prefer the exact host.
         return route.host != host and (route.software.name == NGINX or route.door is not None)
 
@@ -242,6 +244,17 @@ def _has_expressions(route: Route) -> bool:
 
 def _has_priority(route: Route) -> bool:
     return bool(of_traefik(route.annotations, "router.priority"))
+
+
+def _least_priority(route: Route) -> int:
+    """Return the priority that Traefik gives a route at least; 0 if it may lose to any route."""
+    written = ",".join(of_traefik(route.annotations, "router.priority"))
+    if route.software.name != TRAEFIK or not written:
+        # The default is the length of the rule, which contains the host.
+        return len(route.host)
+    # Traefik ignores the annotation on an HTTPRoute.
+    is_plain = route.door is None and re.fullmatch(r"[1-9][0-9]{0,8}", written)
+    return int(written) if is_plain else 0
 
 
 def _may_replace(other: Route, route: Route) -> bool:
