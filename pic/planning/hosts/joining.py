@@ -3,18 +3,25 @@
 from collections.abc import Sequence
 
 from pic.model.backends import Backend
-from pic.model.plan import LiveResource, Spec
-from pic.model.register import HostEntry
+from pic.model.plan import LiveResource, Resource, Spec
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.routes import Route
+from pic.planning.ownership import moves
+from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources import paths
 
 
-def leaves_protecting_proxy(entry: HostEntry, planned: Spec, live: LiveResource) -> bool:
+def leaves_protecting_proxy(planned: Resource, inventory: Inventory) -> bool:
     """Say whether a host would leave its proxy's protection, which the guard holds for approval."""
-    if entry.proxy is None or not (entry.proxy.logins or entry.proxy.filters):
-        return False
-    return {it.ip for it in planned.targets}.isdisjoint(it.ip for it in live.spec.targets)
+    addresses = {it.ip for it in planned.spec.targets}
+    # Behind a Gateway, the live object is in another namespace than the planned one.
+    for live in inventory.ours_for(planned.host):
+        entry = inventory.remembered(planned.host, live.namespace)
+        if entry is None or entry.proxy is None or moves.changes_hands(entry, planned):
+            continue
+        if entry.proxy.logins or entry.proxy.filters:
+            return addresses.isdisjoint(it.ip for it in live.spec.targets)
+    return False
 
 
 def among(

@@ -121,14 +121,14 @@ class Merger:
     ) -> Sequence[Claim]:
         if self.settings.foreign_protection is not ForeignProtection.HOLD or resource.held:
             return ()
+        from pic.planning.hosts import joining  # noqa: PLC0415 - few runs need it
+
+        if joining.leaves_protecting_proxy(resource, self.inventory):
+            return ()
         if contest.live is None:
             return claims
         entry = self.inventory.remembered(contest.host, contest.live.namespace)
         if entry and entry.form == serialise.form(resource.spec):
-            return ()
-        from pic.planning.hosts import joining  # noqa: PLC0415 - few runs need it
-
-        if entry and joining.leaves_protecting_proxy(entry, resource.spec, contest.live):
             return ()
         serving = [claim for claim in contest.claims if not _waits(claim, contest.live)]
         routing = self._routes(contest.host, serving)

@@ -8,7 +8,7 @@ from pic.settings.parse import ForeignProtection
 from tests.support import api, publishing
 from tests.support.controllers import ADDRESS, MIDDLEWARES, stack_with_traefik
 from tests.support.installed_gateways import secure
-from tests.support.routes import EXPOSED, HELD, World, annotated
+from tests.support.routes import EXPOSED, HELD, THROUGH, World, annotated
 from tests.support.wording import says
 
 ADMIN = route(rule("/admin"), key="apps/admin")
@@ -75,6 +75,16 @@ def test_leaving_a_proxy_can_be_approved():
         assert (stack.up(), stack.up(), stack.route()) == (8, 8, ("open", ADDRESS))
         assert (stack.up(acknowledge=digest), stack.up()) == (0, 0)
         assert stack.route() == ("open", "http://web.red.svc.cluster.local:80")
+
+
+def test_a_host_stays_behind_its_gateway_when_the_target_changes():
+    objects = gateway(gatewayClassName="envoy"), ADMIN, POLICY
+    world = World(foreignProtection="hold", tenants="one", gateways=[THROUGH]).deploy(*objects)
+    before = world.backends
+    world.values["gateways"] = "edge/public"
+
+    assert world.see(*objects) == {HOST: "public (held)"}
+    assert ([it.verdict for it in world.plan.held], world.backends) == (["weakened"], before)
 
 
 def test_client_certificates_are_not_dropped_silently():
