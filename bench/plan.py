@@ -31,6 +31,10 @@ SIZES = (1_000, 2_500, 5_000, 10_000)
 HOSTS_PER_INGRESS = 2
 LABEL = "pic.bench"
 SETTINGS = Settings(tunnel_namespaces=(OWN_NAMESPACE,))
+BEHIND_TRAEFIK = replace(
+    SETTINGS, controllers=(ControllerEntry("traefik", "team-0/web:80"),), tenants=Tenants.ONE
+)
+OPTED_IN = {f"{PREFIX}enabled": "true"}
 
 
 def make_snapshot(ingresses: int) -> Snapshot:
@@ -100,16 +104,42 @@ def nonsense_ratio() -> float:
 def controller_ratio() -> float:
     """Return the CPU time of 1,000 Ingresses of which 50 opt in, by 1,000 of pic's class."""
     own = make_snapshot(1_000)
-    opted = {f"{PREFIX}enabled": "true"}
     ingresses = (
-        replace(it, class_name="traefik", annotations={} if number % 20 else opted)
+        replace(it, class_name="traefik", annotations={} if number % 20 else OPTED_IN)
         for number, it in enumerate(own.ingresses)
     )
     theirs = replace(own, ingresses=tuple(ingresses))
-    entry = ControllerEntry("traefik", "team-0/web:80")
-    settings = replace(SETTINGS, controllers=(entry,), tenants=Tenants.ONE)
-    rounds = [(_cpu_seconds(own), _cpu_seconds(theirs, settings)) for _ in range(5)]
+    rounds = [(_cpu_seconds(own), _cpu_seconds(theirs, BEHIND_TRAEFIK)) for _ in range(5)]
     return min(it[1] for it in rounds) / min(it[0] for it in rounds)
+
+
+def with_default_backends(count: int, path: str) -> Snapshot:
+    """Return Ingresses of a controller that opt in, of which every 100th has a default backend.
+
+    Each has one host with one path. Unless that is `/`, visitors also reach the default backends.
+    """
+    snapshot = make_snapshot(count)
+    backend = ServiceBackend("web", "http")
+    paths = (IngressPath(path, PathType.PREFIX, backend),)
+    ingresses = (
+        replace(
+            it,
+            class_name="traefik",
+            annotations=OPTED_IN,
+            rules=(Rule(it.rules[0].host, paths),),
+            default_backend=None if number % 100 else backend,
+        )
+        for number, it in enumerate(snapshot.ingresses)
+    )
+    return replace(snapshot, ingresses=tuple(ingresses))
+
+
+def default_backend_row(path: str, rounds: int) -> dict[str, object]:
+    """Return the CPU time of 1,000 and of 10,000 such Ingresses; the best of some rounds."""
+    few, many = with_default_backends(1_000, path), with_default_backends(10_000, path)
+    times = [[_cpu_seconds(it, BEHIND_TRAEFIK) for it in (few, many)] for _ in range(rounds)]
+    short, long = min(it[0] for it in times), min(it[1] for it in times)
+    return {"path of each host": path, "1,000": short, "10,000": long, "ratio": long / short}
 
 
 def _cpu_seconds(snapshot: Snapshot, settings: Settings = SETTINGS) -> float:
@@ -140,6 +170,9 @@ def main() -> None:
     print(tabulate(rows, headers="keys"))
     print(f"\nten Ingresses of nonsense among 1,000: {nonsense_ratio():.2f} times the CPU time")
     print(f"1,000 of a controller, of which 50 opt in: {controller_ratio():.2f} times the CPU time")
+    print("\nCPU seconds for Ingresses of a controller, of which 1 % have a default backend:")
+    rows = [default_backend_row("/", rounds=5), default_backend_row("/app", rounds=1)]
+    print(tabulate(rows, headers="keys", floatfmt=".2f"))
 
 
 if __name__ == "__main__":
