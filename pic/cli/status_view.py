@@ -9,8 +9,8 @@ from pic.cluster import status
 from pic.cluster.status import StatusReport
 from pic.core.frozen import frozen
 from pic.core.text import table, visible
-from pic.model.notices import Ending, Held, Notice, Reason, Source
-from pic.model.plan import Gap, gaps_json, hosts_unread
+from pic.model.notices import Ending, Held, Level, Notice, Reason, Source
+from pic.model.plan import Gap, Plan, gaps_json, hosts_unread
 from pic.model.policy import AccessLevel
 from pic.model.serialise import Json, held_json
 from pic.report import accounts, commands, text
@@ -27,7 +27,7 @@ class Shown:
         asked: The hosts that Ingresses ask for, and that are not exposed as asked.
         absent: The planned hosts that are not live, each with the word for it.
         is_direct: Whether the rows are of Pangolin itself, and not of the operator.
-        warnings: About the statuses of Ingresses. Their hosts may be ready all the same.
+        warnings: About hosts that may be ready all the same.
     """
 
     report: StatusReport
@@ -54,7 +54,7 @@ class Shown:
             accounts.absent_hosts(plan, changes),
             plan.unread,
             situation.settings.capabilities.direct,
-            [_warning(it) for it in plan.notices if it.reason is Reason.STALE_ADDRESS],
+            [_warning(it) for it in plan.notices if _concerns_the_status(it, plan)],
         )
 
     @property
@@ -166,10 +166,18 @@ def print_status(
         print(shown.as_text(command, none, reporting.view(options), worded))
 
 
+def _concerns_the_status(notice: Notice, plan: Plan) -> bool:
+    if notice.reason in (Reason.ALLOW_LIST_BYPASSED, Reason.UNKNOWN_FILTER, Reason.TUNNEL_FILTERED):
+        # A refused host has a row with its reason already.
+        is_planned = any(it.host == notice.host for it in plan.resources)
+        return is_planned and notice.level is Level.WARNING
+    return notice.reason is Reason.STALE_ADDRESS
+
+
 def _warning(notice: Notice) -> Json:
     return {
         "namespace": notice.about.namespace,
-        "ingress": notice.about.name,
+        "ingress": notice.about.key[1],
         "reason": str(notice.reason),
         "message": notice.message,
     }

@@ -52,7 +52,7 @@ _OF_HOST: Mapping[str, tuple[Raw, str]] = {
     "protocol": (_STRING, "tcp or udp. Only a port has a protocol."),
     "port": (_TYPES[int], "The public number of a port."),
 }
-_TRUSTED = (
+_TRUSTED: tuple[Raw, str] = (
     {"type": "array", "items": _STRING},
     "Middlewares, policies and annotations that let nobody in for having a local address.",
 )

@@ -183,7 +183,7 @@ def unexposed(plan: Plan, changes: Changes) -> Iterator[Json]:
             "state": SHARED,
             "host": notice.host,
             "namespace": notice.about.namespace,
-            "ingress": notice.about.name,
+            "ingress": notice.about.key[1],
             "reason": notice.reason,
             "message": notice.message,
         }

@@ -96,16 +96,19 @@ class Sharing:
         host = self._hosts.known.get(planned.host)
         asked = self._questions(planned, reach, approved)
         if host and self._leads_there(host, reach) and not moves.changes_hands(host.entry, planned):
-            self._judge_served(host, asked)
+            self._judge_served(host, planned, asked)
         elif self._request.snapshot.cluster_id:  # files alone do not show what is new
             new = Host(planned.host, HostEntry(planned.host, *planned.key), None, planned)
-            asked = replace(asked, routes={**asked.routes, **self._unlisted(approved)})
+            if self._request.settings.foreign_protection is ForeignProtection.HOLD:
+                asked = replace(asked, routes={**asked.routes, **self._unlisted(planned)})
             if asked.tokens:
                 stays = f"away from the {reach.proxy.noun}"
                 self.changes.append(_change(host or new, stays, asked))
 
-    def _judge_served(self, host: Host, asked: _Questions) -> None:
-        if _would_open(host, asked):
+    def _judge_served(self, host: Host, planned: Resource, asked: _Questions) -> None:
+        unlisted = self._unlisted(planned) if self._may_hide_a_list(host, planned) else {}
+        if unlisted or _would_open(host, asked):
+            asked = replace(asked, routes={**asked.routes, **unlisted})
             change = _change(host, "as closed as it is", asked)
             self.changes.append(replace(change, parts=frozenset(Part)))
         elif asked.blocks and self._request.snapshot.schema.protection:
@@ -117,11 +120,16 @@ class Sharing:
         now = self._serving.at(host.live) if host.live and not host.live.going else None
         return now is not None and now.proxy.address == reach.proxy.address
 
-    def _unlisted(self, approved: Collection[str]) -> dict[str, str]:
+    def _may_hide_a_list(self, host: Host, planned: Resource) -> bool:
+        """Say whether a host would open that had a filter, which pic may just no longer see."""
+        if not (host.entry.proxy and host.entry.proxy.filters):
+            return False
+        return strangers.enter(self._policy(planned)) and not strangers.enter(host.approved)
+
+    def _unlisted(self, resource: Resource) -> dict[str, str]:
         kinds = self._consent.unlisted
         token = "+".join(("unlisted", *kinds))
-        is_strict = self._request.settings.foreign_protection is ForeignProtection.HOLD
-        if not (kinds and is_strict) or token in approved:
+        if not kinds or token in self._approved(resource):
             return {}
         return {token: f"whatever pic cannot see while it may not list {', '.join(kinds)}"}
 
@@ -156,7 +164,7 @@ class Sharing:
         missing = self._consent.missing(others, policy, owners, before.sources if before else ())
         routes = {token: words for token, words in missing if token not in approved}
         unknown = [it for it in reach.unknown(policy) if consent.token_of(it) not in approved]
-        arrivals = [it for it in unknown if not it.doubt and _is_new(it.route.about, before)]
+        arrivals = [it for it in unknown if _is_arrival(it, before)]
         return _Questions(reach, routes, unknown, arrivals, owners)
 
     def settle(self, draft: Draft, passing: Iterable[Change]) -> None:
@@ -195,7 +203,7 @@ class Sharing:
         if before:
             sources.update(it.mark for it in reach.served if it.mark in before.sources)
         proxy = replace(
-            detours.passed(reach, before if resource.held else None),
+            detours.passed(reach, before if resource.held or self._consent.unlisted else None),
             public=tuple(sorted(public)) if strangers.enter(policy) else (),
             sources=tuple(sorted(sources)),
         )
@@ -273,8 +281,13 @@ def _would_open(host: Host, asked: _Questions) -> bool:
     return not set(asked.unknown) <= set(asked.reach.unknown(host.approved))
 
 
-def _is_new(route: Ref, before: ProxyEntry | None) -> bool:
-    """Say whether pic knows that a route was not public. An earlier release has not noted that."""
-    if before is None or route.kind in before.public:
+def _is_arrival(check: Check, before: ProxyEntry | None) -> bool:
+    """Say whether pic knows that a filter has come with a route that was not public."""
+    route = check.route
+    # An earlier release has not noted the routes, and neither has a run that could not list them.
+    if check.doubt or before is None or route.about.kind in before.public:
         return False
-    return mark_of(route) not in before.public
+    is_of_gateway = route.door and check.filter in route.door.gateway.head.filters
+    if is_of_gateway and check.filter.name in before.filters and before.public:
+        return False
+    return mark_of(route.about) not in before.public

@@ -6,7 +6,7 @@ from pic.model.ingress import Service, ServicePort
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
 from pic.planning.hosts.routes import BackendError, Resolver
-from pic.planning.hosts.through import Proxy
+from pic.planning.hosts.through import Way
 from pic.planning.sources.files import Absences
 from pic.planning.trail import Problem
 from pic.settings.fields import ControllerEntry
@@ -42,7 +42,7 @@ class Ways:
         self._services = {(it.namespace, it.name): it for it in services or ()}
         read = None if services is None else self._services
         self._resolver = Resolver(read, settings, Absences(snapshot.files))
-        self.proxies: dict[str, Proxy] = {}
+        self.proxies: dict[str, Way] = {}
         self.problems: dict[str, Problem] = {}
         self._addresses: dict[str, tuple[str, int | None]] = {}
         for entry in settings.controllers:
@@ -64,7 +64,7 @@ class Ways:
             *(word for it in ports for word in (it.port, it.name, it.app_protocol)),
         }
         scheme = entry.scheme.value if entry.scheme else "https" if words & _HTTPS else "http"
-        self.proxies[name] = Proxy(
+        self.proxies[name] = Way(
             f"the ingress controller {name}",
             "controller",
             backend,

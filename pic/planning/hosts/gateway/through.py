@@ -59,7 +59,7 @@ class Through:
         ways = [self._named_way(door, doors)] if door.entry.service else self._found_ways(door)
         way = ways[0] if len(ways) == 1 else None
         head, scheme = door.gateway.head, _scheme(way, door) if way else ""
-        proxy = through.Proxy(
+        proxy = through.Way(
             head.about.title,
             "Gateway",
             way.backend if way else None,

@@ -43,6 +43,8 @@ class Proxy:
     @property
     def noun(self) -> str:
         """What messages call it."""
+        if self.classes and self.listed:
+            return "proxy"
         return "ingress controller" if self.classes else "Gateway"
 
     @property

@@ -7,6 +7,7 @@ cluster, so a list of local addresses would admit the whole internet.
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pic.model.names import INGRESS
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Resource
 from pic.model.policy import AccessPolicy
@@ -14,7 +15,7 @@ from pic.model.proxies import ELSEWHERE, FilterKind
 from pic.planning.hosts import weakening
 from pic.planning.hosts.claims import Contest
 from pic.planning.hosts.proxies import filters, strangers
-from pic.planning.hosts.proxies.serving import Check, Reach, Serving
+from pic.planning.hosts.proxies.serving import Check, Reach, Served, Serving
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.trail import NoticeLog
 
@@ -101,12 +102,22 @@ def _of_routes(reach: Reach, sources: Sequence[Ref], *, is_new: bool) -> Iterato
         )
         about = served.about if served.about in own else sources[0]
         yield Notice(Reason.CONTROLLER_LOGIN, about, message, host)
+    if reach.served and not any(_has_rules(it) for it in reach.served):
+        message = (
+            f"the Ingress has no paths, and pic finds no other route for {host} at the"
+            f" {proxy.noun}. Check the host for a typo"
+        )
+        yield Notice(Reason.TARGET_CANNOT, sources[0], message, host)
     for source in own & reach.missed.keys():
         message = (
             f"the tunnel leads to {proxy.address}, which may answer 404 for this Ingress, because"
             f" {reach.missed[source]}. Change the Ingress, or the service in {proxy.setting}"
         )
         yield Notice(Reason.TARGET_CANNOT, source, message, host)
+
+
+def _has_rules(served: Served) -> bool:
+    return served.about.kind != INGRESS or any(it.rule.backends for it in served.routes)
 
 
 def _of_filters(reach: Reach, policy: AccessPolicy, about: Ref) -> Iterator[Notice]:

@@ -8,7 +8,7 @@ from pic.model.ingress import Middleware
 from pic.model.proxies import Filter, FilterKind, Reference
 
 PROVIDER = "@kubernetescrd"
-UNREAD = "pic cannot read"
+UNREAD = "pic cannot find or cannot read"
 _LISTS = frozenset({"ipAllowList", "ipWhiteList"})
 _LOGINS = frozenset({"basicAuth", "digestAuth", "forwardAuth"})
 _HARMLESS = frozenset(

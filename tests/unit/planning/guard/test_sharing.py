@@ -155,6 +155,7 @@ def test_an_ingress_that_has_lost_its_opt_in_is_not_called_local(stack):
 
 def test_an_ingress_without_paths_exposes_the_ingress_routes_of_its_namespace(stack):
     stack.exposed(spec={"rules": [{"host": HOST}]})
+    assert says(stack.notices()["TargetCannot"], "no other route")
     stack.ingress_route("red/app", f"Host(`{HOST}`)")
 
     assert says(stack.notices()["HostShared"], "IngressRoute red/app")

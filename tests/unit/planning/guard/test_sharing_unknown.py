@@ -129,3 +129,33 @@ def test_a_rule_that_pic_cannot_parse_holds_only_its_host(stack):
 
     assert says(stack.held()["shared"]["reason"], "IngressRoute red/odd")
     assert (stack.up(), stack.route(), stack.route("b.example.com")) == (8, None, OPEN)
+
+
+def test_a_kind_that_pic_may_not_list_holds_the_new_hosts_of_a_strict_stack(stack):
+    stack.site.cluster.unlisted = {"IngressRoute"}
+    stack.exposed()
+
+    assert says(stack.held(foreignProtection="hold")["shared"]["reason"], "IngressRoute")
+    assert (stack.up(), stack.up(foreignProtection="hold"), stack.route()) == (0, 0, OPEN)
+
+
+def test_a_route_is_not_new_because_pic_may_list_it_at_last(stack):
+    stack.site.cluster.unlisted = {"IngressRoute"}
+    stack.ingress_route("red/app", f"Host(`{HOST}`)", "bouncer")
+    stack.exposed()
+    stack.up()
+    stack.site.cluster.unlisted = set()
+
+    assert (stack.up(), stack.route()) == (0, OPEN)
+    assert "UnknownFilter" in stack.notices()
+
+
+def test_a_block_does_not_end_because_pic_may_no_longer_see_the_list(stack):
+    stack.settings["maxWeakened"] = 5
+    stack.exposed()
+    stack.up()
+    stack.ingress_route("red/app", f"Host(`{HOST}`) && ClientIP(`10.0.0.0/8`)")
+    stack.up()
+    stack.site.cluster.unlisted = {"IngressRoute"}
+
+    assert (stack.up(), stack.up(), stack.route()) == (8, 8, BLOCKED)
