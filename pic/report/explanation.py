@@ -128,7 +128,7 @@ def _without_object(explained: Explanation) -> str:
     if explained.is_unknown:
         return "may or may not have a DNS record, because pic has not read Pi-hole"
     if not explained.resource and any(it.change != CREATED for it in explained.records):
-        return "is exposed"
+        return "has a local DNS record"
     if not explained.failure:
         return "is not exposed yet"
     return (

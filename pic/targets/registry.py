@@ -5,7 +5,6 @@ To add a target, write a package next to `operator` and `pihole` whose module `t
 to `CAPABILITIES` in `pic.settings.targets`.
 """
 
-import gc
 from collections.abc import Iterator, Mapping
 from importlib import import_module
 
@@ -87,15 +86,7 @@ def build_plan(  # noqa: PLR0913 - the parts of a request, and the trail
     snapshot = set_apart(snapshot, settings)
     memory = recall(snapshot, ownership, settings)
     request = PlanRequest(snapshot, settings, stack, memory, closes_only)
-    # A plan needs nearly all objects that it makes. With 10,000 hosts, the search for garbage among
-    # them would take a fifth of the time.
-    was_collecting = gc.isenabled()
-    gc.disable()
-    try:
-        return planning.build(request, active(settings), trail)
-    finally:
-        if was_collecting:
-            gc.enable()
+    return planning.build(request, active(settings), trail)
 
 
 def of_hosts(settings: Settings) -> Target:

@@ -45,7 +45,8 @@ def change(host: Host, planned: Resource, serving: Serving) -> Change | None:
     what = " and ".join(sorted(lost))
     backends = ", ".join(sorted({f"{it.ip}:{it.port}" for it in planned.spec.targets}))
     reason = f"the host would lead to {backends}, so visitors would no longer pass {what}"
-    difference = f"way through {before.address}", f"{backends} without {what}"
+    stays = f"way through {before.address}" if host.live else "unpublished state"
+    difference = stays, f"{backends} without {what}"
     return Change(
         Verdict.WEAKENED, host, difference, reason, tokens=(f"detour@{digest_of(*difference)[:8]}",)
     )

@@ -10,7 +10,7 @@ Holding needs a declaration, because the engine deletes what a program leaves ou
 from collections.abc import Sequence
 from dataclasses import replace
 from operator import attrgetter
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from pic.core.frozen import frozen
 from pic.model import serialise
@@ -31,6 +31,9 @@ from pic.planning.sources import deletions
 from pic.planning.sources.foreign import reading
 from pic.planning.trail import NoticeLog, Problem
 from pic.settings.parse import ForeignProtection, PathRouting, Settings
+
+if TYPE_CHECKING:
+    from pic.planning.hosts.proxies.exposure import Exposure
 
 _PUBLIC = AccessLevel.PUBLIC
 _BLOCKS = attrgetter("block_access")
@@ -68,6 +71,7 @@ class Merger:
         stack: The value of the stack label.
         now: The time in RFC 3339 and UTC; empty if it is unknown.
         on_cluster: Whether the schema is that of a CRD in a cluster.
+        exposure: Checks the hosts that lead to a proxy; None in a stack without proxies.
     """
 
     rules: HostRules
@@ -79,6 +83,7 @@ class Merger:
     notices: NoticeLog
     now: str = ""
     on_cluster: bool = True
+    exposure: "Exposure | None" = None
 
     def resource(self, contest: Contest) -> Resource | None:
         """Return what should exist for a host; None for nothing."""
@@ -89,7 +94,7 @@ class Merger:
         if self.settings.default_login:
             contest = logins.with_default(contest, self.inventory)
         if is_plain:
-            resource = self._wanted(contest, NO_ACCESS)
+            resource = self._exposed(contest, NO_ACCESS)
             # What is held may have a lock from before.
             if resource and resource.held:
                 logins.report(contest, (), resource, self.inventory, self.notices)
@@ -98,9 +103,13 @@ class Merger:
         if self.schema.access:
             checker = logins.Logins(self.rules.secrets, self.inventory, self.settings)
             contest, flaws = checker.checked(contest)
-        resource = self._wanted(contest, self._access(contest))
+        resource = self._exposed(contest, self._access(contest))
         logins.report(contest, flaws, resource, self.inventory, self.notices)
         return resource and self._without_unguarded(contest, resource)
+
+    def _exposed(self, contest: Contest, access: Access) -> Resource | None:
+        resource = self._wanted(contest, access)
+        return self.exposure.planned(contest, resource) if self.exposure else resource
 
     def _without_unguarded(self, contest: Contest, resource: Resource) -> Resource | None:
         """Report what only another controller protects, and with `hold` add none of it."""

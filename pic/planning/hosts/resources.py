@@ -88,8 +88,7 @@ def _merged(
         return map(merger.resource, contests)
     from pic.planning.hosts.proxies.exposure import Exposure  # noqa: PLC0415 - few runs need it
 
-    exposure = Exposure(request, merger.notices)
-    return (exposure.planned(it, merger.resource(it)) for it in contests)
+    return map(replace(merger, exposure=Exposure(request, merger.notices)).resource, contests)
 
 
 def _ports(request: PlanRequest, merger: merge.Merger) -> list[Resource]:

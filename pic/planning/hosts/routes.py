@@ -477,6 +477,8 @@ class Routes:
             if rewrite:
                 target = paths.rewritten(target, match, rewrite)
             by = "pic:controllers" if claim.ingress.controller else origin
+            if claim.ingress.gateway:
+                by = "the Gateway's listener, or pic:gateways"
             self.routes.append(Route(target, match, claim.ingress, where, by))
 
     def _located(self, problem: Problem, where: str) -> Problem:

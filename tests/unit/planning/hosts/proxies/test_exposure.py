@@ -150,3 +150,13 @@ def test_a_list_should_not_rely_on_a_rule_for_paths(stack):
 
     stack.exposed(theirs=LISTED, rules="- deny path /*\n- deny cidr 0.0.0.0/0\n- deny cidr ::/0")
     assert "TargetCannot" not in stack.notices()
+
+
+def test_a_host_that_a_list_blocks_is_not_called_open(stack):
+    stack.exposed()
+    stack.up()
+    stack.exposed(theirs=LISTED, password_secret_ref="missing")
+
+    assert "still open" not in stack.notices()["SecretUnusable"]
+    stack.up()
+    assert stack.route() == BLOCKED
