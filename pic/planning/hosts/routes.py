@@ -476,9 +476,7 @@ class Routes:
             )
             if rewrite:
                 target = paths.rewritten(target, match, rewrite)
-            by = "pic:controllers" if claim.ingress.controller else origin
-            if claim.ingress.gateway:
-                by = "the Gateway's listener, or pic:gateways"
+            by = _origin_of_proxy(claim.ingress) or origin
             self.routes.append(Route(target, match, claim.ingress, where, by))
 
     def _located(self, problem: Problem, where: str) -> Problem:
@@ -580,3 +578,10 @@ def _report_collisions(routes: Routes) -> None:
             routes.notices.add(
                 route.ingress, Problem(Reason.PATH_KEY_COLLISION, message, routes.host)
             )
+
+
+def _origin_of_proxy(source: Ingress) -> str:
+    """Return what decides the scheme of a source behind a proxy; empty for another source."""
+    if source.gateway:
+        return "the Gateway's listener, or pic:gateways"
+    return "pic:controllers" if source.controller else ""

@@ -155,7 +155,7 @@ def test_a_list_should_not_rely_on_a_rule_for_paths(stack):
 def test_a_host_that_a_list_blocks_is_not_called_open(stack):
     stack.exposed()
     stack.up()
-    stack.exposed(theirs=LISTED, password_secret_ref="missing")
+    stack.exposed(theirs=LISTED, **{"password-secret-ref": "missing"})
 
     assert "still open" not in stack.notices()["SecretUnusable"]
     stack.up()
