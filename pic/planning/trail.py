@@ -66,6 +66,7 @@ class Trail:
             records, by host and family.
         weakenings: Which Ingresses no longer ask for the protection of a host.
         handovers: The digest of each acknowledged move that both namespaces ask for, by host.
+        rerouted: The hosts whose owners ask for a way that puts the object in another namespace.
         joins: The digest by which a namespace becomes a further owner, by host and namespace.
         moved_from: The namespace that lost a host by such a move and still asks for it, by host.
         closed_ports: Namespace and name of each port whose Service asks for protection or is off.
@@ -81,6 +82,7 @@ class Trail:
         self.departures: dict[Key, Why] = {}
         self.weakenings: dict[str, Why] = {}
         self.handovers: dict[str, str] = {}
+        self.rerouted: set[str] = set()
         self.joins: dict[str, dict[str, str]] = defaultdict(dict)
         self.moved_from: dict[str, str] = {}
         self.closed_ports: set[tuple[str, str]] = set()

@@ -70,6 +70,8 @@ class Cluster:
     def answer(self, method, target, body=None):
         """Return the status and the body of the answer to a request."""
         url = urlsplit(target)
+        if re.fullmatch("/apis/[^/]+/[^/]+", url.path):
+            return 200, {"kind": "APIResourceList", "resources": [{"name": it} for it in KINDS]}
         match = _PATH.fullmatch(url.path)
         if match and match[2] == "events":
             return 201, {}

@@ -69,6 +69,10 @@ class _Guard:
         self._inventory = Inventory(request.snapshot.live, request.memory)
         self._asked = {resource.host: resource for resource in plan.resources}
         unmoved = _unmoved(trail.handovers, self._asked, self._inventory, notices)
+        # A host keeps its old way while the new one cannot be planned.
+        for host in sorted(trail.rerouted - self._asked.keys()):
+            if lives := self._inventory.ours_for(host):
+                unmoved[host] = live_form(lives[0])
         self._hosts = Hosts(request, self._inventory, self._asked | unmoved)
         records = {record_id(record): record for record in plan.records}
         self._records = Records(request, records, trail.perhaps_wanted)

@@ -384,6 +384,9 @@ class RouteClaims:
                 yield live.host, replace(source, gateway=gateway)
             elif live.namespace == source.namespace:
                 yield live.host, source
+            elif gateway and source.namespace in inventory.remembered_tenants(live.host):
+                # The owner has turned to another Gateway, which does not take the route yet.
+                yield live.host, replace(source, gateway=gateway)
 
     @cached_property
     def _of_gateways(self) -> list[LiveResource]:

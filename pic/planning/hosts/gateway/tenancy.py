@@ -31,6 +31,8 @@ def settled(
         # The guard judges the move. Nothing of the old owners may be kept for the new ones.
         contest = replace(contest, live=None)
     elif entry and entry.owners:
+        if contest.claims[0].ingress.home != entry.namespace:
+            notices.trail.rerouted.add(contest.host)
         guests = asking.difference(entry.owners)
         tenants = {
             *_remaining(contest, entry, memory, notices.trail),

@@ -181,6 +181,31 @@ def test_the_owner_removes_a_role_while_the_way_from_the_gateway_is_held(stack):
     assert (stack.up(), len(live(stack).door.roles), live(stack).backends) == (8, 1, set())
 
 
+def test_a_host_is_kept_and_closed_while_its_way_around_the_gateway_has_an_error(stack):
+    before = live(stack)
+    stack.settings |= {"gateways": ["gates/public"], "tenants": "one"}
+    route(stack, "red/a", BLOCK, rules=[{"backendRefs": [{"name": "missing", "port": 80}]}])
+
+    assert stack.up() == 0
+    assert live(stack) == before._replace(door=before.door.but(blocked=True))
+
+
+def test_a_host_is_kept_while_its_way_to_the_gateway_has_an_error(stack):
+    assert stack.up(gateways=["gates/public"], tenants="one") == 0
+    before = live(stack)
+    stack.site.delete("Service", "gates", "web")
+
+    assert (stack.up(), live(stack), before.backends) == (0, before, {"red"})
+
+
+def test_a_host_is_kept_while_the_next_gateway_of_its_owner_is_missing(stack):
+    before = live(stack)
+    stack.settings["gateways"] += ["gates/next"]
+    route(stack, "red/a", parentRefs=[{"name": "next", "namespace": "gates"}])
+
+    assert (stack.up(), live(stack)) == (0, before)
+
+
 def test_a_route_of_another_proxy_in_the_same_namespace_is_no_guest(stack):
     stack.settings["gateways"] += [{"gateway": "gates/b", "target": "gateway", "service": "b:80"}]
     stack.site.put("Gateway", "gates", "b", objects.gateway({}, admits=True))
