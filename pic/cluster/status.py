@@ -126,7 +126,7 @@ def _compared(row: StatusRow, planned: str | None) -> StatusRow:
         missing = "login"
     else:
         return row
-    problem = f"it lacks the {missing} that its annotations ask for. Run pic up"
+    problem = f"it lacks the {missing} that it should have. Run pic up"
     message = "; ".join(filter(None, (problem, row.message)))
     return replace(row, readiness=ReadyState.ERROR, message=message)
 

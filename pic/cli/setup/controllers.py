@@ -32,10 +32,11 @@ def offer(
 ) -> tuple[list[Entry], list[str]]:
     """Return the entries for `pic:controllers` that the user wants, and lines about the others."""
     chosen, lines = [], []
-    for entry in found(transport, settings):
+    for at, entry in enumerate(found(transport, settings)):
+        warning = () if at else WARNING
         has = f"The cluster has the ingress controller {entry['class']} at {entry['service']}."
         question = "May its Ingresses go out through Pangolin if they opt in with an annotation?"
-        if confirm(ask, "\n".join((has, *WARNING, f"{question} [y/N] "))):
+        if confirm(ask, "\n".join((has, *warning, f"{question} [y/N] "))):
             chosen.append(entry)
             continue
         lines += [

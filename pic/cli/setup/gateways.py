@@ -35,6 +35,7 @@ def offer(
     services = GatewayServices(snapshot)
     gateways = [it for it in snapshot.gateways if _is_usable(it, settings)]
     chosen, lines = [], []
+    warning: Sequence[str] = WARNING
     for gateway in gateways:
         name, found = str(gateway.head.about), services.of(gateway)
         if not found and not gateway.has_status:
@@ -42,7 +43,9 @@ def offer(
             continue
         place = f" at {found[0].namespace}/{found[0].name}" if len(found) == 1 else ""
         has = f"The cluster has the Gateway {name}{place}."
-        if not confirm(ask, "\n".join((has, *WARNING, *_QUESTION))):
+        question = "\n".join((has, *warning, *_QUESTION))
+        warning = ()
+        if not confirm(ask, question):
             lines.append(has)
             continue
         chosen.append(_entry(name))

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from pic.core.frozen import frozen
 from pic.model.access import LOCKS
-from pic.model.ingress import Ingress
+from pic.model.ingress import UNLISTED, Ingress
 from pic.model.names import GATEWAY
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import KIND, Resource
@@ -73,6 +73,11 @@ def _with_list(request: PlanRequest, change: Change, ingresses: Mapping[Key, Ing
     if change.difference[0] != BLOCK or not has_proxy:
         return change
     reason = f"neither {departures.BLOCK} nor an address allow list keeps the host blocked any more"
+    if any(it.name == UNLISTED for it in request.snapshot.all_unreadable):
+        reason = (
+            "pic sees no cause for the block any more, but an address allow list may be among the"
+            " objects that it may not list"
+        )
     return replace(change, reason=reason)
 
 

@@ -98,7 +98,7 @@ def _of_access(
         is_short = planned.access.kept.protects or (asked.sso and not has.sso)
         yield ReadyState.ERROR if is_short else ReadyState.READY, rules.shared_policy(live)
     elif lacking := _lacking(has, asked):
-        yield ReadyState.ERROR, f"it lacks the {lacking} that its annotations ask for. Run pic up"
+        yield ReadyState.ERROR, f"it lacks the {lacking} that it should have. Run pic up"
     if is_bypassed(has, asked) and (has.shared or not _lacking(has, asked)):
         yield (
             ReadyState.ERROR,

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from pic.model import names
 from pic.model.ingress import Ingress
-from pic.model.notices import Reason, Stop
+from pic.model.notices import Notice, Reason, Ref, Stop
 from pic.model.plan import Snapshot
 from pic.planning.hosts import through
 from pic.planning.hosts.claims import Claim, Claims, Contest
@@ -36,6 +36,8 @@ def claims_of(
     request: PlanRequest, claims: Claims, _inventory: Inventory, notices: NoticeLog
 ) -> list[Claim]:
     """Return the claims of all Ingresses that opt in."""
+    for notice in _of_unknown_classes(request):
+        notices.put(notice)
     leader = _Leader(request, notices)
     return [
         claim
@@ -45,6 +47,23 @@ def claims_of(
         for selected in leader.hosts(ingress, entry)
         for claim in claims.of(selected)
     ]
+
+
+def _of_unknown_classes(request: PlanRequest) -> Iterator[Notice]:
+    snapshot = request.snapshot
+    if not (snapshot.cluster_id and snapshot.classes):
+        return
+    known = {it.name for it in snapshot.classes}
+    known.update(map(selection.class_of, (*snapshot.ingresses, *snapshot.unchosen)))
+    for entry in request.settings.controllers:
+        if entry.class_name not in known:
+            message = (
+                f"pic:controllers names the class {entry.class_name}, but the cluster has no such"
+                " IngressClass, and no Ingress of that class. Check it for a typo"
+            )
+            yield Notice(
+                Reason.OBJECT_IGNORED, Ref("Setting", "", "controllers"), message, urgent=True
+            )
 
 
 class _Leader:

@@ -156,3 +156,10 @@ def test_a_wrong_setting_stops_the_run(stack, settings, fact):
     result = stack.pic("diff", **settings)
 
     assert (result.code, says(result.err, fact)) == (2, True)
+
+
+def test_a_misspelt_class_in_the_settings_is_told(stack):
+    stack.site.put("IngressClass", "", "traefik", {"spec": {"controller": "traefik.io/ingress"}})
+    stack.settings["controllers"] = [{**TRAEFIK, "class": "treafik"}]
+
+    assert says(stack.notices()["ObjectIgnored"], "pic:controllers", "treafik")
