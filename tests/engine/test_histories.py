@@ -17,7 +17,7 @@ LONG = int(os.environ.get("PIC_HISTORIES", "0"))
 FIRST = int(os.environ.get("PIC_SEED", "1"))
 STEPS = 20 if LONG else 8
 # These sites have no clock to advance, one account, and only Ingresses and the Integration API.
-IN_PROCESS = ("pause", "hide_register", "approve", "route", "dns", "operator")
+IN_PROCESS = ("pause", "hide_register", "approve", "route", "proxy", "share", "dns", "operator")
 
 
 @pytest.mark.parametrize("seed", range(FIRST, FIRST + (LONG or 1)))

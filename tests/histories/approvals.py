@@ -6,9 +6,12 @@ A digest means what stood beside it, with what the tenants asked for at that tim
 import re
 from typing import NamedTuple
 
-from tests.histories.steps import HOSTS, RECORDS, STACKS, full_name, short_name
+from tests.histories import serving
+from tests.histories.steps import COMMON_HOST, HOSTS, RECORDS, STACKS, full_name, short_name
 
 _DIGEST = re.compile(r"acknowledge (?:--watcher \S+ )?([0-9a-f]{12,16})\b")
+# The verdict that the digest in a notice stands for.
+_OFFERS = {"HostConflict": "moved", "SharedUnapproved": "shared", "UnknownFilter": "shared"}
 _REMOVALS = re.compile(r"(record|host)s? would be removed: (.*)")
 
 
@@ -19,8 +22,8 @@ class Offer(NamedTuple):
         choices: The values of `Up.acknowledge` that take it.
         verdict: That of the held change, or `refused` for a removal that a refusal names.
         owner: The namespace that had the host.
-        asks: What was asked for at the host.
-        neighbours: The namespaces that had a local Ingress for the host.
+        asks: What was asked for at the host; for the common host, by which namespaces.
+        routes: What the proxies served at the host.
     """
 
     digest: str
@@ -29,7 +32,7 @@ class Offer(NamedTuple):
     verdict: str
     owner: str
     asks: list
-    neighbours: set
+    routes: set
 
 
 class Approvals:
@@ -51,8 +54,12 @@ class Approvals:
         offers = []
         for digest, choices, host, verdict in _shown(document):
             if case := self._referee.cases.get(host):
-                world = case.record.owner, case.asks, self._tenants.neighbours(host)
+                world = case.record.owner, case.asks, serving.anywhere(self._tenants, host)
                 offers.append(Offer(digest, choices, host, verdict, *world))
+            elif host == COMMON_HOST:
+                offers.append(
+                    Offer(digest, choices, host, verdict, "", [*self._tenants.shares], set())
+                )
             if digest in self._spent and is_informed:
                 found = f"a used digest is valid again ({verdict})", digest
                 self._referee.report(7, host, [found])
@@ -75,7 +82,7 @@ class Approvals:
             for offer in offers:
                 # A run names each digest for which it had no use.
                 is_named = offer.digest in result.out + result.err
-                if not is_named and before[offer.host] != self._referee.sights[offer.host]:
+                if not is_named and before.get(offer.host) != self._referee.sights.get(offer.host):
                     self._spent[offer.digest] = stack
         self.read(stack, result.report)
 
@@ -99,9 +106,9 @@ def _shown(document):
         if of_all:
             yield of_all[1], ("held",), host, held["verdict"]
     for notice in document.get("notices", ()):
-        if notice["reason"] == "HostConflict" and (offer := _DIGEST.search(notice["message"])):
+        if notice["reason"] in _OFFERS and (offer := _DIGEST.search(notice["message"])):
             host = short_name(notice["host"])
-            yield offer[1], (host, "all"), host, "moved"
+            yield offer[1], (host, "all"), host, _OFFERS[notice["reason"]]
     refusal = _refusal(document)
     if offer := _DIGEST.search(refusal):
         for host in _removed_by(refusal):
@@ -116,7 +123,7 @@ def _refusal(document):
 
 def _removed_by(refusal):
     for noun, names in _REMOVALS.findall(refusal):
-        for host in HOSTS:
+        for host in (*HOSTS, COMMON_HOST):
             if (host in RECORDS) == (noun == "record") and full_name(
                 host.removesuffix("/A")
             ) in names:

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from tests.histories.doors import LOCKS, OPEN, Door
 from tests.histories.pangolin import ROLES, SITES, USERS
-from tests.histories.steps import NAMESPACES, PLATFORM, PORTS, RECORDS, full_name
+from tests.histories.steps import COMMON_HOST, NAMESPACES, PORTS, RECORDS, full_name, gateway_of
 
 SECRET_REFS = {
     "password-secret-ref": "password",
@@ -41,7 +41,7 @@ class Ask(NamedTuple):
         needs_login: Whether a host without a login has to get one, also if it is kept.
         says_no_sso: Whether it opts out of `pic:defaultLogin`.
         is_unmet: Whether a Secret is unusable, or the target lacks a protection that it names.
-        gateway: The namespace of the Gateway, for an HTTPRoute.
+        gateway: The Gateway, for an HTTPRoute.
     """
 
     namespace: str
@@ -68,11 +68,16 @@ class Tenants:
         asked: The hosts that each of them has ever asked for.
         services: The annotations of the Service with the ports, by namespace.
         roles: The ids of the roles of the organisation, by their present name.
-        ways: What each Ingress leads to: `controller`, `gateway`, or nothing for its Service.
-        parents: The namespace of the Gateway of each Ingress that is an HTTPRoute.
-        gateways: The last step for each Gateway, by its namespace.
+        ways: What each Ingress leads to: `controller`, `gateway`, `hosted`, or else its Service.
+        parents: The Gateway of each Ingress that is an HTTPRoute.
+        gateways: The last step for each Gateway.
         records: The number of the address, by namespace and DNS record.
         locals: The state of each Ingress that stays local, by namespace and host.
+        filters: The last `Filter` of each Ingress.
+        beside: The last `Neighbour`, by namespace and host.
+        shares: The annotations of the route for the common host, by namespace.
+        target: That of the Gateways in the tenants' namespaces.
+        has_classes: Whether the cluster has Traefik's IngressClasses and Middlewares.
     """
 
     ingresses: dict = field(default_factory=dict)
@@ -87,17 +92,20 @@ class Tenants:
     gateways: dict = field(default_factory=dict)
     records: dict = field(default_factory=dict)
     locals: dict = field(default_factory=dict)
+    filters: dict = field(default_factory=dict)
+    beside: dict = field(default_factory=dict)
+    shares: dict = field(default_factory=dict)
+    target: str = "gateway"
+    has_classes: bool = False
 
     def apply(self, step):
         ingress, annotations = step.ingress, step.annotations
-        self.ways[ingress], self.parents[ingress] = "", ""
-        if step.route == "gateway":
-            self.ways[ingress], self.parents[ingress] = "gateway", ingress.partition("/")[0]
-        elif step.route:
-            self.parents[ingress] = PLATFORM
-        elif step.through:
+        self.ways[ingress], self.parents[ingress] = "", gateway_of(ingress, step.route)
+        if step.route == "hosted" or step.route == self.target == "gateway":
+            self.ways[ingress] = step.route
+        elif step.through and not step.route:
             self.ways[ingress] = "controller"
-        if self.ways[ingress]:
+        if self.ways[ingress] or step.route == "gateway":
             annotations = {key: it for key, it in annotations.items() if key not in RESERVED}
         self.ingresses[ingress] = annotations
         self.asked.setdefault(ingress, {ingress.partition("/")[2][0]}).add(self._host(ingress))
@@ -121,14 +129,26 @@ class Tenants:
             found = self._of_host(host, settings)
         return [it for it in found if it.namespace in (settings.get("namespaces") or NAMESPACES)]
 
+    def sharing(self, settings):
+        """Return those of the `shares` that a stack reads, and that `pic:hostPolicy` allows."""
+        policy = settings.get("hostPolicy") or dict.fromkeys(NAMESPACES, ("*",))
+        return {
+            namespace: annotations
+            for namespace, annotations in self.shares.items()
+            if namespace in (settings.get("namespaces") or NAMESPACES)
+            and any(fnmatch(full_name(COMMON_HOST), it) for it in policy[namespace])
+        }
+
+    def filter_of(self, ingress):
+        return self.filters[ingress].filter if ingress in self.filters else ""
+
+    def is_asking(self, ingress, host):
+        return self.ingresses[ingress].get("enabled") != "false" and self._host(ingress) == host
+
     def is_switched_off(self, host):
         """Say whether an Ingress that has had a host says `enabled: "false"`."""
         asking = (it for name, it in self.ingresses.items() if host in self.asked[name])
         return any(it.get("enabled") == "false" for it in asking)
-
-    def neighbours(self, host):
-        """Return the namespaces that have a local Ingress for a host."""
-        return {it for it in NAMESPACES if self.locals.get((it, host), "gone") != "gone"}
 
     def on_gateway(self, namespace):
         """Return the annotations of a Gateway."""
@@ -168,7 +188,9 @@ class Tenants:
         if len(ways) > 1 or (parent and (parent.annotations is None or not parent.admits)):
             return True
         if not self.ways[ingress]:
-            return not self.backends[namespace]
+            # Pangolin cannot express an ExtensionRef.
+            has_extension = bool(parent) and self.filter_of(ingress) == "plugin"
+            return has_extension or not self.backends[namespace]
         is_private = self.ingresses[ingress].get("visibility") == "private"
         if parent:
             return is_private

@@ -6,7 +6,7 @@ It knows only the steps so far, so a history can be made without running it.
 from tests.histories import steps
 from tests.histories.asks import MISSPELT, UNREADABLE
 from tests.histories.dashboard import PARTS
-from tests.histories.steps import NAMESPACES, PLATFORM, PORTS, RECORDS
+from tests.histories.steps import NAMESPACES, PORTS, RECORDS
 
 RULES = (
     "- allow path /*",
@@ -136,6 +136,8 @@ RARE = {
     "lose": 6,
     "through": 14,
     "route": 12,
+    "proxy": 30,
+    "share": 24,
     "dns": 12,
     "policy": 7,
     "crowd": 9,
@@ -144,6 +146,7 @@ RARE = {
     "tidy": 6,
     "hide_register": 2,
 }
+_FILTERS = {"list": 4, "plugin": 5, "login": 4, "harmless": 1, "": 3}
 _ONLY_WITH_API = ("secret", "ports", "create", "rename", "rename_role", "replace_site", "forbid")
 
 
@@ -153,23 +156,28 @@ class Chooser:
     Args:
         random: Decides what the history is about.
         without: The kinds of `RARE` that must not come, and perhaps `operator`.
+        gateways: Whether the history must begin with a host behind a Gateway.
     """
 
-    def __init__(self, random, without=()):
+    def __init__(self, random, without=(), *, gateways=False):
         # Half of the histories dwell on a few kinds, and the others mix many.
         share, factor = random.choice(((0.2, 2), (0.4, 1)))
         chosen = {kind: it * factor for kind, it in RARE.items() if random.random() < share}
+        if gateways:
+            chosen = {it: RARE[it] for it in ("route", "proxy")} | chosen
         self._has_operator = random.random() < 0.25 and "operator" not in without
         if self._has_operator:
             without = (*without, *_ONLY_WITH_API)
         self._annotations = OF_OPERATOR if self._has_operator else ANNOTATIONS
-        self._routes, self._records = {}, set()
+        self._routes, self._records, self._sharing = {}, set(), set()
         self._weights = COMMON | {kind: it for kind, it in chosen.items() if kind not in without}
         self._random = random
         self._ingresses, self._deleted, self._services = {}, {}, {}
         self._has_edge, self._by_hand, self._is_forbidden = False, [], False
         self._unrun, self._coming, self._led = 0, [], set()
         self._configure(random)
+        if "proxy" in self._weights:
+            self._behind_proxy(gateways=gateways)
         self._open(random)
 
     def _configure(self, random):
@@ -183,7 +191,7 @@ class Chooser:
             coming.append(steps.Set(random.choice(LIMITS)))
         if "route" in self._weights:
             for ingress in ("red/a", "blue/a"):
-                self._routes[ingress] = random.choice(("", "routes", "routes", "gateway"))
+                self._routes[ingress] = random.choice(("", "routes", "routes", "gateway", "hosted"))
         if "divide" in self._weights:
             self._has_edge = self._chance(0.5)
             coming += [steps.Divide(*DIVISIONS[0])] * self._has_edge
@@ -193,6 +201,16 @@ class Chooser:
             coming += [steps.Set(policy)] * (random.random() < 0.85)
             self._led |= {"red/a"} if random.random() < 0.6 else set()
             coming += [steps.Local("blue", "a", "plain")] * self._chance(0.3)
+
+    def _behind_proxy(self, *, gateways):
+        if gateways or "through" not in self._weights:
+            self._led.discard("red/a")
+            self._routes["red/a"] = self._random.choice(("gateway", "hosted"))
+            self._routes["blue/a"] = self._random.choice(("", "gateway", "hosted", "hosted"))
+        else:
+            self._led.add("red/a")
+        if self._chance(0.4):
+            self._coming.append(self._random.choice((self._filter, self._neighbour))())
 
     def _open(self, random):
         """Mostly begin with a second host, since a run that would remove all is refused."""
@@ -205,7 +223,11 @@ class Chooser:
             coming.append(self._record())
         if "create" in self._weights and random.random() < 0.6:
             coming.append(self._create("a"))
-        coming.append(self._annotate("red/a"))
+        # What stands in front of a route matters only while its host is public.
+        is_public = "proxy" in self._weights and self._chance(0.7)
+        coming.append(self._apply("red/a", {}) if is_public else self._annotate("red/a"))
+        if "share" in self._weights:
+            coming.append(self._share())
         if "ports" in self._weights:
             coming.append(self._ports())
         coming.append(self._up())
@@ -262,12 +284,70 @@ class Chooser:
         ingress = self._ingress()
         route = self._routes.get(ingress)
         if route and self._chance(0.7):
-            namespace = ingress.partition("/")[0] if route == "gateway" else PLATFORM
             block, login = {"block-access": "true"}, {"sso": "true"}
             annotations = self._random.choice((block, block, block, login, {}, {}, None))
-            return steps.Gateway(namespace, annotations, self._chance(0.7))
-        self._routes[ingress] = self._random.choice(("", "routes", "gateway"))
+            return steps.Gateway(steps.gateway_of(ingress, route), annotations, self._chance(0.7))
+        self._routes[ingress] = self._random.choice(("", "routes", "gateway", "hosted"))
         return self._apply(ingress, self._ingresses.get(ingress, {}))
+
+    def _proxy(self):
+        """Change what a proxy serves at `a`, or the way to it."""
+        changes = {self._filter: 4, self._neighbour: 5, self._second_route: 3, self._switch: 4}
+        return self._weighted(changes)()
+
+    def _filter(self, ingress="red/a"):
+        on_service = ingress in self._led and self._chance(0.4)
+        return steps.Filter(ingress, self._weighted(_FILTERS), on_service)
+
+    def _neighbour(self):
+        forms = {"second class": 1, "IngressRoute": 1, "HTTPRoute": 1, "": 2}
+        forms |= (
+            {"second class": 4, "IngressRoute": 4} if "red/a" in self._led else {"HTTPRoute": 7}
+        )
+        namespace = self._random.choice(NAMESPACES)
+        return steps.Neighbour(namespace, "a", self._weighted(forms), self._weighted(_FILTERS))
+
+    def _second_route(self):
+        self._routes["red/a2"] = self._routes.get("red/a", "")
+        self._led.discard("red/a2")
+        if "red/a" in self._led:
+            self._led.add("red/a2")
+        if self._chance(0.6):
+            self._publish("")
+        kind = self._weighted(_FILTERS | {"plugin": 15})
+        self._coming += [steps.Filter("red/a2", kind), self._apply("red/a2", {})]
+        return self._coming.pop(0)
+
+    def _publish(self, kind):
+        """Make `a` public, with one route that has a filter."""
+        if self._ingresses.pop("red/a2", None) is not None:
+            self._coming.append(steps.Delete("red/a2"))
+        if self._ingresses.get("red/a") != {}:
+            self._coming.append(self._apply("red/a", {}))
+        self._coming += [steps.Filter("red/a", kind), steps.Up(acknowledge="a")]
+
+    def _switch(self):
+        """Change the class or the target, often of a host that relies on the login of its proxy."""
+        if self._chance(0.5):
+            self._publish("login")
+        if self._routes.get("red/a") == "gateway" and self._chance(0.6):
+            self._coming.append(steps.Target(self._weighted({"routes": 2, "gateway": 1})))
+            return self._coming.pop(0)
+        if "through" in self._weights:
+            self._led ^= {"red/a"}
+        self._routes["red/a"] = self._random.choice(("", "", "routes", "gateway", "hosted"))
+        self._coming.append(self._apply("red/a", self._ingresses.get("red/a", {})))
+        return self._coming.pop(0)
+
+    def _share(self):
+        namespace = self._random.choice(NAMESPACES)
+        if namespace in self._sharing and self._chance(0.5):
+            self._sharing.remove(namespace)
+            return steps.Share(namespace, None)
+        self._sharing.add(namespace)
+        choices = [{}, {}, {}, {"sso": "true"}, {"block-access": "true"}]
+        choices += [] if self._has_operator else [{"password-secret-ref": "door"}] * 3
+        return steps.Share(namespace, self._random.choice(choices))
 
     def _dns(self):
         if self._chance(0.3):
@@ -517,7 +597,7 @@ class Chooser:
         return steps.Lose(self._random.choice(("state", "register", "both")), self._stack())
 
 
-def history(random, length, without=()):
+def history(random, length, without=(), *, gateways=False):
     """Return the steps of a whole history."""
-    chooser = Chooser(random, without)
+    chooser = Chooser(random, without, gateways=gateways)
     return [chooser.next(random) for _ in range(length)]

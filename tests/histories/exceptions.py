@@ -1,9 +1,8 @@
 """Names each case in which the referee lets a broken invariant pass, with the reason.
 
-The manual lists them under each promise that they limit. Four more of its exceptions are beyond
-what the referee looks at: objects that a stack does not read, further routes that an ingress
-controller serves, those that a Gateway serves, and the new resource of a host that changes between
-public and private.
+The manual lists them under each promise that they limit. Three more of its exceptions are beyond
+what the referee forbids: objects that a stack does not read, further routes that a proxy serves,
+and the new resource of a host that changes between public and private.
 """
 
 from enum import Enum

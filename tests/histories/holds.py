@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from tests.histories.doors import HAND
 from tests.histories.exceptions import Excuse
-from tests.histories.steps import HOSTS, NAMESPACES, PORTS, RECORDS, full_name
+from tests.histories.steps import COMMON_HOST, HOSTS, NAMESPACES, PORTS, RECORDS, full_name
 
 # The settings that make the limit of each verdict that stays held.
 _LIMITS = {
@@ -55,6 +55,8 @@ class Holds:
         record, key = case.record, (case.stack, case.host)
         if case.asks:
             self._known.add(case.host)
+        if self._tenants.shares:
+            self._known.add(COMMON_HOST)
         self._approved[key].update(it.verdict for it in offers)
         for offer in offers:
             if offer.verdict == "moved" and record.owner in (offer.owner, ""):
@@ -110,6 +112,9 @@ class Holds:
         counts = Counter(verdict for _, verdict in changes)
         size = sum(it.host in self._known for it in cases)
         has_survivor = any(it.asks or _is_of(it, after[it.host]) for it in cases)
+        if cases[0].host not in RECORDS:
+            size += COMMON_HOST in self._known
+            has_survivor |= bool(self._tenants.sharing(cases[0].settings))
         for case, verdict in changes:
             if counts[verdict] > limit(verdict, case.settings, size):
                 yield case.host, f"a change is not held ({verdict})"
@@ -132,7 +137,8 @@ class Holds:
             is_same
             and old.targets
             and old.targets.isdisjoint(new.targets)
-            and "retargeted" not in approved
+            # The approval of a move covers the backends at the new place.
+            and approved.isdisjoint(("retargeted", "moved"))
         ):
             yield "retargeted"
         is_server = full_name(case.host) == case.settings.get("piholeServerName")

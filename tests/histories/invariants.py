@@ -14,7 +14,8 @@
 7. What needs an approval waits until it has one, and a digest works once. `holds` and `approvals`
    check this.
 
-`exceptions` has the cases in which they do not hold.
+`proxies` and `tenancy` say what they mean behind a proxy. `exceptions` has the cases in which they
+do not hold.
 """
 
 from typing import NamedTuple

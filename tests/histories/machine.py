@@ -34,29 +34,29 @@ class Tally:
             self.numbers.setdefault(kind, []).extend(other.numbers[kind])
 
 
-def history(seed, number):
-    """Return the steps of a history, which depend on nothing but the two arguments."""
+def history(seed, number, *, gateways=False):
+    """Return the steps of a history, which depend on nothing but the arguments."""
     random = Random(f"{seed} {number}")  # noqa: S311 - it chooses steps
-    return [*choosing.history(random, STEPS), Settle()]
+    return [*choosing.history(random, STEPS, gateways=gateways), Settle()]
 
 
-def run(seed, number):
+def run(seed, number, *, gateways=False):
     """Run one history to its end."""
     found = {}
     with replaying.new_world() as world:
-        for step in history(seed, number):
+        for step in history(seed, number, gateways=gateways):
             world.do(step)
             for violation in world.violations:
                 found.setdefault(violation.kind, [[*world.history]])
     numbers = {kind: [number] for kind in found}
-    return Tally(1, world.counts, world.referee.excused, found, numbers)
+    return Tally(1, world.counts + world.proxies.met, world.referee.excused, found, numbers)
 
 
-def search(seed, numbers, *, goes_on=False):
+def search(seed, numbers, *, goes_on=False, gateways=False):
     """Run some histories, up to the first that breaks an invariant unless it `goes_on`."""
     tally = Tally()
     for number in numbers:
-        tally.add(run(seed, number))
+        tally.add(run(seed, number, gateways=gateways))
         if tally.found and not goes_on:
             break
     return tally

@@ -1,8 +1,10 @@
 """Carries out the tenants' steps: writes their objects, and notes what they ask for."""
 
-from tests.histories import objects, steps
+from tests.histories import filters, objects, steps
 from tests.histories.pangolin import SITES
-from tests.histories.steps import NAMESPACES, PLATFORM
+from tests.histories.steps import COMMON_HOST, NAMESPACES, PLATFORM
+
+_PROXIES = (*(it for tenant in NAMESPACES for it in steps.gateways_of(tenant)), "common")
 
 
 class Manifests:
@@ -14,6 +16,7 @@ class Manifests:
 
     def __init__(self, site, tenants):
         self._site, self._tenants, self.settings = site, tenants, {}
+        self._applied = {}
         for name in NAMESPACES:
             self.namespace(steps.Namespace(name, {}))
             self.backend(steps.Backend(name, exists=True))
@@ -30,30 +33,85 @@ class Manifests:
         if bool(step.route) != bool(self._tenants.parents.get(step.ingress)):
             self.delete(step)
         self._tenants.apply(step)
-        if step.route:
-            self._install_gateways()
-            annotations = self._tenants.ingresses[step.ingress]
-            body = objects.route(name, annotations, step.port, self._tenants.parents[step.ingress])
-        elif step.through:
+        self._applied[step.ingress] = step
+        body = self._route(step) if step.route else self._ingress(step)
+        self._put(body["kind"], namespace, name, body)
+
+    def _ingress(self, step):
+        namespace, _, name = step.ingress.partition("/")
+        body = objects.ingress(name, step.annotations, step.port)
+        if step.through:
             self._install_controllers()
             opted = {"enabled": "true", **step.annotations}
             body = objects.ingress(name, opted, step.port, f"edge-{namespace}")
-        else:
-            body = objects.ingress(name, step.annotations, step.port)
-        self._put(body["kind"], namespace, name, body)
+        if last := self._tenants.filters.get(step.ingress):
+            on_service = last.on_service and step.through
+            filters.on_ingress(body, namespace, last.filter, on_service=on_service)
+        return body
+
+    def _route(self, step):
+        self._install_gateways()
+        tenants, (namespace, name) = self._tenants, step.ingress.split("/")
+        annotations, kind = tenants.ingresses[step.ingress], tenants.filter_of(step.ingress)
+        body = objects.route(name, annotations, step.port, tenants.parents[step.ingress])
+        policy = None if step.route == "hosted" else filters.policy(name, kind)
+        self._put("SecurityPolicy", namespace, name, policy)
+        return body if policy else filters.on_route(body, kind)
 
     def delete(self, step):
         self._tenants.ingresses.pop(step.ingress, None)
+        self._applied.pop(step.ingress, None)
         kind = "HTTPRoute" if self._tenants.parents.get(step.ingress) else "Ingress"
         self._put(kind, *step.ingress.split("/"), None)
+
+    def filter(self, step):
+        self._install_traefik()
+        self._tenants.filters[step.ingress] = step
+        if step.ingress in self._applied:
+            self.apply(self._applied[step.ingress])
+
+    def neighbour(self, step):
+        self._install_traefik()
+        self._tenants.beside[step.namespace, step.host] = step
+        name, bodies = f"beside-{step.host}", {}
+        if step.form == "second class":
+            body = objects.ingress(f"{step.host}2", {}, 80, "lan-red")
+            bodies["Ingress"] = filters.on_ingress(body, step.namespace, step.filter)
+        elif step.form == "IngressRoute":
+            bodies["IngressRoute"] = filters.ingress_route(step.host, step.filter)
+        elif step.form == "HTTPRoute":
+            gateways = [it for tenant in NAMESPACES for it in steps.gateways_of(tenant)]
+            body = objects.route(f"{step.host}2", {"enabled": "false"}, 80, *gateways)
+            bodies["HTTPRoute"] = filters.on_route(body, step.filter)
+            bodies["SecurityPolicy"] = filters.policy(name, step.filter)
+        for kind in ("Ingress", "IngressRoute", "HTTPRoute", "SecurityPolicy"):
+            self._put(kind, step.namespace, name, bodies.get(kind))
+
+    def share(self, step):
+        self._install_gateways()
+        self._tenants.shares.pop(step.namespace, None)
+        body = None
+        if step.annotations is not None:
+            self._tenants.shares[step.namespace] = step.annotations
+            body = objects.route(COMMON_HOST, step.annotations, 80, "common")
+        self._put("HTTPRoute", step.namespace, COMMON_HOST, body)
+
+    def target(self, step):
+        self._install_gateways()
+        self._tenants.target = step.target
+        self._list_gateways()
+        for applied in self._applied.values():
+            self._tenants.apply(applied)
 
     def gateway(self, step):
         self._install_gateways()
         self._tenants.gateways[step.namespace] = step
-        body = None
+        place, body = objects.parent(step.namespace), None
         if step.annotations is not None:
-            body = objects.gateway(step.annotations, admits=step.admits)
-        self._put("Gateway", step.namespace, "public", body)
+            envoy, traefik = filters.GATEWAY_CLASSES
+            class_name = envoy if place["name"] == "public" else traefik
+            body = objects.gateway(step.annotations, admits=step.admits, class_name=class_name)
+        self._put("Gateway", place["namespace"], place["name"], body)
 
     def dns(self, step):
         self._tenants.records[step.namespace, step.record] = step.address
@@ -108,12 +166,32 @@ class Manifests:
         """The Service of a tenant's Gateway is in a third namespace. Its name tells whose it is."""
         if "gateways" in self.settings:
             return
-        entries = [f"{PLATFORM}/public"]
-        self.settings |= {"sources": ["ingress", "httproute"], "gateways": entries}
+        self._list_gateways()
         self._site.put("Namespace", "", PLATFORM, objects.namespace())
+        for name, controller in filters.GATEWAY_CLASSES.items():
+            self._site.put("GatewayClass", "", name, {"spec": {"controllerName": controller}})
         self.gateway(steps.Gateway(PLATFORM, {}))
-        for it in NAMESPACES:
+        for it in _PROXIES:
             self.gateway(steps.Gateway(it, {}))
             self._put("Service", PLATFORM, f"proxy-{it}", objects.backend())
-            service = f"{PLATFORM}/proxy-{it}:80"
-            entries.append({"gateway": f"{it}/public", "target": "gateway", "service": service})
+
+    def _list_gateways(self):
+        entries = [f"{PLATFORM}/public"]
+        for it in _PROXIES:
+            entry = {"gateway": "{namespace}/{name}".format(**objects.parent(it))}
+            if it not in NAMESPACES or self._tenants.target == "gateway":
+                entry |= {"target": "gateway", "service": f"{PLATFORM}/proxy-{it}:80"}
+            entries.append(entry)
+        self.settings |= {"sources": ["ingress", "httproute"], "gateways": entries}
+
+    def _install_traefik(self):
+        if self._tenants.has_classes:
+            return
+        self._tenants.has_classes = True
+        for name in ("edge-red", "lan-red"):
+            body = {"spec": {"controller": "traefik.io/ingress-controller"}}
+            self._site.put("IngressClass", "", name, body)
+        for namespace in NAMESPACES:
+            for kind, spec in filters.MIDDLEWARES.items():
+                self._put("Middleware", namespace, kind, {"spec": spec})
+                self._put("Service", namespace, f"web-{kind}", filters.service(namespace, kind))

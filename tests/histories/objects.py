@@ -4,7 +4,7 @@ import base64
 
 from dev.pangolin import verified_domain
 from tests.histories import doors
-from tests.histories.steps import DOMAIN, NAMESPACES, full_name
+from tests.histories.steps import DOMAIN, NAMESPACES, PLATFORM, full_name
 
 PREFIX = "pangolin.ingress.k8s.io/"
 ALLOW_LIST = "nginx.ingress.kubernetes.io/whitelist-source-range"
@@ -42,21 +42,28 @@ def local(host, *, is_listed):
     return body
 
 
-def route(name, annotations, port, gateway_namespace):
+def parent(gateway_):
+    """Return the reference to a Gateway of `steps.gateway_of`."""
+    if gateway_ in (*NAMESPACES, PLATFORM):
+        return {"name": "public", "namespace": gateway_}
+    return {"name": gateway_, "namespace": PLATFORM}
+
+
+def route(name, annotations, port, *gateways):
     match = {"path": {"type": "PathPrefix", "value": _path(name, annotations)}}
     spec = {
-        "parentRefs": [{"name": "public", "namespace": gateway_namespace}],
+        "parentRefs": [parent(it) for it in gateways],
         "hostnames": [full_name(name[0])],
         "rules": [{"matches": [match], "backendRefs": [{"name": "web", "port": port}]}],
     }
     return _object("HTTPRoute", annotations, _GATEWAY_API, spec=spec)
 
 
-def gateway(annotations, *, admits):
+def gateway(annotations, *, admits, class_name="example"):
     nobody = {"from": "Selector", "selector": {"matchLabels": {"team": "none"}}}
     allowed = {"namespaces": {"from": "All"} if admits else nobody}
     listener = {"name": "http", "port": 80, "protocol": "HTTP", "allowedRoutes": allowed}
-    spec = {"gatewayClassName": "example", "listeners": [listener]}
+    spec = {"gatewayClassName": class_name, "listeners": [listener]}
     return _object("Gateway", annotations, _GATEWAY_API, spec=spec)
 
 

@@ -3,7 +3,7 @@
 from collections import Counter
 from dataclasses import replace
 
-from tests.histories import dashboard, doors, invariants
+from tests.histories import dashboard, doors, invariants, serving
 from tests.histories.asks import Ask
 from tests.histories.doors import HAND, LOCKS, OPEN, admitted
 from tests.histories.exceptions import Excuse
@@ -11,6 +11,7 @@ from tests.histories.holds import Holds
 from tests.histories.invariants import Case, Sight, Violation
 from tests.histories.ledger import LISTED, Record
 from tests.histories.steps import HOSTS, PORTS, RECORDS, full_name
+from tests.histories.tenancy import Tenancy
 
 # Without these, pic cannot know that a host is its own, or cannot send a block.
 _BASIC = ("listResources", "listSites", "listOrgDomains", "updateResource")
@@ -30,6 +31,7 @@ class Referee:
         self.records = {host: Record(self._excuse) for host in HOSTS}
         self.violations, self.excused, self.forbidden = [], Counter(), ""
         self.cases, self._made, self._spoiled = {}, set(), set()
+        self.tenancy = Tenancy(server, tenants, self)
         self.elsewhere, self.holds = {}, Holds(tenants)
         # The hosts that their owner, an administrator or pic has had a reason to close.
         self._closable = set()
@@ -94,6 +96,7 @@ class Referee:
             record.may_forget(Excuse.MEMORY_LOST)
 
     def paused(self, hours):
+        self.tenancy.paused(hours)
         for host, record in self.records.items():
             is_gone = self.is_gone(host) or record.is_leaving
             if is_gone and hours >= 24:
@@ -115,6 +118,7 @@ class Referee:
 
     def begin(self, stack, settings, *, sees_namespaces=True):
         """Note that a verb begins."""
+        self.tenancy.begin(stack, settings)
         plain = {name: {} for name in self._tenants.namespaces}
         tenants = self._tenants if sees_namespaces else replace(self._tenants, namespaces=plain)
         for host, record in self.records.items():
@@ -152,8 +156,12 @@ class Referee:
 
     def _may_close(self, case):
         record = case.record
-        if record.is_moving or record.lost or self._tenants.neighbours(case.host):
+        if record.is_moving or record.lost:
             return True
+        for route in serving.anywhere(self._tenants, case.host):
+            is_own = record.owner in ("", route.namespace)
+            if route.filter == "list" or (is_own and route.filter == "plugin"):
+                return True
         if record.may_move and case.asks and all(it.namespace != record.owner for it in case.asks):
             return True
         own = [it for it in case.wishes if record.owner in ("", it.namespace)]

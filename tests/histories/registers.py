@@ -57,6 +57,7 @@ class Registers:
 
     def forget(self, stack, what):
         self._referee.lost(stack, what)
+        self._referee.tenancy.lost()
         self._approvals.lost(stack)
 
     def deploying(self, stack):
@@ -78,6 +79,7 @@ class Registers:
             # The state's copy keeps what it has, and learns nothing.
             self._unrecorded[stack].update(self._news(stack, before, held))
             self._approvals.lost(stack)
+            self._referee.tenancy.lost()
         elif result.code in (0, 8):
             self._unrecorded[stack].clear()
         self._referee.lost(stack, "both", self._unrecorded[stack])

@@ -19,13 +19,26 @@ WORDS = ("a", "b", "c", "d")
 PORTS = ("tcp:15432", "tcp:15433", "udp:15353")
 RECORDS = ("a/A", "b/A")
 HOSTS = (*WORDS, *PORTS, *RECORDS)
+# Only `Share` asks for it.
+COMMON_HOST = "e"
 DOMAIN = "example.com"
 
 step = dataclass(frozen=True, repr=False)
 
 
 def full_name(host):
-    return f"{host}.{DOMAIN}" if host in WORDS else host.replace("/", f".{DOMAIN}/")
+    return f"{host}.{DOMAIN}" if host in (*WORDS, COMMON_HOST) else host.replace("/", f".{DOMAIN}/")
+
+
+def gateways_of(tenant):
+    """Return the Gateways of a tenant: an Envoy in its namespace, and a Traefik in `PLATFORM`."""
+    return tenant, f"for-{tenant}"
+
+
+def gateway_of(ingress, route):
+    """Return the Gateway that `Apply.route` means; empty for none."""
+    own, hosted = gateways_of(ingress.partition("/")[0])
+    return {"": "", "routes": PLATFORM, "gateway": own, "hosted": hosted}[route]
 
 
 def short_name(host):
@@ -63,8 +76,9 @@ class Apply(Step):
     """Create or replace an Ingress. `red/a` and `red/a2` ask for `a`, the second at /admin.
 
     With `through`, it has the class of the namespace's ingress controller, and opts in.
-    With `route`, an HTTPRoute takes its place. The value is the `target` of its Gateway: `routes`
-    for the common one, and `gateway` for that of its namespace.
+    With `route`, an HTTPRoute takes its place. With `routes`, its Gateway has that `target`. With
+    `gateway` it leads through the Gateway in its namespace, and with `hosted` through the one that
+    the platform team runs for its namespace.
     """
 
     ingress: str
@@ -79,7 +93,7 @@ class Apply(Step):
 
 @step
 class Gateway(Step):
-    """Replace the Gateway of a namespace; None deletes it. It `admits` all routes or none."""
+    """Replace a Gateway of `gateway_of`; None deletes it. It `admits` all routes or none."""
 
     namespace: str
     annotations: dict | None
@@ -111,6 +125,55 @@ class Local(Step):
 
     def details(self):
         return [self.state]
+
+
+@step
+class Filter(Step):
+    """Put a `list`, a `login`, a `plugin`, something `harmless` or nothing in front of an Ingress.
+
+    It is written as the proxy of the Ingress reads it, and stays when the Ingress is applied again.
+    From then on, an IngressClass says that the controller of `red` is Traefik.
+
+    Attributes:
+        on_service: Whether a controller finds it on the Service, and not on the Ingress.
+    """
+
+    ingress: str
+    filter: str
+    on_service: bool = False
+
+    def details(self):
+        return [self.filter or "none", *["on a Service"] * self.on_service]
+
+
+@step
+class Neighbour(Step):
+    """Let a namespace have a route for /admin of a host that does not ask to be exposed.
+
+    Attributes:
+        form: An Ingress of Traefik's `second class`, an `IngressRoute`, or a disabled `HTTPRoute`
+            on the Gateways of both tenants. An empty one deletes the route.
+        filter: As in `Filter`.
+    """
+
+    namespace: str
+    host: str
+    form: str
+    filter: str = ""
+
+    def details(self):
+        return [f"{self.form or 'deleted'} {self.filter}".strip()]
+
+
+@step
+class Share(Step):
+    """Apply a route for `COMMON_HOST` through a Gateway for both tenants; None deletes it."""
+
+    namespace: str
+    annotations: dict | None
+
+    def details(self):
+        return ["deleted"] if self.annotations is None else self.annotations
 
 
 @step
@@ -271,6 +334,16 @@ class Set(Step):
 
     def details(self):
         return self.settings
+
+
+@step
+class Target(Step):
+    """Set the `target` of the Gateways in the tenants' namespaces."""
+
+    target: str
+
+    def details(self):
+        return [self.target]
 
 
 @step

@@ -11,12 +11,12 @@ from tests.histories import machine, replaying
 SEED = 1
 # A history in which each verdict matters. After a change to `choosing`, it may be another.
 WITNESSES = {
-    "weakened": 2,
-    "moved": 13,
-    "removed": 4,
-    "outside": 40,
-    "retargeted": 8,
-    "shadowing": 9,
+    "weakened": 0,
+    "moved": 12,
+    "removed": 0,
+    "outside": 42,
+    "retargeted": 0,
+    "shadowing": 0,
     "shared": 0,
 }
 SAMPLE = sorted({*range(20), *WITNESSES.values()})

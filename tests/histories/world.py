@@ -4,16 +4,17 @@ import json
 import re
 import traceback
 from collections import Counter
+from functools import cache
 
 from dev.pangolin_api.store import ACTIONS
 from tests.histories import dashboard, steps
 from tests.histories.approvals import Approvals
 from tests.histories.asks import Tenants
-from tests.histories.controllers import Controllers
 from tests.histories.invariants import ENDS_WELL
 from tests.histories.luck import Luck
 from tests.histories.manifests import Manifests
 from tests.histories.pangolin_resources import PangolinResources
+from tests.histories.proxies import Proxies
 from tests.histories.referee import Referee
 from tests.histories.registers import Registers
 from tests.histories.site import PIHOLE_URL, Result
@@ -42,7 +43,7 @@ class World:
     def __init__(self, site):
         self.site, self.server, self.tenants = site, site.server, Tenants()
         self.referee = Referee(self.server, self.tenants)
-        self._controllers = Controllers(self.server, self.tenants)
+        self.proxies = Proxies(self.server, self.tenants, self.referee)
         self._approvals, self._operator = Approvals(self.referee, self.tenants), None
         self._registers = Registers(site, self.referee, self._approvals)
         self.history, self.counts, self.trace = [], Counter(), []
@@ -146,6 +147,7 @@ class World:
         if self.history == [step]:
             self._operator = PangolinResources(self.site.cluster)
             self.referee.elsewhere |= dict.fromkeys(steps.WORDS, self._operator.lives)
+            self.referee.tenancy.lives = self._operator.lives
             self._manifests.install_tunnels()
             self._settings |= {"targets": ["pangolin"], "resourceSchema": "targets"}
             self._settings |= {"ownerReferences": step.owner_references}
@@ -268,27 +270,14 @@ class World:
         foreseen = [it for it in foreseen if not records[it].lost]
         before = self.referee.sights
         held = self.referee.holds.of(step.stack)
-        led = self._controllers.before(valid, before)
-        result = self._deploy(step, settings)
+        result = self._deploy(step, settings, valid)
         self._approvals.deployed(step.stack, offers, result, before)
         self._registers.deployed(step.stack, result, before, held)
-        self._check_controllers(step, led, is_done=result.code in (0, 8))
         if not (offers or step.full or self.referee.forbidden) and result.code in (0, 8):
             self.referee.predicted(foreseen, before)
         return result
 
-    def _check_controllers(self, step, led, *, is_done):
-        stack = step.stack
-        is_done = is_done and not self._was_unlucky and not self.referee.forbidden
-        for host in steps.WORDS:
-            sight, read = self.referee.sights[host], self._namespaces[stack] or NAMESPACES
-            self.referee.report(3, host, self._controllers.shared(host, sight, led))
-            # Only a deep read finds a rule from the dashboard, which may open a login.
-            is_known = step.full or "rules" not in self.referee.records[host].edited
-            if is_done and is_known and all(it.stack == stack for it in sight.lives):
-                self.referee.report(2, host, self._controllers.bypassed(host, sight, read))
-
-    def _deploy(self, step, settings):
+    def _deploy(self, step, settings, offers):
         watcher = None
         if step.stack in self._approvals.posted:
             watcher = self.site.watcher(step.stack, settings)
@@ -300,6 +289,8 @@ class World:
             self._begin(step.stack, sees_namespaces=False)
             for stack in STACKS:
                 self._registers.forget(stack, "both")
+        self.proxies.deploying(offers)
+        self.referee.tenancy.deploying(offers)
         self.trace.append("  pic up")
         before, untouchable = self.referee.sights, self._untouchable(settings)
         result = self._run(self.site.up, step.stack, settings, full=step.full)
@@ -307,7 +298,11 @@ class World:
         for name, now in self._untouchable(settings).items():
             if any(now.get(key) != it for key, it in untouchable[name].items()):
                 self.referee.report(6, "", [(f"{name} is changed", f"{now}")])
-        self.server.luck, self._was_unlucky = Luck(), luck.struck
+        self.server.luck = Luck()
+        is_done = result.code in (0, 8) and not luck.struck and not self.referee.forbidden
+        review = cache(lambda: json.loads(self.ask(step.stack, "diff", "--output", "json").out))
+        self.proxies.deployed(review, is_done=is_done, is_deep=step.full)
+        self.referee.tenancy.deployed(result, is_done=is_done)
         if watcher and result.code is not None:
             watcher.run_ended(result.report, result.code)
         self._count(result, luck)
