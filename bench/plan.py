@@ -1,5 +1,6 @@
 """Measures the time and the memory that planning takes, for several numbers of Ingresses."""
 
+import gc
 import json
 import resource
 import subprocess
@@ -143,6 +144,7 @@ def default_backend_row(path: str, rounds: int) -> dict[str, object]:
 
 
 def _cpu_seconds(snapshot: Snapshot, settings: Settings = SETTINGS) -> float:
+    gc.collect()  # what earlier rounds have left
     start = time.process_time()
     planned(snapshot, settings)
     return time.process_time() - start
@@ -150,6 +152,7 @@ def _cpu_seconds(snapshot: Snapshot, settings: Settings = SETTINGS) -> float:
 
 def main() -> None:
     """Print a table. Each size runs in its own process, so that it shows the memory of one plan."""
+    gc.disable()  # as the command line, the program and the watcher do while they plan
     if len(sys.argv) > 1:
         print(json.dumps(measure(int(sys.argv[1]))))
         return
