@@ -163,6 +163,7 @@ def _source(dice, setup, number, host):
         route,
         path=dice.sometimes(0.2, ["/app", "/admin"], "/"),
         match=dice.sometimes(0.1, ["Exact"], "Prefix"),
+        priority=dice.sometimes(0.1, [2, 1000], 0),
         protection=dice.sometimes(0.35, _PROTECTIONS),
     )
     return _equipped(

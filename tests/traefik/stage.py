@@ -1,6 +1,7 @@
 """Puts a set-up on a real API server, and runs a real Traefik for it on loopback."""
 
 import json
+import shutil
 import ssl
 import subprocess
 import tempfile
@@ -18,6 +19,7 @@ from tests.traefik import routes, surroundings, visits
 from tests.traefik.setups import HOSTS, HTTP_ROUTE, INGRESS, INGRESS_ROUTE, MOST_ROUTES, Route
 from tests.traefik.surroundings import ADDRESS, ENTRY_POINTS, Ports
 
+_PLUGIN = "pic.invalid/gate"
 # Each provider has a route in every set-up, which shows that Traefik has loaded its objects.
 _SENTINELS = (
     Route(0, INGRESS, "edge", "ready.test", "traefik", legacy=True),
@@ -59,6 +61,7 @@ class Stage:
             "routers": {"ready": {"rule": "Host(`ready.test`)", "service": "noop@internal"}},
         }
         (folder / "dynamic.yaml").write_text(json.dumps({"http": dynamic}))
+        shutil.copytree(Path(__file__).with_name("plugin"), folder / "plugins-local/src" / _PLUGIN)
         for body in surroundings.lasting(ports, certificate, key):
             self._create(body)
         for route in _SENTINELS:
@@ -87,7 +90,15 @@ class Stage:
             file.write_text(json.dumps(options))
             log.write_text("")
             # In a pod, Traefik would prefer the cluster that the environment names.
-            command = ["env", "-i", "GOGC=400", f"KUBECONFIG={self.kubeconfig}", str(self._traefik)]
+            command = [
+                "env",
+                "-i",
+                "-C",
+                str(self._folder),
+                "GOGC=400",
+                f"KUBECONFIG={self.kubeconfig}",
+                str(self._traefik),
+            ]
             spawner = stack.enter_context(closing(Spawner()))
             child = spawner.start("traefik", [*command, f"--configFile={file}"], log)
             stack.callback(kill, child)
@@ -138,6 +149,7 @@ class Stage:
         return {
             "global": {"checkNewVersion": False, "sendAnonymousUsage": False},
             "api": {"insecure": True, "dashboard": False},
+            "experimental": {"localPlugins": {"gate": {"moduleName": _PLUGIN}}},
             "entryPoints": entry_points,
             "providers": providers,
         }

@@ -63,7 +63,7 @@ def settings(setup):
     if "controllers" in setup.ways:
         classes = [setup.class_name]
         if any(it.parent == "nginx" and it.enabled for it in setup.routes) and setup.serves_nginx:
-            classes.append("nginx")
+            classes.insert(0, "nginx")
         values["sources"].append("ingress")
         values["controllers"] = [{"class": it, "service": service} for it in classes]
     if "gateways" in setup.ways:
@@ -118,7 +118,7 @@ def middlewares(ports):
         "lan-chain": _chain("basic", "lan"),
         "deep-chain": _chain("headers", "blue-lan-chain@kubernetescrd"),
         "file-chain": _chain("compress", "lan@file"),
-        "plugin": {"plugin": {"absent": {}}},
+        "plugin": {"plugin": {"gate": {"address": TUNNEL}}},
     }
     for namespace in NAMESPACES:
         for name, spec in specs.items():

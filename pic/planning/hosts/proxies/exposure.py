@@ -110,8 +110,8 @@ def _of_routes(reach: Reach, sources: Sequence[Ref], *, is_new: bool) -> Iterato
         yield Notice(Reason.TARGET_CANNOT, sources[0], message, host)
     for source in own & reach.missed.keys():
         message = (
-            f"the tunnel leads to {proxy.address}, which may answer 404 for this Ingress, because"
-            f" {reach.missed[source]}. Change the Ingress, or the service in {proxy.setting}"
+            f"the tunnel leads to {proxy.address}, which {reach.missed[source]}."
+            f" Change the {source.kind}, or the service in {proxy.setting}"
         )
         yield Notice(Reason.TARGET_CANNOT, source, message, host)
 

@@ -1,6 +1,6 @@
 """Finds what stands in front of a route: at the route, its Services and its Gateway."""
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from pic.model import names
@@ -41,17 +41,24 @@ class Filters:
                 found.append(it)
         return tuple(found)
 
-    def is_broken(self, route: Route, filters: Iterable[Filter]) -> bool:
-        """Say whether a route may lack a Service or a Middleware. Traefik drops such a route."""
-        for it in route.rule.backends:
-            if it.kind == names.SERVICE and (it.namespace, it.name) not in self._services:
-                return True
-        return any(it.detail == UNREAD for it in filters)
+    def middlewares_of(self, route: Route) -> Iterator[str]:
+        """Yield the full names of the Middlewares that Traefik looks up for a route."""
+        for rule in self._with_nested(route.rule):
+            for extension in rule.extensions:
+                if extension.kind == MIDDLEWARE:
+                    yield middlewares.full_name(extension)
+        if route.about.kind != names.INGRESS:
+            return
+        yield from of_traefik(route.annotations, "router.middlewares")
+        for backend in route.rule.backends:
+            if service := self._services.get((backend.namespace, backend.name)):
+                yield from of_traefik(dict(service.foreign), "service.middlewares")
 
     def _all(self, route: Route, proxy: Proxy) -> Iterator[Filter]:
         software = route.software
         if route.about.kind == names.INGRESS and not route.class_name:
-            software = proxy.software[0]
+            # A proxy with the class of nginx may be Traefik, which reads its own keys here.
+            software = next((it for it in proxy.software if it.name != NGINX), software)
         for it in self._annotated(route.annotations, "router.middlewares", software):
             # Proxies read their annotations at Ingresses. Elsewhere, few of them do.
             if route.about.kind == names.INGRESS or software.name not in (TRAEFIK, NGINX):

@@ -61,6 +61,7 @@ class Route:
         entry_points: Those of Traefik to which it is confined; empty for all.
         parents: The IngressRoutes whose requests it gets.
         is_default: Whether it is the default backend of an Ingress.
+        port: The port of the Service that a path of an Ingress names.
     """
 
     about: Ref
@@ -74,6 +75,7 @@ class Route:
     entry_points: frozenset[str] = frozenset()
     parents: tuple[Ref, ...] = ()
     is_default: bool = False
+    port: int | str | None = None
 
     @property
     def shown(self) -> list[str]:
@@ -102,7 +104,7 @@ class Routes:
     def __init__(self, snapshot: Snapshot) -> None:
         self.defaults: list[Route] = []
         self._by_host: dict[str, list[Route]] = defaultdict(list)
-        for route in _routes(snapshot):
+        for route in sorted(_routes(snapshot), key=lambda it: it.about):
             if route.is_default:
                 self.defaults.append(route)
             else:
@@ -175,15 +177,17 @@ def _of_ingress(ingress: Ingress, classes: Classes) -> Iterator[Route]:
     # Traefik may serve the class of nginx, and then lets an alias join any host.
     aliases = keys.aliases(written, (*software.tables, *OF_INGRESS_ROUTES.tables))
     for rule in ingress.rules:
-        rules = [
-            ProxyRule(paths=(_match(it, software),), backends=_services(ingress, it.backend))
-            for it in rule.paths
-        ]
         # Some controllers give a rule without paths to the default backend, and others drop it.
         pathless = replace(fallback.rule, paths=(replace(EVERY_PATH, conditional=True),))
         for host in (rule.host, *aliases):
-            for it in rules or [pathless]:
-                yield replace(fallback, host=_hostname(host), rule=it)
+            if not rule.paths:
+                yield replace(fallback, host=_hostname(host), rule=pathless)
+            for it in rule.paths:
+                own = ProxyRule(
+                    paths=(_match(it, software),), backends=_services(ingress, it.backend)
+                )
+                port = it.backend.port if isinstance(it.backend, ServiceBackend) else None
+                yield replace(fallback, host=_hostname(host), rule=own, port=port)
     if ingress.default_backend:
         yield replace(fallback, is_default=True)
 

@@ -14,6 +14,8 @@ from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch
 from pic.planning.hosts.proxies import placement, strangers
 from pic.planning.hosts.proxies.directory import Directory, Proxy
 from pic.planning.hosts.proxies.filters import Filters, asked_lists, is_trusted
+from pic.planning.hosts.proxies.middlewares import UNREAD
+from pic.planning.hosts.proxies.outages import Outages
 from pic.planning.hosts.proxies.placement import Place, Placement
 from pic.planning.hosts.proxies.routes import EVERY_PATH, Route, Routes, of_traefik
 from pic.planning.hosts.proxies.software import NGINX, TRAEFIK
@@ -133,6 +135,8 @@ class Serving:
         self._routes, self._filters = Routes(snapshot), Filters(snapshot, settings)
         self._reach, self._place = cache(self._find), cache(self._placement.of)
         self._filters_of = cache(self._filters.of)
+        self._outages = Outages(snapshot, settings, self._filters)
+        self._outage = cache(self._outages.of)
 
     def at(self, resource: Resource | LiveResource) -> Reach | None:
         """Return what a visitor of a host reaches; None if the host leads to no proxy."""
@@ -154,7 +158,7 @@ class Serving:
                 *self._lists_elsewhere(absent, proxy),
                 *self._ignored_lists(here, proxy),
             ],
-            {it.about: why for it in routes if (why := _missed(it, proxy))},
+            {it.about: why for it in routes if (why := self._outage(it, proxy))},
             list(self._logins(here, proxy)),
         )
 
@@ -169,7 +173,9 @@ class Serving:
     def _takes_every_path(self, route: Route, proxy: Proxy) -> bool:
         if not placement.is_own(route, proxy) or self._place(route, proxy) is not Place.HERE:
             return False
-        if _missed(route, proxy) or self._filters.is_broken(route, self._filters_of(route, proxy)):
+        # Traefik drops the route if a Middleware that pic cannot read does not exist.
+        has_unread = any(it.detail == UNREAD for it in self._filters_of(route, proxy))
+        if has_unread or self._is_down(route, proxy):
             return False
         if route.source and selection.ignored(route.source):
             return False
@@ -181,6 +187,11 @@ class Serving:
             and it.kind in (MatchKind.PREFIX, MatchKind.ELEMENTS)
             for it in route.rule.paths
         )
+
+    def _is_down(self, route: Route, proxy: Proxy) -> bool:
+        if self._outage(route, proxy):
+            return True
+        return self._outages.lacks_backend(route) and self._placement.may_be_traefik(proxy)
 
     def _is_fallback(self, route: Route, host: str, proxy: Proxy, priority: int) -> bool:
         if self._placement.may_be_traefik(proxy):
@@ -214,7 +225,7 @@ class Serving:
         for route in routes:
             found = self._filters_of(route, proxy)
             logins = [it.name for it in found if it.kind is FilterKind.LOGIN]
-            if logins and not (_missed(route, proxy) or self._filters.is_broken(route, found)):
+            if logins and not self._is_down(route, proxy):
                 asking[route] = logins
         others = [it for it in routes if it not in asking and not it.is_default]
         sure = [
@@ -232,10 +243,6 @@ def _by_object(routes: Iterable[Route]) -> list[Served]:
     for route in routes:
         grouped[route.about].append(route)
     return [Served(about, grouped[about]) for about in sorted(grouped)]
-
-
-def _missed(route: Route, proxy: Proxy) -> str:
-    return "" if route.door else placement.missed(route, proxy)
 
 
 def _has_expressions(route: Route) -> bool:

@@ -1,0 +1,64 @@
+"""Finds why a proxy may not pass the tunnel's requests on to the backend of a route."""
+
+from pic.model import names
+from pic.model.plan import Snapshot
+from pic.planning.hosts.proxies import placement
+from pic.planning.hosts.proxies.directory import Proxy
+from pic.planning.hosts.proxies.filters import Filters
+from pic.planning.hosts.proxies.middlewares import PROVIDER, UNREAD, Middlewares
+from pic.planning.hosts.proxies.routes import Route
+from pic.planning.hosts.proxies.software import TRAEFIK
+from pic.settings.kinds import MIDDLEWARE
+from pic.settings.parse import Settings
+
+
+class Outages:
+    """Looks for what the routes of a snapshot lack. What pic has not read is not missing."""
+
+    def __init__(self, snapshot: Snapshot, settings: Settings, filters: Filters) -> None:
+        self._filters, self._middlewares = filters, Middlewares(snapshot.middlewares)
+        self._ports = {(it.namespace, it.name): it.ports for it in snapshot.services or ()}
+        is_partial = bool(snapshot.files and snapshot.files.partial)
+        self._has_all_services = snapshot.services is not None and not is_partial
+        is_unread = any(it.kind.startswith(MIDDLEWARE) for it in snapshot.all_unreadable)
+        self._has_all_middlewares = not (is_partial or is_unread or settings.namespaces)
+
+    def of(self, route: Route, proxy: Proxy) -> str:
+        """Return what goes wrong, as it completes "the proxy, which …"; empty for nothing."""
+        kind = route.about.kind
+        why = "" if route.door else placement.missed(route, proxy)
+        if why := why or self._missing_middleware(route):
+            return f"may answer 404 for this {kind}, because {why}"
+        if proxy.scheme == "http" and (cause := self._redirect(route)):
+            return f"speaks plain HTTP, so {cause} of this {kind} may redirect visitors for ever"
+        return ""
+
+    def lacks_backend(self, route: Route) -> bool:
+        """Say whether a Service of a route, or its port, is missing. Traefik drops such a route."""
+        for backend in route.rule.backends:
+            if backend.kind != names.SERVICE:
+                continue
+            ports = self._ports.get((backend.namespace, backend.name))
+            if ports is None and self._has_all_services:
+                return True
+            if ports and route.port and all(route.port not in (it.name, it.port) for it in ports):
+                return True
+        return False
+
+    def _missing_middleware(self, route: Route) -> str:
+        if route.software.name != TRAEFIK:
+            return ""
+        for it in route.rule.extensions:
+            if route.door and it.kind == MIDDLEWARE and ("." in it.name or "@" in it.name):
+                return f"Traefik finds no ExtensionRef with a dot or an @, such as {it.name}"
+        for found in self._middlewares.filters(self._filters.middlewares_of(route)):
+            if self._has_all_middlewares and found.detail == UNREAD and PROVIDER in found.name:
+                return f"pic found no Middleware {found.name}"
+        return ""
+
+    def _redirect(self, route: Route) -> str:
+        if route.rule.redirects:
+            return "a filter"
+        if route.software.name != TRAEFIK:
+            return ""
+        return ", ".join(self._middlewares.redirecting(self._filters.middlewares_of(route)))
