@@ -16,6 +16,7 @@ from tests.histories.steps import (
     Local,
     Lose,
     MoveRegister,
+    Neighbour,
     Ports,
     Rename,
     ReplaceSite,
@@ -254,6 +255,17 @@ FOUND = {
         Apply("red/a2"),
         Gateway("red", {"block-access": "true"}, admits=False),
         Settle(),
+    ],
+    "it waits too if its other route leads through another Gateway": [
+        Apply("red/a2", route="hosted"),
+        Gateway("for-red", BLOCK, admits=False),
+        Apply("red/a", route="gateway"),
+    ],
+    "a host that is held at its old proxy warns of the routes there": [
+        Apply("red/a", route="gateway"),
+        Up(),
+        Neighbour("red", "a", "HTTPRoute"),
+        Apply("red/a", route="hosted"),
     ],
 }
 

@@ -235,7 +235,8 @@ class Sharing:
         offers = {it.subject.id: it for it in self.offers}
         for resource, reach in self._unblocked(declared):
             self._correct_trail(reach)
-            if resource.host not in offers:
+            # A host that has to stay at its old proxy has no offer, and still exposes its routes.
+            if resource.host not in offers and not resource.held:
                 continue
             asked = self._questions(resource, reach, resource.shared)
             if not asked.tokens:
@@ -245,9 +246,12 @@ class Sharing:
                 reason = Reason.SHARED_UNAPPROVED
             message = (
                 f"{asked.in_words('also exposes')}. Visitors of {resource.host} get there already,"
-                " and nobody has approved that. To accept it, run pic up --acknowledge"
-                f" {digests.of(offers[resource.host])}"
+                " and nobody has approved that"
             )
+            if offer := offers.get(resource.host):
+                message += f". To accept it, run pic up --acknowledge {digests.of(offer)}"
+            else:
+                message += ". The host stays at this proxy until you approve its held change"
             self._notices.put(Notice(reason, self._about(resource), message, resource.host))
 
     def _unblocked(self, declared: Mapping[str, Resource]) -> Iterator[tuple[Resource, Reach]]:

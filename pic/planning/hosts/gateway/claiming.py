@@ -319,18 +319,13 @@ class RouteClaims:
         parents = [it for it in heads if (it.namespace, it.name) in named]
         if any(map(_protects, (route.source, *parents))):
             # Or a new host would be public until the next run, in which the route holds it.
-            held = dict(self._coming(route.source, lost, refusals)) | held
+            held = dict(self._coming(route.source, lost)) | held
         yield from self._hold(route, lost, held, problem)
 
-    def _coming(
-        self, source: Ingress, lost: Sequence[str], refusals: Sequence[Exclusion]
-    ) -> Iterator[tuple[str, Ingress]]:
+    def _coming(self, source: Ingress, lost: Sequence[str]) -> Iterator[tuple[str, Ingress]]:
         """Yield the hosts of a detached route that another source of its namespace claims."""
         for host in lost:
-            other = self._claims.claimants.get((source.namespace, host))
-            if other is None:
-                continue
-            if other.gateway is None or any(_may_be(it, other.gateway) for it in refusals):
+            if other := self._claims.claimants.get((source.namespace, host)):
                 yield host, replace(source, gateway=other.gateway)
 
     def _may_hold(self, source: Ingress, host: str, shared: Collection[str]) -> bool:
