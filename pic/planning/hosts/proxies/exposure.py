@@ -7,15 +7,14 @@ cluster, so a list of local addresses would admit the whole internet.
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from pic.model.names import INGRESS
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Resource
 from pic.model.policy import AccessPolicy
 from pic.model.proxies import ELSEWHERE, FilterKind
 from pic.planning.hosts import weakening
 from pic.planning.hosts.claims import Contest
-from pic.planning.hosts.proxies import filters, strangers
-from pic.planning.hosts.proxies.serving import Check, Reach, Served, Serving
+from pic.planning.hosts.proxies import filters, placement, strangers
+from pic.planning.hosts.proxies.serving import Check, Reach, Serving
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.trail import NoticeLog
 
@@ -72,9 +71,12 @@ def list_notice(reach: Reach, lists: Sequence[Check], about: Ref, fate: str) -> 
     """Return the warning about a host that is closed because of an address list."""
     message = (
         f"{reach.host} {fate}, because {lists[0]}. The {reach.proxy.noun} sees only the address of"
-        " the tunnel, so the list cannot tell a stranger from a local visitor. Add a login, or move"
-        f" the list into rules that end with {_TIGHT_RULES}"
+        " the tunnel, so the list cannot tell a stranger from a local visitor. Add a login that"
+        f" no allow rule skips, or move the list into rules that end with {_TIGHT_RULES}"
     )
+    route = lists[0].route
+    if route.source and not placement.is_own(route, reach.proxy):
+        message += ". That route counts because no status shows that another proxy serves it"
     return Notice(Reason.ALLOW_LIST_BYPASSED, about, message, reach.host)
 
 
@@ -102,7 +104,7 @@ def _of_routes(reach: Reach, sources: Sequence[Ref], *, is_new: bool) -> Iterato
         )
         about = served.about if served.about in own else sources[0]
         yield Notice(Reason.CONTROLLER_LOGIN, about, message, host)
-    if reach.served and not any(_has_rules(it) for it in reach.served):
+    if reach.served and all(route.is_bare for it in reach.served for route in it.routes):
         message = (
             f"the Ingress has no paths, and pic finds no other route for {host} at the"
             f" {proxy.noun}. Check the host for a typo"
@@ -114,10 +116,6 @@ def _of_routes(reach: Reach, sources: Sequence[Ref], *, is_new: bool) -> Iterato
             f" Change the {source.kind}, or the service in {proxy.setting}"
         )
         yield Notice(Reason.TARGET_CANNOT, source, message, host)
-
-
-def _has_rules(served: Served) -> bool:
-    return served.about.kind != INGRESS or any(it.rule.backends for it in served.routes)
 
 
 def _of_filters(reach: Reach, policy: AccessPolicy, about: Ref) -> Iterator[Notice]:

@@ -4,6 +4,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cache
 
 from pic.model import names
 from pic.model.ingress import (
@@ -34,6 +35,7 @@ from pic.planning.hosts.proxies.software import (
     INGRESS_ROUTE,
     NGINX,
     OF_INGRESS_ROUTES,
+    TABLES,
     Classes,
     Software,
 )
@@ -78,6 +80,11 @@ class Route:
     port: int | str | None = None
 
     @property
+    def is_bare(self) -> bool:
+        """Whether it is the rule of an Ingress that only names a host."""
+        return self.source is not None and self.door is None and not self.rule.backends
+
+    @property
     def shown(self) -> list[str]:
         """Its paths as a message shows them. Approvals are made of these words."""
         if self.is_default:
@@ -97,18 +104,33 @@ def of_traefik(annotations: Mapping[str, str | None], name: str) -> list[str]:
 class Routes:
     """All routes of a snapshot, whichever proxy serves them.
 
-    Attributes:
-        defaults: The default backends. One of them may answer for any host.
+    Most Ingresses of a controller may be local, so each is read only once its host is asked for.
     """
 
     def __init__(self, snapshot: Snapshot) -> None:
-        self.defaults: list[Route] = []
-        self._by_host: dict[str, list[Route]] = defaultdict(list)
-        for route in sorted(_routes(snapshot), key=lambda it: it.about):
-            if route.is_default:
-                self.defaults.append(route)
-            else:
-                self._by_host[route.host].append(route)
+        self._classes = Classes(snapshot)
+        self._ingresses: dict[str, list[Ingress]] = defaultdict(list)
+        for source in (*snapshot.ingresses, *snapshot.unchosen):
+            for host in _hostnames(source):
+                self._ingresses[host].append(source)
+        self._others: dict[str, list[Route]] = defaultdict(list)
+        for route in _of_other_kinds(snapshot, self._classes):
+            self._others[route.host].append(route)
+        self._named = cache(self._find_named)
+
+    def defaults(self) -> list[Route]:
+        """Return the default backends. One of them may answer for any host."""
+        return [it for it in self._with_hostname(EVERY_HOST) if it.is_default]
+
+    def _find_named(self, hostname: str) -> list[Route]:
+        return [it for it in self._with_hostname(hostname) if not it.is_default]
+
+    def _with_hostname(self, hostname: str) -> list[Route]:
+        found = list(self._others.get(hostname, ()))
+        for ingress in self._ingresses.get(hostname, ()):
+            found += _of_ingress(ingress, hostname, self._classes)
+        # The order of a listing means nothing, and digests must not depend on it.
+        return sorted(found, key=lambda it: it.about)
 
     def at(self, host: str) -> list[Route]:
         """Return the routes that can match a host, without the default backends."""
@@ -117,7 +139,7 @@ class Routes:
         wildcards = [".".join(["*", *labels[at:]]) for at in range(1, len(labels))]
         found = []
         for key in (host, *wildcards, EVERY_HOST):
-            for route in self._by_host.get(key, ()):
+            for route in self._named(key):
                 found += _matching(route, host)
         return _without_orphans(found)
 
@@ -141,11 +163,8 @@ def _without_orphans(routes: list[Route]) -> list[Route]:
         routes = kept
 
 
-def _routes(snapshot: Snapshot) -> Iterator[Route]:
-    classes, sources = Classes(snapshot), (*snapshot.ingresses, *snapshot.unchosen)
-    for source in sources:
-        if source.kind == names.INGRESS:
-            yield from _of_ingress(source, classes)
+def _of_other_kinds(snapshot: Snapshot, classes: Classes) -> Iterator[Route]:
+    sources = (*snapshot.ingresses, *snapshot.unchosen)
     yield from _of_http_routes(sources, snapshot, classes)
     for ingress_route in snapshot.ingress_routes:
         yield from _of_ingress_route(ingress_route)
@@ -161,12 +180,23 @@ def _hostname(written: str) -> str:
     return host if host.isascii() else names.normalised(host)
 
 
-def _of_ingress(ingress: Ingress, classes: Classes) -> Iterator[Route]:
+def _hostnames(source: Ingress) -> set[str]:
+    """Return the hostnames for which an Ingress may have routes, under any controller."""
+    if source.kind != names.INGRESS:
+        return set()
+    written = [rule.host for rule in source.rules]
+    written += keys.aliases(source.annotations, TABLES)
+    if source.default_backend:
+        written.append(EVERY_HOST)
+    return set(map(_hostname, written))
+
+
+def _of_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Iterator[Route]:
     class_name, written = selection.class_of(ingress), ingress.annotations
     software = classes.of_ingress(class_name)
     fallback = Route(
         ingress.about,
-        EVERY_HOST,
+        hostname,
         ProxyRule(paths=(EVERY_PATH,), backends=_services(ingress, ingress.default_backend)),
         software,
         class_name,
@@ -176,19 +206,19 @@ def _of_ingress(ingress: Ingress, classes: Classes) -> Iterator[Route]:
     )
     # Traefik may serve the class of nginx, and then lets an alias join any host.
     aliases = keys.aliases(written, (*software.tables, *OF_INGRESS_ROUTES.tables))
+    is_alias = hostname in map(_hostname, aliases)
     for rule in ingress.rules:
-        # Some controllers give a rule without paths to the default backend, and others drop it.
-        pathless = replace(fallback.rule, paths=(replace(EVERY_PATH, conditional=True),))
-        for host in (rule.host, *aliases):
-            if not rule.paths:
-                yield replace(fallback, host=_hostname(host), rule=pathless)
-            for it in rule.paths:
-                own = ProxyRule(
-                    paths=(_match(it, software),), backends=_services(ingress, it.backend)
-                )
-                port = it.backend.port if isinstance(it.backend, ServiceBackend) else None
-                yield replace(fallback, host=_hostname(host), rule=own, port=port)
-    if ingress.default_backend:
+        if not is_alias and _hostname(rule.host) != hostname:
+            continue
+        if not rule.paths:
+            # Some controllers give such a rule to the default backend, and others drop it.
+            pathless = replace(fallback.rule, paths=(replace(EVERY_PATH, conditional=True),))
+            yield replace(fallback, rule=pathless)
+        for it in rule.paths:
+            own = ProxyRule(paths=(_match(it, software),), backends=_services(ingress, it.backend))
+            port = it.backend.port if isinstance(it.backend, ServiceBackend) else None
+            yield replace(fallback, rule=own, port=port)
+    if ingress.default_backend and hostname == EVERY_HOST:
         yield replace(fallback, is_default=True)
 
 

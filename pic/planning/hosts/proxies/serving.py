@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from functools import cache, cached_property
 
 from pic.core.frozen import frozen
+from pic.model.names import INGRESS
 from pic.model.notices import Ref, digest_of
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.model.policy import AccessPolicy
@@ -23,6 +24,7 @@ from pic.planning.sources import selection
 from pic.planning.sources.foreign import filters as keys
 from pic.settings.parse import Settings
 
+_MOST_DEFAULTS = 8
 _ELSEWHERE = "It seems to be served at another address or port, but by the same controller"
 _IGNORED = "That annotation is for another proxy, so this one lets everyone in"
 _BY_PATH = "The rules deny its paths, but a path with ..%2F in it can get past such a rule"
@@ -137,6 +139,7 @@ class Serving:
         self._filters_of = cache(self._filters.of)
         self._outages = Outages(snapshot, settings, self._filters)
         self._outage = cache(self._outages.of)
+        self._defaults = cache(self._find_defaults)
 
     def at(self, resource: Resource | LiveResource) -> Reach | None:
         """Return what a visitor of a host reaches; None if the host leads to no proxy."""
@@ -159,7 +162,7 @@ class Serving:
                 *self._ignored_lists(here, proxy),
             ],
             {it.about: why for it in routes if (why := self._outage(it, proxy))},
-            list(self._logins(here, proxy)),
+            list(self._logins([it for it in here if not it.is_bare], proxy)),
         )
 
     def _reachable(self, host: str, proxy: Proxy) -> list[Route]:
@@ -168,7 +171,27 @@ class Serving:
         taking = [it for it in routes if it.host == host and self._takes_every_path(it, proxy)]
         if priority := max(map(_least_priority, taking), default=0):
             return [it for it in routes if not self._is_fallback(it, host, proxy, priority)]
-        return [*routes, *self._routes.defaults]
+        return [*routes, *self._defaults(proxy)]
+
+    def _find_defaults(self, proxy: Proxy) -> list[Route]:
+        """Return the default backends. Every host would name them all, so one stands for many."""
+        routes = self._routes.defaults()
+        routes = [it for it in routes if self._place(it, proxy) is not Place.ELSEWHERE]
+        plain = [
+            it
+            for it in routes
+            if self._place(it, proxy) is Place.HERE
+            if not self._filters_of(it, proxy) and not asked_lists(it)
+        ]
+        rest = plain[_MOST_DEFAULTS:]
+        if len(rest) < 2:
+            return routes
+        # An approval names this object, so it ends when the others change.
+        name = digest_of(*(it.about.title for it in rest))
+        about = Ref(INGRESS, "", name, shown=f"{len(rest)} Ingresses such as {rest[0].about}")
+        folded = set(rest)
+        named = [it for it in routes if it not in folded]
+        return [*named, replace(rest[0], about=about, annotations={})]
 
     def _takes_every_path(self, route: Route, proxy: Proxy) -> bool:
         if not placement.is_own(route, proxy) or self._place(route, proxy) is not Place.HERE:

@@ -156,7 +156,9 @@ def test_an_ingress_that_has_lost_its_opt_in_is_not_called_local(stack):
 def test_an_ingress_without_paths_exposes_the_ingress_routes_of_its_namespace(stack):
     stack.exposed(spec={"rules": [{"host": HOST}]})
     assert says(stack.notices()["TargetCannot"], "no other route")
-    stack.ingress_route("red/app", f"Host(`{HOST}`)")
+    stack.middleware("door", basicAuth={"secret": "users"})
+    stack.ingress_route("red/app", f"Host(`{HOST}`)", "door")
+    assert "ControllerLogin" in stack.notices()
 
     assert says(stack.notices()["HostShared"], "IngressRoute red/app")
     assert (stack.up(), stack.route()) == (0, OPEN)
@@ -169,3 +171,16 @@ def test_a_default_backend_counts_only_where_a_path_is_left_for_it(stack, key, h
     stack.ingress("blue/errors", spec={"rules": [], "defaultBackend": backend})
 
     assert [*stack.held()] == held
+
+
+def test_many_default_backends_are_counted_and_approved_together(stack):
+    spec = {"rules": [], "defaultBackend": {"service": {"name": "web", "port": {"number": 80}}}}
+    stack.exposed("red/web2")
+    for letter in "abcdefghijk":
+        stack.ingress(f"blue/{letter}", spec=spec)
+
+    held = stack.held()["shared"]
+    assert says(held["reason"], "3 Ingresses such as blue/i")
+    assert (stack.up(acknowledge=held["digest"]), [*stack.notices()]) == (0, ["HostShared"])
+    stack.ingress("blue/z", spec=spec)
+    assert "SharedUnapproved" in stack.notices()
