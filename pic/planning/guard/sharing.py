@@ -102,7 +102,9 @@ class Sharing:
             if self._request.settings.foreign_protection is ForeignProtection.HOLD:
                 asked = replace(asked, routes={**asked.routes, **self._unlisted(planned)})
             if asked.tokens:
-                stays = f"away from the {reach.proxy.noun}"
+                # Digests are made of these words, also where a controller is a Gateway too.
+                noun = "ingress controller" if reach.proxy.classes else "Gateway"
+                stays = f"away from the {noun}"
                 self.changes.append(_change(host or new, stays, asked))
 
     def _judge_served(self, host: Host, planned: Resource, asked: _Questions) -> None:
