@@ -127,7 +127,7 @@ def with_default_backends(count: int, path: str) -> Snapshot:
             it,
             class_name="traefik",
             annotations=OPTED_IN,
-            rules=(Rule(it.rules[0].host, paths),),
+            rules=(Rule(f"h0.{it.name}.example.com", paths),),
             default_backend=None if number % 100 else backend,
         )
         for number, it in enumerate(snapshot.ingresses)
