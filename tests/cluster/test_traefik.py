@@ -13,7 +13,7 @@ from tests.traefik.stage import new_stage
 
 pytestmark = pytest.mark.xdist_group("traefik")
 
-SEED, SETUPS = 1, 25
+SEED, SETUPS = 1, 26
 SITE = Route(0, INGRESS, "red", HOSTS[0], "traefik", enabled="true")
 ADMIN = Route(1, INGRESS, "red", HOSTS[0], "traefik", path="/admin", middleware="lan")
 LISTS = {
@@ -42,6 +42,9 @@ def test_random_setups_break_no_check(stage):
     total = Result()
     for number in range(SETUPS):
         setup = setups.draw(SEED, number)
+        if number >= 16:
+            # Any other route at a host gives a warning, and one check needs hosts without any.
+            setup = replace(setup, routes=setup.routes[: len(HOSTS)])
         result, _ = judge(stage, setup)
         assert not result.violations, failures.as_yaml(stage, setup)
         total.add(result)
