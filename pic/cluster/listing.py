@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from functools import partial
+from itertools import product
 from typing import TypeVar
 from urllib.parse import urlencode
 
@@ -41,7 +42,8 @@ from pic.settings.kinds import (
 )
 from pic.settings.parse import Settings
 from pic.snapshot import neighbours, pangolin, parse
-from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.assemble import RawSnapshot, unlisted
+from pic.snapshot.loose import word
 
 # Other packages import the connection from here, so the Kubernetes API has one entry point.
 __all__ = [
@@ -300,9 +302,46 @@ def read_optional(transport: Transport, settings: Settings) -> dict[str, list[Ra
     """
     if not optional_kinds(settings):
         return {}
-    from pic.cluster import optional  # noqa: PLC0415 - a plain stack has none
+    return map_optional(transport, settings, lambda _, body: body)
 
-    return optional.read(transport, settings, lambda _, body: body)
+
+def map_optional(
+    transport: Transport, settings: Settings, keep: Callable[[str, Raw], T]
+) -> dict[str, list[T]]:
+    """Return what `keep` makes of each object that a run reads only if RBAC allows, by kind.
+
+    Where RBAC forbids a kind that the cluster has, one more object stands for the unread ones.
+
+    Raises:
+        ClusterError: They could not be read completely.
+    """
+    from pic.cluster.discovery import Discovery  # noqa: PLC0415 - a plain stack has no such kind
+
+    discovery = Discovery(transport)
+
+    def of_kind(kind: Kind) -> list[T]:
+        # The run has those of these namespaces from the listings that it needs.
+        known = kind.needed_namespaces(settings)
+
+        def of_page(page: "ListPage") -> list[T]:
+            new = (it for it in page.items if word(it, "metadata", "namespace") not in known)
+            return [keep(kind.name, body) for body in new]
+
+        found: list[T] = []
+        is_forbidden = False
+        groups = filter(discovery.has_group, kind.groups)
+        for group, namespace in product(groups, kind.optional_namespaces(settings)):
+            listing = Listing(replace(kind, group=group, optional=True), namespace)
+            try:
+                found += (it for page in map_pages(transport, listing, of_page) for it in page)
+            except ForbiddenError:
+                # RBAC also forbids a kind that the cluster does not have.
+                is_forbidden |= discovery.has(listing.kind)
+        if is_forbidden:
+            found.append(keep(kind.name, unlisted()))
+        return found
+
+    return {kind.name: of_kind(kind) for kind in optional_kinds(settings)}
 
 
 def read_cluster_id(transport: Transport, settings: Settings) -> str:

@@ -10,7 +10,7 @@ import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from pic.cluster import listing, optional, secrets, write_backs
+from pic.cluster import listing, secrets, write_backs
 from pic.cluster.listing import Transport
 from pic.cluster.write_backs import WriteBack
 from pic.core.frozen import frozen
@@ -250,7 +250,7 @@ class Evaluator:
         if namespaces is not None:
             objects = {**objects, NAMESPACE: UnpackedObjects(namespaces)}
         # No follower watches them, since roles grant at most `list`, and most clusters have none.
-        packed = optional.read(self.transport, self.config.settings, pack)
+        packed = listing.map_optional(self.transport, self.config.settings, pack)
         unwatched = {kind: sorted(bodies) for kind, bodies in packed.items()}
         listed: dict[str, Sequence[Raw]] = {}
         for kind, bodies in unwatched.items():

@@ -8,8 +8,8 @@ from pic.cli.doctor import contents, stacks
 from pic.cli.doctor.project import Stack
 from pic.cli.setup import register
 from pic.cluster import listing, review_access
+from pic.cluster.discovery import Discovery
 from pic.cluster.listing import StatusError, Timeouts, Transport
-from pic.cluster.optional import Discovery
 from pic.core.errors import ClusterError
 from pic.core.json_values import mapping, text
 from pic.report.findings import (

@@ -21,6 +21,7 @@ from pic.planning.hosts.proxies.placement import Place, Placement
 from pic.planning.hosts.proxies.routes import EVERY_PATH, Route, Routes, of_traefik
 from pic.planning.hosts.proxies.software import NGINX, TRAEFIK
 from pic.planning.sources import selection
+from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.foreign import filters as keys
 from pic.settings.parse import Settings
 
@@ -175,23 +176,16 @@ class Serving:
 
     def _find_defaults(self, proxy: Proxy) -> list[Route]:
         """Return the default backends. Every host would name them all, so one stands for many."""
-        routes = self._routes.defaults()
-        routes = [it for it in routes if self._place(it, proxy) is not Place.ELSEWHERE]
-        plain = [
-            it
-            for it in routes
-            if self._place(it, proxy) is Place.HERE
-            if not self._filters_of(it, proxy) and not asked_lists(it)
-        ]
-        rest = plain[_MOST_DEFAULTS:]
-        if len(rest) < 2:
-            return routes
-        # An approval names this object, so it ends when the others change.
-        name = digest_of(*(it.about.title for it in rest))
-        about = Ref(INGRESS, "", name, shown=f"{len(rest)} Ingresses such as {rest[0].about}")
-        folded = set(rest)
-        named = [it for it in routes if it not in folded]
-        return [*named, replace(rest[0], about=about, annotations={})]
+        found: list[Route] = []
+        alike: dict[object, list[Route]] = defaultdict(list)
+        for route in self._routes.defaults():
+            place = self._place(route, proxy)
+            if place is Place.HERE and not (self._filters_of(route, proxy) or asked_lists(route)):
+                wishes = (it for it in route.annotations.items() if it[0].startswith(PREFIX))
+                alike[route.class_name, frozenset(wishes)].append(route)
+            elif place is not Place.ELSEWHERE:
+                found.append(route)
+        return [*found, *(route for group in alike.values() for route in _folded(group))]
 
     def _takes_every_path(self, route: Route, proxy: Proxy) -> bool:
         if not placement.is_own(route, proxy) or self._place(route, proxy) is not Place.HERE:
@@ -259,6 +253,16 @@ class Serving:
         ]
         for served in _by_object(sure):
             yield served, sorted({name for it in served.routes for name in asking[it]})
+
+
+def _folded(defaults: Sequence[Route]) -> Sequence[Route]:
+    rest = defaults[_MOST_DEFAULTS:]
+    if len(rest) < 2:
+        return defaults
+    # An approval names this object, so it ends when the others change.
+    name = digest_of(*(it.about.title for it in rest))
+    about = Ref(INGRESS, "", name, shown=f"{len(rest)} Ingresses such as {rest[0].about}")
+    return [*defaults[:_MOST_DEFAULTS], replace(rest[0], about=about)]
 
 
 def _by_object(routes: Iterable[Route]) -> list[Served]:

@@ -177,6 +177,9 @@ def test_many_default_backends_are_counted_and_approved_together(stack):
     spec = {"rules": [], "defaultBackend": {"service": {"name": "web", "port": {"number": 80}}}}
     stack.exposed("red/web2")
     for letter in "abcdefghijk":
+        stack.exposed(f"blue/{letter}", spec=spec)
+    assert stack.held() == {}
+    for letter in "abcdefghijk":
         stack.ingress(f"blue/{letter}", spec=spec)
 
     held = stack.held()["shared"]

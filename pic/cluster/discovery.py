@@ -1,0 +1,42 @@
+"""Asks the API server which kinds it has."""
+
+from dataclasses import replace
+
+from pic.cluster.connection import StatusError, Transport
+from pic.core.json_values import Raw
+from pic.settings.kinds import Kind
+from pic.snapshot.loose import maps_at, part, word
+
+
+class Discovery:
+    """Says which kinds a cluster has, and asks each question once. In doubt, it has the kind."""
+
+    def __init__(self, transport: Transport) -> None:
+        self._transport = transport
+        self._answers: dict[str, Raw | None] = {}
+
+    def has_group(self, group: str) -> bool:
+        """Say whether the cluster has an API group. One request answers this for all groups."""
+        groups = [word(it, "name") for it in maps_at(self._get("/apis"), "groups")]
+        return not groups or group in groups
+
+    def has(self, kind: Kind) -> bool:
+        """Say whether the cluster has a kind, in a version that pic reads."""
+        if not self.has_group(kind.group):
+            return False
+        for version in (kind.version, *kind.earlier_versions):
+            answer = self._get(replace(kind, version=version).path)
+            if answer is None:
+                return True
+            if any(it.get("name") == kind.plural for it in maps_at(answer, "resources")):
+                return True
+        return False
+
+    def _get(self, path: str) -> Raw | None:
+        """Return an answer; empty if there is no such path, and None after another error."""
+        if path not in self._answers:
+            try:
+                self._answers[path] = part(self._transport.get(path))
+            except StatusError as error:
+                self._answers[path] = {} if error.status == 404 else None
+        return self._answers[path]
