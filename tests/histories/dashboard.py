@@ -178,6 +178,12 @@ def is_displaced(store, host):
     return bool(_rows(store, host)) and any(str(it["fullDomain"]).startswith("old-") for it in made)
 
 
+def has_shared_policy(store, host):
+    """Say whether pic's resource of a host is under a shared policy, whatever it is called now."""
+    made = (it for it in store.resources.values() if is_for(it["niceId"], full_name(host)))
+    return any(it["resourcePolicyId"] is not None for it in made)
+
+
 def rename_role(server):
     role = server.store.roles[OPS]
     role["name"] = "Operations" if role["name"] == "Ops" else "Ops"

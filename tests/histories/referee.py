@@ -334,7 +334,9 @@ class Referee:
     def has_lasting_cause(self, failed):
         """Say whether each of some failed hosts has a cause that only a user can remove."""
         shared = {full_name(it) for it in HOSTS if any(o.is_shared for o in self.sights[it].lives)}
-        taken = {full_name(it) for it in HOSTS if dashboard.is_displaced(self._server.store, it)}
+        store = self._server.store
+        shared |= {full_name(it) for it in HOSTS if dashboard.has_shared_policy(store, it)}
+        taken = {full_name(it) for it in HOSTS if dashboard.is_displaced(store, it)}
         if not failed or not failed <= shared | taken:
             return False
         return self._excuse(Excuse.NAME_TAKEN if failed & taken else Excuse.SHARED_POLICY)
