@@ -61,7 +61,9 @@ class Grant(NamedTuple):
 
     @property
     def is_optional(self) -> bool:
-        """Whether a run works without it: only namespace kube-system has to be read."""
+        """Whether a run works without it: of the namespaces, only kube-system has to be read."""
+        if self.resource == "ingressclasses":
+            return True  # a plain stack reads them only to review files
         return self.resource == "namespaces" and not self.name
 
     def permission(self, namespace: str) -> Permission:
