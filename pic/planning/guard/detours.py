@@ -28,12 +28,14 @@ def passed(reach: Reach, before: ProxyEntry | None = None) -> ProxyEntry:
 
 def change(host: Host, planned: Resource, serving: Serving) -> Change | None:
     """Return the change by which a host would leave the protection of its proxy, if it would."""
-    before = host.entry.proxy
+    before, reach = host.entry.proxy, serving.at(planned)
     if host.live and (now := serving.at(host.live)):
+        if reach is None or reach.proxy.address != now.proxy.address:
+            # The register may be older than the login, or from a release that did not note it.
+            now = serving.with_former(now, [it.about for it in planned.owners])
         before = passed(now, before)
     if before is None or planned.held or moves.changes_hands(host.entry, planned):
         return None
-    reach = serving.at(planned)
     after = passed(reach) if reach else ProxyEntry("")
     if after.address == before.address:
         return None

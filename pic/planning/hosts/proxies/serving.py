@@ -2,7 +2,7 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cache, cached_property
 
@@ -146,6 +146,20 @@ class Serving:
         """Return what a visitor of a host reaches; None if the host leads to no proxy."""
         proxy = self._directory.of(resource)
         return self._reach(resource.host, proxy) if proxy else None
+
+    def with_former(self, reach: Reach, ingresses: Collection[Ref]) -> Reach:
+        """Add the filters that some Ingresses would have if they still had the proxy's class."""
+        proxy = reach.proxy
+        if not proxy.classes:
+            return reach
+        former = [
+            replace(it, class_name=proxy.classes[0], software=proxy.software[0])
+            for it in self._routes.at(reach.host)
+            if it.about.kind == INGRESS
+            and it.about in ingresses
+            and not placement.is_own(it, proxy)
+        ]
+        return replace(reach, checks=[*reach.checks, *self._checks(former, proxy)])
 
     def _find(self, host: str, proxy: Proxy) -> Reach:
         routes = self._reachable(host, proxy)

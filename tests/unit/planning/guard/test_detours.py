@@ -1,8 +1,10 @@
 """A new class must not lead visitors around what the proxy has asked of them."""
 
+import json
+
 import pytest
 
-from tests.support.controllers import ADDRESS, MIDDLEWARES, TRAEFIK, stack_with_traefik
+from tests.support.controllers import ADDRESS, HOST, MIDDLEWARES, TRAEFIK, stack_with_traefik
 from tests.support.wording import says
 
 DOOR = {MIDDLEWARES: "red-door@kubernetescrd"}
@@ -30,6 +32,26 @@ def test_a_host_stays_behind_the_login_of_its_proxy(stack, settings, theirs):
     assert (stack.up(), stack.up(), stack.route()) == (8, 8, ("open", ADDRESS))
     assert (stack.up(acknowledge=held["digest"]), stack.up()) == (0, 0)
     assert stack.route() == ("open", DIRECT)
+
+
+@pytest.mark.parametrize("cause", ["earlier release", "login since the last run"])
+def test_a_login_counts_although_the_register_has_not_noted_it(stack, cause):
+    stack.exposed(theirs=DOOR if cause == "earlier release" else {})
+    stack.up()
+    if cause == "earlier release":
+        (data,) = (
+            it["data"]
+            for it in stack.site.cluster.all("ConfigMap")
+            if "proxy" in it["data"].get(HOST, "")
+        )
+        entry = json.loads(data[HOST])
+        del entry["proxy"]
+        data[HOST] = json.dumps(entry)
+    stack.ingress("red/web", theirs=DOOR, spec=OWN)
+    digest = stack.held()["weakened"]["digest"]
+
+    assert (stack.up(), stack.up(), stack.route()) == (8, 8, ("open", ADDRESS))
+    assert (stack.up(acknowledge=digest), stack.up(), stack.route()) == (0, 0, ("open", DIRECT))
 
 
 def test_a_host_does_not_return_around_the_login(stack):
