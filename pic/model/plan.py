@@ -32,6 +32,7 @@ from pic.model.ingress import (
     Owner,
     Service,
 )
+from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import Held, Notice, Ref, Source
 from pic.model.operators import CURRENT_CRD, Organization, Schema, Tunnel
 from pic.model.policy import OPEN, SWITCHES, AccessPolicy, Part, declared
@@ -280,6 +281,8 @@ class LiveResource(HostOrPort):
         suspended: Whether pic may enable it, since it has disabled it itself or blocks it instead.
         renamed: The host that someone has given it in place of `host`; else empty.
         twin: Why another resource of its host may decide who gets in; empty without one.
+        read_at: When the oldest of the parts that were read was read, in RFC 3339.
+        remembered_at: When a deployment last compared the other parts with the register.
     """
 
     namespace: str
@@ -304,6 +307,25 @@ class LiveResource(HostOrPort):
     suspended: bool = False
     renamed: str = ""
     twin: str = ""
+    read_at: str = field(default="", compare=False)
+    remembered_at: str = field(default="", compare=False)
+
+    def knowledge(self, part: Part) -> Knowledge:
+        """Return how pic knows a part of `policy`."""
+        if why := self.policy.unread(part):
+            return Knowledge(Basis.UNKNOWN, why=why)
+        if part in self.policy.unknown:
+            return Knowledge(Basis.REMEMBERED, self.remembered_at)
+        return Knowledge(Basis.READ, self.read_at)
+
+    @property
+    def routing(self) -> Knowledge:
+        """How pic knows the paths and the other settings of its targets."""
+        if not self.shallow:
+            return Knowledge(Basis.READ, self.read_at)
+        if self.unread:
+            return Knowledge(Basis.UNKNOWN, why=self.unread)
+        return Knowledge(Basis.REMEMBERED, self.remembered_at)
 
     @property
     def policy(self) -> AccessPolicy:

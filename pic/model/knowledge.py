@@ -1,0 +1,32 @@
+"""Defines how pic knows a part of a live host: read, remembered or unknown. No I/O."""
+
+from enum import StrEnum
+
+from pic.core.frozen import frozen
+
+
+class Basis(StrEnum):
+    """Where a value comes from, the surest first. The values are public: JSON contains them.
+
+    READ: The target has said it.
+    REMEMBERED: pic has not asked. The value is the one in the register.
+    UNKNOWN: pic has asked, and has got no answer that it can use.
+    """
+
+    READ = "read"
+    REMEMBERED = "remembered"
+    UNKNOWN = "unknown"
+
+
+@frozen
+class Knowledge:
+    """How pic knows one part of a live host.
+
+    Attributes:
+        at: When the part was last read, in RFC 3339; empty if pic cannot say.
+        why: Why it is unknown; empty otherwise.
+    """
+
+    basis: Basis = Basis.READ
+    at: str = ""
+    why: str = ""
