@@ -14,7 +14,7 @@ from hypothesis import is_hypothesis_test
 from xdist.remote import Producer
 from xdist.scheduler import LoadScopeScheduling
 
-from pic.core import private_folder
+from pic.core import private_folder, wording
 from tests.support.planted import leaks
 from tests.support.systems import System, simulate
 
@@ -80,6 +80,13 @@ def _turn(item: pytest.Item) -> int:
     """Return whether a test comes first, in the middle or last; the order stays otherwise."""
     folder = _folder(item)
     return (folder in LAST) - (folder in FIRST)
+
+
+@pytest.fixture(autouse=True)
+def _renderer() -> Iterator[None]:
+    """Keep the renderer that an entry point chooses from reaching the next test."""
+    with wording.using(wording.Renderer()):
+        yield
 
 
 @pytest.fixture(scope="session", autouse=True)

@@ -13,6 +13,8 @@ T = TypeVar("T")
 def restore(kind: type[T], value: object) -> T:
     """Return a value as its type. Unknown keys are left out, since a later release may add some.
 
+    A field whose metadata sets `restored` to False keeps its default.
+
     Raises:
         MalformedError: The value has another form.
     """
@@ -30,7 +32,8 @@ def _restored(kind: Any, value: object) -> object:
         return tuple(_restored(arguments[0], it) for it in sequence(value, "a list"))
     if is_dataclass(kind) and isinstance(kind, type):
         given, hints = mapping(value, kind.__name__), _hints(kind)
-        known = (it.name for it in fields(kind) if it.name in given)
+        restored = (it.name for it in fields(kind) if it.metadata.get("restored", True))
+        known = (name for name in restored if name in given)
         return kind(**{name: _restored(hints[name], given[name]) for name in known})
     return value if kind in (object, Any) else kind(value)
 

@@ -18,6 +18,8 @@ PicError
 from collections.abc import Sequence
 from enum import Enum
 
+from pic.core.remedies import Approve, Remedy
+
 
 class FailureClass(Enum):
     """Says whether to retry after a failure, and when.
@@ -61,9 +63,14 @@ class PicError(Exception):
 
     Attributes:
         exit_code: The exit code of the process.
+        remedy: The step that the text advises, for code that must know it.
     """
 
     exit_code = 1
+
+    def __init__(self, *args: object, remedy: Remedy | None = None) -> None:
+        self.remedy = remedy
+        super().__init__(*args)
 
 
 class SettingsError(PicError):
@@ -104,7 +111,7 @@ class RefusedError(PicError):
 
     def __init__(self, message: str, *, digest: str = "") -> None:
         self.digest = digest
-        super().__init__(message)
+        super().__init__(message, remedy=Approve(digest) if digest else None)
 
 
 class ClusterError(PicError):
@@ -129,10 +136,11 @@ class TargetError(PicError):
         *,
         kind: FailureClass = FailureClass.TEMPORARY,
         retry_after: int | None = None,
+        remedy: Remedy | None = None,
     ) -> None:
         self.kind = kind
         self.retry_after = retry_after
-        super().__init__(message)
+        super().__init__(message, remedy=remedy)
 
 
 class PiholeError(TargetError):

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 
 from pic.core.frozen import frozen
+from pic.core.remedies import Remedy
 from pic.model.names import INGRESS, source_key
 from pic.model.reasons import Level as Level  # noqa: PLC0414 - exported with Notice
 from pic.model.reasons import Reason as Reason  # noqa: PLC0414 - exported with Notice
@@ -63,6 +64,7 @@ class Notice:
         annotation: The annotation that cannot be used; empty where none is to blame.
         urgent: Whether it is a warning although its reason usually needs no action.
         hosts: For a notice about a whole Ingress: the hosts of its rules, as written.
+        remedy: The step that the message advises, for code that must know it.
     """
 
     reason: Reason
@@ -73,6 +75,7 @@ class Notice:
     annotation: str = field(default="", compare=False)
     urgent: bool = False
     hosts: tuple[str, ...] = field(default=(), compare=False)
+    remedy: Remedy | None = None
 
     @property
     def text(self) -> str:
@@ -140,10 +143,12 @@ class Stop:
 
     Attributes:
         reason: A `Reason` of a notice, an `Ignored`, or a `Verdict` of the guard.
+        remedy: The step that the message advises, for code that must know it.
     """
 
     reason: str = ""
     message: str = ""
+    remedy: Remedy | None = field(default=None, compare=False, metadata={"restored": False})
 
 
 NO_STOP = Stop()

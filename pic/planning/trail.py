@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterable, Sequence
 from typing import Any, NamedTuple, TypeVar
 
 from pic.core.frozen import frozen
+from pic.core.remedies import Remedy
 from pic.model import names
 from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Notice, Reason, Ref, Stop
@@ -93,11 +94,11 @@ class Trail:
 
     def refuse(self, ingress: Ingress, host: str, problem: "Problem") -> None:
         """Record why an Ingress does not get a host; the first rule counts."""
-        self.refused[ingress.key].setdefault(host, Stop(problem.reason, problem.message))
+        self.refused[ingress.key].setdefault(host, problem.stop)
 
     def refuse_record(self, ingress: Ingress, host: str, problem: "Problem") -> None:
         """Record why an Ingress does not get the DNS record of a host; the first rule counts."""
-        self.refused_records[ingress.key].setdefault(host, Stop(problem.reason, problem.message))
+        self.refused_records[ingress.key].setdefault(host, problem.stop)
 
     def stop(self, host: str, claimants: Collection[Key], reason: Reason, message: str) -> None:
         """Record why a host is held or has no resource; the first rule counts."""
@@ -157,6 +158,7 @@ class Problem:
         host: None if the notice is about the whole Ingress.
         annotation: The annotation that cannot be used, if the notice is about one.
         urgent: Whether it is a warning although its reason usually needs no action.
+        remedy: The step that the message advises, for code that must know it.
     """
 
     reason: Reason
@@ -164,6 +166,12 @@ class Problem:
     host: str | None = None
     annotation: str = ""
     urgent: bool = False
+    remedy: Remedy | None = None
+
+    @property
+    def stop(self) -> Stop:
+        """The problem as the reason why something is not exposed."""
+        return Stop(self.reason, self.message, self.remedy)
 
 
 class ProblemError(ValueError):
@@ -207,6 +215,7 @@ class NoticeLog:
                 problem.annotation,
                 problem.urgent,
                 hosts=() if problem.host or names_none else ingress.hosts,
+                remedy=problem.remedy,
             )
         )
 

@@ -1,0 +1,58 @@
+"""Defines what a user can do about a problem. `pic.core.wording` puts these values into words."""
+
+from pic.core.frozen import frozen
+
+
+@frozen
+class Approve:
+    """Let a held or refused change through.
+
+    Attributes:
+        digest: Names the change. Commas separate several digests.
+    """
+
+    digest: str
+
+
+@frozen
+class Deploy:
+    """Deploy the stack.
+
+    Attributes:
+        flags: The flags that `pic up` needs for it, such as `--full`.
+    """
+
+    flags: str = ""
+
+
+@frozen
+class Set:
+    """Change a setting.
+
+    Attributes:
+        key: The key of the setting, without `pic:`.
+        value: The value or its description; empty if the user must choose one.
+    """
+
+    key: str
+    value: str = ""
+
+
+@frozen
+class NewKey:
+    """Replace the API key, which Pangolin does not accept."""
+
+
+@frozen
+class CreateSite:
+    """Create a site that Pangolin does not have."""
+
+    name: str
+
+
+Remedy = Approve | Deploy | Set | NewKey | CreateSite
+
+
+def offered(remedy: Remedy | None) -> str:
+    """Return the digest that a remedy approves; empty for any other remedy."""
+    return remedy.digest if isinstance(remedy, Approve) else ""

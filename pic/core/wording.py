@@ -1,0 +1,134 @@
+"""Words remedies, settings and commands for the way in which this process runs pic.
+
+The entry point chooses one renderer, as it would choose a locale. A message asks for the words when
+it is made, so it cannot be a constant of a module. Nothing changes a message afterwards.
+"""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import assert_never
+
+from pic.core.remedies import Approve, CreateSite, Deploy, NewKey, Remedy, Set
+
+
+@dataclass(frozen=True, kw_only=True)
+class Renderer:
+    """Advises the user of the command. The other ways to run override what differs for them.
+
+    Attributes:
+        program: The name by which the user has started pic.
+        stack_flags: The flags with which the user has named the stack, such as `--stack prod`.
+    """
+
+    program: str = "pic"
+    stack_flags: str = ""
+
+    def setting(self, key: str) -> str:
+        """Return the name under which the user sets a setting."""
+        return f"pic:{key}"
+
+    def api_key(self) -> str:
+        """Return where the user keeps Pangolin's API key."""
+        return "PANGOLIN_API_KEY"
+
+    def command(self, verb: str, arguments: str = "") -> str:
+        """Return a command line of pic."""
+        # A command with flags is there to be copied, so it must not change another stack.
+        names_stack = verb in ("up", "destroy") and arguments
+        words = (self.program, verb, self.stack_flags if names_stack else "", arguments)
+        return " ".join(filter(None, words))
+
+    def deployer(self) -> str:
+        """Return what deploys the stack, as the subject of a sentence."""
+        return self.command("up")
+
+    def approval(self, digest: str) -> str:
+        """Return the text that the user copies to approve a digest."""
+        return self.command("up", f"--acknowledge {digest}")
+
+    def step(self, remedy: Remedy) -> str:
+        """Return a remedy as an imperative clause, without a capital or a full stop."""
+        match remedy:
+            case Approve(digest):
+                return f"run {self.approval(digest)}"
+            case Deploy(flags):
+                return f"run {self.command('up', flags)}"
+            case Set(key, value):
+                return f"set {self.setting(key)}" + (f" to {value}" if value else "")
+            case NewKey():
+                return "create a new key in Pangolin's dashboard, under Organization > API Keys"
+            case CreateSite():
+                return "create the site in Pangolin's dashboard, or correct the name"
+            case _:
+                assert_never(remedy)
+
+
+class PlainPulumi(Renderer):
+    """Advises a user who runs `pulumi up` in a project of pic."""
+
+    def approval(self, digest: str) -> str:
+        """Return the command with the digest in its environment, since Pulumi has no such flag."""
+        return f"PIC_ACKNOWLEDGE={digest} pulumi up"
+
+
+# Not a context variable, because threads make messages too.
+_renderer = Renderer()
+
+
+def current() -> Renderer:
+    """Return the renderer of this process."""
+    return _renderer
+
+
+def choose(renderer: Renderer) -> None:
+    """Word all further messages of this process with a renderer."""
+    global _renderer  # noqa: PLW0603 - a process has one way to run
+    _renderer = renderer
+
+
+@contextmanager
+def using(renderer: Renderer) -> Iterator[None]:
+    """Choose a renderer, and return to the former one after the block."""
+    former = current()
+    choose(renderer)
+    try:
+        yield
+    finally:
+        choose(former)
+
+
+def setting(key: str) -> str:
+    """Return the name of a setting, such as `pic:maxRemovals`."""
+    return _renderer.setting(key)
+
+
+def api_key() -> str:
+    """Return the place of Pangolin's API key, such as `PANGOLIN_API_KEY`."""
+    return _renderer.api_key()
+
+
+def command(verb: str, arguments: str = "") -> str:
+    """Return a command line, such as `pic explain HOST`."""
+    return _renderer.command(verb, arguments)
+
+
+def deployer() -> str:
+    """Return what deploys the stack, such as `pic up`."""
+    return _renderer.deployer()
+
+
+def approval(digest: str) -> str:
+    """Return the text that approves a digest, such as `pic up --acknowledge DIGEST`."""
+    return _renderer.approval(digest)
+
+
+def step(remedy: Remedy) -> str:
+    """Return a remedy as a clause, such as `run pic up`."""
+    return _renderer.step(remedy)
+
+
+def sentence(remedy: Remedy) -> str:
+    """Return a remedy as a sentence without its full stop, such as `Run pic up`."""
+    clause = step(remedy)
+    return clause[0].upper() + clause[1:]
