@@ -43,11 +43,8 @@ class Shown:
     def of(cls, situation: Situation, report: StatusReport) -> "Shown":
         """Return the state of the live hosts together with what a plan says about the others."""
         plan, changes = situation.plan, situation.changes
-        if not situation.settings.capabilities.direct:
-            # The operator reports on an object as it is, and knows nothing of its Ingress.
-            report = status.with_missing_protection(report, plan)
         return cls(
-            status.with_failures(report, changes.failed),
+            report,
             plan.held,
             plan.sources,
             list(accounts.unexposed(plan, changes)),

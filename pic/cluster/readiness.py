@@ -5,20 +5,12 @@ logs that. One may also publish a host on another domain. So pic compares what t
 with the spec, as far as the status reports it.
 """
 
-from enum import StrEnum
 from urllib.parse import urlsplit
 
 from pic.core.json_values import Raw, integer, mapping, sequence, text
 from pic.model.plan import LiveResource
+from pic.model.problems import ReadyState as ReadyState  # noqa: PLC0414 - what judge returns
 from pic.planning.sources import deletions
-
-
-class ReadyState(StrEnum):
-    """How far the operator has come with an object, in the order of a report: the worst first."""
-
-    ERROR = "error"
-    PENDING = "pending"
-    READY = "ready"
 
 
 def judge(live: LiveResource, status: Raw) -> tuple[ReadyState, str]:

@@ -3,16 +3,16 @@
 import json
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import field, replace
 
 from pic.cluster import readiness
-from pic.cluster.readiness import ReadyState
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, string_map, text
 from pic.core.text import blanked, table
 from pic.model.plan import LiveResource, Plan
 from pic.model.policy import AccessLevel
 from pic.model.ports import HostOrPort
+from pic.model.problems import HostProblem, Link, ReadyState, Risk, not_in_force, worst
 from pic.planning.ownership.memory import OwnerKind, Ownership
 from pic.planning.sources.paths import served_path
 from pic.report import commands
@@ -46,6 +46,8 @@ class StatusRow(HostOrPort):
         ruled: Whether rules decide by address or path, so that a visitor may be refused.
         sites: Each site of a host that has several, with its state, such as `offline`.
         is_direct: Whether the host is in Pangolin itself, so that no object has `name`.
+        problems: What `readiness` and `message` sum up, in the order of `HostProblem.order`. A
+            status that an earlier release has published has only those two.
     """
 
     host: str
@@ -62,6 +64,27 @@ class StatusRow(HostOrPort):
     ruled: bool = False
     sites: tuple[tuple[str, str], ...] = ()
     is_direct: bool = False
+    problems: tuple[HostProblem, ...] = field(default=(), compare=False)
+
+    def having(self, *more: HostProblem) -> "StatusRow":
+        """Return the same row with further problems."""
+        if not more:
+            return self
+        known = self.problems
+        if not known and (self.message or self.readiness is not ReadyState.READY):
+            known = (HostProblem(Link.RESOURCE, self.readiness, self.message),)
+        problems = sorted(dict.fromkeys((*known, *more)), key=lambda it: it.order)
+        return replace(
+            self,
+            readiness=worst(it.readiness for it in problems),
+            message="; ".join(it.message for it in problems if it.message),
+            problems=tuple(problems),
+        )
+
+    @property
+    def risks(self) -> tuple[HostProblem, ...]:
+        """The problems of a protection that is asked for, and not in force or not verifiable."""
+        return tuple(it for it in self.problems if it.risk is not Risk.NONE)
 
     @property
     def key(self) -> tuple[str, str]:
@@ -106,7 +129,7 @@ def sort_rows(rows: Iterable[StatusRow]) -> StatusReport:
 def with_failures(report: StatusReport, failed: Mapping[str, str]) -> StatusReport:
     """Return a report in which a host is in error if its last change failed, for these reasons."""
     return sort_rows(
-        replace(row, readiness=ReadyState.ERROR, message=f"its last change failed: {why}")
+        row.having(HostProblem(Link.RESOURCE, ReadyState.ERROR, f"its last change failed: {why}"))
         if (why := failed.get(row.host))
         else row
         for row in report.rows
@@ -126,9 +149,7 @@ def _compared(row: StatusRow, planned: str | None) -> StatusRow:
         missing = "login"
     else:
         return row
-    problem = f"it lacks the {missing} that it should have. Run pic up"
-    message = "; ".join(filter(None, (problem, row.message)))
-    return replace(row, readiness=ReadyState.ERROR, message=message)
+    return row.having(not_in_force(f"it lacks the {missing} that it should have. Run pic up"))
 
 
 def select_rows(report: StatusReport, keys: Iterable[tuple[str, str]]) -> StatusReport:
@@ -146,7 +167,7 @@ def _missing(key: tuple[str, str]) -> StatusRow:
 def _row(raw: Raw, ownership: Ownership) -> StatusRow | None:
     try:
         live = pangolin.live_resource(raw)
-        return _readable(live, raw) if ownership.of(live) in _OURS else None
+        return object_row(live, raw) if ownership.of(live) in _OURS else None
     except MalformedError as error:
         return _unreadable(raw, ownership, error)
 
@@ -161,18 +182,22 @@ def _unreadable(raw: Raw, ownership: Ownership, error: MalformedError) -> Status
         return None
     if ownership.of(LiveResource(namespace, name, uid="", host="", labels=labels)) not in _OURS:
         return None
-    return StatusRow("", namespace, name, ReadyState.ERROR, message=f"cannot be read: {error}")
+    problem = HostProblem(Link.RESOURCE, ReadyState.ERROR, f"cannot be read: {error}")
+    return StatusRow("", namespace, name, ReadyState.READY).having(problem)
 
 
-def _readable(live: LiveResource, raw: Raw) -> StatusRow:
+def object_row(live: LiveResource, raw: Raw) -> StatusRow:
+    """Return what the operator says of an object. With an empty `raw`, that is only its phase."""
     status = mapping(raw.get("status"), "status")
     ready_state, message = readiness.judge(live, status)
+    problem = HostProblem(Link.RESOURCE, ready_state, message)
     return StatusRow(
         *(live.host, *live.key, ready_state, live.status, message),
         url=text(status.get("url")),
         binding=text(status.get("bindingMode")),
         access=live.policy.label,
         path=served_path(live.spec.targets),
+        problems=() if ready_state is ReadyState.READY else (problem,),
     )
 
 

@@ -14,11 +14,11 @@ from functools import partial
 from urllib.parse import urlsplit
 
 from pic.cluster import status
-from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core import http
 from pic.core.frozen import frozen
 from pic.model.policy import AccessLevel
+from pic.model.problems import HostProblem, Link, ReadyState
 
 MOST_HOSTS, AT_ONCE = 100, 8
 TIMEOUTS = http.Timeouts(connect=5.0, read=5.0, total=10.0)
@@ -167,8 +167,7 @@ def _judged(row: StatusRow, found: Found) -> StatusRow:
     is_expected = found.kind in _EXPECTED.get(row.access, frozenset(Kind))
     if is_expected or (may_refuse and found.kind is Kind.REFUSED):
         return row
-    message = "; ".join(filter(None, (row.message, _problem(row, found))))
-    return replace(row, readiness=ReadyState.ERROR, message=message)
+    return row.having(HostProblem(Link.PROBE, ReadyState.ERROR, _problem(row, found)))
 
 
 def _problem(row: StatusRow, found: Found) -> str:

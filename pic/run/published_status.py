@@ -1,14 +1,17 @@
 """Asks the target of the hosts for their state, for `status`, `explain` and `up --wait`."""
 
 from collections.abc import Collection, Sequence
+from contextlib import suppress
 from dataclasses import replace
 
-from pic.cluster import status, wait
+from pic.cluster import listing, status
 from pic.cluster.status import StatusReport
-from pic.core.json_values import Raw
+from pic.core.json_values import MalformedError, Raw
 from pic.model.plan import LiveResource, Plan, Snapshot
+from pic.run import planning
 from pic.run.reading import Reading
 from pic.run.situation import Situation, gather, listed_now
+from pic.snapshot import pangolin
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
 from pic.targets.base.interface import StatusRequest, Target
@@ -27,7 +30,7 @@ def read_again(situation: Situation, *, in_force: bool = True) -> StatusReport:
     """
     target = targets.of_hosts(situation.settings)
     if not situation.settings.capabilities.direct:
-        return wait.read_report(situation.transport, situation.config.ownership, situation.settings)
+        return _of_objects(situation)
     plain = replace(situation.closer, everything=False, also=frozenset(), in_force=in_force)
     now = gather(situation.config, Reading(_listed(situation, target), situation.transport, plain))
     if why := now.snapshot.unread.get(target.name):
@@ -38,17 +41,19 @@ def read_again(situation: Situation, *, in_force: bool = True) -> StatusReport:
 def report(
     situation: Situation, objects: Sequence[Raw] = (), *, by_plan: bool = True
 ) -> StatusReport:
-    """Report on our hosts as they were read.
+    """Return the final rows of our hosts as they were read. Every report uses it. No I/O.
 
     Args:
         situation: What was read and planned.
-        objects: The live PangolinResources, with their status.
+        objects: The live PangolinResources, with their status. Without them, a row has only the
+            phase of what the operator says.
         by_plan: Whether to report what a host lacks of the plan.
     """
     plan = situation.plan if by_plan else Plan()
     closed = frozenset(situation.trail.closed_ports if by_plan else ())
     request = StatusRequest(situation.snapshot, plan, situation.memory, objects, closed)
-    return status.sort_rows(targets.of_hosts(situation.settings).status(request))
+    rows = targets.of_hosts(situation.settings).status(request)
+    return status.with_failures(status.sort_rows(rows), situation.changes.failed)
 
 
 def still_published(situation: Situation, lives: Collection[LiveResource]) -> tuple[str, ...]:
@@ -59,6 +64,19 @@ def still_published(situation: Situation, lives: Collection[LiveResource]) -> tu
     """
     ids = {row.id for row in listed_now(situation)}
     return tuple(sorted({live.host for live in lives if live.published in ids}))
+
+
+def _of_objects(situation: Situation) -> StatusReport:
+    """List the operator's objects again, and measure them against the plan that was made."""
+    objects = listing.read_resources(situation.transport, situation.settings)
+    lives = []
+    for raw in objects:
+        # The report has a row for an object that cannot be read.
+        with suppress(MalformedError):
+            lives.append(pangolin.live_resource(raw))
+    snapshot = replace(situation.snapshot, live=tuple(lives))
+    changes = planning.changes_for(situation.config, snapshot, situation.plan)
+    return report(replace(situation, snapshot=snapshot, changes=changes), objects)
 
 
 def _listed(situation: Situation, target: Target) -> Snapshot:

@@ -15,9 +15,10 @@ from pic.core.errors import FailedError
 from pic.model.policy import AccessLevel
 from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
-from pic.run import probing, published_status
-from pic.run.reading import Closer, Cluster
-from pic.run.situation import gather
+from pic.run import probing, published_status, reading
+from pic.run.reading import Closer, Reading
+from pic.run.situation import Situation, gather
+from pic.settings.kinds import RESOURCE
 
 
 def add(verbs: common.Verbs) -> None:
@@ -85,20 +86,27 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     transport = listing.connect_to(access)
     cluster_id = listing.read_cluster_id(transport, config.settings)
     guard.check_cluster(cluster_id, config.settings, access.pinned.place)
-    plan = partial(gather, config, Cluster(transport, Closer(environment)), FullTrail)
-    # Objects show their state without a plan, which is then made last, to be fresh after a wait.
-    situation = plan() if config.settings.capabilities.direct else None
-    read = partial(wait.read_report, transport, config.ownership, config.settings)
-    if situation:
-        read = partial(published_status.read_again, situation)
+    situation: Situation
+
+    def read_rows() -> StatusReport:
+        # A wait plans each time, so that it notices a Service or a Secret that has come since.
+        nonlocal situation
+        raw = reading.read(transport, config.settings, environment)
+        source = Reading(reading.assembled(raw), transport, Closer(environment))
+        situation = gather(config, source, FullTrail)
+        if config.settings.capabilities.direct and not situation.snapshot.silent:
+            return published_status.read_again(situation)
+        return published_status.report(situation, raw.objects.get(RESOURCE, ()))
+
+    read: probing.Read = read_rows
     if options.probe:
         read = partial(probing.probed, read, probing.asking(), options.namespace)
-    report = StatusReport() if situation and situation.snapshot.silent else read()
+    report = read()
     if options.wait and not report.is_ready:
         keys = [row.key for row in report.rows]
         clock = Clock(lambda line: common.say(options, line))
         report = wait.wait_for(read, keys, options.wait, clock)
-    shown = Shown.of(situation or plan(), report).only(options.namespace, options.access)
+    shown = Shown.of(situation, report).only(options.namespace, options.access)
     command = f"pic up --stack {stack} --acknowledge {{}}"
     print_status(options, shown, command, partial(exits.worded, options=options))
     reporting.end_if_unread(shown.unread, is_shown=options.output != "json")

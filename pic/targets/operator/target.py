@@ -10,7 +10,7 @@ from pic.model.plan import Plan, Resource, Snapshot
 from pic.model.published import Published
 from pic.model.register import HostEntry
 from pic.planning.hosts import resources
-from pic.planning.ownership.inventory import live_form
+from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import entry_of_live
 from pic.planning.trail import NoticeLog
@@ -68,7 +68,13 @@ class Pangolin(Target):
         """Yield what the operator has written into each of our objects."""
         from pic.cluster import status  # noqa: PLC0415 - the watcher saves the reports
 
-        return iter(status.build_report(request.objects, request.memory.ownership).rows)
+        if not request.objects:
+            ours = Inventory(request.snapshot.live, request.memory).ours
+            report = status.sort_rows(status.object_row(live, {}) for live in ours)
+        else:
+            report = status.build_report(request.objects, request.memory.ownership)
+        # The operator reports on an object as it is, and knows nothing of its Ingress.
+        return iter(status.with_missing_protection(report, request.plan).rows)
 
     def examine(self, context: "DoctorContext", settings: Settings) -> Iterator["Finding"]:
         """Find the operator, and name its limits."""

@@ -1,14 +1,13 @@
 """Reports what Pangolin itself says of our hosts. No I/O."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 
-from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusRow
 from pic.model.access import LOCKS
 from pic.model.notices import Notice, Reason
 from pic.model.plan import LiveResource, Spec
 from pic.model.policy import AccessPolicy, Part, is_bypassed
+from pic.model.problems import HostProblem, Link, ReadyState, not_in_force, unverified
 from pic.model.published import PublicResource, Published
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.annotations import PREFIX
@@ -34,7 +33,9 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
     for live in Inventory(request.snapshot.live, request.memory).ours:
         if live.published == UNLISTED:
             message = f"pic cannot list the private resources: {live.unread}"
-            yield StatusRow(live.host, *live.key, ReadyState.ERROR, message=message, is_direct=True)
+            yield StatusRow(live.host, *live.key, ReadyState.READY, is_direct=True).having(
+                unverified(message)
+            )
         elif live.published:
             planned = specs.get(live.key, Spec())
             row = _row(live, listed[live.published], published, planned)
@@ -45,8 +46,7 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
             if (live.namespace, live.host) in request.closed_ports and live.key not in specs:
                 problem = "it is still open, although its Service asks to close it: run pic up"
             if problem:
-                message = "; ".join(filter(None, (problem, row.message)))
-                row = replace(row, readiness=ReadyState.ERROR, message=message)
+                row = row.having(not_in_force(problem))
             yield row
 
 
@@ -64,53 +64,51 @@ def _row(live: LiveResource, row: PublicResource, published: Published, planned:
     detail = published.details.get(row.id)
     if sent := detail and detail.forwarding.get(forwarding.PROXY_PROTOCOL):
         note = f"it sends {sent}, which its backend must expect: the dashboard sets that"
-        problems.append((ReadyState.READY, note))
+        problems.append(HostProblem(Link.RESOURCE, ReadyState.READY, note))
     # Only a host on the internet has an address that anyone can open.
     has_url = not row.private and not row.port
     blocked = bool(live.spec.http.block_access)
     phase = DISABLED if not row.enabled else BLOCKED if blocked else PUBLISHED
-    readiness = min((it[0] for it in problems), key=_severity, default=ReadyState.READY)
-    message = "; ".join(problem[1] for problem in problems)
     return StatusRow(
         live.host,
         *live.key,
-        readiness,
+        ReadyState.READY,
         phase,
-        message,
         url=f"{'https' if row.ssl else 'http'}://{live.host}" if has_url else "",
         access="" if live.unread else live.policy.label,
         path=served_path((planned if live.shallow else live.spec).targets),
         ruled=bool(live.policy.rules or live.policy.shared),
         sites=tuple(sorted(sites.items())) if len(sites) > 1 else (),
         is_direct=True,
-    )
+    ).having(*problems)
 
 
-def _of_access(
-    live: LiveResource, row: PublicResource, planned: Spec
-) -> Iterator[tuple[ReadyState, str]]:
+def _of_access(live: LiveResource, row: PublicResource, planned: Spec) -> Iterator[HostProblem]:
     has, asked = live.policy, planned.policy
     if why := live.unread or live.twin:
-        yield ReadyState.ERROR, f"pic does not know who gets in: {why}"
+        yield unverified(f"pic does not know who gets in: {why}")
     elif why := has.unread(Part.RULES):
-        yield ReadyState.READY, f"it has rules that pic cannot read: {why}"
+        yield _remark(f"it has rules that pic cannot read: {why}")
     if has.shared:
         is_short = planned.access.kept.protects or (asked.sso and not has.sso)
-        yield ReadyState.ERROR if is_short else ReadyState.READY, rules.shared_policy(live)
+        message = rules.shared_policy(live)
+        yield not_in_force(message) if is_short else _remark(message)
     elif lacking := _lacking(has, asked):
-        yield ReadyState.ERROR, f"it lacks the {lacking} that it should have. Run pic up"
+        yield not_in_force(f"it lacks the {lacking} that it should have. Run pic up")
     if is_bypassed(has, asked) and (has.shared or not _lacking(has, asked)):
-        yield (
-            ReadyState.ERROR,
+        yield not_in_force(
             f"a setting that pic did not make lets anyone in. Run pic explain {live.host}",
         )
     if "" in has.locks.values():
-        yield (
-            ReadyState.READY,
+        yield _remark(
             "it has a password, a PIN or basic authentication that pic did not set",
         )
     if not row.ssl and not row.private and not row.port:
-        yield ReadyState.ERROR, "HTTPS is switched off in Pangolin. Switch it on in the dashboard"
+        yield HostProblem(
+            Link.RESOURCE,
+            ReadyState.ERROR,
+            "HTTPS is switched off in Pangolin. Switch it on in the dashboard",
+        )
 
 
 def _lacking(has: AccessPolicy, asked: AccessPolicy) -> str:
@@ -124,23 +122,33 @@ def _lacking(has: AccessPolicy, asked: AccessPolicy) -> str:
     return next((name for name, is_missing in lacks.items() if is_missing), "")
 
 
-def _severity(state: ReadyState) -> int:
-    return list(ReadyState).index(state)
+def _remark(message: str) -> HostProblem:
+    return HostProblem(Link.PROTECTION, ReadyState.READY, message)
 
 
-def _problems(live: LiveResource, row: PublicResource) -> Iterator[tuple[ReadyState, str]]:
+def _problems(live: LiveResource, row: PublicResource) -> Iterator[HostProblem]:
     if not row.enabled:
         step = "pic up enables it again" if live.suspended else "Enabling it needs your approval"
-        yield ReadyState.ERROR, f"it is disabled in Pangolin. {step}"
+        yield HostProblem(Link.RESOURCE, ReadyState.ERROR, f"it is disabled in Pangolin. {step}")
     if live.renamed:
-        yield ReadyState.ERROR, f"someone has moved it to {live.renamed}. pic up moves it back"
+        yield HostProblem(
+            Link.RESOURCE,
+            ReadyState.ERROR,
+            f"someone has moved it to {live.renamed}. pic up moves it back",
+        )
     targets = [target for target in row.targets if target.enabled]
     if not targets:
-        yield ReadyState.PENDING, "it has no backend yet, so it is not public"
+        yield HostProblem(
+            Link.RESOURCE, ReadyState.PENDING, "it has no backend yet, so it is not public"
+        )
     unhealthy = sorted(f"{it.ip}:{it.port}" for it in targets if it.health == _UNHEALTHY)
     if unhealthy:
         state = ReadyState.ERROR if len(unhealthy) == len(targets) else ReadyState.PENDING
-        yield state, f"Pangolin's health check fails for {', '.join(dict.fromkeys(unhealthy))}"
+        yield HostProblem(
+            Link.ENDPOINTS,
+            state,
+            f"Pangolin's health check fails for {', '.join(dict.fromkeys(unhealthy))}",
+        )
 
 
 def _sites(row: PublicResource, published: Published) -> Mapping[str, str]:
@@ -159,7 +167,7 @@ def _sites(row: PublicResource, published: Published) -> Mapping[str, str]:
     return {site_name(published, site): states[site] for site in sorted(states)}
 
 
-def _offline(sites: Mapping[str, str]) -> Iterator[tuple[ReadyState, str]]:
+def _offline(sites: Mapping[str, str]) -> Iterator[HostProblem]:
     offline = [name for name, state in sites.items() if state == rules.OFFLINE]
     state = ReadyState.ERROR if len(offline) == len(sites) else ReadyState.PENDING
-    yield from ((state, f"site {name} is offline") for name in offline)
+    yield from (HostProblem(Link.SITE, state, f"site {name} is offline") for name in offline)

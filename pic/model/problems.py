@@ -1,0 +1,71 @@
+"""Defines what can be wrong with a live host, and where on the way of a request. No I/O."""
+
+from collections.abc import Iterable
+from enum import StrEnum
+
+from pic.core.frozen import frozen
+
+
+class ReadyState(StrEnum):
+    """Whether a host works as it was asked to, in the order of a report: the worst first."""
+
+    ERROR = "error"
+    PENDING = "pending"
+    READY = "ready"
+
+
+class Link(StrEnum):
+    """A link on the way of a request, in its order. The values are public: JSON contains them.
+
+    RESOURCE: The resource in Pangolin with its paths, or the operator's object.
+    PROTECTION: The block, the rules and the login.
+    PROXY: The ingress controller or the Gateway.
+    ENDPOINTS: What answers behind the Service.
+    PROBE: The whole way, as a request of `--probe` has found it.
+    """
+
+    RESOURCE = "resource"
+    PROTECTION = "protection"
+    SITE = "site"
+    PROXY = "proxy"
+    SERVICE = "service"
+    ENDPOINTS = "endpoints"
+    PROBE = "probe"
+
+
+class Risk(StrEnum):
+    """What a problem means for a protection that is asked for. JSON contains the values."""
+
+    NONE = ""
+    NOT_IN_FORCE = "not-in-force"
+    UNVERIFIED = "unverified"
+
+
+@frozen
+class HostProblem:
+    """One thing that is wrong with a live host. With the readiness READY it is only a remark."""
+
+    link: Link
+    readiness: ReadyState
+    message: str
+    risk: Risk = Risk.NONE
+
+    @property
+    def order(self) -> tuple[int, int]:
+        """The worst first, and then along the way of a request."""
+        return list(ReadyState).index(self.readiness), list(Link).index(self.link)
+
+
+def not_in_force(message: str) -> HostProblem:
+    """Return the error that a protection is asked for, and lets in more than it should."""
+    return HostProblem(Link.PROTECTION, ReadyState.ERROR, message, Risk.NOT_IN_FORCE)
+
+
+def unverified(message: str) -> HostProblem:
+    """Return the error that pic cannot tell whether a protection is in force."""
+    return HostProblem(Link.PROTECTION, ReadyState.ERROR, message, Risk.UNVERIFIED)
+
+
+def worst(states: Iterable[ReadyState]) -> ReadyState:
+    """Return the worst of some states; READY for none."""
+    return min(states, key=list(ReadyState).index, default=ReadyState.READY)
