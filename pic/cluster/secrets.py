@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import field
 
-from pic.cluster import secret_values
+from pic.cluster import invisible, secret_values
 from pic.cluster.connection import StatusError, Transport
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
@@ -23,6 +23,7 @@ _KEYS = {"password": ("password",), "pincode": ("pincode",), "basic_auth": ("use
 # Pangolin's limits for a password and for a user name.
 _SHORTEST, _LONGEST = 4, 100
 _AT_ONCE = 8
+_RETYPE = "Type the value again, for example with printf %s or --from-literal"
 
 
 class SecretError(ClusterError):
@@ -104,7 +105,12 @@ def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, R
         if (found := "; ".join(_flaws(data, _KEYS[lock])))
     }
     uid, version = text(metadata.get("uid")), text(metadata.get("resourceVersion"))
-    return Secret(uid, version, flaws=flaws), data
+    warnings = {
+        lock: f"{what} has {found}. Visitors who type only what they see cannot log in. {_RETYPE}"
+        for lock in LOCKS
+        if lock not in flaws and (found := ", and ".join(_invisible(data, _KEYS[lock])))
+    }
+    return Secret(uid, version, flaws=flaws, warnings=warnings), data
 
 
 def _body(transport: Transport, namespace: str, name: str) -> Raw:
@@ -148,14 +154,30 @@ def _flaws(data: Raw, keys: Sequence[str]) -> Iterator[str]:
     for key in keys:
         if key not in data:
             yield f"add the key {key}"
-        elif flaw := _flaw(key, _decoded(data[key])):
+        elif flaw := _flaw(key, data[key]):
             yield f"its key {key} {flaw}"
 
 
-def _flaw(key: str, value: str | None) -> str:
+def _invisible(data: Raw, keys: Sequence[str]) -> Iterator[str]:
+    for key in keys:
+        if kinds := invisible.kinds(_decoded(data[key]) or ""):
+            yield f"an invisible character ({', '.join(kinds)}) in its key {key}"
+
+
+def _flaw(key: str, encoded: object) -> str:
+    if invisible.is_wide(_bytes(encoded) or b""):
+        return (
+            "looks like UTF-16 or UTF-32, with invisible null bytes or a byte order mark, so write"
+            " it again as UTF-8 without that mark"
+        )
+    value = _decoded(encoded)
     if value is None:
         return "is not UTF-8 text, so write it again as text"
-    return secret_values.flaw(value) or _text_flaw(key, value)
+    flaw = secret_values.flaw(value) or _text_flaw(key, value)
+    # A newline at the end has a message of its own.
+    if flaw and (kinds := invisible.kinds(value.rstrip("\r\n"))):
+        return f"{flaw}. The value has an invisible character ({', '.join(kinds)})"
+    return flaw
 
 
 def _text_flaw(key: str, value: str) -> str:
@@ -178,8 +200,16 @@ def _text_flaw(key: str, value: str) -> str:
 
 
 def _decoded(value: object) -> str | None:
+    content = _bytes(value)
     try:
-        return base64.b64decode(text(value), validate=True).decode()
+        return None if content is None else content.decode()
+    except UnicodeDecodeError:
+        return None
+
+
+def _bytes(value: object) -> bytes | None:
+    try:
+        return base64.b64decode(text(value), validate=True)
     except ValueError:
         return None
 

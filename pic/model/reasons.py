@@ -272,7 +272,7 @@ class Reason(StrEnum):
         "HostNotAllowed",
         "The setting pic:hostPolicy does not allow the host in this namespace, or the host is"
         " that of Pangolin's API, which pic never publishes.",
-        "Use another host, or ask the platform team to extend the policy.",
+        "Use another host.",
         Fate.DELETED,
     )
     HOST_SHARED = _normal(
@@ -320,6 +320,13 @@ class Reason(StrEnum):
         "With pic:piholeApi dns-local, Pi-hole has no records for IPv6 addresses.",
         "Nothing, if IPv4 is enough. pic still creates the IPv4 record. Otherwise set"
         " pic:piholeApi to v6.",
+    )
+    INVISIBLE_CHARACTER = _warning(
+        "InvisibleCharacter",
+        "A password or a user name in a Secret has an invisible character, such as a byte order"
+        " mark or a no-break space. pic deploys the value as it is, so visitors who type only what"
+        " they see cannot log in.",
+        "Type the value again, for example with printf %s or --from-literal.",
     )
     LABELS_REPAIRED = _normal(
         "LabelsRepaired",

@@ -15,10 +15,12 @@ class Secret:
     """What a run has found out about a Secret that a source names.
 
     Attributes:
+        uid: Empty if it has a `problem`, or if a snapshot file has only its `warnings`.
         version: Its resourceVersion.
         problem: Why it serves no lock, with the remedy; empty if it may serve one.
         flaws: Why it does not serve a lock, with the remedy, by the names of `access.LOCKS`.
         is_forbidden: Whether the problem is that this account may not get it.
+        warnings: Why visitors may fail at a lock that it serves, with the remedy, by lock.
     """
 
     uid: str = ""
@@ -26,6 +28,7 @@ class Secret:
     problem: str = ""
     flaws: Mapping[str, str] = field(default_factory=dict)
     is_forbidden: bool = False
+    warnings: Mapping[str, str] = field(default_factory=dict)
 
 
 class Stamp(NamedTuple):

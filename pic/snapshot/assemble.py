@@ -17,6 +17,7 @@ from pic.model.operators import Schema
 from pic.model.plan import LiveRecord, LiveResource, Snapshot, Unanswered, Unreadable
 from pic.model.published import Published
 from pic.model.register import Register
+from pic.model.secrets import Secret
 from pic.model.servers import Server
 from pic.settings.kinds import (
     BY_NAME,
@@ -67,6 +68,7 @@ class RawSnapshot:
         published: What Pangolin has; None if it is no target itself, or did not answer.
         neighbours: The labels of the stacks that `pic.snapshot.neighbours` has found.
         servers: As in `Snapshot`.
+        secrets: The Secrets that have warnings, for a snapshot file.
     """
 
     objects: Mapping[str, Sequence[Raw]] = field(default_factory=dict)
@@ -81,6 +83,7 @@ class RawSnapshot:
     published: Published | None = None
     neighbours: frozenset[str] = frozenset()
     servers: Mapping[str, Server] = field(default_factory=dict)
+    secrets: Mapping[tuple[str, str], Secret] = field(default_factory=dict)
 
 
 def from_manifests(read: "Manifests", schema: Schema) -> RawSnapshot:
@@ -162,6 +165,7 @@ class Assembly:
             now=parse.timestamp(self.raw.now),
             files=self.raw.files,
             servers=self.raw.servers,
+            secrets=self.raw.secrets,
             unused=tuple(unused.among(self.raw.objects)),
         )
 

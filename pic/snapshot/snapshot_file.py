@@ -18,6 +18,7 @@ from pic.core.json_values import MalformedError, Raw, text
 from pic.model.operators import Schema
 from pic.model.plan import PANGOLIN_API, PIHOLE, LiveRecord, Maker, Unanswered
 from pic.model.published import Published
+from pic.model.secrets import Secret, Stamp
 from pic.model.servers import Server
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources.unreadable import set_apart
@@ -68,6 +69,8 @@ def render(raw: RawSnapshot, settings: Settings) -> str:
         "listings": listing_names(settings),
         **({"servers": dict(sorted(raw.servers.items()))} if raw.servers else {}),
     }
+    if raw.secrets:
+        head["secretWarnings"] = {"/".join(key): it.warnings for key, it in raw.secrets.items()}
     objects = privacy.needed({**{it.name: () for it in optional_kinds(settings)}, **raw.objects})
     kinds = ",\n".join(_section(kind, objects[kind]) for kind in sorted(objects))
     pihole = _pihole(raw, settings) if settings.capabilities.records else ""
@@ -180,6 +183,7 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
         shadows=_shadows(where, content.get("shadows")),
         published=published,
         servers=_servers(where, content.get("servers", {})),
+        secrets=_secrets(where, content.get("secretWarnings", {})),
     )
     return neighbours.marked(raw, settings)
 
@@ -281,6 +285,15 @@ def _servers(where: str, value: object) -> Mapping[str, Server]:
     if not isinstance(value, dict) or not all(it in tuple(Server) for it in value.values()):
         _refuse(where, f"servers is not a map of {', '.join(Server)}")
     return {key: Server(it) for key, it in value.items()}
+
+
+def _secrets(where: str, value: object) -> Mapping[tuple[str, str], Secret]:
+    if not isinstance(value, dict) or not all(isinstance(it, dict) for it in value.values()):
+        _refuse(where, "secretWarnings is not a map of maps")
+    return {
+        Stamp.of(name)[:2]: Secret(warnings={lock: text(it) for lock, it in warnings.items()})
+        for name, warnings in value.items()
+    }
 
 
 def _unanswered(where: str, value: object) -> Unanswered | None:

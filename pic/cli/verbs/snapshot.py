@@ -47,11 +47,14 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     transport = listing.connect(config.settings, environment)
     raw = reading.read(transport, config.settings, environment)
     raw = reading.with_classes(raw, transport)
-    raw = replace(raw, servers=servers.of(transport, environment))
+    snapshot = reading.assembled(raw)
+    secrets = reading.Reading(snapshot, transport).with_secrets(snapshot, config.settings).secrets
+    warned = {key: it for key, it in secrets.items() if it.warnings}
+    raw = replace(raw, servers=servers.of(transport, environment), secrets=warned)
     text = snapshot_file.render(raw, config.settings)
     if options.out == STDOUT:
         sys.stdout.write(text)
     else:
         snapshot_file.write(text, Path(options.out))
-    require_read(gaps.of(api_host.explained(reading.assembled(raw), config.settings)))
+    require_read(gaps.of(api_host.explained(snapshot, config.settings)))
     return 0

@@ -27,7 +27,7 @@ from pic.planning.hosts.routes import Resolver, Route, Routes
 from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel, crd_name
 from pic.planning.ownership.inventory import Inventory, held_spec
 from pic.planning.ownership.memory import OwnerKind
-from pic.planning.sources import deletions
+from pic.planning.sources import deletions, locks
 from pic.planning.sources.foreign import reading
 from pic.planning.trail import NoticeLog, Problem
 from pic.settings.parse import ForeignProtection, PathRouting, Settings
@@ -103,9 +103,15 @@ class Merger:
         if self.schema.access:
             checker = logins.Logins(self.rules.secrets, self.inventory, self.settings)
             contest, flaws = checker.checked(contest)
+            self._warn_of_values(contest)
         resource = self._exposed(contest, self._access(contest))
         logins.report(contest, flaws, resource, self.inventory, self.notices)
         return resource and self._without_unguarded(contest, resource)
+
+    def _warn_of_values(self, contest: Contest) -> None:
+        for claim in contest.claims:
+            for problem in locks.warnings(claim.options.access, self.rules.secrets, contest.host):
+                self.notices.add(claim.ingress, problem)
 
     def _exposed(self, contest: Contest, access: Access) -> Resource | None:
         resource = self._wanted(contest, access)

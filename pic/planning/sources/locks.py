@@ -57,7 +57,8 @@ def stamp(lock: str, name: str, secrets: Secrets, before: Access) -> str:
         before: What pic has set so far.
     """
     asked = Stamp.of(name)
-    if secret := secrets.get(asked[:2]):
+    secret = secrets.get(asked[:2])
+    if secret and secret.uid:
         return str(Stamp(asked.namespace, asked.name, secret.uid, secret.version))
     last = before.locks.get(lock, name)
     return last if Stamp.of(last).secret == asked.secret else name
@@ -72,3 +73,11 @@ def flaw(lock: str, name: str, secrets: Secrets, settings: Settings) -> Problem 
         secret = secrets.get(Stamp.of(name)[:2], Secret())
         why = secret.problem or secret.flaws.get(lock, "")
     return Problem(Reason.SECRET_UNUSABLE, f"{key}: {why}", annotation=key) if why else None
+
+
+def warnings(access: Access, secrets: Secrets, host: str) -> Iterator[Problem]:
+    """Yield a warning for each lock whose value has an invisible character."""
+    for lock, name in access.locks.items():
+        secret = secrets.get(Stamp.of(name)[:2])
+        if secret and lock in secret.warnings:
+            yield Problem(Reason.INVISIBLE_CHARACTER, secret.warnings[lock], host)

@@ -13,6 +13,7 @@ from pic.cluster.secrets import Login, SecretError
 from pic.model.secrets import Secret, Stamp
 from pic.settings.parse import Settings
 from tests.support.api import SHORT_TIMEOUTS, Answer, serving
+from tests.support.facts import mentions
 from tests.support.secrets import asked, path_of, put, secret
 from tests.support.wording import says
 
@@ -32,12 +33,12 @@ def transport(api, tmp_path):
 
 
 def test_one_secret_can_serve_every_lock(api, transport):
-    put(api, secret(username="anna", password=" sés:ame ", pincode="012345"))
+    put(api, secret(username="anna", password="sés: ame", pincode="012345"))
 
     assert secrets.read(transport, "prod", "door") == Secret("uid-door", "1")
-    assert secrets.login(transport, STAMP, "password") == Login("", " sés:ame ")
+    assert secrets.login(transport, STAMP, "password") == Login("", "sés: ame")
     assert secrets.login(transport, STAMP, "pincode") == Login("", "012345")
-    assert secrets.login(transport, STAMP, "basic_auth") == Login("anna", " sés:ame ")
+    assert secrets.login(transport, STAMP, "basic_auth") == Login("anna", "sés: ame")
     assert repr(secrets.login(transport, STAMP, "basic_auth")) == "Login()"
 
 
@@ -217,3 +218,61 @@ def test_a_secret_of_htpasswd_is_told_that_the_hash_does_not_serve(api, transpor
 
     assert says(flaw, "htpasswd", "username", "password")
     assert "anna" not in flaw
+
+
+INVISIBLE = {
+    "\ufeff": "byte order mark",
+    "\u200b": "zero-width",
+    "\u034f": "zero-width",
+    "\xa0": "no-break space",
+    "\xad": "soft hyphen",
+    "\u202e": "writing direction",
+    "\u3164": "filler",
+    "\ufe0f": "variation selector",
+    "\u2028": "line break",
+    "\x9b": "control character",
+    "\u2062": "format character",
+    "\u3000": "unusual space",
+    " ": "trailing space",
+}
+
+
+@pytest.mark.parametrize(("character", "kind"), INVISIBLE.items())
+def test_an_invisible_character_is_named_and_stays_in_the_value(api, transport, character, kind):
+    user, password = f"anna{character}", f"{character}sesame"
+    put(api, secret(username=user, password=password, pincode=f"{character}123456"))
+
+    found = secrets.read(transport, "prod", "door")
+
+    assert mentions(found.warnings["password"], "prod/door", "key password", kind)
+    assert mentions(found.warnings["basic_auth"], "key username", "key password", kind)
+    assert mentions(found.flaws["pincode"], "prod/door", "key pincode", kind)
+    assert not re.search("anna|sesame|123456", repr(found))
+    assert secrets.login(transport, STAMP, "basic_auth") == Login(user, password)
+
+
+@pytest.mark.parametrize(
+    ("value", "kind"),
+    [
+        ("sesame\r\n".encode("utf-16"), "UTF-16"),
+        ("sesame".encode("utf-16-be"), "UTF-16"),
+        ("sésame".encode("utf-16-le"), "UTF-16"),
+        ("sesame".encode("utf-32"), "UTF-32"),
+        ("\ufeffsesame\r\n", "byte order mark"),
+        ("ses\tame", "tab"),
+    ],
+)
+def test_a_refusal_names_what_cannot_be_seen(api, transport, value, kind):
+    put(api, secret(password=value))
+
+    found = secrets.read(transport, "prod", "door")
+
+    assert mentions(found.flaws["password"], kind)
+    assert not found.warnings
+
+
+@pytest.mark.parametrize("password", ["se\u0301same", "пароль", "كلمة السر", "🔑🔑🔑🔑"])
+def test_other_scripts_get_no_warning(api, transport, password):
+    put(api, secret(username=password, password=password, pincode="123456"))
+
+    assert secrets.read(transport, "prod", "door") == Secret("uid-door", "1")
