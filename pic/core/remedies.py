@@ -39,6 +39,26 @@ class Set:
 
 
 @frozen
+class Init:
+    """Give a value to a setting that `pic init` would choose.
+
+    Attributes:
+        key: The key of the setting, without `pic:`.
+        flags: The flags that `pic init` needs for it.
+    """
+
+    key: str
+    flags: str = ""
+
+
+@frozen
+class Adopt:
+    """Take the place of an earlier stack, whose name may be unknown."""
+
+    stack: str = ""
+
+
+@frozen
 class NewKey:
     """Replace the API key, which Pangolin does not accept."""
 
@@ -50,7 +70,7 @@ class CreateSite:
     name: str
 
 
-Remedy = Approve | Deploy | Set | NewKey | CreateSite
+Remedy = Approve | Deploy | Set | Init | Adopt | NewKey | CreateSite
 
 
 def offered(remedy: Remedy | None) -> str:

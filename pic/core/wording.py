@@ -4,12 +4,15 @@ The entry point chooses one renderer, as it would choose a locale. A message ask
 it is made, so it cannot be a constant of a module. Nothing changes a message afterwards.
 """
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import assert_never
+from typing import ClassVar, assert_never
 
-from pic.core.remedies import Approve, CreateSite, Deploy, NewKey, Remedy, Set
+from pic.core.remedies import Adopt, Approve, CreateSite, Deploy, Init, NewKey, Remedy, Set
+
+# A table is built before the renderer is chosen, so it holds a function for a text that needs one.
+Text = str | Callable[[], str]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -19,7 +22,10 @@ class Renderer:
     Attributes:
         program: The name by which the user has started pic.
         stack_flags: The flags with which the user has named the stack, such as `--stack prod`.
+        is_component: Whether the user has a `pic.Exposure`, and so no stack file and no `pic up`.
     """
+
+    is_component: ClassVar[bool] = False
 
     program: str = "pic"
     stack_flags: str = ""
@@ -47,7 +53,7 @@ class Renderer:
         """Return the text that the user copies to approve a digest."""
         return self.command("up", f"--acknowledge {digest}")
 
-    def step(self, remedy: Remedy) -> str:
+    def step(self, remedy: Remedy) -> str:  # noqa: PLR0911 - one for each remedy
         """Return a remedy as an imperative clause, without a capital or a full stop."""
         match remedy:
             case Approve(digest):
@@ -56,6 +62,10 @@ class Renderer:
                 return f"run {self.command('up', flags)}"
             case Set(key, value):
                 return f"set {self.setting(key)}" + (f" to {value}" if value else "")
+            case Init(_, flags):
+                return f"run {self.command('init', flags)}"
+            case Adopt(stack):
+                return self.step(Set("adoptFrom", stack))
             case NewKey():
                 return "create a new key in Pangolin's dashboard, under Organization > API Keys"
             case CreateSite():
@@ -96,6 +106,16 @@ def using(renderer: Renderer) -> Iterator[None]:
         yield
     finally:
         choose(former)
+
+
+def is_component() -> bool:
+    """Say whether the advice is for a `pic.Exposure`, which lacks some of the usual remedies."""
+    return _renderer.is_component
+
+
+def render(text: Text) -> str:
+    """Return the words of a text from a table."""
+    return text if isinstance(text, str) else text()
 
 
 def setting(key: str) -> str:
