@@ -132,7 +132,11 @@ class World:
     _fail = _kill
 
     def _forbid(self, step):
-        self.server.allow(self.server.key, "home", set(ACTIONS) - {step.action})
+        allowed = set(ACTIONS) - {step.action}
+        if step.action in ("listResourceRules", "listResourceRoles", "getResourceWhitelist"):
+            # The answer for the policy has these lists too.
+            allowed.remove("getResourcePolicy")
+        self.server.allow(self.server.key, "home", allowed)
         self.referee.forbidden = step.action
 
     def _lose(self, step):

@@ -10,6 +10,7 @@ from pic.targets.pangolin_api.client.errors import (
     ConflictError,
     GoneError,
     NoRouteError,
+    NotOfferedError,
     RejectedError,
 )
 
@@ -61,13 +62,25 @@ def wordless(answer: Answer) -> Answer:
     """Return the answer to a request with a secret, without words that may quote it."""
     if answer.body is None:
         return replace(answer, text="")
-    lacks_action = answer.status == 403 and _LACKS_ACTION in _message(answer)
     message = (
         _LACKS_ACTION
-        if lacks_action
+        if _lacks_action(answer)
         else "pic does not show the answer, because it may contain a secret"
     )
     return replace(answer, body={"message": message, "data": {}})
+
+
+def refuses_route(answer: Answer) -> bool:
+    """Say whether the same request would fail for every other resource too."""
+    return _lacks_action(answer) or _lacks_route(answer)
+
+
+def _lacks_action(answer: Answer) -> bool:
+    return answer.status == 403 and _LACKS_ACTION in _message(answer)
+
+
+def _lacks_route(answer: Answer) -> bool:
+    return answer.status == 404 and answer.body is None
 
 
 def broken(request: str, problem: str) -> PangolinError:
@@ -80,7 +93,7 @@ def broken(request: str, problem: str) -> PangolinError:
 
 
 def _error(answer: Answer, request: str, action: str) -> PangolinError:
-    if answer.body is None and answer.status == 404:
+    if _lacks_route(answer):
         return NoRouteError(
             f"this server does not know {request} (404, not JSON). Check that pic:pangolinUrl is"
             " the URL of the Integration API, and check the version of Pangolin",
@@ -94,13 +107,14 @@ def _error(answer: Answer, request: str, action: str) -> PangolinError:
         )
     if answer.status == 403:
         return _forbidden(message, action)
-    classes = {400: RejectedError, 404: GoneError, 409: ConflictError, 500: RejectedError}
     kind = _kind(answer.status)
-    return classes.get(answer.status, PangolinError)(
-        f"Pangolin answers {request} with {answer.status}: {message}{_REMEDIES.get(kind, '')}",
-        kind=kind,
-        retry_after=answer.retry_after,
-    )
+    problem = f"Pangolin answers {request} with {answer.status}: {message}{_REMEDIES.get(kind, '')}"
+    if answer.status in (400, 500):
+        rejected = RejectedError(problem, kind=kind, retry_after=answer.retry_after)
+        rejected.quote = message
+        return rejected
+    error = {404: GoneError, 409: ConflictError}.get(answer.status, PangolinError)
+    return error(problem, kind=kind, retry_after=answer.retry_after)
 
 
 def _kind(status: int) -> FailureClass:
@@ -132,7 +146,7 @@ def _forbidden(message: str, action: str) -> PangolinError:
             " to the organisation of the key, or use another key"
         )
         return PangolinError(remedy, kind=FailureClass.AUTH)
-    return RejectedError(f"Pangolin refuses {action}: {message}", kind=FailureClass.INVALID)
+    return NotOfferedError(f"Pangolin refuses {action}: {message}", kind=FailureClass.INVALID)
 
 
 def _message(answer: Answer) -> str:

@@ -34,6 +34,7 @@ from pic.targets.pangolin_api.client.connection import Timeouts, api_key, open_c
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
     GoneError,
+    NoPortsError,
     RejectedError,
     UnfinishedError,
     is_passing,
@@ -258,9 +259,9 @@ class Client:
         try:
             row = self.reader.request("PUT", path, "createResource", self._body(wanted))
         except RejectedError as error:
-            if "Raw resources are not allowed" not in str(error):
+            if "Raw resources are not allowed" not in error.quote:
                 raise
-            raise RejectedError(
+            raise NoPortsError(
                 f"this Pangolin does not allow TCP and UDP ports, so {wanted.host} is not"
                 " published. Set flags.allow_raw_resources in its config.yml",
                 kind=FailureClass.INVALID,

@@ -33,9 +33,13 @@ class Patience:
     """Lets requests take turns, until too many in a row have failed with all their retries.
 
     A connection lasts for one reading or one deployment, so the next run tries again.
+
+    Attributes:
+        taken: How many requests have had their turn.
     """
 
     def __init__(self, at_once: int) -> None:
+        self.taken = 0
         self._turns = Semaphore(at_once)
         self._lock = Lock()
         self._failures: list[str] = []
@@ -54,6 +58,7 @@ class Patience:
                         f"{self._failures[-1]}. {FAILURES} requests in a row have failed, so this"
                         " run sends no more"
                     )
+                self.taken += 1
             yield
 
     def failed(self, problem: str) -> None:
@@ -136,6 +141,11 @@ class Connection:
     _key: str = field(repr=False)
     _pool: http.Pool = field(repr=False)
     _patience: Patience = field(repr=False)
+
+    @property
+    def sent(self) -> int:
+        """How many requests all threads have sent. One that had to be retried counts once."""
+        return self._patience.taken
 
     def send(
         self,

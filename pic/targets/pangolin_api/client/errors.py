@@ -5,6 +5,8 @@ PangolinError
 ├── ConflictError     another resource has the host or the niceId
 ├── NoRouteError      this Pangolin does not have the route
 ├── RejectedError     Pangolin lives, and rejects this very request
+│   ├── NotOfferedError   its edition or its plan does not allow that
+│   └── NoPortsError      its configuration does not allow TCP and UDP ports
 ├── NotInForceError   Pangolin has accepted a change of access, and does not use it
 ├── GivenUpError      Pangolin counts as dead, so the request was not sent
 └── UnfinishedError   a resource of ours is not yet as wanted
@@ -27,7 +29,21 @@ class NoRouteError(PangolinError):
 
 
 class RejectedError(PangolinError):
-    """Pangolin lives, and rejects this very request. Others may succeed."""
+    """Pangolin lives, and rejects this very request. Others may succeed.
+
+    Attributes:
+        quote: Pangolin's own message about a wrong or failed request; otherwise empty.
+    """
+
+    quote = ""
+
+
+class NotOfferedError(RejectedError):
+    """The key may send the request, but the edition or the plan of Pangolin does not allow it."""
+
+
+class NoPortsError(RejectedError):
+    """The configuration of Pangolin does not allow TCP and UDP ports."""
 
 
 class NotInForceError(PangolinError):

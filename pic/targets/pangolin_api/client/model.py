@@ -17,7 +17,7 @@ from pic.model.resource_id import ResourceId
 # The switches of a resource that decide who passes.
 SSO, WHITELIST, RULED = "sso", "emailWhitelistEnabled", "applyRules"
 BLOCK, ENABLED = "blockAccess", "enabled"
-POLICY = "resourcePolicyId"
+POLICY, INLINE = "resourcePolicyId", "defaultResourcePolicyId"
 # What Pangolin calls the actions; it writes what a rule looks at in capitals.
 ACTIONS = {ALLOW: "ACCEPT", DENY: "DROP", PASS: "PASS"}
 _WORDS = {word: action for action, word in ACTIONS.items()}
@@ -172,6 +172,11 @@ class Live(HostOrPort):
     def policy(self) -> int | None:
         """The id of the shared policy that decides who passes; None if the resource does."""
         return integer(self.fields.get(POLICY))
+
+    @property
+    def has_inline_policy(self) -> bool:
+        """Whether it has a policy of its own, as resources do from Pangolin 1.19 on."""
+        return self.fields.get(INLINE) is not None
 
     @property
     def rules_in_force(self) -> tuple[Rule, ...]:

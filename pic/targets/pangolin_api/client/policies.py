@@ -16,7 +16,7 @@ from pic.model.published import Members, PublicResource
 from pic.targets.pangolin_api import access
 from pic.targets.pangolin_api.client import answers, parse, private, reading
 from pic.targets.pangolin_api.client.errors import GoneError, NoRouteError, RejectedError
-from pic.targets.pangolin_api.client.model import BLOCK, POLICY, RULED, SSO, WHITELIST, Live
+from pic.targets.pangolin_api.client.model import BLOCK, INLINE, POLICY, RULED, SSO, WHITELIST, Live
 from pic.targets.pangolin_api.client.reading import PAGE, POLICY_ACTION, Reader
 
 # Each of these takes a request of its own.
@@ -26,7 +26,9 @@ PROTECTION = (Part.RULES, Part.EMAILS)
 EVERYTHING = (*LISTS, Part.LINKS, Part.CLIENTS)
 _SWITCHES = {Part.RULES: RULED, Part.ROLES: SSO, Part.USERS: SSO, Part.EMAILS: WHITELIST}
 _MOST_LINKS = 20 * PAGE
-_INLINE = "defaultResourcePolicyId"
+# The most requests that `whole` sends for one host: the resource, its targets, its policies and the
+# four lists. A list with more than `PAGE` rows takes one more for each further page.
+MOST_REQUESTS = 7
 Row = TypeVar("Row")
 
 
@@ -47,6 +49,40 @@ def listed(row: PublicResource) -> AccessPolicy:
         unknown=dict.fromkeys([*unlisted, *[Part.BLOCKED] * (row.blocked is None)], NOT_READ),
         **locks,
     )
+
+
+def whole(
+    reader: Reader, row: PublicResource, members: Members | None, asked: Access
+) -> tuple[Live | str, AccessPolicy]:
+    """Return a resource with its targets, and all that decides who gets in.
+
+    A public host takes two requests, one with rules three, and one with a login four: the proxy
+    also lets in users of the resource itself, whom the answer for its policies leaves out.
+
+    Args:
+        reader: Sends the requests. It keeps the share links, the private resources and what the
+            key may not do for all hosts, so each round of reading needs a new one.
+        row: The resource in the list.
+        members: The roles and users of the organisation, for their names.
+        asked: The lists that the resource is to come with, even if they are switched off.
+
+    Returns:
+        In place of the resource, the reason if Pangolin rejects to show it or its targets.
+
+    Raises:
+        GoneError: Pangolin does not have it any more.
+        PangolinError: Pangolin does not answer.
+    """
+    host = reader.for_host(row)
+    try:
+        live = private.live(host, row.id, asked) if row.private else host.live(row.id, asked)
+    except RejectedError as error:
+        if row.private:
+            return str(error), _failed(listed(row), dict.fromkeys((*MEMBERS, Part.CLIENTS), error))
+        return str(error), read(host, row, members, EVERYTHING)
+    if live is None:
+        raise GoneError(f"the resource of {row.host} was deleted during this run")
+    return live, read(host, row, members, EVERYTHING)
 
 
 def read(
@@ -163,10 +199,10 @@ def _of_private(reader: Reader, row: PublicResource, members: Members | None) ->
 def _shared(reader: Reader, live: Live) -> Live:
     """Return the resource as if all that its shared policy has were its own."""
     path = f"{reader.path(live.id)}/policies"
-    live = replace(live, fields={**live.fields, POLICY: None, _INLINE: None})
+    live = replace(live, fields={**live.fields, POLICY: None, INLINE: None})
     why: PangolinError
     try:
-        return _joined(reader, live, reader.request("GET", path, POLICY_ACTION))
+        return _joined(reader, live, reader.get(path, POLICY_ACTION))
     except MalformedError as error:
         why = answers.broken(f"GET {path}", str(error))
     except (RejectedError, NoRouteError) as error:
@@ -198,9 +234,9 @@ def _rows(policy: Raw, name: str, make: Callable[[Raw], Row]) -> list[Row]:
 def _with_links(reader: Reader, resource: int, policy: AccessPolicy) -> AccessPolicy:
     """Count the links that have not expired.
 
-    To the key of an organisation, Pangolin lists those of all resources, with a wrong total.
+    Pangolin lists those of all resources even if it is asked for one, and with a wrong total.
     """
-    path = f"{reader.path(resource)}/access-tokens?limit={PAGE}&offset="
+    path = f"{reader.org_path}/access-tokens?limit={PAGE}&offset="
     owners: list[object] = []
     try:
         for offset in range(0, _MOST_LINKS, PAGE):

@@ -35,7 +35,10 @@ def resources(reader: Reader) -> tuple[PublicResource, ...]:
 
 def listing(reader: Reader) -> tuple[tuple[PublicResource, Live], ...]:
     """Return the same, each also with all else that the list has: not who passes."""
-    return reader.pages(f"{reader.org_path}/site-resources", "siteResources", LIST, _parsed)
+    route = f"{reader.org_path}/site-resources"
+    rows = reader.pages(route, "siteResources", LIST, _parsed)
+    reader.org_lists.note(route, rows)
+    return rows
 
 
 def live(reader: Reader, number: ResourceId, wanted: Asked | None = None) -> Live | None:

@@ -13,7 +13,7 @@ from pic.targets.pangolin_api.client import answers, parse, private
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
     GoneError,
-    RejectedError,
+    NotOfferedError,
     UnfinishedError,
 )
 from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, Live, Wanted
@@ -65,10 +65,8 @@ def _create(reader: Reader, body: Raw) -> ResourceId:
         return ResourceId.of_private(parse.number(row, "siteResourceId"))
     except MalformedError as error:
         raise answers.broken(f"PUT {path}", str(error)) from error
-    except RejectedError as error:
-        if "refuses" not in str(error):
-            raise
-        raise RejectedError(
+    except NotOfferedError as error:
+        raise NotOfferedError(
             f"{error}. Without a licence, a private host needs Pangolin 1.22 or newer",
             kind=error.kind,
         ) from error

@@ -143,14 +143,15 @@ def _listed(
 def _rules(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Gap]:
     if wanted.rules is None:
         return
-    used, asked = [*map(_line, live.rules_in_force)], [*map(_line, sorted(set(wanted.rules)))]
+    used = {_line(rule): rule.action for rule in live.rules_in_force}
+    asked = {_line(rule): rule.action for rule in sorted(wanted.rules)}
     # Of a PASS, only its place says whether it opens, and that is settled at the end.
     passes = ("PASS",) if is_final else ()
     for line in (line for line in asked if line not in used):
-        yield Gap(f"rule {line} is not in force", line.startswith(("DROP", *passes)))
+        yield Gap(f"rule {line} is not in force", asked[line] in ("DROP", *passes))
     for line in (line for line in used if line not in asked):
-        yield Gap(f"rule {line} is still in force", line.startswith(("ACCEPT", *passes)))
-    if set(used) == set(asked) and [*dict.fromkeys(used)] != [*dict.fromkeys(asked)]:
+        yield Gap(f"rule {line} is still in force", used[line] in ("ACCEPT", *passes))
+    if used == asked and list(used) != list(asked):
         yield Gap("the rules are in another order", opens=is_final)
 
 

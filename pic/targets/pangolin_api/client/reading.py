@@ -4,8 +4,10 @@ A list has two forms of paging. Both fall back to defaults without an error, so 
 when it is as long as its own total, with each id once.
 """
 
-from collections.abc import Callable, Iterable, Mapping
-from dataclasses import replace
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import field, replace
+from functools import partial
 from typing import TypeVar
 from urllib.parse import quote
 
@@ -16,8 +18,9 @@ from pic.model.access import Asked
 from pic.model.ports import Port
 from pic.model.published import BaseDomain, PublicResource, Role, Site, User
 from pic.targets.pangolin_api.client import answers, openapi, parse
-from pic.targets.pangolin_api.client.connection import Connection
+from pic.targets.pangolin_api.client.connection import Answer, Connection
 from pic.targets.pangolin_api.client.errors import GoneError, NoRouteError, RejectedError
+from pic.targets.pangolin_api.client.memo import Memo, Refusals
 from pic.targets.pangolin_api.client.model import RULED, SSO, WHITELIST, Live, Wanted
 from pic.targets.pangolin_api.client.openapi import Dialect
 
@@ -58,12 +61,24 @@ def as_listed(live: Live, rows: Iterable[PublicResource]) -> Live:
 class Reader:
     """Reads one organisation.
 
-    Every method raises `PangolinError` if it cannot return everything.
+    Every method raises `PangolinError` if it cannot return everything. Each call asks Pangolin
+    anew, so it sees what was written before.
+
+    Attributes:
+        org_lists: The lists of the organisation that its `HostReader`s share.
+        refusals: What they have learnt not to ask for.
     """
 
     connection: Connection
     dialect: Dialect
     org: str
+    org_lists: Memo = field(default_factory=Memo, compare=False, repr=False)
+    refusals: Refusals = field(default_factory=Refusals, compare=False, repr=False)
+
+    def for_host(self, row: PublicResource) -> "HostReader":
+        """Return a reader for one look at a resource of the list."""
+        shared = self.org_lists, self.refusals
+        return HostReader(self.connection, self.dialect, self.org, *shared, row=row)
 
     def request(self, method: str, path: str, action: str, body: Raw | None = None) -> Raw:
         """Send a request and return its data.
@@ -76,6 +91,10 @@ class Reader:
         """
         answer = self.connection.send(method, path, body)
         return answers.data(answer, f"{method} {path}", action)
+
+    def get(self, path: str, action: str) -> Raw:
+        """Return the data of a `GET`."""
+        return self._result(path, lambda: answers.data(self._ask(path), f"GET {path}", action))
 
     def sites(self) -> tuple[Site, ...]:
         """Return every site."""
@@ -143,7 +162,7 @@ class Reader:
             GoneError: Pangolin does not have it.
         """
         path = self.path(resource)
-        live = self._made(self.request("GET", path, "getResource"), parse.live, f"GET {path}")
+        live = self._made(self.get(path, "getResource"), parse.live, f"GET {path}")
         if live.policy is None:
             return live
         # Under a shared policy the answer has switches that the proxy ignores.
@@ -152,7 +171,7 @@ class Reader:
     def exists(self, resource: int) -> bool:
         """Say whether Pangolin has a resource, by one request."""
         try:
-            self.request("GET", self.path(resource), "getResource")
+            self.get(self.path(resource), "getResource")
         except GoneError:
             return False
         return True
@@ -183,11 +202,14 @@ class Reader:
         return live
 
     def _with_rules(self, live: Live, path: str) -> Live:
-        rows = self._offsets(f"{path}/rules", "rules", "listResourceRules", parse.rule)
-        return replace(live, rules=rows)
+        single = partial(self._offsets, f"{path}/rules", "rules", "listResourceRules", parse.rule)
+        rows = self._access_list(live, single, "rules", parse.rule)
+        # Only the single list comes in the order of the priorities.
+        return replace(live, rules=tuple(sorted(rows, key=lambda row: row[1].priority)))
 
     def _with_roles(self, live: Live, path: str) -> Live:
-        roles = self.rows(f"{path}/roles", "roles", "listResourceRoles", parse.role)
+        single = partial(self.rows, f"{path}/roles", "roles", "listResourceRoles", parse.role)
+        roles = self._access_list(live, single, "roles", parse.role)
         return replace(live, roles=frozenset(role.id for role in roles if not role.admin))
 
     def _with_users(self, live: Live, path: str) -> Live:
@@ -197,21 +219,39 @@ class Reader:
         """
         users = self.rows(f"{path}/users", "users", "listResourceUsers", parse.user)
         hidden = False
-        if live.fields.get("defaultResourcePolicyId") is not None:
+        if live.has_inline_policy:
             try:
-                users += self._users_of_policy(f"{path}/policies")
+                users += self._of_policy(live, "users", parse.user)
             except (RejectedError, NoRouteError):
                 # Keys that were made for an earlier pic lack the action.
                 hidden = True
         return replace(live, users=frozenset(user.id for user in users), hides_users=hidden)
 
-    def _users_of_policy(self, path: str) -> list[User]:
-        policy = self.request("GET", path, POLICY_ACTION).get("defaultPolicy")
-        return self._rows(policy if isinstance(policy, dict) else {}, "users", path, parse.user)[0]
-
     def _with_emails(self, live: Live, path: str) -> Live:
-        emails = self.rows(f"{path}/whitelist", "whitelist", "getResourceWhitelist", parse.email)
+        action = "getResourceWhitelist"
+        single = partial(self.rows, f"{path}/whitelist", "whitelist", action, parse.email)
+        emails = self._access_list(live, single, "emailWhiteList", parse.email)
         return replace(live, emails=frozenset(emails))
+
+    def _access_list(
+        self, live: Live, single: Callable[[], Sequence[Row]], name: str, make: Callable[[Raw], Row]
+    ) -> Sequence[Row]:
+        """Read a list by its own route, or from the inline policy if the key may only do that.
+
+        For rules, roles and the whitelist, Pangolin answers both from the same table.
+        """
+        try:
+            return single()
+        except RejectedError as error:
+            if error.kind is FailureClass.AUTH and live.has_inline_policy:
+                with suppress(RejectedError, NoRouteError):
+                    return self._of_policy(live, name, make)
+            raise
+
+    def _of_policy(self, live: Live, name: str, make: Callable[[Raw], Row]) -> list[Row]:
+        path = f"{self.path(live.id)}/policies"
+        policy = self.get(path, POLICY_ACTION).get("defaultPolicy")
+        return self._rows(policy if isinstance(policy, dict) else {}, name, path, make)[0]
 
     def _members(self, name: str, action: str, make: Callable[[Raw], Row]) -> tuple[Row, ...]:
         """List roles or users. Before 1.18 they page by offset, and refuse the other form.
@@ -222,7 +262,7 @@ class Reader:
         try:
             return self.pages(path, name, action, make)
         except RejectedError as error:
-            if error.kind is not FailureClass.INVALID or "pageSize" not in str(error):
+            if error.kind is not FailureClass.INVALID or "pageSize" not in error.quote:
                 raise
         return self._offsets(path, name, action, make)
 
@@ -239,7 +279,7 @@ class Reader:
         def numbered(page: int, _: int) -> dict[str, str]:
             return {"page": str(page + 1), "pageSize": str(PAGE), **(query or {})}
 
-        return self._whole(path, name, action, make, numbered)
+        return self._result(path, lambda: self._whole(path, name, action, make, numbered))
 
     def _offsets(
         self, path: str, name: str, action: str, make: Callable[[Raw], Row]
@@ -247,7 +287,7 @@ class Reader:
         def offset(_: int, have: int) -> dict[str, str]:
             return {"limit": str(PAGE), "offset": str(have)}
 
-        return self._whole(path, name, action, make, offset)
+        return self._result(path, lambda: self._whole(path, name, action, make, offset))
 
     def _whole(
         self,
@@ -279,7 +319,7 @@ class Reader:
         rows: list[Row] = []
         page, total = 0, 1
         while len(rows) < total:
-            answer = self.connection.send("GET", path, query=query(page, len(rows)))
+            answer = self._ask(path, query(page, len(rows)))
             data = answers.data(answer, f"GET {path}", action)
             more, total = self._rows(data, name, path, make)
             if not more:
@@ -287,6 +327,13 @@ class Reader:
             rows += more
             page += 1
         return tuple(rows), total
+
+    def _result(self, _path: str, read: Callable[[], Row], /) -> Row:
+        """Read a path. A `HostReader` answers from memory here."""
+        return read()
+
+    def _ask(self, path: str, query: Mapping[str, str] | None = None) -> Answer:
+        return self.connection.send("GET", path, query=query)
 
     def _rows(
         self, data: Raw, name: str, path: str, make: Callable[[Raw], Row]
@@ -302,10 +349,42 @@ class Reader:
 
     def rows(self, path: str, name: str, action: str, make: Callable[[Raw], Row]) -> list[Row]:
         """Return a list that comes in one answer."""
-        return self._rows(self.request("GET", path, action), name, path, make)[0]
+        return self._rows(self.get(path, action), name, path, make)[0]
 
     def _made(self, row: Raw, make: Callable[[Raw], Row], request: str) -> Row:
         try:
             return make(row)
         except MalformedError as error:
             raise answers.broken(request, str(error)) from error
+
+
+@frozen
+class HostReader(Reader):
+    """Reads one resource by as few requests as it can, and sends none twice.
+
+    Attributes:
+        row: The resource in the list.
+    """
+
+    row: PublicResource = field(kw_only=True)
+    _own: Memo = field(default_factory=Memo, compare=False, repr=False)
+
+    def at(self, host: str) -> tuple[PublicResource, ...]:
+        """Return the row if it has this host, without a search."""
+        return (self.row,) if self.row.host == host else ()
+
+    def _access_list(
+        self, live: Live, single: Callable[[], Sequence[Row]], name: str, make: Callable[[Raw], Row]
+    ) -> Sequence[Row]:
+        """Prefer the inline policy, whose one answer has all lists."""
+        if live.has_inline_policy:
+            with suppress(RejectedError, NoRouteError):
+                return self._of_policy(live, name, make)
+        return single()
+
+    def _result(self, path: str, read: Callable[[], Row], /) -> Row:
+        memo = self.org_lists if path.startswith(self.org_path) else self._own
+        return memo.once(path, read)
+
+    def _ask(self, path: str, query: Mapping[str, str] | None = None) -> Answer:
+        return self.refusals.answer(path, partial(self.connection.send, "GET", path, query=query))

@@ -32,8 +32,10 @@ from pic.targets.pangolin_api.client import (
 )
 from pic.targets.pangolin_api.client.client import Client
 from pic.targets.pangolin_api.client.errors import (
+    NoPortsError,
     NoRouteError,
     NotInForceError,
+    NotOfferedError,
     RejectedError,
     UnfinishedError,
 )
@@ -374,9 +376,7 @@ class _Port(_Subject):
         self._wanted = replace(self._wanted, host=secrets.choice(free))
         try:
             return super()._publish()
-        except RejectedError as error:
-            if "allow_raw_resources" not in str(error):
-                raise
+        except NoPortsError as error:
             raise _LackingError(
                 "this Pangolin does not allow TCP and UDP ports. Set flags.allow_raw_resources in"
                 " its config.yml"
@@ -424,7 +424,7 @@ class _Private(_Subject):
             ) from error
         except RejectedError as error:
             # A Pangolin that is older than the mode refuses it as a wrong value.
-            if "licence" not in str(error) and 'at "mode"' not in str(error):
+            if not isinstance(error, NotOfferedError) and 'at "mode"' not in error.quote:
                 raise
             raise _LackingError(str(error)) from error
 

@@ -53,7 +53,7 @@ def test_it_keeps_all_that_no_annotation_names(publisher):
 
 def test_what_the_key_may_not_read_is_not_said_to_be_absent(publisher):
     HandMade.protected(publisher.server)
-    publisher.server.forbid("listAccessTokens", "listResourceRules")
+    publisher.server.forbid("listAccessTokens", "listResourceRules", "getResourcePolicy")
 
     message = said(publisher.situation(), Reason.RESOURCE_TAKEN_OVER)
 

@@ -1,18 +1,28 @@
 """Reads who gets in, also by what pic has not set."""
 
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
 import pytest
 
 from dev.pangolin_api import V1_22, Pangolin
-from pic.model.access import AccessRule
+from pic.model.access import Access, AccessRule
 from pic.model.policy import NOT_READ, OPEN, AccessPolicy, Part
 from pic.model.published import Members
-from pic.targets.pangolin_api.client import policies
+from pic.targets.pangolin_api.client import policies, private, private_writing
+from pic.targets.pangolin_api.client.errors import GoneError
 from pic.targets.pangolin_api.client.model import Rule
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_client import client_of, pangolin, wanted
 from tests.support.pangolin_server import on_each_profile, serve
+
+ALL_LISTS = Access(roles=(), users=(), emails=(), rules=())
+LIST_ACTIONS = (
+    "listResourceRules",
+    "listResourceRoles",
+    "listResourceUsers",
+    "getResourceWhitelist",
+)
 
 
 def read(client, parts=policies.EVERYTHING):
@@ -36,6 +46,24 @@ def everything(server, client):
     rules = (AccessRule("deny", "path", "/admin/*"),)
     lists = {"roles": ("Devs",), "users": ("ann@example.com",), "emails": ("*@example.org",)}
     return AccessPolicy(blocked=True, sso=True, rules=rules, pincode="", links=1, **lists)
+
+
+def audited(server, client, asked=ALL_LISTS):
+    """Check that `whole` finds what the single reads do, and return its requests."""
+    plain, reader = client.reader, client_of(server).reader
+    rows = (*reader.resources(), *private.resources(reader))
+    server.log.clear()
+    before = reader.connection.sent
+    with ThreadPoolExecutor(4) as pool:
+        found = list(pool.map(lambda row: policies.whole(reader, row, None, asked), rows))
+    sent = [it.path for it in server.log]
+
+    assert len(sent) == len(set(sent)) == reader.connection.sent - before
+    for row, (live, policy) in zip(rows, found, strict=True):
+        single = private.live(plain, row.id, asked) if row.private else plain.live(row.id, asked)
+        assert replace(live, unread=str(live.unread)) == replace(single, unread=str(single.unread))
+        assert policy == policies.read(plain, row, None, policies.EVERYTHING)
+    return sent
 
 
 @on_each_profile
@@ -72,11 +100,8 @@ def test_lists_that_are_switched_off_are_not_asked_for():
 @pytest.mark.parametrize(
     ("action", "part"),
     [
-        ("listResourceRoles", "roles"),
         ("listResourceUsers", "users"),
         ("getResourcePolicy", "users"),
-        ("getResourceWhitelist", "emails"),
-        ("listResourceRules", "rules"),
     ],
 )
 def test_a_list_that_the_key_may_not_read_is_unread(action, part):
@@ -88,6 +113,24 @@ def test_a_list_that_the_key_may_not_read_is_unread(action, part):
 
         assert found.taking(whole, [Part(part)]) == whole
         assert action in found.unread(part)
+
+
+@pytest.mark.parametrize(
+    ("action", "part"),
+    [
+        ("listResourceRoles", "roles"),
+        ("getResourceWhitelist", "emails"),
+        ("listResourceRules", "rules"),
+    ],
+)
+def test_the_policy_stands_in_for_a_list_that_the_key_may_not_read(action, part):
+    with pangolin() as (server, client):
+        whole = everything(server, client)
+        server.forbid(action)
+        assert read(client) == whole
+
+        server.forbid(action, "getResourcePolicy")
+        assert action in read(client).unread(part)
 
 
 def test_a_key_that_only_lists_knows_login_and_locks():
@@ -136,6 +179,7 @@ def test_under_a_shared_policy_its_lists_count_and_the_own_rules_come_first():
         rules = (AccessRule("allow", "path", "/up"), AccessRule("deny", "path", "/*"))
         lists = {"roles": ("Ops",), "users": ("bob@example.com",), "emails": ("eve@example.org",)}
         assert read(client) == AccessPolicy(sso=True, rules=rules, shared=policy.number, **lists)
+        assert len(audited(server, client)) == policies.MOST_REQUESTS + 1
 
         server.forbid("getResourcePolicy")
         found = read(client)
@@ -152,3 +196,80 @@ def test_block_and_rules_take_two_requests():
         found = policies.read(client.reader, row, None, [Part.RULES])
 
         assert (found.blocked, found.rules, len(server.log)) == (True, whole.rules, 2)
+
+
+@on_each_profile
+@pytest.mark.parametrize(
+    "forbidden", [(), ("getResourcePolicy",), LIST_ACTIONS, ("getResourcePolicy", *LIST_ACTIONS)]
+)
+def test_a_whole_host_has_the_values_of_the_single_reads(version, forbidden):
+    with pangolin(version) as (server, client):
+        everything(server, client)
+        client.create(wanted("open.example.com", sso=False))
+        server.forbid(*forbidden)
+
+        for asked in (Access(), ALL_LISTS):
+            assert len(audited(server, client, asked)) <= 2 * policies.MOST_REQUESTS
+
+
+@pytest.mark.parametrize(
+    ("fields", "forbidden", "each", "once"),
+    [
+        ({"sso": False}, (), 2, 1),
+        ({"sso": False, "rules": (Rule(1, "DROP", "PATH", "/a"),)}, (), 3, 1),
+        ({"rules": (Rule(1, "DROP", "PATH", "/a"),)}, (), 4, 1),
+        ({}, ("getResourcePolicy",), 4, 2),
+        ({}, ("getResourcePolicy", "listAccessTokens", *LIST_ACTIONS), 2, 4),
+    ],
+)
+def test_hosts_share_the_lists_of_the_organisation_and_refusals(fields, forbidden, each, once):
+    with pangolin() as (server, client):
+        for word in "abcde":
+            client.create(wanted(f"{word}.example.com", **fields))
+        server.forbid(*forbidden)
+
+        assert len(audited(server, client, Access())) == 5 * each + once
+
+
+def test_who_gets_in_is_read_although_the_targets_are_refused():
+    with pangolin() as (server, client):
+        expected, reader = everything(server, client), client.reader
+        members = Members(reader.roles(), reader.users())
+        server.forbid("listTargets")
+
+        why, policy = policies.whole(reader, reader.resources()[0], members, Access())
+
+        assert "listTargets" in why
+        assert policy == expected
+
+
+def test_private_hosts_use_the_list_that_the_reader_has():
+    with pangolin() as (server, client):
+        for word in "ab":
+            private_writing.create(client.reader, wanted(f"{word}.example.com", private=True))
+
+        assert len(audited(server, client)) == 2 * 3
+
+
+def test_a_private_host_whose_list_is_refused_has_unknown_members():
+    with pangolin() as (server, client):
+        private_writing.create(client.reader, wanted(private=True))
+        (row,) = private.resources(client.reader)
+        server.forbid(private.LIST)
+
+        why, policy = policies.whole(client_of(server).reader, row, None, Access())
+
+        assert private.LIST in why
+        assert policy.unread(Part.ROLES) == why
+
+
+def test_a_deleted_host_says_nothing_about_the_next():
+    with pangolin() as (server, client):
+        for word in "ab":
+            client.create(wanted(f"{word}.example.com"))
+        gone, kept = client.reader.resources()
+        Caller(server)("DELETE", f"/resource/{gone.id}")
+
+        with pytest.raises(GoneError):
+            policies.whole(client.reader, gone, None, Access())
+        assert policies.whole(client.reader, kept, None, Access())[0].host == kept.host

@@ -174,7 +174,7 @@ def test_a_login_and_a_block_arrive_whatever_else_fails(
 ) -> None:
     client.create(PUBLIC)
     rules = {"refused": "COUNTRY", "unread": "IP", "unknown field": "PLANET"}
-    server.forbid(*(["listResourceRules"] if trouble == "unread" else []))
+    server.forbid(*(["listResourceRules", "getResourcePolicy"] if trouble == "unread" else []))
     rule = Rule(1, "DROP", rules[trouble], "XX")
 
     with fails(INVALID):

@@ -169,7 +169,7 @@ def test_a_list_that_hides_the_login_is_named(server: Pangolin) -> None:
         ("listResourceUsers", ["users", "private users"], "List Resource Users"),
         ("getResourcePolicy", ["users"], "Get Resource Policy"),
         ("setResourceWhitelist", ["whitelist"], "Set Resource Email Whitelist"),
-        ("listResourceRules", ["rules"], "List Resource Rules"),
+        ("createResourceRule", ["rules"], "Create Resource Rule"),
         ("setResourcePincode", ["PIN"], "Set Resource Pincode"),
         ("listSiteResources", ["private host"], "List Site Resources"),
         ("createSiteResource", ["private host"], "Create Site Resource"),
@@ -260,6 +260,7 @@ def test_what_the_key_lacks_fails_only_if_the_stack_uses_it(
         publisher.server.forbid(
             *("listRoles", "listUsers", "getResourceWhitelist", "listResourceRules"),
             *("setResourcePassword", "setResourcePincode", "setResourceHeaderAuth"),
+            "getResourcePolicy",
             *private.ACTIONS,
         )
         publisher.ingresses(ingress("web", HOST, **annotations))

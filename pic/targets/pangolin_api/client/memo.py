@@ -1,0 +1,57 @@
+"""Keeps what Pangolin has answered, so that a reading of many hosts asks nothing twice."""
+
+import re
+from collections.abc import Callable
+from threading import Lock
+from typing import Any, TypeVar
+
+from pic.targets.pangolin_api.client import answers
+from pic.targets.pangolin_api.client.connection import Answer
+from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
+
+T = TypeVar("T")
+
+
+class Memo:
+    """The results of requests, by their paths. Threads may share it."""
+
+    def __init__(self) -> None:
+        self._lock = Lock()
+        self._results: dict[str, Any] = {}
+
+    def note(self, path: str, result: object) -> None:
+        """Keep a result that was read for another purpose."""
+        with self._lock:
+            self._results[path] = result
+
+    def once(self, path: str, read: Callable[[], T]) -> T:
+        """Return what the first `read` of a path returned, or raise its rejection again."""
+        with self._lock:
+            if path not in self._results:
+                try:
+                    self._results[path] = read()
+                except (RejectedError, NoRouteError) as error:
+                    self._results[path] = error
+            result: T = self._results[path]
+        if isinstance(result, Exception):
+            raise result.with_traceback(None)
+        return result
+
+
+class Refusals:
+    """The routes that the key may not use, or that Pangolin lacks. Threads may share it."""
+
+    def __init__(self) -> None:
+        self._lock = Lock()
+        self._routes: dict[str, Answer | None] = {}
+
+    def answer(self, path: str, send: Callable[[], Answer]) -> Answer:
+        """Send a request, unless the first one for its route was refused."""
+        route = re.sub(r"/\d+", "/ID", path)
+        # The other threads wait for the first answer, which may spare them their requests.
+        with self._lock:
+            if route not in self._routes:
+                answer = send()
+                self._routes[route] = answer if answers.refuses_route(answer) else None
+                return answer
+        return self._routes[route] or send()
