@@ -363,6 +363,14 @@ NAMESPACE_KIND = Kind(
     needed=lambda _: True,
     namespaced=False,
 )
+# Only explanations list them, so they are no row of the table.
+ENDPOINT_SLICES = Kind(
+    "EndpointSlice",
+    "discovery.k8s.io",
+    "endpointslices",
+    "to let pic explain see whether a Service has ready pods",
+    namespaces=watched_namespaces,
+)
 BY_NAME = {kind.name: kind for kind in (*KINDS, NAMESPACE_KIND)}
 
 

@@ -9,6 +9,7 @@ from itertools import product
 
 from pic.core.frozen import frozen
 from pic.settings.kinds import (
+    ENDPOINT_SLICES,
     HTTP_ROUTE,
     INGRESS,
     INGRESS_CLASS,
@@ -64,6 +65,7 @@ def read_permissions(settings: Settings) -> Iterator[Permission]:
     if namespace := register_namespace(settings):
         yield Permission("", "configmaps", "list", "to read the register", namespace)
     yield from _namespace_permissions(settings)
+    yield from _endpoint_permissions(settings)
     yield from optional_permissions(settings)
     # The uid of kube-system identifies the cluster: it exists in every cluster and never changes.
     yield Permission("", "namespaces", "get", "to identify the cluster", name="kube-system")
@@ -85,6 +87,13 @@ def _namespace_permissions(settings: Settings) -> Iterator[Permission]:
         yield Permission(kind.group, kind.plural, "list", why, optional=True)
     for namespace in settings.namespaces:
         yield Permission(kind.group, kind.plural, "get", why, namespace, optional=True)
+
+
+def _endpoint_permissions(settings: Settings) -> Iterator[Permission]:
+    kind = ENDPOINT_SLICES
+    why = f"optional, {kind.why}"
+    for namespace in kind.needed_namespaces(settings):
+        yield Permission(kind.group, kind.plural, "list", why, namespace, optional=True)
 
 
 def optional_permissions(settings: Settings) -> Iterator[Permission]:

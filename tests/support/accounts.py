@@ -64,6 +64,8 @@ class Grant(NamedTuple):
         """Whether a run works without it: of the namespaces, only kube-system has to be read."""
         if self.resource == "ingressclasses":
             return True  # a plain stack reads them only to review files
+        if self.resource == "endpointslices":
+            return True  # only explanations read them
         return self.resource == "namespaces" and not self.name
 
     def permission(self, namespace: str) -> Permission:

@@ -23,6 +23,10 @@ rules:
   - apiGroups: [""]
     resources: [services]
     verbs: [list]
+  # Whether the backends have ready pods. Only pic explain and the published status need it.
+  - apiGroups: ["discovery.k8s.io"]
+    resources: [endpointslices]
+    verbs: [list]
   # Whether the namespace is being deleted, if pic:namespaces lists it.
   - apiGroups: [""]
     resources: [namespaces]

@@ -22,6 +22,10 @@ rules:
   - apiGroups: [""]
     resources: [services]
     verbs: [list, watch]
+  # Whether the backends have ready pods. Only pic explain and the published status need it.
+  - apiGroups: ["discovery.k8s.io"]
+    resources: [endpointslices]
+    verbs: [list]
   # Whether the namespace is being deleted, if pic:namespaces lists it.
   - apiGroups: [""]
     resources: [namespaces]

@@ -67,7 +67,7 @@ def test_a_healthy_cluster_passes_every_check(checkout: FakeCheckout, api: Api) 
     assert passes(server, "cluster", "v1.36.3")
     assert identity == passed("cluster id", CLUSTER)
     assert passes(crds, "CRDs")
-    assert passes(permissions, "permissions", 14)
+    assert passes(permissions, "permissions", 15)
 
 
 def test_without_settings_every_check_is_skipped(checkout: FakeCheckout) -> None:

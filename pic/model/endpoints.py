@@ -1,0 +1,42 @@
+"""Defines what stands behind the Services of a cluster. Only explanations use it. No I/O."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import field
+
+from pic.core.frozen import frozen
+
+
+@frozen
+class Endpoint:
+    """One entry of an EndpointSlice. A pod has one for each IP family.
+
+    Attributes:
+        name: The name of its pod, or else its address.
+        ports: The number of each of its ports, by the name of the Service's port.
+    """
+
+    name: str
+    is_ready: bool
+    ports: Mapping[str, int]
+
+
+@frozen
+class Endpoints:
+    """The endpoints of all Services, as far as pic could list them.
+
+    Attributes:
+        of_service: By namespace and name, like `selectors`.
+        selectors: As kubectl takes them, such as `app=web`. A Service without one is absent.
+        unread: Why pic has not listed those of a namespace. The empty name stands for all.
+    """
+
+    of_service: Mapping[tuple[str, str], Sequence[Endpoint]] = field(default_factory=dict)
+    selectors: Mapping[tuple[str, str], str] = field(default_factory=dict)
+    unread: Mapping[str, str] = field(default_factory=dict)
+
+    def why_unread(self, namespace: str) -> str:
+        """Return why the endpoints of a namespace are unknown; empty if pic has listed them."""
+        return self.unread.get(namespace) or self.unread.get("", "")
+
+
+NOT_LISTED = Endpoints(unread={"": "pic reads endpoints only from a cluster, not from files"})
