@@ -274,7 +274,7 @@ def causes(failures: tuple[Failure, ...]) -> list[str]:
     """Return one line for each cause, with the resources that failed for it."""
     hosts: dict[str, list[str]] = {}
     for failure in failures:
-        cause = f"({failure.kind.value}): {failure.plain_message}"
+        cause = f"({failure.kind.value}): {failure.message}"
         hosts.setdefault(cause, []).append(failure.host)
     return [f"{listed(names)} {cause}" for cause, names in hosts.items()]
 

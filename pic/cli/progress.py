@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from pic.cli import common
 from pic.core import logs
-from pic.engine.outcome.events import WAITING, Outcome, host_of, owner_of
+from pic.engine.outcome.events import Outcome, host_of, owner_of
 from pic.model.names import BUCKET_TYPE
 from pic.model.plan import RECORD_TYPE, is_host
 from pic.planning.changes import Changes
@@ -51,13 +51,13 @@ class Progress:
         # The engine may find more to repair than the plan says.
         total = max(done, self.total)
         count = f"{done:,} of {total:,} {'change' if total == 1 else 'changes'} {self.ended}"
-        explained = outcome.waits_by_host()
+        causes = list(outcome.waits.values())
         unexplained = {
-            urn: it for urn, it in outcome.running.items() if host_of(urn) not in explained
+            urn: it for urn, it in outcome.running.items() if host_of(urn) not in outcome.waits
         }
-        self._say_once(outcome.waits)
-        waits = _waits(unexplained, most=1) or outcome.waits[-1:] * bool(outcome.running)
-        line = ", ".join([*[count] * bool(total), *(waits[:1] or [f"{WAITING}Pulumi"])])
+        self._say_once(causes)
+        waits = _waits(unexplained, most=1) or causes[-1:] * bool(outcome.running)
+        line = ", ".join([*[count] * bool(total), *(waits[:1] or ["waiting for Pulumi"])])
         if self.options.quiet or logs.progress(line):
             return
         if total:
@@ -97,7 +97,7 @@ def _waits(running: Mapping[str, str], most: int = MOST_NAMED) -> list[str]:
             names[f"the cluster to {verb}"] = ["the register"]
         elif is_host(urn) or RECORD_TYPE in urn:
             names.setdefault(f"{_system(urn)} to {verb.partition('-')[0]}", []).append(host_of(urn))
-    return [f"{WAITING}{what} {_listed(hosts, most)}" for what, hosts in names.items()]
+    return [f"waiting for {what} {_listed(hosts, most)}" for what, hosts in names.items()]
 
 
 def _system(urn: str) -> str:

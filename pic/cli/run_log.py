@@ -109,7 +109,7 @@ class _OutcomeLog:
     """Builds the lines for the steps of the engine, and collects the errors of each Ingress."""
 
     def __init__(self, outcome: Outcome, context: LogContext) -> None:
-        self.failures = {failure.host: failure.plain_message for failure in outcome.failures}
+        self.failures = {failure.host: failure.message for failure in outcome.failures}
         self.resources = _resources(context)
         self.records = {record_id(record): record for record in context.plan.records}
         self.old_ips = {

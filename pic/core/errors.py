@@ -177,15 +177,3 @@ class FailedError(PicError):
 
 class InterruptedRunError(PicError):
     """A signal, or the user, ended the run; the engine has saved what it had done."""
-
-
-def with_class(error: PicError) -> str:
-    """Return the text of an error followed by its class, such as `… [auth]`.
-
-    The engine passes on only the text of a failure. `pic.engine.outcome.events` reads the class
-    from its end.
-    """
-    if not isinstance(error, TargetError):
-        return f"{error} [{FailureClass.INVALID.value}]"
-    after = f", retry after {error.retry_after} s" if error.retry_after else ""
-    return f"{error} [{error.kind.value}{after}]"

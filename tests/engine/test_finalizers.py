@@ -8,7 +8,6 @@ from dev.controlplane import crds
 from dev.controlplane.crds import DEFINITIONS
 from dev.controlplane.processes import Deadline
 from pic.cluster.listing import INSTALL_HINT
-from pic.engine.outcome.events import WAITING
 from pic.model.names import STACK_LABEL
 from pic.report.text import STILL_SERVED
 from tests.engine.stage import Object, Stage
@@ -94,7 +93,7 @@ def test_a_recreated_ingress_gets_its_object_once_the_old_one_is_gone(stage: Sta
     command = (str(stage.workspace.python), "-m", "pic", "up", "--stack", stage.name)
     with stage.workspace.start(*command, "--log-format", "text", stderr=-1) as process:
         lines = iter(process.stderr or ())
-        assert any(WAITING in line and FINALIZER in line for line in lines)
+        assert any("waiting for " in line and FINALIZER in line for line in lines)
         release(stage, "www")
         rest = list(lines)
 

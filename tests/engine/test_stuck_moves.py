@@ -6,7 +6,6 @@ from contextlib import ExitStack, contextmanager
 
 import pytest
 
-from pic.engine.outcome.events import WAITING
 from pic.model.operators import FINALIZER
 from tests.engine.component_project import open_project
 from tests.engine.policies import undeletable
@@ -102,7 +101,9 @@ def test_a_finalizer_is_named_and_the_move_ends_without_a_second_object(name, pl
 
         code, printed = deploy()
 
-        waits = [line for line in printed.splitlines() if WAITING in line and FINALIZER in line]
+        waits = [
+            line for line in printed.splitlines() if "waiting for " in line and FINALIZER in line
+        ]
         assert code != 0
         assert waits, printed
         assert stage.host("www") in waits[0]

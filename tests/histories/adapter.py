@@ -20,8 +20,8 @@ from pulumi.provider.experimental import provider as sdk
 import pic.engine.drive.inline  # noqa: F401 - or a thread would import it during the first run
 from pic.cli.main import main
 from pic.cluster import listing
-from pic.core import http, logs, yaml_text
-from pic.core.errors import EngineError, PicError, with_class
+from pic.core import envelope, http, logs, yaml_text
+from pic.core.errors import EngineError, PicError
 from pic.engine.drive import driver
 from pic.engine.drive.engine import Engine
 from pic.engine.outcome.events import Outcome
@@ -260,9 +260,9 @@ class _Provider:
             return finished(getattr(self._served, name)(request))
         except PartialError as error:
             left = error.left.id, plain(error.left.outputs)
-            raise StepError(with_class(error.reason), left) from error
+            raise StepError(envelope.of_error(error.reason), left) from error
         except PicError as error:
-            raise StepError(with_class(error)) from error
+            raise StepError(envelope.of_error(error)) from error
 
     def check(self, urn, inputs):
         answer = self._call("check", sdk.CheckRequest(urn, {}, wrapped(inputs), b""))

@@ -3,7 +3,6 @@
 from typing import Any
 
 from pic.cluster.listing import PANGOLIN
-from pic.engine.outcome.events import WAITING
 from tests.support.api import Answer, Api, fill_cluster, ingress, live_object
 from tests.support.programs import RunProgram, StateEngine
 from tests.support.wording import says
@@ -35,7 +34,7 @@ def test_23_a_run_makes_the_new_object_once_the_old_one_is_gone(api: Api, run: R
 
     assert (registered.error, registered.names) == (None, ["cluster", A])
     [(level, text)] = registered.log
-    assert (level, text.startswith(WAITING)) == ("INFO", True)
+    assert (level, text.startswith("waiting for ")) == ("INFO", True)
     assert says(text, *FACTS)
 
 

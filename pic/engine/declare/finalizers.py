@@ -11,6 +11,7 @@ from contextlib import suppress
 
 from pic.cluster.deletions import current
 from pic.cluster.listing import StatusError, Transport
+from pic.core import envelope
 from pic.core.errors import ClusterError
 from pic.model.plan import LiveResource
 from pic.planning.sources import deletions
@@ -58,7 +59,8 @@ def look(transport: Transport, queue: deque[LiveResource]) -> list[str]:
         if not now.going:
             queue.append(now)
         elif before.going:
-            messages.append(deletions.waiting(now, now.going))
+            message = deletions.waiting(now, now.going)
+            messages.append(envelope.pack(message, {envelope.WAITS_FOR: now.host}))
         else:
             queue.appendleft(now)
     return messages

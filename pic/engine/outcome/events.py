@@ -8,7 +8,8 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
 from pic.backend.obstacles import STACK_TYPE, is_bookkeeping
-from pic.core.errors import FailureClass, PicError, TargetError, with_class
+from pic.core import envelope
+from pic.core.errors import FailureClass, PicError, TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.model.names import BUCKET_TYPE
@@ -17,10 +18,8 @@ from pic.planning.changes import Changes
 from pic.targets import registry as targets
 from pic.targets.base.interface import Target
 
-# What a message of the program begins with if pic has to show it at once.
-WAITING = "waiting for "
-_WAITING_HOST = re.compile(r" of (\S+)")
 _TIMED_OUT = "timed out waiting for the condition"
+_GAVE_UP = "gave up {}. Kubernetes deletes the object once its finalizers are removed"
 RATE_LIMITED_SECONDS = 60
 UNREGISTERED = "the register could not be written, so pic changed no host and no DNS record"
 UNCHANGED = ("same", "read", "refresh")
@@ -41,15 +40,12 @@ _SUMMED = frozenset({"create", "delete", "import", "replace", "update"})
 _PREAMBLE = re.compile(
     r'\A(?:Preview failed: |1 error occurred:\s*\* |before hook "pic:[\w-]+" failed: )+'
 )
-# `with_class` ends a message like this. Pi-hole's provider is another process, so the class of its
-# errors reaches pic only inside the message.
-_CLASS = re.compile(r" \[(invalid|auth|temporary|rateLimited)(?:, retry after (\d+) s)?\]\s*$")
 # Words of the API server's answers, which the messages of the Kubernetes plugin quote.
 _CLASSES = (
     ("rateLimited", r"too ?many ?requests|\b429\b|rate.?limit"),
     (
         "invalid",
-        r"\bis invalid\b|invalid:|denied (the )?request|\b422\b|bad request|is no longer ours",
+        r"\bis invalid\b|invalid:|denied (the )?request|\b422\b|bad request",
     ),
     ("auth", r"forbidden|unauthorized|\b40[13]\b"),
 )
@@ -66,34 +62,43 @@ class Failure:
 
     Attributes:
         host: Its host, or the name of a record, such as `app.example.com/A`.
+        retry_after: Seconds to wait before a retry; None if unknown.
     """
 
     host: str
     message: str
     target: str = "pangolin"
-
-    @property
-    def kind(self) -> FailureClass:
-        """The class of the failure, as its message says or suggests."""
-        if match := _CLASS.search(self.message):
-            return FailureClass(match[1])
-        for name, pattern in _CLASSES:
-            if re.search(pattern, self.message, re.IGNORECASE):
-                return FailureClass(name)
-        return FailureClass.TEMPORARY
-
-    @property
-    def retry_after(self) -> int | None:
-        """Seconds to wait before a retry; None if unknown."""
-        match = _CLASS.search(self.message)
-        if match and match[2]:
-            return int(match[2])
-        return RATE_LIMITED_SECONDS if self.kind is FailureClass.RATE_LIMITED else None
+    kind: FailureClass = FailureClass.TEMPORARY
+    retry_after: int | None = None
 
     @property
     def plain_message(self) -> str:
-        """The message without its class, which reports show in a field of its own."""
-        return _CLASS.sub("", self.message)
+        """The message."""
+        return self.message
+
+    @classmethod
+    def from_engine(cls, host: str, errors: Iterable[str], target: str = "pangolin") -> "Failure":
+        """Return the failure of a resource from the errors that the engine has reported for it."""
+        unpacked = [envelope.unpack(it) for it in errors]
+        message = "\n".join(it for it, _ in unpacked) or "the engine gave no reason"
+        fields = {key: value for _, it in unpacked for key, value in it.items()}
+        try:
+            kind = FailureClass(fields.get(envelope.CLASS))
+            seconds = int(fields.get(envelope.RETRY_AFTER, 0))
+        except ValueError:
+            kind, seconds = _guessed_class(message), 0
+        return cls(host, message, target, kind, _pause(kind, seconds))
+
+
+def _guessed_class(answer: str) -> FailureClass:
+    for name, pattern in _CLASSES:
+        if re.search(pattern, answer, re.IGNORECASE):
+            return FailureClass(name)
+    return FailureClass.TEMPORARY
+
+
+def _pause(kind: FailureClass, seconds: int | None) -> int | None:
+    return seconds or (RATE_LIMITED_SECONDS if kind is FailureClass.RATE_LIMITED else None)
 
 
 @dataclass(slots=True)
@@ -108,7 +113,7 @@ class Outcome:
         errors: The error messages by the resource that they are about, or by an empty text.
         running: The operation of each step that has begun and not ended, by URN. Only the end of a
             step says that the engine has taken it.
-        waits: What the program has said about the causes of slow steps.
+        waits: What the program has said about the cause of a slow step, by host.
         summary: The number of steps of each operation, as the engine gives it at its end; None
             before that.
         ended: How many steps of each operation have ended. In `pulumi refresh`, a step ends as
@@ -121,7 +126,7 @@ class Outcome:
     failed_urns: list[str] = field(default_factory=list)
     errors: dict[str, list[str]] = field(default_factory=dict)
     running: dict[str, str] = field(default_factory=dict)
-    waits: list[str] = field(default_factory=list)
+    waits: dict[str, str] = field(default_factory=dict)
     summary: Raw | None = field(default=None, compare=False)
     ended: Counter[str] = field(default_factory=Counter, compare=False)
 
@@ -174,12 +179,15 @@ class Outcome:
         messages: dict[str, list[str]] = {}
         for urn, errors in self.errors.items():
             messages.setdefault(host_of(urn), []).extend(errors)
-        waits = self.waits_by_host()
         # A resource can fail in several steps, so each name counts once.
         urns = {host_of(urn): urn for urn in self.failed_urns}
         for name, urn in sorted(urns.items()):
-            reason = _reason(messages.get(name, []), waits.get(name))
-            yield urn, Failure(name, reason, target_of(urn))
+            errors, wait = messages.get(name, []), self.waits.get(name)
+            # The Kubernetes plugin names neither the object nor its finalizers when it gives up.
+            if wait and any(_TIMED_OUT in it for it in errors):
+                yield urn, Failure(name, _GAVE_UP.format(wait), target_of(urn))
+            else:
+                yield urn, Failure.from_engine(name, errors, target_of(urn))
 
     @property
     def changed(self) -> dict[str, int]:
@@ -252,12 +260,10 @@ class Outcome:
             self.errors.setdefault(text(event.get("urn")), []).append(_PREAMBLE.sub("", message))
         elif severity == "warning":
             self.warnings.append(message)
-        elif message.startswith(WAITING):
-            self.waits.append(message)
-
-    def waits_by_host(self) -> dict[str, str]:
-        """Return the first message of the program about the slow step of each host."""
-        return {host: it for it in reversed(self.waits) for host in _WAITING_HOST.findall(it)}
+        else:
+            message, fields = envelope.unpack(message)
+            if host := fields.get(envelope.WAITS_FOR):
+                self.waits.setdefault(host, message)
 
     def urns(self) -> set[str]:
         """Return every resource for which a step has begun."""
@@ -285,7 +291,7 @@ class Outcome:
             _distinct(still_failed, self.failed_urns),
             _joined(earlier.errors, self.errors),
             {**earlier.running, **self.running},
-            _distinct(earlier.waits, self.waits),
+            {**self.waits, **earlier.waits},
         )
 
     def other_errors(self) -> Iterator[str]:
@@ -293,19 +299,12 @@ class Outcome:
         failed = {host_of(urn) for urn in self.failed_urns}
         for urn, messages in self.errors.items():
             if not urn or host_of(urn) not in failed:
-                yield from messages
+                yield from (envelope.unpack(it)[0] for it in messages)
 
 
 def _is_pardoned(urn: str, failure: Failure) -> bool:
     # The namespace of the register must exist, so what fails there is no object of a tenant.
     return KIND in urn and bool(_NAMESPACE_GONE.search(failure.message))
-
-
-def _reason(messages: list[str], wait: str | None) -> str:
-    # The Kubernetes plugin names neither the object nor its finalizers when it gives up.
-    if wait and any(_TIMED_OUT in it for it in messages):
-        return f"gave up {wait}. Kubernetes deletes the object once its finalizers are removed"
-    return "\n".join(messages) or "the engine gave no reason"
 
 
 def _joined(
@@ -382,12 +381,13 @@ class DeployResult:
     @property
     def reasons(self) -> dict[str, str]:
         """Why the engine could not write resources, by their names."""
-        return {it.host: it.plain_message for it in (self.outcome.failures if self.outcome else ())}
+        return {it.host: it.message for it in (self.outcome.failures if self.outcome else ())}
 
     @property
     def all_failures(self) -> tuple[Failure, ...]:
         """The resources that failed, and the targets that did not answer."""
         unread = (
-            Failure("", with_class(error), name) for name, error in self.unread_targets.items()
+            Failure("", str(error), name, error.kind, _pause(error.kind, error.retry_after))
+            for name, error in self.unread_targets.items()
         )
         return (*self.failures, *unread)

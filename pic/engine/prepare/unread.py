@@ -3,7 +3,8 @@
 from collections.abc import Collection, Mapping
 
 from pic.backend.state import StackState
-from pic.core.errors import FailureClass, SettingsError, TargetError, with_class
+from pic.core import envelope
+from pic.core.errors import FailureClass, SettingsError, TargetError
 from pic.engine.outcome.events import target_of
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
@@ -29,10 +30,10 @@ def probed(config: StackConfig, environment: Mapping[str, str]) -> dict[str, Tar
 def reasons(settings: Settings, errors: Mapping[str, TargetError]) -> dict[str, str]:
     """Return why this run does not know what a target holds, by target, as the hooks report it."""
     inactive = {
-        name: with_class(SettingsError([NOT_IN_TARGETS.format(name)]))
+        name: envelope.of_error(SettingsError([NOT_IN_TARGETS.format(name)]))
         for name in targets.inactive(settings)
     }
-    return {**inactive, **{name: with_class(error) for name, error in errors.items()}}
+    return {**inactive, **{name: envelope.of_error(error) for name, error in errors.items()}}
 
 
 def private_hosts(situation: Situation) -> str:

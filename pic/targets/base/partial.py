@@ -3,7 +3,8 @@
 from pulumi.provider.experimental.property_value import PropertyValue
 from pulumi.runtime.proto import provider_pb2, status_pb2
 
-from pic.core.errors import PicError, with_class
+from pic.core import envelope
+from pic.core.errors import PicError
 from pic.core.frozen import frozen
 from pic.targets.base.values import Values
 
@@ -39,7 +40,7 @@ class PartialError(PicError):
 
 def metadata(error: PartialError) -> tuple[tuple[str, bytes], ...]:
     """Return what the engine reads the id from, as `ErrorResourceInitFailed` in its protocol."""
-    text = with_class(error.reason)
+    text = envelope.of_error(error.reason)
     status = status_pb2.Status(code=_UNKNOWN, message=text)
     status.details.add().Pack(
         provider_pb2.ErrorResourceInitFailed(

@@ -19,7 +19,8 @@ from pulumi.provider.experimental.provider import Provider
 from pulumi.provider.experimental.server import ProviderServicer
 from pulumi.runtime.proto import provider_pb2_grpc
 
-from pic.core.errors import PicError, with_class
+from pic.core import envelope
+from pic.core.errors import PicError
 from pic.targets.base import partial
 from pic.targets.base.partial import PartialError
 
@@ -69,7 +70,7 @@ async def _with_plain_error(
         trailing: tuple[tuple[str, bytes], ...] = ()
         if isinstance(cause, PartialError):
             trailing, cause = partial.metadata(cause), cause.reason
-        await context.abort(grpc.StatusCode.UNKNOWN, with_class(cause), trailing)
+        await context.abort(grpc.StatusCode.UNKNOWN, envelope.of_error(cause), trailing)
 
 
 async def serve(provider: Provider, announce: Callable[[int], None], parent: int) -> None:

@@ -7,8 +7,8 @@ import pytest
 
 from pic.cli import common, deploying
 from pic.cli.progress import Progress
-from pic.core import logs
-from pic.engine.outcome.events import WAITING, Outcome
+from pic.core import envelope, logs
+from pic.engine.outcome.events import Outcome
 from pic.model.names import BUCKET_TYPE
 from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE
 from tests.support.deployed import URN, A, B, urn
@@ -58,8 +58,8 @@ def test_a_run_that_gets_on_names_no_wait(said):
 
 def test_the_cause_that_the_program_names_is_shown_at_once(said):
     outcome = Outcome()
-    cause = f"{WAITING}a finalizer"
-    for message in (cause, "something else"):
+    cause = "waiting for a finalizer"
+    for message in (envelope.pack(cause, {envelope.WAITS_FOR: "a.example.com"}), "something else"):
         outcome.add_line(message_event("info", message))
 
     assert said(Outcome(), outcome, outcome) == {1: [cause]}

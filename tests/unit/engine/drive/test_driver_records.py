@@ -303,7 +303,7 @@ def test_a_pihole_that_does_not_answer_is_in_the_result(tmp_path: Path, same: bo
     assert result == DeployResult(situation.changes, None if same else DONE, {"pihole": NO_ANSWER})
     assert (result.failures, result.all_failures) == (
         (),
-        (Failure("", "no answer [temporary]", "pihole"),),
+        (Failure("", "no answer", "pihole"),),
     )
 
 

@@ -4,8 +4,9 @@ import json
 
 import pytest
 
-from pic.core.errors import FailureClass, PicError, PiholeError, SettingsError, with_class
-from pic.engine.outcome.events import WAITING, Failure, Outcome, counts_as_text
+from pic.core import envelope
+from pic.core.errors import FailureClass, PicError, PiholeError, SettingsError
+from pic.engine.outcome.events import Failure, Outcome, counts_as_text
 from pic.model.plan import RECORD_TYPE
 from tests.support.deployed import URN, urn
 from tests.support.events import event_line, failure_event, message_event, step_event, taken_events
@@ -115,7 +116,13 @@ def test_a_refresh_that_finds_a_change_has_written_nothing() -> None:
 
 def test_a_failure_names_its_finalizer_and_not_the_hook() -> None:
     outcome = outcome_of(
-        message_event("info", f"{WAITING}Kubernetes to delete x/y of {A} (finalizer keep)"),
+        message_event(
+            "info",
+            envelope.pack(
+                f"waiting for Kubernetes to delete x/y of {A} (finalizer keep)",
+                {envelope.WAITS_FOR: A},
+            ),
+        ),
         *map(failure_event, (A, B, C)),
         message_event("error", "timed out waiting for the condition", urn(A)),
         message_event("error", "timed out waiting for the condition", urn(B)),
@@ -153,7 +160,7 @@ def test_an_outcome_without_events_has_no_failures() -> None:
 def test_the_class_of_a_failure_is_read_from_its_message(
     message: str, kind: FailureClass, after: int | None
 ) -> None:
-    failure = Failure(A, message)
+    failure = Failure.from_engine(A, [message])
 
     assert (failure.kind, failure.retry_after, failure.target) == (kind, after, "pangolin")
 
@@ -183,47 +190,47 @@ def test_records_count_as_changed_and_their_failures_keep_their_class() -> None:
         step_event("create", PIHOLE),
         event_line("resOpFailedEvent", metadata={"op": "create", "urn": RECORD}, status=2),
         event_line("resOpFailedEvent", metadata={"op": "create", "urn": PIHOLE}, status=2),
-        message_event("error", "it is busy [rateLimited, retry after 30 s]\n", RECORD),
+        message_event("error", "it is busy [pic class=rateLimited&retryAfter=30]\n", RECORD),
     )
-    busy = "it is busy [rateLimited, retry after 30 s]"
 
     assert outcome.changed == {"create": 2}
     first, second = outcome.failures
     assert (first, second.host, second.target) == (
-        Failure(f"{A}/A", busy, "pihole"),
+        Failure(f"{A}/A", "it is busy", "pihole", FailureClass.RATE_LIMITED, 30),
         "pihole",
         "pihole",
     )
     assert (first.kind, first.retry_after) == (FailureClass.RATE_LIMITED, 30)
-    assert first.plain_message == "it is busy"
+    assert first.message == "it is busy"
 
 
 @pytest.mark.parametrize(
     ("error", "message", "kind", "after"),
     [
-        (PiholeError("away"), "away [temporary]", FailureClass.TEMPORARY, None),
-        (PiholeError("no", kind=FailureClass.AUTH), "no [auth]", FailureClass.AUTH, None),
+        (PiholeError("away"), "away [pic class=temporary]", FailureClass.TEMPORARY, None),
+        (PiholeError("no", kind=FailureClass.AUTH), "no [pic class=auth]", FailureClass.AUTH, None),
         (
             PiholeError("busy", kind=FailureClass.RATE_LIMITED, retry_after=60),
-            "busy [rateLimited, retry after 60 s]",
+            "busy [pic class=rateLimited&retryAfter=60]",
             FailureClass.RATE_LIMITED,
             60,
         ),
         (
             PiholeError("busy", kind=FailureClass.RATE_LIMITED),
-            "busy [rateLimited]",
+            "busy [pic class=rateLimited]",
             FailureClass.RATE_LIMITED,
             60,
         ),
-        (SettingsError(["odd"]), "odd [invalid]", FailureClass.INVALID, None),
+        (SettingsError(["odd"]), "odd [pic class=invalid]", FailureClass.INVALID, None),
     ],
 )
 def test_the_class_of_an_error_survives_its_way_through_the_engine(
     error: PicError, message: str, kind: FailureClass, after: int | None
 ) -> None:
-    failure = Failure(A, with_class(error))
+    failure = Failure.from_engine(A, [envelope.of_error(error)])
 
-    assert (failure.message, failure.kind, failure.retry_after) == (message, kind, after)
+    assert envelope.of_error(error) == message
+    assert (failure.message, failure.kind, failure.retry_after) == (str(error), kind, after)
 
 
 @pytest.mark.parametrize(
@@ -243,7 +250,7 @@ def test_26_what_fails_because_its_namespace_is_going_is_no_failure(message: str
         message_event("error", "it is wrong", urn(B)),
     )
 
-    assert outcome.pardoned == (Failure(A, message),)
+    assert outcome.pardoned == (Failure.from_engine(A, [message]),)
     assert outcome.failures == (Failure(B, "it is wrong"),)
     assert outcome.changed == {}
 
