@@ -18,7 +18,7 @@ from types import FrameType
 from typing import IO, TYPE_CHECKING, TypeAlias
 
 from pic.backend import installation, passphrase
-from pic.core import process_group
+from pic.core import process_group, wording
 from pic.core.errors import EngineError
 from pic.core.frozen import frozen
 
@@ -76,8 +76,8 @@ class Command:
         path = installation.find_cli(environment)
         if not path:
             raise EngineError(
-                "there is no pulumi on PATH: install the Pulumi CLI, or run pic init"
-                " --install-pulumi"
+                "there is no pulumi on PATH: install the Pulumi CLI, or run"
+                f" {wording.command('init')} --install-pulumi"
             )
         self.command = path
         self._environment = {**environment, **passphrase.variables(environment)}
@@ -128,7 +128,7 @@ class Command:
         if has_hung and self.code:
             raise EngineError(
                 f"pulumi {args[0]} printed nothing for {SILENCE_SECONDS:g} s, so pic stopped it."
-                " Hosts may have changed. Run pic doctor, and then run again"
+                f" Hosts may have changed. Run {wording.command('doctor')}, and then run again"
             )
         return CommandResult(self.code, out, err)
 

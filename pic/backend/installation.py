@@ -9,6 +9,7 @@ from http.client import HTTPException
 from importlib import metadata
 from pathlib import Path
 
+from pic.core import wording
 from pic.core.errors import EngineError
 
 Version = tuple[int, int, int]
@@ -77,8 +78,9 @@ def install_cli(environment: Mapping[str, str]) -> str:
         printed = getattr(error, "output", None) or b""
         reason = printed.decode(errors="replace").strip().rpartition("\n")[2] or error
         raise EngineError(
-            f"Pulumi's installer failed: {reason}. It needs get.pulumi.com, and curl. Run pic init"
-            " --install-pulumi again, or put a Pulumi CLI on PATH: https://www.pulumi.com/docs/install/"
+            f"Pulumi's installer failed: {reason}. It needs get.pulumi.com, and curl. Run"
+            f" {wording.command('init')} --install-pulumi again, or put a Pulumi CLI on PATH:"
+            " https://www.pulumi.com/docs/install/"
         ) from error
 
 
@@ -102,6 +104,6 @@ def install_plugin(cli: str, environment: Mapping[str, str]) -> None:
         reason = answer.stderr.strip().rpartition("\n")[2].removeprefix("error: ")
         raise EngineError(
             f"Pulumi could not install its Kubernetes plugin: {reason or 'it gave no reason'}. Run"
-            " pic init --install-pulumi again, or bring the plugin's archive here and run"
-            f" {cli} {' '.join(words)} --file ARCHIVE"
+            f" {wording.command('init')} --install-pulumi again, or bring the plugin's archive"
+            f" here and run {cli} {' '.join(words)} --file ARCHIVE"
         )

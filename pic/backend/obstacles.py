@@ -7,9 +7,11 @@ engine would delete whatever else that file has declared, and drop its outputs.
 import re
 from collections.abc import Collection, Iterator, Sequence
 
+from pic.core import wording
 from pic.core.errors import EngineError, RefusedError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, text
+from pic.core.remedies import Deploy
 from pic.model import names
 from pic.model.names import BUCKET_TYPE, bucket_name
 from pic.model.plan import API_VERSION, KIND, OBJECT, PUBLIC_TYPE, RECORD_TYPE
@@ -123,8 +125,8 @@ def renamed(stack: str, label: str) -> tuple[str, str]:
     earlier = label.partition(".")[2]
     return (
         f"stack {stack} was renamed from {earlier}, and its hosts still carry the old name",
-        f"run pulumi config set --stack {stack} pic:adoptFrom {earlier}, and then deploy again"
-        " (docs/state.md)",
+        f"run pulumi config set --stack {stack} {wording.setting('adoptFrom')} {earlier}, and then"
+        " deploy again (docs/state.md)",
     )
 
 
@@ -143,8 +145,8 @@ def diagnosis(stack: str, complaint: str) -> tuple[str, str] | None:
             f"the folder of the state does not exist ({missing[0].strip()})",
             (
                 "check the state backend in Pulumi.yaml or PULUMI_BACKEND_URL. If the state is"
-                " lost, create the folder again (mkdir state, by default), and run pic up, which"
-                " finds the live hosts (docs/state.md)"
+                " lost, create the folder again (mkdir state, by default), and"
+                f" {wording.step(Deploy())}, which finds the live hosts (docs/state.md)"
             ),
         )
     if _DAMAGED in complaint:
@@ -153,8 +155,8 @@ def diagnosis(stack: str, complaint: str) -> tuple[str, str] | None:
         return (
             f"the state of stack {stack} is damaged (its file is incomplete)",
             (
-                f"move .pulumi/stacks/pic/{stack}.json out of the state backend, and run pic up,"
-                " which finds the live hosts again (docs/state.md)"
+                f"move .pulumi/stacks/pic/{stack}.json out of the state backend, and"
+                f" {wording.step(Deploy())}, which finds the live hosts again (docs/state.md)"
             ),
         )
     return None

@@ -13,6 +13,7 @@ from pathlib import Path
 from pic.cluster import credentials, endpoint, kubeconfig
 from pic.cluster.endpoint import Access
 from pic.cluster.pinned import Pinned, no_access_error, pin
+from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.settings.parse import Settings
@@ -65,10 +66,12 @@ class ClusterAccess:
             ClusterError: It leads to another one.
         """
         if now.pinned.cluster != self.pinned.cluster:
+            remedy = f"Set {wording.setting('context')}"
+            if not wording.is_component():
+                remedy += f", or use {wording.command('up')}, which keeps to one cluster"
             raise ClusterError(
                 f"the kubeconfig led to {self.pinned.server} when this run began, and now leads to"
-                f" {now.pinned.server}. This run stops and deletes nothing. Set pic:context, or"
-                " use pic up, which keeps to one cluster"
+                f" {now.pinned.server}. This run stops and deletes nothing. {remedy}"
             )
 
 
@@ -141,11 +144,12 @@ def plugin_problems(
         environment: The environment of the engine.
         service_account: The folder with the files of a pod's service account.
     """
+    or_up = "" if wording.is_component() else f", or use {wording.command('up')}"
     ambient = kubeconfig_files(replace(settings, kubeconfig=""), environment)
     if settings.kubeconfig and kubeconfig_files(settings, environment) != ambient:
         return [
-            "the engine's Kubernetes plugin does not know pic:kubeconfig: run with"
-            f" KUBECONFIG={settings.kubeconfig}, or use pic up"
+            f"the engine's Kubernetes plugin does not know {wording.setting('kubeconfig')}: run"
+            f" with KUBECONFIG={settings.kubeconfig}{or_up}"
         ]
     home = home_file(environment)
     chosen = settings.context or environment.get("KUBECONFIG")
@@ -153,7 +157,7 @@ def plugin_problems(
         return []
     return [
         f"this pod has a service account and {home}, which may lead to different clusters: run with"
-        f" KUBECONFIG={home}, remove that file, or use pic up"
+        f" KUBECONFIG={home}, remove that file{or_up}"
     ]
 
 

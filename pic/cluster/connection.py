@@ -21,7 +21,7 @@ from pic.cluster.access import SERVICE_ACCOUNT, ClusterAccess, resolve
 from pic.cluster.credentials import MALFORMED_URL
 from pic.cluster.endpoint import Access
 from pic.cluster.pinned import no_access_error
-from pic.core import http
+from pic.core import http, wording
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
@@ -276,7 +276,7 @@ def _network_errors(server: str) -> Iterator[None]:
         yield
     except http.NoAnswerError as error:
         raise ClusterError(
-            f"no answer from {server}: {error}. Check the network, KUBECONFIG and pic:context"
+            f"no answer from {server}: {error}. Check the network, {_cluster_choice()}"
         ) from error
 
 
@@ -355,3 +355,9 @@ def connect_to(cluster: ClusterAccess, timeouts: Timeouts = TIMEOUTS) -> ApiTran
         # The text of the error has the whole URL, and so a password in it.
         raise no_access_error(MALFORMED_URL) from error
     return ApiTransport(pool, access.server, timeouts, Credentials(access, cluster.renewed))
+
+
+def _cluster_choice() -> str:
+    if wording.is_component():
+        return "and the kubeconfig and context of the Kubernetes provider"
+    return f"KUBECONFIG and {wording.setting('context')}"

@@ -22,6 +22,7 @@ from pic.cluster.connection import (
     connect,
     connect_to,
 )
+from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, text
@@ -358,7 +359,9 @@ def read_cluster_id(transport: Transport, settings: Settings) -> str:
     except StatusError as error:
         if error.status == 403 and settings.cluster_id:
             return settings.cluster_id
-        raise _refused("namespace kube-system", "get", error, "set pic:clusterId") from error
+        raise _refused(
+            "namespace kube-system", "get", error, f"set {wording.setting('clusterId')}"
+        ) from error
     except MalformedError as error:
         raise ClusterError(f"namespace kube-system cannot be understood: {error}") from error
 
@@ -399,7 +402,7 @@ def read_schema(transport: Transport, settings: Settings) -> Schema:
             raise ClusterError(
                 f"the cluster has no CRD for PangolinResource: {INSTALL_HINT}"
             ) from error
-        remedy = "set pic:resourceSchema"
+        remedy = f"set {wording.setting('resourceSchema')}"
         raise _refused("the CRD of PangolinResource", "get", error, remedy) from error
     except MalformedError as error:
         raise ClusterError(f"the CRD of PangolinResource cannot be understood: {error}") from error
@@ -422,8 +425,8 @@ def read_namespaces(transport: Transport, settings: Settings) -> list[Raw] | Non
     if all(body is not None and not parse.namespace(body).exists for body in read):
         listed = ", ".join(settings.namespaces)
         raise ClusterError(
-            f"the cluster has no namespace {listed}: correct pic:namespaces, or check that this is"
-            " the right cluster"
+            f"the cluster has no namespace {listed}: correct {wording.setting('namespaces')}, or"
+            " check that this is the right cluster"
         )
     return [body for body in read if body is not None] or None
 
@@ -565,7 +568,7 @@ def listing_error(listing: Listing, verb: str, error: StatusError) -> ClusterErr
         verb: What was tried, as RBAC calls it: `list` or `watch`.
         error: The answer of the API server.
     """
-    return _refused(str(listing), verb, error, listing.kind.remedy)
+    return _refused(str(listing), verb, error, wording.render(listing.kind.remedy))
 
 
 def _refused(what: str, verb: str, error: StatusError, alternative: str) -> ClusterError:

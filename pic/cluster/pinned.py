@@ -11,13 +11,12 @@ from pathlib import Path
 
 import yaml
 
-from pic.core import yaml_text
+from pic.core import wording, yaml_text
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
 from pic.core.yaml_text import YamlError
 
-REMEDY = "Set KUBECONFIG, or pic:context to one of its contexts"
 WRONG_FORM = "the cluster or the user of the context has a value of the wrong form"
 # The keys of a cluster and of a user that hold a path, relative to the file.
 _PATHS = ("certificate-authority", "client-certificate", "client-key", "tokenFile")
@@ -71,7 +70,10 @@ class Pinned:
 
 def no_access_error(reason: str) -> ClusterError:
     """Return the error for a configuration that leads to no cluster."""
-    return ClusterError(f"cannot connect to the cluster: {reason.rstrip('.')}. {REMEDY}")
+    remedy = f"Set KUBECONFIG, or {wording.setting('context')} to one of its contexts"
+    if wording.is_component():
+        remedy = "Set the kubeconfig and context of the Kubernetes provider"
+    return ClusterError(f"cannot connect to the cluster: {reason.rstrip('.')}. {remedy}")
 
 
 def strict_text(value: object) -> str:

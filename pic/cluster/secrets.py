@@ -12,6 +12,7 @@ from dataclasses import field
 
 from pic.cluster import invisible, secret_values
 from pic.cluster.connection import StatusError, Transport
+from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
@@ -95,7 +96,8 @@ def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, R
         problem = (
             f'{what} does not exist, or lacks the label {LABEL}: "true". Create it if it is'
             f" missing, and label it: kubectl label secret {name} --namespace {namespace}"
-            f" {LABEL}=true. If a controller writes the Secret, see pic help access"
+            f" {LABEL}=true. If a controller writes the Secret, see {wording.command('help')}"
+            " access"
         )
         return Secret(problem=problem), {}
     data = _map(body.get("data"))

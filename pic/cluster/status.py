@@ -6,8 +6,10 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import field, replace
 
 from pic.cluster import readiness
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, string_map, text
+from pic.core.remedies import Deploy
 from pic.core.text import blanked, table
 from pic.model.plan import LiveResource, Plan
 from pic.model.policy import AccessLevel
@@ -149,7 +151,9 @@ def _compared(row: StatusRow, planned: str | None) -> StatusRow:
         missing = "login"
     else:
         return row
-    return row.having(not_in_force(f"it lacks the {missing} that it should have. Run pic up"))
+    return row.having(
+        not_in_force(f"it lacks the {missing} that it should have. {wording.sentence(Deploy())}")
+    )
 
 
 def select_rows(report: StatusReport, keys: Iterable[tuple[str, str]]) -> StatusReport:

@@ -16,6 +16,7 @@ from pulumi.runtime.settings import get_monitor
 
 from pic.component import wire
 from pic.component.wire import UNKNOWN, Members
+from pic.core import wording
 from pic.core.errors import EngineError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
@@ -191,9 +192,9 @@ async def _add_members(given: Given, members: Members, *, is_strict: bool) -> No
     if any(isinstance(it, Mapping) for it in members.items):
         raise SettingsError(
             [
-                f"in YAML, Pulumi does not tell pic which objects {name} has. Pass {name}"
-                " in depends_on, leave out ingresses, and choose the Ingresses with"
-                " pic:namespaces and pic:ingressClasses"
+                f"in YAML, Pulumi does not tell pic which objects {name} has. Pass {name} in"
+                " depends_on, leave out ingresses, and choose the Ingresses with"
+                f" {wording.setting('namespaces')} and {wording.setting('ingressClasses')}"
             ]
         )
     known = [

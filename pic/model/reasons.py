@@ -6,7 +6,9 @@ A new notice needs an entry here and the code that finds it. `make docs` writes 
 from enum import StrEnum
 from typing import Any, Self
 
+from pic.core import wording
 from pic.core.frozen import frozen
+from pic.core.remedies import Deploy, Init
 
 
 class Level(StrEnum):
@@ -32,20 +34,40 @@ class Advice:
     """What the documentation says about a reason: what happened, and what the user can do."""
 
     cause: str
-    remedy: str
+    remedy_text: wording.Text
     fate: Fate = Fate.NONE
+
+    @property
+    def remedy(self) -> str:
+        """What the user can do. Unlike the cause, it also appears outside the manual."""
+        return wording.render(self.remedy_text)
 
 
 def _warning(
-    name: str, cause: str, remedy: str, fate: Fate = Fate.NONE
+    name: str, cause: str, remedy: wording.Text, fate: Fate = Fate.NONE
 ) -> tuple[str, Level, Advice]:
     """Declare a reason whose notices are warnings."""
     return name, Level.WARNING, Advice(cause, remedy, fate)
 
 
-def _normal(name: str, cause: str, remedy: str) -> tuple[str, Level, Advice]:
+def _normal(name: str, cause: str, remedy: wording.Text) -> tuple[str, Level, Advice]:
     """Declare a reason whose notices need no action, unless a notice is marked as urgent."""
     return name, Level.NORMAL, Advice(cause, remedy)
+
+
+def _set_stack_id() -> str:
+    if wording.is_component():
+        return f"Set {wording.setting('stackId')}."
+    return (
+        f"Run {wording.command('init')}, which writes {wording.setting('stackId')} into the stack"
+        " file."
+    )
+
+
+def _delete_orphan() -> str:
+    if wording.is_component():
+        return "Delete the object with kubectl."
+    return f"{wording.sentence(Deploy())}, which deletes the object. pulumi up does not."
 
 
 class Reason(StrEnum):
@@ -78,8 +100,10 @@ class Reason(StrEnum):
         "AcknowledgementUnused",
         "A digest matches no held change. It was already used, or the change is now a different"
         " one.",
-        "Remove the digest from pic:acknowledge. If a change is still held, approve it with its"
-        " current digest.",
+        lambda: (
+            f"Remove the digest from {wording.setting('acknowledge')}. If a change is still held,"
+            " approve it with its current digest."
+        ),
     )
     ALLOW_LIST_BYPASSED = _warning(
         "AllowListBypassed",
@@ -122,8 +146,10 @@ class Reason(StrEnum):
     APP_PROTOCOL_IGNORED = _normal(
         "AppProtocolIgnored",
         "The appProtocol of a Service port names neither HTTP nor HTTPS.",
-        "Nothing, if the port speaks the protocol in pic:backendScheme. Otherwise set the "
-        "annotation backend-scheme, or appProtocol to http or https.",
+        lambda: (
+            f"Nothing, if the port speaks the protocol in {wording.setting('backendScheme')}."
+            " Otherwise set the annotation backend-scheme, or appProtocol to http or https."
+        ),
     )
     BACKEND_INVALID = _warning(
         "BackendInvalid",
@@ -196,7 +222,7 @@ class Reason(StrEnum):
         "ExternalNameRefused",
         "The Service has type ExternalName, which could expose any address that the tunnel can "
         "reach.",
-        "Use a Service with a selector, or set pic:allowExternalName.",
+        lambda: f"Use a Service with a selector, or set {wording.setting('allowExternalName')}.",
         Fate.DELETED,
     )
     FILES_EXCLUDED = _normal(
@@ -232,41 +258,50 @@ class Reason(StrEnum):
         "The change is held until you approve it. The host would let more visitors in, move to"
         " another namespace, be removed or changed together with too many others, or take the"
         " name of a server that pic depends on.",
-        "If the change is intended, ask the platform team to approve it. pic status shows the"
-        " command. Otherwise change the Ingress back.",
+        lambda: (
+            "If the change is intended, ask the platform team to approve it."
+            f" {wording.command('status')} shows the command. Otherwise change the Ingress back."
+        ),
         Fate.HELD,
     )
     HELD_BY_FINALIZER = _normal(
         "HeldByFinalizer",
         "Kubernetes is deleting an object that pic created, and waits for its finalizers. pic"
         " already treats the object as deleted.",
-        "Nothing. After ten minutes the notice becomes a warning. Then check that the Pangolin"
-        " operator is running, because the operator removes the finalizer. If an Ingress asks for"
-        " the host, `pic up` exits with code 6 until the object is deleted.",
+        lambda: (
+            "Nothing. After ten minutes the notice becomes a warning. Then check that the Pangolin"
+            " operator is running, because the operator removes the finalizer. If an Ingress asks"
+            f" for the host, `{wording.command('up')}` exits with code 6 until the object is"
+            " deleted."
+        ),
     )
     HOST_CONFLICT = _warning(
         "HostConflict",
         "The host belongs to another namespace or stack, or to a resource that this stack does"
         " not own.",
-        "The message names the current owner. To keep a resource that was made in Pangolin's"
-        " dashboard, add the host to pic:takeOver (Integration API only). Otherwise remove the"
-        " host from its owner, or use another host. If the owner gives the host up, the next"
-        " Ingress gets it. A move between namespaces is held until you approve it. Another stack"
-        " gives up a host only when it runs. If that stack will never run again, see pic help"
-        " safety#an-abandoned-stack.",
+        lambda: (
+            "The message names the current owner. To keep a resource that was made in Pangolin's"
+            f" dashboard, add the host to {wording.setting('takeOver')} (Integration API only)."
+            " Otherwise remove the host from its owner, or use another host. If the owner gives"
+            " the host up, the next Ingress gets it. A move between namespaces is held until you"
+            " approve it. Another stack gives up a host only when it runs. If that stack will"
+            f" never run again, see {wording.command('help')} safety#an-abandoned-stack."
+        ),
         Fate.HELD,
     )
     CREATED_TWICE = _warning(
         "CreatedTwice",
         "Two stacks created the same host or DNS record at the same moment. This stack keeps it.",
-        "Run the other stack, which then removes its own copy. Check that the right namespace"
-        " owns the host, and remove the host from the other Ingress. pic:hostPolicy prevents such"
-        " a race.",
+        lambda: (
+            "Run the other stack, which then removes its own copy. Check that the right namespace"
+            " owns the host, and remove the host from the other Ingress."
+            f" {wording.setting('hostPolicy')} prevents such a race."
+        ),
     )
     HOST_FAILED = _warning(
         "HostFailed",
         "The API server, Pangolin or Pi-hole did not accept the last change to the host.",
-        "Correct what the message names, and run pic up.",
+        lambda: f"Correct what the message names, and {wording.step(Deploy())}.",
     )
     HOST_NOT_ALLOWED = _warning(
         "HostNotAllowed",
@@ -312,14 +347,19 @@ class Reason(StrEnum):
         "InvalidTargetIP",
         "The address for the DNS record is missing, or is not usable. Or the Gateways of a route"
         " have different addresses.",
-        "Set or correct the annotation pihole.io/target-ip, or the setting pic:piholeTargetIp.",
+        lambda: (
+            "Set or correct the annotation pihole.io/target-ip, or the setting"
+            f" {wording.setting('piholeTargetIp')}."
+        ),
         Fate.HELD,
     )
     IPV6_UNSUPPORTED = _warning(
         "IPv6Unsupported",
         "With pic:piholeApi dns-local, Pi-hole has no records for IPv6 addresses.",
-        "Nothing, if IPv4 is enough. pic still creates the IPv4 record. Otherwise set"
-        " pic:piholeApi to v6.",
+        lambda: (
+            "Nothing, if IPv4 is enough. pic still creates the IPv4 record. Otherwise set"
+            f" {wording.setting('piholeApi')} to v6."
+        ),
     )
     INVISIBLE_CHARACTER = _warning(
         "InvisibleCharacter",
@@ -338,15 +378,20 @@ class Reason(StrEnum):
         "LeftBehind",
         "A host belongs to the stack in pic:adoptFrom, or pic:takeOver names it, but no Ingress"
         " of this stack gets the host.",
-        "Nothing, if the earlier stack is still in use. Otherwise the host stays exposed until"
-        " you delete its resource, with kubectl or in Pangolin's dashboard. For a host in"
-        " pic:takeOver, add its Ingress, or remove the host from the setting.",
+        lambda: (
+            "Nothing, if the earlier stack is still in use. Otherwise the host stays exposed until"
+            " you delete its resource, with kubectl or in Pangolin's dashboard. For a host in"
+            f" {wording.setting('takeOver')}, add its Ingress, or remove the host from the"
+            " setting."
+        ),
     )
     LEFT_OUTSIDE = _warning(
         "LeftOutside",
         "pic:namespaces does not list the namespace of a host that pic exposes.",
-        "Add the namespace to pic:namespaces. To give the host up, approve its removal. pic"
-        " status shows the command.",
+        lambda: (
+            f"Add the namespace to {wording.setting('namespaces')}. To give the host up, approve"
+            f" its removal. {wording.command('status')} shows the command."
+        ),
         Fate.HELD,
     )
     MISSPELT_OBJECT = _warning(
@@ -367,8 +412,10 @@ class Reason(StrEnum):
     NAMESPACE_NOT_FOUND = _warning(
         "NamespaceNotFound",
         "The setting pic:namespaces lists a namespace that the cluster does not have.",
-        "Correct the name, or remove it from pic:namespaces. If none of the listed namespaces"
-        " exists, pic exits with code 5.",
+        lambda: (
+            f"Correct the name, or remove it from {wording.setting('namespaces')}. If none of the"
+            " listed namespaces exists, pic exits with code 5."
+        ),
     )
     NOT_IN_FILES = _normal(
         "NotInFiles",
@@ -386,9 +433,11 @@ class Reason(StrEnum):
         " Examples are a kustomization, a HelmRelease, an Argo CD Application and a values file."
         " A variable without a value also causes this notice. If a branch changes such an object"
         " or file, --expect-no-changes fails.",
-        "Render both branches, and pass the output. For a kustomization, pass its folder with "
-        "--render kustomize. For Argo CD, Flux and others, see "
-        "pic help reviewing#argo-cd-flux-and-other-tools.",
+        lambda: (
+            "Render both branches, and pass the output. For a kustomization, pass its folder with"
+            f" --render kustomize. For Argo CD, Flux and others, see {wording.command('help')}"
+            " reviewing#argo-cd-flux-and-other-tools."
+        ),
     )
     NO_HOSTS = _warning(
         "NoHosts",
@@ -427,8 +476,11 @@ class Reason(StrEnum):
         "OpenedUnapproved",
         "The host loses a protection, and pic does not hold that change, because pic:tenants is"
         " one and pic:maxWeakened is not set.",
-        "If that was a mistake, restore the annotation. To have such changes held, set"
-        " pic:maxWeakened to 0. To allow them without this warning, set it to a higher number.",
+        lambda: (
+            "If that was a mistake, restore the annotation. To have such changes held, set"
+            f" {wording.setting('maxWeakened')} to 0. To allow them without this warning, set it"
+            " to a higher number."
+        ),
     )
     ORGANIZATION_NOT_FOUND = _warning(
         "OrganizationNotFound",
@@ -440,8 +492,10 @@ class Reason(StrEnum):
         "PathsMayMix",
         "The host has paths with different backends. Some operators ignore paths and send every "
         "request to any of the backends.",
-        "Check that your operator routes by path. Then set pic:pathRouting to trusted. If it does"
-        " not, give each backend its own host.",
+        lambda: (
+            f"Check that your operator routes by path. Then set {wording.setting('pathRouting')}"
+            " to trusted. If it does not, give each backend its own host."
+        ),
     )
     PATH_KEY_COLLISION = _warning(
         "PathKeyCollision",
@@ -495,8 +549,10 @@ class Reason(StrEnum):
     RECORD_CONFLICT = _warning(
         "RecordConflict",
         "Pi-hole has a record for the host with another address, which this stack did not create.",
-        "Remove that record in Pi-hole, or set pic:piholeTakeOver to let pic replace it. Until"
-        " then the record stays unchanged.",
+        lambda: (
+            f"Remove that record in Pi-hole, or set {wording.setting('piholeTakeOver')} to let pic"
+            " replace it. Until then the record stays unchanged."
+        ),
     )
     RECORD_EXISTS = _normal(
         "RecordExists",
@@ -515,8 +571,10 @@ class Reason(StrEnum):
         "RecordLineEdited",
         "Someone added a name to a line that pic wrote in Pi-hole. pic no longer changes that"
         " line. Its records keep their address, and stay when their Ingress is deleted.",
-        "Delete the line, put your own names on a line without the comment, and run pic up. pic "
-        "doctor shows the line.",
+        lambda: (
+            "Delete the line, put your own names on a line without the comment, and"
+            f" {wording.step(Deploy())}. {wording.command('doctor')} shows the line."
+        ),
     )
     RECORD_SHADOWED = _warning(
         "RecordShadowed",
@@ -529,8 +587,10 @@ class Reason(StrEnum):
         "RecordTakenOver",
         "pic:piholeTakeOver lets pic replace a record with another address, which pic did not"
         " create.",
-        "Nothing, if you want that. Otherwise remove the annotation pihole.io/register from the "
-        "Ingress, or unset pic:piholeTakeOver.",
+        lambda: (
+            "Nothing, if you want that. Otherwise remove the annotation pihole.io/register from"
+            f" the Ingress, or unset {wording.setting('piholeTakeOver')}."
+        ),
     )
     RECORDS_LOST = _warning(
         "RecordsLost",
@@ -550,7 +610,7 @@ class Reason(StrEnum):
         "RegisterBegun",
         "The stack has no register yet. The register is pic's record of which namespace owns"
         " which host.",
-        "Nothing. The next pic up writes it.",
+        lambda: f"Nothing. The next {wording.command('up')} writes it.",
     )
     REGISTER_FULL = _warning(
         "RegisterFull",
@@ -563,8 +623,10 @@ class Reason(StrEnum):
     REGISTER_MISSING = _warning(
         "RegisterMissing",
         "pic has no register, so it decides who owns a host from the live hosts alone.",
-        "Run pic init, give pic access to the ConfigMaps that the message names, or find out who"
-        " deleted them.",
+        lambda: (
+            f"{wording.sentence(Init('registerNamespace'))}, give pic access to the ConfigMaps"
+            " that the message names, or find out who deleted them."
+        ),
     )
     REGISTER_STALE = _warning(
         "RegisterStale",
@@ -583,9 +645,11 @@ class Reason(StrEnum):
         "ResourceTakenOver",
         "pic takes over a resource that already exists in Pangolin. Either pic:takeOver names the"
         " host, or pic:targets has both pangolin and pangolin-api while you migrate.",
-        "Check the changes of the host in the review. Afterwards, remove the host from"
-        " pic:takeOver. If you are migrating, remove pangolin from pic:targets once all hosts"
-        " have moved (docs/migrating.md).",
+        lambda: (
+            "Check the changes of the host in the review. Afterwards, remove the host from"
+            f" {wording.setting('takeOver')}. If you are migrating, remove pangolin from"
+            f" {wording.setting('targets')} once all hosts have moved (docs/migrating.md)."
+        ),
     )
     ROUTE_NOT_ATTACHED = _warning(
         "RouteNotAttached",
@@ -597,8 +661,10 @@ class Reason(StrEnum):
         "RouteUnsupported",
         "Pangolin does not support a rule of the route. pic never exposes a host without one of"
         " its rules, because that rule may protect a path.",
-        "Change the field that the message names. Or set target: gateway in pic:gateways, so that"
-        " the Gateway applies the rules.",
+        lambda: (
+            "Change the field that the message names. Or set target: gateway in"
+            f" {wording.setting('gateways')}, so that the Gateway applies the rules."
+        ),
         Fate.HELD,
     )
     SCHEME_GUESS = _normal(
@@ -657,15 +723,18 @@ class Reason(StrEnum):
         "StackIdMissing",
         "The stack has no id, so pic cannot tell its hosts from those of another stack with the"
         " same name.",
-        "Run pic init, which writes pic:stackId into the stack file.",
+        _set_stack_id,
     )
     STALE_ADDRESS = _warning(
         "StaleAddress",
         "The Ingress has a class of pic, but its status has an address that pic has not written."
         " An ingress controller leaves its address behind when an Ingress gets another class."
         " Tools such as external-dns go on publishing that address.",
-        "Clear the status with the command in the message. With pic:ingressStatus, the next run"
-        " then writes the address of Pangolin.",
+        lambda: (
+            "Clear the status with the command in the message. With"
+            f" {wording.setting('ingressStatus')}, the next run then writes the address of"
+            " Pangolin."
+        ),
     )
     TARGET_CANNOT = _warning(
         "TargetCannot",
@@ -678,8 +747,10 @@ class Reason(StrEnum):
         "The cluster has more PangolinResources than the Pangolin operator can find. The operator"
         " reads only the first page of Pangolin's list, which has 20 resources. It cannot change"
         " any other resource, for example to require a login.",
-        "Check with pic status whether all hosts are ready. If your operator reads the whole list, "
-        "set pic:operatorLimit to 0.",
+        lambda: (
+            f"Check with {wording.command('status')} whether all hosts are ready. If your operator"
+            f" reads the whole list, set {wording.setting('operatorLimit')} to 0."
+        ),
     )
     TUNNEL_FILTERED = _normal(
         "TunnelFiltered",
@@ -692,9 +763,11 @@ class Reason(StrEnum):
         "The tunnel or site does not exist, its name is ambiguous, or the namespace of the"
         " Ingress may not use it. The notice also appears if the kind of a site does not suit the"
         " host. WireGuard sites never work, and a private host needs a newt site.",
-        "Correct the name. With the target pangolin-api, name a site of the kind newt. With the"
-        " target pangolin, create the tunnel, or set pic:tunnelNamespace with pic init, or"
-        " pic:tunnelNamespaces.",
+        lambda: (
+            "Correct the name. With the target pangolin-api, name a site of the kind newt. With"
+            f" the target pangolin, create the tunnel, or set {wording.setting('tunnelNamespace')}"
+            f" or {wording.setting('tunnelNamespaces')}."
+        ),
         Fate.HELD,
     )
     TUNNEL_NOT_READY = _normal(
@@ -716,7 +789,10 @@ class Reason(StrEnum):
         "UnknownFilter",
         "The ingress controller or Gateway applies a plugin, snippet, policy or annotation that pic"
         " does not know. If that trusts local addresses, it trusts every visitor of the tunnel.",
-        "Check it, and add it to trusted in pic:controllers or pic:gateways. Or add a login.",
+        lambda: (
+            f"Check it, and add it to trusted in {wording.setting('controllers')} or"
+            f" {wording.setting('gateways')}. Or add a login."
+        ),
     )
     UNSUPPORTED_PROTOCOL = _warning(
         "UnsupportedProtocol",
@@ -729,5 +805,5 @@ class Reason(StrEnum):
         "UntrackedOrphan",
         "A run was killed before it saved its state. It created an object that no Ingress asks"
         " for any more, and that Pulumi does not know.",
-        "Run pic up, which deletes the object. pulumi up does not.",
+        _delete_orphan,
     )

@@ -12,6 +12,7 @@ from dataclasses import field, fields, replace
 from operator import attrgetter
 from typing import Any, NamedTuple, TypeGuard
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import serialise
 from pic.model.access import NAMES, NO_ACCESS, as_json
@@ -222,7 +223,6 @@ def _are_maps(value: object) -> TypeGuard[list[Mapping[str, object]]]:
 
 
 DIGEST_LENGTH = 12
-_GAP = " (run pic up before the old one goes, or Kubernetes deletes the object with it)"
 
 
 @frozen
@@ -250,7 +250,11 @@ class Update:
         if not old or not new or old[0].kind == new[0].kind:
             return ""
         is_orphaned = self.live.owners and set(self.live.owners).isdisjoint(self.resource.owners)
-        return f"{old[0].about.title} → {new[0].about.title}{_GAP if is_orphaned else ''}"
+        gap = (
+            f" (run {wording.command('up')} before the old one goes, or Kubernetes deletes the"
+            " object with it)"
+        )
+        return f"{old[0].about.title} → {new[0].about.title}{gap if is_orphaned else ''}"
 
 
 @frozen

@@ -7,6 +7,7 @@ gives the same plan, byte for byte, and one plan serves the preview, the guard a
 from collections.abc import Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.model.notices import Notice, Reason, Ref, Source
 from pic.model.plan import Plan
 from pic.planning import gaps
@@ -34,7 +35,10 @@ def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None
         # The guard speaks of the namespace of the register.
         if not namespace.exists and namespace.name in request.settings.namespaces:
             about = Ref("Namespace", "", namespace.name)
-            message = "pic:namespaces lists this namespace, but the cluster does not have it"
+            message = (
+                f"{wording.setting('namespaces')} lists this namespace, but the cluster does not"
+                " have it"
+            )
             notices.put(Notice(Reason.NAMESPACE_NOT_FOUND, about, message))
     for notice in (*files.notices(request.snapshot.files), *api_host.notices(request)):
         notices.put(notice)

@@ -4,6 +4,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import MappingProxyType
 
+from pic.core import wording
+from pic.core.remedies import Deploy
 from pic.core.text import visible
 from pic.model import serialise
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
@@ -35,10 +37,6 @@ _STATES = (
     Ending.IGNORED,
 )
 _PLURALS = {INGRESS: "Ingresses", HTTP_ROUTE: "HTTPRoutes", SERVICE: "Services"}
-_STOPS = {
-    PLANNED: Stop("", "it is not deployed yet: run pic up"),
-    UNKNOWN: Stop(Reason.PIHOLE_UNREADABLE, "Pi-hole was not read"),
-}
 
 
 def state(fate: HostFate, absent: Mapping[str, str]) -> str:
@@ -167,7 +165,7 @@ def unexposed(plan: Plan, changes: Changes) -> Iterator[Json]:
     ]
     for word, source, fate in sorted(fates, key=lambda it: _STATES.index(it[0])):
         if word not in (Ending.EXPOSED, Ending.IGNORED):
-            stop = _STOPS.get(word, fate.stop)
+            stop = _stops().get(word, fate.stop)
             if word == FAILED:
                 stop = Stop(Reason.HOST_FAILED, failures[fate.host])
             yield {
@@ -237,4 +235,11 @@ def _json_row(source: Source) -> Json:
             }
             for fate in source.hosts
         ],
+    }
+
+
+def _stops() -> dict[str, Stop]:
+    return {
+        PLANNED: Stop("", f"it is not deployed yet: {wording.step(Deploy())}"),
+        UNKNOWN: Stop(Reason.PIHOLE_UNREADABLE, "Pi-hole was not read"),
     }

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from enum import StrEnum
 from typing import NamedTuple
 
+from pic.core import wording
 from pic.model import names
 from pic.model.pass_through import BOOLEAN, HOST_PATTERN, OPTIONS
 from pic.model.ports import TCP, UDP
@@ -71,7 +72,7 @@ def policies(settings: Settings, stack: str, action: Action) -> list[Object]:
             made.append(_binding(name, settings, action))
     if settings.capabilities.ports and settings.port_policy:
         name = names.name_of_stack(stack, "ports")
-        made.append(_policy(name, _port_variables(settings), [_PORT_RULE], "services"))
+        made.append(_policy(name, _port_variables(settings), [_port_rule()], "services"))
         made.append(_binding(name, settings, action))
     return made
 
@@ -279,13 +280,6 @@ def _refused(settings: Settings) -> dict[str, str]:
 
 # Rules
 
-_PORT_RULE = Rule(
-    "size(variables.refused) == 0",
-    "pic:portPolicy does not allow a port in this namespace",
-    "variables.refused[0] + ' is not allowed in namespace ' + request.namespace"
-    " + ': a port has no login, so pic:portPolicy has to list it'",
-)
-
 
 def _host_rules(settings: Settings) -> list[Rule]:
     grammar = (_annotation(PREFIX + name, *row) for name, *row in _GRAMMAR)
@@ -323,10 +317,10 @@ def _policy_rules(settings: Settings) -> Iterator[Rule]:
         return
     yield Rule(
         "size(variables.refused) == 0",
-        "pic:hostPolicy does not allow a host in this namespace",
-        "variables.refused[0] + ' is not allowed in namespace ' + request.namespace"
-        " + ': pic:hostPolicy allows '"
-        " + variables.shown[?request.namespace].orValue('no hosts') + ' there'",
+        f"{wording.setting('hostPolicy')} does not allow a host in this namespace",
+        "variables.refused[0] + ' is not allowed in namespace ' + request.namespace + ':"
+        f" {wording.setting('hostPolicy')} allows ' +"
+        " variables.shown[?request.namespace].orValue('no hosts') + ' there'",
     )
 
 
@@ -466,3 +460,12 @@ def _rule_hosts() -> str:
 
 def _cel_map(entries: Mapping[str, str]) -> str:
     return "{" + ", ".join(f"{key}: {value}" for key, value in entries.items()) + "}"
+
+
+def _port_rule() -> Rule:
+    return Rule(
+        "size(variables.refused) == 0",
+        f"{wording.setting('portPolicy')} does not allow a port in this namespace",
+        "variables.refused[0] + ' is not allowed in namespace ' + request.namespace + ': a port"
+        f" has no login, so {wording.setting('portPolicy')} has to list it'",
+    )

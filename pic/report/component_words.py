@@ -3,6 +3,7 @@
 import re
 from typing import get_type_hints
 
+from pic.core import wording
 from pic.settings.field import Field
 from pic.settings.fields import FIELDS, Settings
 
@@ -68,7 +69,7 @@ def for_package(text: str) -> str:
 def described(field: Field) -> str:
     """Return the description of a setting as an argument, with the values that it allows."""
     # A program with the component never runs pic init.
-    text = reworded(field.description.removesuffix(" pic init sets it."))
+    text = reworded(wording.render(field.description).removesuffix(" pic init sets it."))
     is_plain = get_type_hints(Settings)[field.attribute] in (bool, int, int | None)
     return text if is_plain else f"{text} Allowed: {field.allowed}."
 

@@ -8,6 +8,7 @@ import hashlib
 import json
 from collections.abc import Iterable, Sequence
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.text import visible
 from pic.model.ingress import Ingress, Owner
@@ -69,5 +70,9 @@ def unreported(texts: Iterable[EventText], reported: Iterable[str]) -> tuple[Eve
 
 
 def _text(messages: Sequence[str]) -> str:
-    rest = f" … and {len(messages) - 1} more: run pic plan" if len(messages) > 1 else ""
+    rest = (
+        f" … and {len(messages) - 1} more: run {wording.command('plan')}"
+        if len(messages) > 1
+        else ""
+    )
     return f"{visible(messages[0])[: MAX_MESSAGE - len(rest)]}{rest}"

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
+from pic.core import wording
 from pic.core.text import visible
 from pic.model import serialise
 from pic.model.names import SERVICE
@@ -120,8 +121,11 @@ def _unasked(explained: Explanation) -> str:
         return "not requested by any Ingress"
     entry = explained.entry
     if entry and entry.namespace not in explained.namespaces:
-        return f"not part of this stack, because pic:namespaces does not list {entry.namespace}"
-    return "not requested by any Ingress in pic:namespaces"
+        return (
+            f"not part of this stack, because {wording.setting('namespaces')} does not list"
+            f" {entry.namespace}"
+        )
+    return f"not requested by any Ingress in {wording.setting('namespaces')}"
 
 
 def _without_object(explained: Explanation) -> str:

@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from pic.core import wording
 from pic.core.text import visible
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.planning.explain.moving import Move, Moves, is_pattern
@@ -98,8 +99,10 @@ def _summary(moves: Moves) -> Iterator[str]:
     matching = "a class that matches " if is_pattern(moves.own_class) else ""
     steps = {
         INGRESS: f"set spec.ingressClassName to {matching}{moves.own_class}",
-        HTTP_ROUTE: "list httproute in pic:sources and the Gateways of the routes in pic:gateways,"
-        " which exposes every route of those Gateways",
+        HTTP_ROUTE: (
+            f"list httproute in {wording.setting('sources')} and the Gateways of the routes in"
+            f" {wording.setting('gateways')}, which exposes every route of those Gateways"
+        ),
     }
     how = ", and ".join(step for kind, step in steps.items() if kind in kinds)
     if kinds:

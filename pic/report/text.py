@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.text import table, visible
 from pic.model.notices import Held, Level, Notice, Reason, Source, acknowledging
@@ -176,7 +177,7 @@ def _group_lines(group: Group) -> list[str]:
 
 def more_notices(count: int) -> str:
     """Return the line for notices that a log leaves out."""
-    return f"and {count} more notices: see pic plan"
+    return f"and {count} more notices: see {wording.command('plan')}"
 
 
 def notice_line(notice: Notice) -> str:

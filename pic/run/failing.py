@@ -12,9 +12,10 @@ from typing import TypeAlias, TypeVar
 
 from pic.cluster import events, listing
 from pic.cluster.listing import CORE, StatusError
-from pic.core import logs
+from pic.core import logs, wording
 from pic.core.errors import ClusterError, TargetError
 from pic.core.json_values import Raw, mapping
+from pic.core.remedies import Deploy
 from pic.model import access, names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.notices import Notice, Reason
@@ -30,7 +31,6 @@ from pic.settings.stack_file import PROJECT
 from pic.snapshot import failures
 
 NOT_FOUND = 404
-UNEXPLAINED = "see the output of pulumi up for the reason, or run pic up"
 
 # A final plan stays one.
 AnySituation = TypeVar("AnySituation", bound=Situation)
@@ -212,8 +212,8 @@ def _stored(
         _store(situation, reasons, writes)
     except (StatusError, ClusterError) as error:
         warn(
-            "cannot record which changes succeeded and which failed, so pic status may be wrong:"
-            f" {error}"
+            "cannot record which changes succeeded and which failed, so"
+            f" {wording.command('status')} may be wrong: {error}"
         )
         return situation
     noted = {**snapshot.failures, label: reasons}
@@ -273,3 +273,9 @@ def _notices(situation: Situation, failed: Mapping[str, str]) -> Iterator[Notice
     for name, why in failed.items():
         for owner in owners.get(name, ()):
             yield Notice(Reason.HOST_FAILED, owner.about, f"the change of {name} failed: {why}")
+
+
+def unexplained() -> str:
+    """Return what to record for a failure whose reason Pulumi does not tell the program."""
+    advice = "see the output of pulumi up for the reason"
+    return advice if wording.is_component() else f"{advice}, or {wording.step(Deploy())}"

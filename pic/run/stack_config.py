@@ -6,6 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
 from pic.model.names import label_value
@@ -67,7 +68,10 @@ def only_stack(root: Path, environment: Mapping[str, str] = os.environ) -> str:
         raise SettingsError([f"there is no stack file here: {above}"])
     elsewhere = list(other_sources.in_other_files(root, "*"))
     raise SettingsError(
-        elsewhere or ["there is no stack file yet. To create one, run pic init --stack NAME"]
+        elsewhere
+        or [
+            f"there is no stack file yet. To create one, run {wording.command('init')} --stack NAME"
+        ]
     )
 
 
@@ -168,8 +172,8 @@ def _ownership(label: str, settings: Settings) -> Ownership:
 
 def _unbound(stack: str) -> str:
     return (
-        "pic:clusterId is not set, so a wrong kubeconfig could remove every host: run pic init"
-        f" --stack {stack}"
+        f"{wording.setting('clusterId')} is not set, so a wrong kubeconfig could remove every"
+        f" host: run {wording.command('init')} --stack {stack}"
     )
 
 

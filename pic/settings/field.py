@@ -4,6 +4,7 @@ import dataclasses
 from enum import StrEnum
 from typing import Any, Generic, TypeVar, cast
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.settings import readers
 
@@ -103,7 +104,7 @@ class Values(Generic[T_co]):
 def setting(
     default: T,
     values: Values[T],
-    description: str,
+    description: wording.Text,
     *,
     environment: tuple[str, ...] = (),
     not_in_component: str = "",
@@ -144,7 +145,7 @@ class Field:
     key: str
     reader: readers.Reader[object]
     allowed: str
-    description: str
+    description: wording.Text
     environment: tuple[str, ...]
     not_in_component: str
 

@@ -14,6 +14,7 @@ from datetime import timedelta
 from enum import StrEnum
 from typing import Any, NamedTuple
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.ingress import ServiceBackend
@@ -90,6 +91,10 @@ _READERS: Mapping[str, readers.Reader[Any]] = {
     "status": readers.one_of(StatusCheck),
     "trusted": readers.list_of(readers.matching(_FILTER, longest=65536)),
 }
+
+
+def _set_by_init() -> str:
+    return "" if wording.is_component() else f" {wording.command('init')} sets it."
 
 
 def _entry(value: object) -> GatewayEntry:
@@ -273,9 +278,11 @@ class Settings:
     tunnel_namespace: str | None = setting(
         None,
         Values(readers.unless_empty(readers.namespace, None), "a namespace name"),
-        "The namespace of the operator's tunnels. Only the platform team should create tunnels"
-        " there. If it is not set, existing hosts keep their tunnels, and a new host needs a"
-        " tunnel in pic:tunnelNamespaces. pic init sets it.",
+        lambda: (
+            "The namespace of the operator's tunnels. Only the platform team should create tunnels"
+            " there. If it is not set, existing hosts keep their tunnels, and a new host needs a"
+            f" tunnel in {wording.setting('tunnelNamespaces')}.{_set_by_init()}"
+        ),
     )
     tunnel_namespaces: tuple[str, ...] = setting(
         (),
@@ -283,9 +290,12 @@ class Settings:
             readers.list_of(_tunnel_namespace),
             f'{_NAMESPACES}; "." is the namespace of the Ingress',
         ),
-        "More namespaces that contain tunnels. pic looks for a tunnel in pic:tunnelNamespace"
-        " first, then in these namespaces in order, and last in the namespace of the Ingress if"
-        ' the list has ".". An annotation can select a tunnel in any of them as namespace/name.',
+        lambda: (
+            "More namespaces that contain tunnels. pic looks for a tunnel in"
+            f" {wording.setting('tunnelNamespace')} first, then in these namespaces in order, and"
+            ' last in the namespace of the Ingress if the list has ".". An annotation can select a'
+            " tunnel in any of them as namespace/name."
+        ),
     )
     backend_scheme: str = setting(
         "http",
@@ -349,35 +359,47 @@ class Settings:
     tenants: Tenants = setting(
         Tenants.MANY,
         Values(readers.one_of(Tenants), "many or one"),
-        "With many, one namespace cannot take a host from another without approval. With one,"
-        " hosts move freely between namespaces, which suits a cluster with a single team, such as"
-        " a home lab. With one, hosts can also lose their login without approval, unless you set"
-        " pic:maxWeakened to 0.",
+        lambda: (
+            "With many, one namespace cannot take a host from another without approval. With one,"
+            " hosts move freely between namespaces, which suits a cluster with a single team, such"
+            " as a home lab. With one, hosts can also lose their login without approval, unless"
+            f" you set {wording.setting('maxWeakened')} to 0."
+        ),
     )
     register_namespace: str = setting(
         "",
         Values(readers.unless_empty(readers.namespace, ""), "a namespace name"),
-        "The namespace of the register, which is pic's record of which namespace owns which host."
-        " Only the platform team may write there. Empty means pic:tunnelNamespace.",
+        lambda: (
+            "The namespace of the register, which is pic's record of which namespace owns which"
+            " host. Only the platform team may write there. Empty means"
+            f" {wording.setting('tunnelNamespace')}."
+        ),
     )
     stack_id: str = setting(
         "",
         Values(readers.unless_empty(_STACK_ID, ""), "8 to 32 hexadecimal digits, in quotes"),
-        "An id that distinguishes this stack from other stacks with the same name. pic init sets"
-        " it.",
+        lambda: (
+            "An id that distinguishes this stack from other stacks with the same"
+            f" name.{_set_by_init()}"
+        ),
     )
     max_removals: int = setting(
         5,
         _WHOLE_NUMBER,
-        "The number of hosts that pic may remove without approval within pic:removalWindow, both"
-        " per namespace and in total. The limit is the larger of this number and"
-        " pic:maxRemovalRatio.",
+        lambda: (
+            "The number of hosts that pic may remove without approval within"
+            f" {wording.setting('removalWindow')}, both per namespace and in total. The limit is"
+            f" the larger of this number and {wording.setting('maxRemovalRatio')}."
+        ),
     )
     max_removal_ratio: float = setting(
         0.2,
         Values(readers.ratio, "a number from 0 to 1"),
-        "The share of the hosts in the register that pic may remove without approval within"
-        " pic:removalWindow. The limit is the larger of this share and pic:maxRemovals.",
+        lambda: (
+            "The share of the hosts in the register that pic may remove without approval within"
+            f" {wording.setting('removalWindow')}. The limit is the larger of this share and"
+            f" {wording.setting('maxRemovals')}."
+        ),
     )
     removal_window: timedelta = setting(
         timedelta(hours=24), _DURATION, "The time over which pic counts the hosts that it removes."
@@ -394,22 +416,29 @@ class Settings:
     max_weakened: int | None = setting(
         None,
         _OPTIONAL_NUMBER,
-        "The number of hosts whose protection one run may weaken without approval. The default is"
-        " 0. If pic:tenants is one, the default is the limit for removals.",
+        lambda: (
+            "The number of hosts whose protection one run may weaken without approval. The default"
+            f" is 0. If {wording.setting('tenants')} is one, the default is the limit for"
+            " removals."
+        ),
     )
     max_moves: int | None = setting(
         None,
         _OPTIONAL_NUMBER,
-        "The number of hosts that one run may move to another namespace without approval, unless"
-        " pic:hostPolicy permits the move. The default is 0. If pic:tenants is one, there is no"
-        " limit by default.",
+        lambda: (
+            "The number of hosts that one run may move to another namespace without approval,"
+            f" unless {wording.setting('hostPolicy')} permits the move. The default is 0. If"
+            f" {wording.setting('tenants')} is one, there is no limit by default."
+        ),
     )
     move_after: timedelta | None = setting(
         None,
         Values(readers.unless_empty(readers.pause, None), f"0, or {_DURATION.allowed}"),
-        "How long the name of a removed host stays reserved for its namespace. The default is"
-        " 24h, or 0 if pic:tenants is one. pic remembers the host's protection for 30 days in"
-        " either case.",
+        lambda: (
+            "How long the name of a removed host stays reserved for its namespace. The default is"
+            f" 24h, or 0 if {wording.setting('tenants')} is one. pic remembers the host's"
+            " protection for 30 days in either case."
+        ),
     )
     max_retargeted: int = setting(
         10,
@@ -431,7 +460,7 @@ class Settings:
     cluster_id: str = setting(
         "",
         Values(readers.unless_empty(_CLUSTER_ID, ""), "the uid of the namespace kube-system"),
-        "The only cluster that this stack may change. pic init sets it.",
+        lambda: f"The only cluster that this stack may change.{_set_by_init()}",
     )
     adopt: bool = setting(
         False,
@@ -485,7 +514,10 @@ class Settings:
     resync_period: timedelta = setting(
         timedelta(minutes=5),
         _DURATION,
-        "How often pic watch checks everything again, even if nothing has changed.",
+        lambda: (
+            f"How often {wording.command('watch')} checks everything again, even if nothing has"
+            " changed."
+        ),
         environment=("PIC_RESYNC_PERIOD",),
         not_in_component=_NO_WATCHER,
     )
@@ -507,10 +539,12 @@ class Settings:
     unpublish: Unpublish = setting(
         Unpublish.OFF,
         Values(_unpublish, "off or block"),
-        "With block, pic sets blockAccess on an object and waits for the operator before it"
-        " deletes the object, so that a removed host does not stay public. Use it with operators"
-        " that leave the route of a deleted object in Pangolin. It needs pic:ownerReferences"
-        " false. See operator.md.",
+        lambda: (
+            "With block, pic sets blockAccess on an object and waits for the operator before it"
+            " deletes the object, so that a removed host does not stay public. Use it with"
+            " operators that leave the route of a deleted object in Pangolin. It needs"
+            f" {wording.setting('ownerReferences')} false. See operator.md."
+        ),
         not_in_component=(
             "a component cannot block a host before its deletion. Remove this setting, and use"
             " the target pangolin-api, which deletes the host itself, or a stack of pic"
@@ -538,8 +572,11 @@ class Settings:
     full_hours: int = setting(
         24,
         _WHOLE_NUMBER,
-        "In a large stack, pic up passes only the changed hosts to Pulumi. After this many hours,"
-        " the next run passes all hosts, as a check. 0 passes all hosts in every run.",
+        lambda: (
+            f"In a large stack, {wording.deployer()} passes only the changed hosts to Pulumi."
+            " After this many hours, the next run passes all hosts, as a check. 0 passes all hosts"
+            " in every run."
+        ),
         not_in_component=(
             "a component passes every host to Pulumi in every run. Remove this setting"
         ),
@@ -547,15 +584,19 @@ class Settings:
     quiet_ms: int = setting(
         100,
         _WHOLE_NUMBER,
-        "How many milliseconds pic watch waits after a single change. Each further change of a"
-        " burst doubles the time.",
+        lambda: (
+            f"How many milliseconds {wording.command('watch')} waits after a single change. Each"
+            " further change of a burst doubles the time."
+        ),
         not_in_component=_NO_WATCHER,
     )
     quiet_max_ms: int = setting(
         2000,
         _WHOLE_NUMBER,
-        "The longest time that pic watch waits after a change, in milliseconds. A removal always"
-        " waits this long.",
+        lambda: (
+            f"The longest time that {wording.command('watch')} waits after a change, in"
+            " milliseconds. A removal always waits this long."
+        ),
         not_in_component=_NO_WATCHER,
     )
     sources: tuple[SourceName, ...] = setting(
@@ -564,8 +605,10 @@ class Settings:
             readers.list_of(readers.one_of(SourceName), at_least=1),
             "one or more of ingress and httproute, as a list or separated by commas",
         ),
-        "The kinds of object that pic takes hosts from. httproute needs pic:gateways. See"
-        " gateway-api.md.",
+        lambda: (
+            "The kinds of object that pic takes hosts from. httproute needs"
+            f" {wording.setting('gateways')}. See gateway-api.md."
+        ),
     )
     gateways: tuple[GatewayEntry, ...] = setting(
         (),

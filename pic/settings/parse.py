@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from fnmatch import fnmatchcase
 from typing import Any
 
+from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.model.notices import Notice, Reason, Ref
 from pic.settings import other_sources, readers
@@ -93,7 +94,7 @@ def settings_table() -> list[tuple[str, str, str, str, str]]:
             row.allowed,
             format_value(getattr(defaults, row.attribute)),
             ", ".join(row.environment),
-            row.description,
+            wording.render(row.description),
         )
         for row in FIELDS
     ]
@@ -131,13 +132,13 @@ class _Parsing:
         for name in dict.fromkeys(classes):
             if classes.count(name) > 1:
                 self.problems.append(
-                    f"pic:controllers has the class {name} twice. Remove one entry"
+                    f"{wording.setting('controllers')} has the class {name} twice. Remove one entry"
                 )
             if any(fnmatchcase(name, it) for it in patterns):
                 self.problems.append(
-                    f"the class {name} is in pic:controllers and in pic:ingressClasses, which"
-                    " would expose all its Ingresses past the controller. Remove it from"
-                    " pic:ingressClasses"
+                    f"the class {name} is in {wording.setting('controllers')} and in"
+                    f" {wording.setting('ingressClasses')}, which would expose all its Ingresses"
+                    f" past the controller. Remove it from {wording.setting('ingressClasses')}"
                 )
 
     def _refuse_names_of_sites(self) -> None:
@@ -152,9 +153,9 @@ class _Parsing:
         }
         for key, names in tunnels.items():
             self.problems.extend(
-                f"pic:{key} is {describe(self._values.get(key) or name)}, but must be the name of"
-                " a PangolinTunnel, in lower case. The name of a site needs pic:targets"
-                " pangolin-api"
+                f"{wording.setting(key)} is {describe(self._values.get(key) or name)}, but must be"
+                " the name of a PangolinTunnel, in lower case. The name of a site needs"
+                f" {wording.setting('targets')} pangolin-api"
                 for name in names
                 if name and not readers.is_object_name(name)
             )
@@ -169,8 +170,8 @@ class _Parsing:
         except InvalidValueError as error:
             detail = f" ({error})" if str(error) else ""
             self.problems.append(
-                f"pic:{row.key}{origin} is {describe(value)}{detail}."
-                f" The value must be {row.allowed}"
+                f"{wording.setting(row.key)}{origin} is {describe(value)}{detail}. The value must"
+                f" be {row.allowed}"
             )
             return False
         return True
@@ -180,13 +181,13 @@ class _Parsing:
         try:
             differs = row.reader(text) != self.parsed[row.attribute]
             problem = (
-                f"is {describe(text)} and pic:{row.key} is {describe(value)}. pic uses"
-                f" pic:{row.key}"
+                f"is {describe(text)} and {wording.setting(row.key)} is {describe(value)}. pic"
+                f" uses {wording.setting(row.key)}"
             )
         except InvalidValueError:
             # The value is not repeated: it may be a password in the wrong variable.
             differs = True
-            problem = f"has an invalid value, so pic ignores it and uses pic:{row.key}"
+            problem = f"has an invalid value, so pic ignores it and uses {wording.setting(row.key)}"
         if differs:
             setting = Ref("Setting", "", row.key)
             self.notices.append(Notice(Reason.SETTING_DIFFERS, setting, f"{variable} {problem}"))
@@ -204,13 +205,13 @@ def unknown_key(key: str) -> str:
     if variable := _CREDENTIALS.get(_simplified(key)):
         # The value is not repeated.
         return (
-            f"pic:{key} is not a setting, because the stack file would show the secret to"
-            f" everyone. Remove it, replace the secret with a new one, and set {variable} in the"
-            " environment"
+            f"{wording.setting(key)} is not a setting, because the stack file would show the"
+            " secret to everyone. Remove it, replace the secret with a new one, and set"
+            f" {variable} in the environment"
         )
     near = difflib.get_close_matches(_simplified(key), _SPELLINGS, n=1, cutoff=_CLOSE_ENOUGH)
-    hint = f"; did you mean pic:{_SPELLINGS[near[0]]}?" if near else ""
-    return f"unknown setting pic:{key}{hint}"
+    hint = f"; did you mean {wording.setting(_SPELLINGS[near[0]])}?" if near else ""
+    return f"unknown setting {wording.setting(key)}{hint}"
 
 
 def _simplified(key: str) -> str:

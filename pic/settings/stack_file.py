@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
-from pic.core import yaml_text
+from pic.core import wording, yaml_text
 from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
 from pic.core.yaml_text import KeyPath, YamlError
@@ -59,7 +59,8 @@ class StackFile:
             raise SettingsError(
                 [
                     f"{EXAMPLE!r} cannot be a stack: {self.display_path} only explains the"
-                    " settings. Choose another name, for example: pic init --stack prod"
+                    f" settings. Choose another name, for example: {wording.command('init')}"
+                    " --stack prod"
                 ]
             )
 
@@ -177,9 +178,12 @@ class StackFile:
 
     def _hint(self) -> str:
         if names := stacks(self.root):
-            return f"use one of the stacks {', '.join(names)}, or run pic init --stack {self.stack}"
+            return (
+                f"use one of the stacks {', '.join(names)}, or run {wording.command('init')}"
+                f" --stack {self.stack}"
+            )
         above = other_sources.project_above(self.root)
-        return above or f"run pic init --stack {self.stack} to create it"
+        return above or f"run {wording.command('init')} --stack {self.stack} to create it"
 
 
 def _line(path: KeyPath, lines: Mapping[KeyPath, int]) -> int:

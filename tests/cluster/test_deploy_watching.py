@@ -10,6 +10,7 @@ import pytest
 
 from dev.controlplane import ControlPlane
 from pic.cluster import listing
+from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.settings.kinds import KINDS
 from pic.settings.parse import Settings
@@ -103,7 +104,7 @@ def test_a_missing_verb_for_watching_is_named_in_a_warning(
 
 
 def alternative(verb: Grant) -> str:
-    return next((kind.remedy for kind in KINDS if kind.plural == verb.resource), "")
+    return next((wording.render(kind.remedy) for kind in KINDS if kind.plural == verb.resource), "")
 
 
 @pytest.mark.parametrize("verb", LEASING, ids=str)

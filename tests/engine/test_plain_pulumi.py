@@ -3,7 +3,7 @@
 import json
 import secrets
 
-from pic.engine.declare.stack_resources import PREVIEW_STOPS
+from pic.engine.declare.stack_resources import preview_stops
 from pic.planning.sources.annotations import PREFIX
 from tests.engine.policies import denied
 from tests.engine.pulumi_service import busy_service
@@ -49,8 +49,8 @@ def test_plain_commands_show_what_matters_and_store_only_what_is_deployed(stage)
     with denied(stage, "www", "UPDATE"):
         stopped = pulumi("up", "--yes", check=False)
         assert "no www hosts here" in stopped
-        assert PREVIEW_STOPS in stopped
-        pulumi(*PREVIEW_STOPS.rpartition("pulumi ")[2].split(), "--yes", check=False)
+        assert preview_stops() in stopped
+        pulumi(*preview_stops().rpartition("pulumi ")[2].split(), "--yes", check=False)
     assert accesses(stage) == {"www": "public", "shop": "public"}
 
     pulumi("destroy", "--run-program", "--yes", "--skip-preview")

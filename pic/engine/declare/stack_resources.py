@@ -14,6 +14,7 @@ import pulumi
 
 from pic.cluster import listing, write_backs
 from pic.cluster.listing import Transport
+from pic.core import wording
 from pic.core.errors import (
     RefusedError,
     TargetError,
@@ -42,11 +43,6 @@ from pic.targets.base.hooks import Owners, RunContext
 from pic.targets.base.interface import Declarations
 
 ALL_READ: Mapping[str, TargetError] = {}
-MAY_HAVE_SKIPPED = "Pulumi may have skipped steps of this run. Check the protection with pic diff"
-PREVIEW_STOPS = (
-    "If one change is rejected, pulumi up stops in its preview and makes none of the others. To"
-    " make them, run pic up, or pulumi up --run-program --skip-preview --continue-on-error"
-)
 
 
 def _fail(message: str) -> None:
@@ -274,7 +270,11 @@ async def _conclude(final: FinalPlan, failed: Collection[str], checks: Checks) -
     try:
         final.raise_refusal(guard.BY_PULUMI, final.changes.names.difference(failed))
     except RefusedError as error:
-        checks.fail(f"{error}\n{MAY_HAVE_SKIPPED}" if checks.may_skip else str(error))
+        doubt = (
+            "Pulumi may have skipped steps of this run. Check the protection with"
+            f" {wording.command('diff')}"
+        )
+        checks.fail(f"{error}\n{doubt}" if checks.may_skip else str(error))
     _fail_if_open(final, checks)
 
 
@@ -301,7 +301,7 @@ def _fail_if_open(situation: Situation, checks: Checks) -> None:
 
 def _end(situation: Situation, failed: Collection[str], checks: Checks) -> None:
     """Confirm the hosts that the engine has written. It tells a program no reason of a failure."""
-    reasons = dict.fromkeys(failed, failing.UNEXPLAINED)
+    reasons = dict.fromkeys(failed, failing.unexplained())
     # What it may have skipped stays unconfirmed, until a later run has read it.
     declared = () if checks.may_skip else (it.host for it in situation.plan.resources)
     done = stack_outputs.written(situation.changes).intersection(declared)
@@ -319,7 +319,7 @@ async def _preview(order: Order, checks: Checks) -> None:
         failed = await registration.register_in_order(reordered)
     finally:
         if failed != frozenset() and checks.notes_failures:
-            checks.warn(PREVIEW_STOPS)
+            checks.warn(preview_stops())
 
 
 def _order(batches: Sequence[Batch], changes: Changes) -> Order:
@@ -373,3 +373,17 @@ def _stop_if_refused(final: FinalPlan, checks: Checks) -> None:
             checks.warn(f"`pulumi up` would {first}refuse this:\n{error}")
         elif not final.may_deploy:
             raise
+
+
+def preview_stops() -> str:
+    """Return the warning that one rejected change stops Pulumi's preview, and the way around."""
+    commands = "pulumi up --skip-preview --continue-on-error"
+    if not wording.is_component():
+        commands = (
+            f"{wording.command('up')}, or pulumi up --run-program --skip-preview"
+            " --continue-on-error"
+        )
+    return (
+        "If one change is rejected, pulumi up stops in its preview and makes none of the others."
+        f" To make them, run {commands}"
+    )

@@ -10,6 +10,7 @@ from collections.abc import Callable
 from pic.backend.state import StackState
 from pic.cluster import operator
 from pic.cluster.listing import Transport
+from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.engine.drive.engine import Engine
 from pic.run.situation import Situation
@@ -20,10 +21,6 @@ _FORBIDDEN = (
     "pic may not list Deployments, so it cannot see that the operator is scaled to 0. Grant that"
     " permission (docs/migrating.md), and run pic again"
 )
-_ONLY_UP = (
-    "pic:targets has both pangolin and pangolin-api, and only pic up moves the hosts: see the"
-    " changes with pic diff, and remove pangolin from pic:targets after pic up"
-)
 
 
 def refuse(settings: Settings) -> None:
@@ -32,8 +29,18 @@ def refuse(settings: Settings) -> None:
     Raises:
         RefusedError: The settings ask for a migration.
     """
-    if settings.migrates:
-        raise RefusedError(_ONLY_UP)
+    if not settings.migrates:
+        return
+    both = f"{wording.setting('targets')} has both pangolin and pangolin-api"
+    if wording.is_component():
+        raise RefusedError(
+            f"{both}, and a component cannot move hosts between them: keep one of the two"
+        )
+    raise RefusedError(
+        f"{both}, and only {wording.deployer()} moves the hosts: see the changes with"
+        f" {wording.command('diff')}, and remove pangolin from {wording.setting('targets')} after"
+        f" {wording.command('up')}"
+    )
 
 
 def released(

@@ -13,7 +13,7 @@ from pic.backend import (
 )
 from pic.backend.command import checked
 from pic.backend.run_records import Recording
-from pic.core import logs
+from pic.core import logs, wording
 from pic.core.errors import EngineError, LockedError
 from pic.engine.drive import automation, private_kubeconfig
 from pic.engine.drive.stack import Stack
@@ -94,7 +94,8 @@ class Runner:
         if self.engine.command.code == 0 and not outcome.is_understood:
             raise EngineError(
                 "pic could not read the events of the engine, which may have changed hosts. Run"
-                " pic status to see what is live, and pic doctor to check the Pulumi CLI"
+                f" {wording.command('status')} to see what is live, and"
+                f" {wording.command('doctor')} to check the Pulumi CLI"
             )
         if self.engine.command.code == 0 or outcome.failures or outcome.pardoned:
             return
@@ -177,6 +178,6 @@ def _lock_message(stack: str, owners: Sequence[locks.Lock], judge: locks.Judge) 
         return f"stack {stack} is locked by a live run of {names}. Wait for that run to finish"
     return (
         f"stack {stack} is locked by {names}. pic cannot see from here whether that run is still"
-        " active. If it has ended, run pic up --steal-locks once the lock is older than"
-        f" pic:lockTimeout, or pulumi cancel --stack {stack}"
+        f" active. If it has ended, run {wording.command('up', '--steal-locks')} once the lock is"
+        f" older than {wording.setting('lockTimeout')}, or pulumi cancel --stack {stack}"
     )

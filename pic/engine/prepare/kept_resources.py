@@ -11,6 +11,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.backend.state import StackState, StateResource
+from pic.core import wording
 from pic.core.json_values import mapping
 from pic.engine.outcome.events import Failure, target_of
 from pic.engine.prepare import unread
@@ -221,5 +222,5 @@ def _message(live: LiveResource) -> str:
     return (
         f"{Reason.HELD_BY_FINALIZER}: Kubernetes is still deleting PangolinResource"
         f" {'/'.join(live.key)}{description(live.going or Deletion())}, which has this host. Run"
-        " pic up again once that object is gone"
+        f" {wording.command('up')} again once that object is gone"
     )

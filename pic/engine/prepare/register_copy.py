@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from pic.backend.state import StackState
 from pic.cluster import listing
+from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.core.json_values import Raw, mapping, text
 from pic.model.access import NO_ACCESS
@@ -76,7 +77,7 @@ def _former(situation: Situation, state: StackState) -> Iterator[Raw]:
             f"The register is in namespace {namespaces[0]}, and cannot move to"
             f" {register_namespace(settings)}, since pic may not list ConfigMaps there. Nothing"
             " was changed. Grant that permission (docs/permissions.md), or restore"
-            " pic:registerNamespace."
+            f" {wording.setting('registerNamespace')}."
         )
     for namespace in namespaces:
         there = replace(settings, register_namespace=namespace)

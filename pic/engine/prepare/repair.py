@@ -11,6 +11,7 @@ from types import MappingProxyType
 from typing import Any
 
 from pic.backend.state import StackState, StateResource
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.engine.outcome.events import Outcome
@@ -235,9 +236,12 @@ def _unknown_records(changes: Changes, state: StackState) -> tuple[Record, ...]:
 
 
 def _orphan(about: Ref, host: str) -> Notice:
+    outcome = f"this run leaves it: {wording.deployer()} deletes it"
+    if wording.is_component():
+        outcome = "pic leaves it: delete it with kubectl"
     message = (
         "an interrupted run left it behind, and no Ingress asks for it. It is not in the state,"
-        " so this run leaves it: pic up deletes it"
+        f" so {outcome}"
     )
     return Notice(Reason.UNTRACKED_ORPHAN, about, message, host or None)
 

@@ -9,6 +9,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple, assert_never
 
+from pic.core import wording
+from pic.core.remedies import Deploy
 from pic.model.ingress import Ingress
 from pic.model.names import SOURCE_KINDS
 from pic.model.notices import Notice, Reason, Ref
@@ -91,13 +93,15 @@ def foreign_problem(
     ):
         reason = Reason.RECORD_TAKEN_OVER
     elif mode is TakeOver.NONE and maker is Maker.UNKNOWN:
-        effect = "Remove the other record, or set pic:piholeTakeOver"
+        effect = f"Remove the other record, or set {wording.setting('piholeTakeOver')}"
     elif mode is TakeOver.NONE:
-        effect = "Remove the record in that stack, or set pic:piholeTakeOver to pic"
+        effect = (
+            f"Remove the record in that stack, or set {wording.setting('piholeTakeOver')} to pic"
+        )
     else:
         effect = (
-            f"The other record stays, because pic:piholeTakeOver {mode.name.lower()} does not cover"
-            " it, or its line has more names"
+            f"The other record stays, because {wording.setting('piholeTakeOver')}"
+            f" {mode.name.lower()} does not cover it, or its line has more names"
         )
     return Problem(reason, f"{message}. {effect}", record.host)
 
@@ -353,7 +357,8 @@ def _report_edited(request: PlanRequest, live: Sequence[LiveRecord], notices: No
     if edited := {record_id(it) for it in shared if (record_id(it), it.ip) in made} - ours:
         message = (
             f"the line of {twins.listed(edited)} was edited in Pi-hole, so pic no longer changes"
-            " or deletes it. Delete the line, put your own names on another line, and run pic up"
+            " or deletes it. Delete the line, put your own names on another line, and"
+            f" {wording.step(Deploy())}"
         )
         about = Ref("Pi-hole", "", request.settings.pihole_url)
         notices.put(Notice(Reason.RECORD_LINE_EDITED, about, message))

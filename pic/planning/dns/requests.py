@@ -12,7 +12,7 @@ from difflib import get_close_matches
 from functools import lru_cache
 from typing import NamedTuple
 
-from pic.core import lists
+from pic.core import lists, wording
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.ingress import Ingress, Owner, managed_hosts
@@ -367,7 +367,7 @@ def _addresses(
     """
     source, text = TARGET_IP, ingress.annotations.get(TARGET_IP)
     if text is None:
-        source, text = "pic:piholeTargetIp", settings.pihole_target_ip
+        source, text = wording.setting("piholeTargetIp"), settings.pihole_target_ip
         if text in ("", FROM_STATUS):
             return None
     try:
@@ -387,14 +387,15 @@ def _addresses(
         if reason := address_problem(address, settings):
             message = (
                 f"{source} is {text[:80]!r}, but {address} {reason}. If you mean it, add it to"
-                " pic:piholeAllowAddresses"
+                f" {wording.setting('piholeAllowAddresses')}"
             )
             problem = Problem(Reason.INVALID_TARGET_IP, message, annotation=TARGET_IP)
             notices.add(ingress, problem)
             return problem
     if len(addresses) > 1 and not settings.pihole_has_ipv6:
         message = (
-            f"{addresses[1]} gets no record: pic:piholeApi dns-local supports IPv4 addresses only"
+            f"{addresses[1]} gets no record: {wording.setting('piholeApi')} dns-local supports"
+            " IPv4 addresses only"
         )
         problem = Problem(Reason.IPV6_UNSUPPORTED, message, annotation=TARGET_IP)
         notices.add(ingress, problem)
@@ -412,7 +413,7 @@ def _from_status(
     except NoAddressError as error:
         message = (
             f"{error}, so {HELD}. To name the address yourself, set {TARGET_IP} or"
-            " pic:piholeTargetIp"
+            f" {wording.setting('piholeTargetIp')}"
         )
         problem = Problem(Reason.INVALID_TARGET_IP, message)
         notices.add(ingress, problem)

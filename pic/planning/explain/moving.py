@@ -8,6 +8,7 @@ from dataclasses import replace
 from fnmatch import fnmatchcase
 from typing import NamedTuple
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.ingress import Ingress, PathType
@@ -220,7 +221,11 @@ class _Mover:
         if source.hosts and all((source.namespace, host) in closed for host in source.hosts):
             return "another Ingress or route for these hosts decides who may open them"
         has_default = self._settings.default_login and source.kind != names.SERVICE
-        return "pic:defaultLogin requires a login" if has_default and not options.no_sso else ""
+        return (
+            f"{wording.setting('defaultLogin')} requires a login"
+            if has_default and not options.no_sso
+            else ""
+        )
 
 
 def _beyond(options: IngressOptions, found: Iterable[Found]) -> list[str]:

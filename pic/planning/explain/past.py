@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import field, replace
 from enum import StrEnum
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
 from pic.planning.changes import FieldChange
@@ -157,8 +158,8 @@ def tell(
 def never_made(host: str) -> str:
     """Return the remark on a host whose creation failed, or was skipped."""
     return (
-        f"{host} was requested, but none of these deployments created it. To see why, run pic"
-        f" explain {host}"
+        f"{host} was requested, but none of these deployments created it. To see why, run"
+        f" {wording.command('explain')} {host}"
     )
 
 

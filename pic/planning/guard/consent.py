@@ -7,6 +7,7 @@ which the register keeps once someone has approved it.
 from collections.abc import Collection, Iterator
 from functools import cache
 
+from pic.core import wording
 from pic.model import names
 from pic.model.ingress import UNLISTED
 from pic.model.notices import Ref, digest_of
@@ -55,7 +56,11 @@ class Consent:
             if not self._agrees(served, reach.proxy, policy, is_owner=is_owner):
                 yield self._token(served), served.shown
         if self._settings.namespaces:
-            yield _UNREAD, "any route for it outside pic:namespaces, which pic does not read"
+            yield (
+                _UNREAD,
+                f"any route for it outside {wording.setting('namespaces')}, which pic does not"
+                " read",
+            )
 
     def _agrees(
         self, served: Served, proxy: Proxy, policy: AccessPolicy, *, is_owner: bool

@@ -6,7 +6,9 @@ A host has at most two: one for the end of its login or its block, and one for e
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.core.frozen import frozen
+from pic.core.remedies import Deploy
 from pic.model.access import LOCKS
 from pic.model.ingress import UNLISTED, Ingress
 from pic.model.names import GATEWAY
@@ -198,8 +200,9 @@ def report_opened(
         if declared[host].namespace != planned.namespace:
             continue  # its move is held, so it keeps its access
         message = (
-            f"{host} lets more visitors in without an approval, because pic:tenants is one and"
-            " pic:maxWeakened is not set. To hold such changes, set pic:maxWeakened to 0"
+            f"{host} lets more visitors in without an approval, because"
+            f" {wording.setting('tenants')} is one and {wording.setting('maxWeakened')} is not"
+            f" set. To hold such changes, set {wording.setting('maxWeakened')} to 0"
         )
         notices.put(Notice(Reason.OPENED_UNAPPROVED, change.subject.about, message, host))
 
@@ -219,8 +222,8 @@ def expressed(
         if entry and entry.namespace == resource.namespace and (entry.sso or entry.block_access):
             message = (
                 f"{host} has lost its {protections.shown(entry.declared)}, because the CRD has no"
-                " sso and no blockAccess any more. Restore the CRD and run pic up, or remove the"
-                " host"
+                f" sso and no blockAccess any more. Restore the CRD and {wording.step(Deploy())},"
+                " or remove the host"
             )
             about = resource.owners[0].about if resource.owners else Ref(KIND, *resource.key)
             notices.put(Notice(Reason.PROTECTION_UNSUPPORTED, about, message, host))

@@ -9,8 +9,10 @@ cluster.
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.core.frozen import frozen
+from pic.core.remedies import Adopt
 from pic.model.plan import LiveResource
 from pic.planning.changes import Changes
 from pic.planning.ownership.memory import Limits
@@ -84,8 +86,9 @@ def check_unplanned(
         return
     text = (
         f"{len(removed)} of {changes.live_count} hosts would be removed, but one run may remove at"
-        f" most {allowed} (pic:maxRemovals {settings.max_removals}, pic:maxRemovalRatio"
-        f" {settings.max_removal_ratio:g}): {_listed([live.host for live in removed])}."
+        f" most {allowed} ({wording.setting('maxRemovals')} {settings.max_removals},"
+        f" {wording.setting('maxRemovalRatio')} {settings.max_removal_ratio:g}):"
+        f" {_listed([live.host for live in removed])}."
     )
     # The digest that has lifted a refusal of the plan must not lift this one too.
     changes = replace(changes, no_host_survives=False, no_record_survives=False)
@@ -153,10 +156,13 @@ def _identity(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
     # with that cluster ends with an empty state, so no acknowledgement allows it
     # (docs/commands.md).
     if settings.cluster_id and settings.cluster_id != cluster_id:
+        choice = f"{wording.setting('context')} and KUBECONFIG"
+        if wording.is_component():
+            choice = "the kubeconfig and context of the Kubernetes provider"
         yield Refusal(
             f"This is cluster {cluster_id or '(unknown)'}, but the stack belongs to"
-            f" {settings.cluster_id} (pic:clusterId). Check pic:context and KUBECONFIG. If you"
-            " moved the stack to a new cluster, set pic:clusterId to its id.",
+            f" {settings.cluster_id} ({wording.setting('clusterId')}). Check {choice}. If you"
+            f" moved the stack to a new cluster, set {wording.setting('clusterId')} to its id.",
             acknowledgeable=False,
         )
 
@@ -165,21 +171,26 @@ def _stack(changes: Changes) -> Iterator[Refusal]:
     if changes.other_stack_id:
         yield Refusal(
             "The register of this stack was written by a stack with the same name and the id"
-            f" {changes.other_stack_id}. If both are the same stack, set pic:stackId to that id."
-            " Otherwise rename this stack, or set another pic:registerNamespace.",
+            f" {changes.other_stack_id}. If both are the same stack, set"
+            f" {wording.setting('stackId')} to that id. Otherwise rename this stack, or set"
+            f" another {wording.setting('registerNamespace')}.",
             acknowledgeable=False,
         )
     if namespace := changes.missing_namespace:
         yield Refusal(
             f"The cluster has no namespace {namespace}, so pic cannot write its register. Run"
-            f" kubectl create namespace {namespace}, or correct pic:registerNamespace.",
+            f" kubectl create namespace {namespace}, or correct"
+            f" {wording.setting('registerNamespace')}.",
             acknowledgeable=False,
         )
     if changes.namesake:
+        new_id = f"remove its {wording.setting('stackId')} and run {wording.command('init')}"
+        if wording.is_component():
+            new_id = f"give it another {wording.setting('stackId')}"
         yield Refusal(
-            f"Stack {changes.namesake} has the same pic:stackId and nearly the same name, so"
-            " Pangolin cannot tell their resources apart. If this stack is new, remove its"
-            " pic:stackId and run pic init. If it replaces the other stack, set pic:adoptFrom.",
+            f"Stack {changes.namesake} has the same {wording.setting('stackId')} and nearly the"
+            " same name, so Pangolin cannot tell their resources apart. If this stack is new,"
+            f" {new_id}. If it replaces the other stack, {wording.step(Adopt())}.",
             acknowledgeable=False,
         )
 

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property
 from operator import attrgetter
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import LOCKS
@@ -307,11 +308,6 @@ class Hosts:
         count: Of how many hosts a limit allows a share.
     """
 
-    RETARGETED = (
-        "too many hosts would change their backend or tunnel in one run (pic:maxRetargeted)"
-    )
-    REMOVED = "the removals would exceed the limit for hosts (pic:maxRemovals, pic:removalWindow)"
-
     def __init__(
         self, request: PlanRequest, inventory: Inventory, planned: Mapping[str, Resource]
     ) -> None:
@@ -324,6 +320,20 @@ class Hosts:
         self.live_ids = {live.host for live in self._ours}
         self.live_counts = Counter(live.namespace for live in self._ours)
         self.count = max(sum(not it.gone for it in self.entries), len(self._ours))
+
+    def why_retargeted(self) -> str:
+        """Return why a change over the limit is held."""
+        return (
+            "too many hosts would change their backend or tunnel in one run"
+            f" ({wording.setting('maxRetargeted')})"
+        )
+
+    def why_removed(self) -> str:
+        """Return why a removal over the limit is held."""
+        return (
+            f"the removals would exceed the limit for hosts ({wording.setting('maxRemovals')},"
+            f" {wording.setting('removalWindow')})"
+        )
 
     @cached_property
     def _ingresses(self) -> Mapping[str, Ingress]:
@@ -456,9 +466,6 @@ class Hosts:
 class Records:
     """The DNS records of a plan, by their id. Its members are those of `Hosts`."""
 
-    RETARGETED = "too many records would change in one run (pic:maxRetargeted)"
-    REMOVED = "the removals would exceed the limit for records (pic:maxRemovals)"
-
     def __init__(
         self, request: PlanRequest, planned: Mapping[str, Record], perhaps_wanted: Collection[str]
     ) -> None:
@@ -474,6 +481,14 @@ class Records:
         # Before the first register, the namespaces are unknown, and all records count together.
         self.live_counts = {"": len(self._live)}
         self.count = len(self._live)
+
+    def why_retargeted(self) -> str:
+        """Return why a change over the limit is held."""
+        return f"too many records would change in one run ({wording.setting('maxRetargeted')})"
+
+    def why_removed(self) -> str:
+        """Return why a removal over the limit is held."""
+        return f"the removals would exceed the limit for records ({wording.setting('maxRemovals')})"
 
     def gone(self, staying: Collection[str]) -> Iterator[DnsRecord]:
         """Yield each live record that pic would delete."""

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
+from pic.core import wording
 from pic.model.notices import Verdict
 from pic.model.policy import OPEN, Part
 from pic.model.widening import widenings
@@ -132,7 +133,7 @@ class Verdicts:
         for subject in self._subjects.known.values():
             if subject.id not in moving and (addresses := subject.other_address()):
                 shown = subject.with_tunnels(addresses) if isinstance(subject, Host) else addresses
-                reason = self._subjects.RETARGETED
+                reason = self._subjects.why_retargeted()
                 yield Change(Verdict.RETARGETED, subject, shown, reason, named=addresses)
 
     def _removed(self) -> Iterator[Change]:
@@ -142,7 +143,7 @@ class Verdicts:
             places = subject.namespace, *subject.owners
             outside = [it for it in places if is_outside(it, self._request.settings)]
             if outside and not is_closed:
-                reason = f"pic:namespaces does not list {outside[0]}"
+                reason = f"{wording.setting('namespaces')} does not list {outside[0]}"
                 yield _removal(Verdict.OUTSIDE, subject, reason)
             elif not self.is_free(subject):
                 counted[subject.id] = subject
@@ -157,7 +158,7 @@ class Verdicts:
         for removal in going:
             subject = counted[removal.name]
             why = self._trail.departures.get(subject.live.key) if subject.live else None
-            reason = f"{why.text}, but {subjects.REMOVED}" if why else subjects.REMOVED
+            reason = f"{why.text}, but {subjects.why_removed()}" if why else subjects.why_removed()
             change = _removal(Verdict.REMOVED, subject, reason)
             if removal in beyond:
                 yield replace(change, passes_in_time=removal not in too_many)

@@ -7,6 +7,7 @@ would get every request of pic, with the key, and pic could not take the resourc
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pic.core import wording
 from pic.core.errors import PangolinError, TargetError
 from pic.model import servers
 from pic.model.notices import Notice, Reason, Ref
@@ -27,8 +28,8 @@ def of(settings: Settings) -> str:
 def refusal(host: str) -> Problem:
     """Return why a source does not get the host of the API."""
     message = (
-        f"{host} is the host of Pangolin's API (pic:pangolinUrl), and its backend would receive"
-        " the API key. pic never publishes it. Use another host"
+        f"{host} is the host of Pangolin's API ({wording.setting('pangolinUrl')}), and its backend"
+        " would receive the API key. pic never publishes it. Use another host"
     )
     return Problem(Reason.HOST_NOT_ALLOWED, message, host)
 
@@ -42,8 +43,8 @@ def notices(request: PlanRequest) -> Iterator[Notice]:
     lives = (it for it in request.snapshot.live if it.host == host)
     if any(memory.kind_of(live) in _OURS for live in lives):
         step = (
-            "pic up deletes the resource. Check in Pangolin's dashboard that the resource was"
-            " deleted, or delete it there. Then replace the key"
+            f"{wording.deployer()} deletes the resource. Check in Pangolin's dashboard that the"
+            " resource was deleted, or delete it there. Then replace the key"
         )
     elif entry and (not entry.gone or memory.is_recent(entry.gone)):
         step = (

@@ -12,7 +12,9 @@ from dataclasses import replace
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
+from pic.core import wording
 from pic.core.frozen import frozen
+from pic.core.remedies import Adopt
 from pic.model import serialise
 from pic.model.access import NO_ACCESS, Access
 from pic.model.backends import Backend, HealthCheck
@@ -325,8 +327,7 @@ class Merger:
 
     def _taken(self, what: str, key: tuple[str, str], host: str) -> Problem:
         kind = self.inventory.owner_kinds[key]
-        way_out = _WAYS_OUT.get(kind, "pic did not create it. Delete it, or use another host")
-        way_out = self._renamed(key) or way_out.format(self.inventory.stack_of(key))
+        way_out = self._renamed(key) or _way_out(kind, self.inventory.stack_of(key))
         if kind is OwnerKind.PREDECESSOR and self.inventory.adopt:
             way_out = (
                 "the Go controller created it for another Ingress. Remove the host from that"
@@ -340,7 +341,7 @@ class Merger:
         name = self.inventory.earlier_name(key)
         return name and (
             f"it belongs to stack {name}, which has the same id as this stack. If this stack was"
-            f" renamed or replaces that stack, set pic:adoptFrom to {name} (docs/state.md)."
+            f" renamed or replaces that stack, {wording.step(Adopt(name))} (docs/state.md)."
             " Otherwise remove the host from that stack"
         )
 
@@ -360,8 +361,8 @@ class Merger:
             return None
         message = (
             f"{head.host} is its own base domain, and {self._crd} requires a subdomain. Use a"
-            " subdomain, name a parent domain in the annotation domain-name or in pic:domains, or"
-            " upgrade the Pangolin operator"
+            " subdomain, name a parent domain in the annotation domain-name or in"
+            f" {wording.setting('domains')}, or upgrade the Pangolin operator"
         )
         return Problem(Reason.APEX_UNSUPPORTED, message, head.host)
 
@@ -483,7 +484,7 @@ class Merger:
             message = (
                 f"{head.host} has {len(backends)} backends on different paths, and an operator"
                 " that ignores paths would mix them up. If your operator routes by path, set"
-                " pic:pathRouting to trusted"
+                f" {wording.setting('pathRouting')} to trusted"
             )
             self.notices.add(head.ingress, Problem(Reason.PATHS_MAY_MIX, message, head.host))
         return targets
@@ -507,14 +508,24 @@ def _decisive(routing: Routes) -> Problem:
 
 
 # What to do about an object that blocks a host.
-_WAYS_OUT = {
-    OwnerKind.OTHER_STACK: "it belongs to {}. Remove the host from that stack",
-    OwnerKind.EARLIER: "it belongs to the stack in pic:adoptFrom. Remove the host from that stack",
-    OwnerKind.PREDECESSOR: (
-        "it belongs to the Go controller. Scale that controller to 0 replicas, then set pic:adopt"
-    ),
-    OwnerKind.STRANGER: "it has the labels of this stack, but pic did not create it. Delete it",
-}
+def _way_out(kind: OwnerKind, stack: str) -> str:
+    match kind:
+        case OwnerKind.OTHER_STACK:
+            return f"it belongs to {stack}. Remove the host from that stack"
+        case OwnerKind.EARLIER:
+            return (
+                f"it belongs to the stack in {wording.setting('adoptFrom')}. Remove the host from"
+                " that stack"
+            )
+        case OwnerKind.PREDECESSOR:
+            return (
+                "it belongs to the Go controller. Scale that controller to 0 replicas, then set"
+                f" {wording.setting('adopt')}"
+            )
+        case OwnerKind.STRANGER:
+            return "it has the labels of this stack, but pic did not create it. Delete it"
+        case _:
+            return "pic did not create it. Delete it, or use another host"
 
 
 def _single_order(route: Route) -> tuple[bool, int, serialise.Order]:

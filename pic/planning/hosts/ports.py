@@ -8,6 +8,7 @@ one. It has no paths either, so two Services cannot share it.
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.model import names
 from pic.model.access import NO_ACCESS
 from pic.model.backends import Backend
@@ -57,7 +58,9 @@ class PortMerger(Merger):
             closed = ((service.namespace, host) for host in self._owned(service))
             self.notices.trail.closed_ports.update(closed)
             return
-        selected = Selected(service, options, self.settings.default_tunnel, "", "pic:defaultTunnel")
+        selected = Selected(
+            service, options, self.settings.default_tunnel, "", wording.setting("defaultTunnel")
+        )
         self.notices.trail.keep(selected.ingress.key, selected)
         refusal = _protected(service) if self.schema.access else _OPERATOR
         if refusal:
@@ -138,8 +141,8 @@ class PortMerger(Merger):
         policy = ", ".join(self.settings.port_policy.get(namespace, ())) or "no ports"
         message = (
             f"{', '.join(ports[:MOST_HOSTS])}{more} {verb} not allowed in namespace {namespace},"
-            f" where pic:portPolicy allows {policy}. A port has no login, so the platform team has"
-            f" to list {them}"
+            f" where {wording.setting('portPolicy')} allows {policy}. A port has no login, so the"
+            f" platform team has to list {them}"
         )
         return Problem(Reason.PORT_NOT_ALLOWED, message, ports[0])
 

@@ -8,6 +8,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 
+from pic.core import wording
 from pic.model import names, serialise
 from pic.model.ingress import Ingress
 from pic.model.notices import Ignored, Ref
@@ -104,14 +105,14 @@ class _Departures:
     def _outside(self, namespace: str) -> Why | None:
         if not self._namespaces or namespace in self._namespaces:
             return None
-        return Why(f"pic:namespaces does not list {namespace}")
+        return Why(f"{wording.setting('namespaces')} does not list {namespace}")
 
     def _reason(self, about: Ref, change: Callable[[], str]) -> Why:
         name, ingress = about.title, self._ingresses.get(about.key)
         if about.kind == names.GATEWAY:
             return Why(f"no route asks for the host through {name} any more")
         if not self._reads(about.kind):
-            return Why(f"pic:sources does not list the kind of {name}")
+            return Why(f"{wording.setting('sources')} does not list the kind of {name}")
         gone = (
             "was deleted, or no longer lists any ports"
             if about.kind == names.SERVICE

@@ -6,6 +6,7 @@ from dataclasses import replace
 from functools import cached_property
 from operator import attrgetter
 
+from pic.core import wording
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.backends import Backend
@@ -299,8 +300,8 @@ def left_behind_notices(inventory: Inventory, plan: Sequence[Resource]) -> list[
         Notice(
             Reason.LEFT_BEHIND,
             live.about,
-            "this host belongs to the stack in pic:adoptFrom, and no Ingress of this stack asks"
-            " for it. pic leaves it unchanged",
+            f"this host belongs to the stack in {wording.setting('adoptFrom')}, and no Ingress of"
+            " this stack asks for it. pic leaves it unchanged",
             live.host or None,
         )
         for live in inventory.earlier

@@ -10,7 +10,9 @@ from dataclasses import field, fields, replace
 from operator import attrgetter
 from typing import TypeVar
 
+from pic.core import wording
 from pic.core.frozen import frozen
+from pic.core.remedies import Init
 from pic.model import serialise, unmanaged
 from pic.model.names import GATEWAY
 from pic.model.notices import Notice, Reason, Ref
@@ -467,7 +469,7 @@ def _missing(request: PlanRequest) -> Iterator[Notice]:
             yield _notice(
                 Reason.REGISTER_MISSING,
                 "no setting names a namespace for the register, so pic cannot remember who owns a"
-                " host. To fix this, run pic init, or set pic:registerNamespace",
+                f" host. To fix this, {_choose_namespace()}",
             )
         case RegisterStatus.FORBIDDEN:
             yield _notice(
@@ -481,8 +483,8 @@ def _missing(request: PlanRequest) -> Iterator[Notice]:
         case RegisterStatus.ABSENT if memory.strict:
             yield _notice(
                 Reason.REGISTER_MISSING,
-                f"the register is missing from namespace {namespace}. pic up writes it again from"
-                " the state and the live hosts",
+                f"the register is missing from namespace {namespace}. {wording.deployer()} writes"
+                " it again from the state and the live hosts",
             )
         # A new stack begins its register with its first host, which is worth no notice.
         case RegisterStatus.ABSENT if any(
@@ -490,8 +492,8 @@ def _missing(request: PlanRequest) -> Iterator[Notice]:
         ):
             yield _notice(
                 Reason.REGISTER_BEGUN,
-                "pic up creates the register, its record of who owns which host, in namespace"
-                f" {namespace}",
+                f"{wording.deployer()} creates the register, its record of who owns which host, in"
+                f" namespace {namespace}",
             )
         case _:
             return
@@ -517,10 +519,16 @@ def _without_id(request: PlanRequest) -> Iterator[Notice]:
     if not request.settings.stack_id and request.memory.stored.status is not RegisterStatus.UNSET:
         setting = Ref("Setting", "", "stackId")
         message = (
-            "the stack has no id, so pic cannot tell it from another with its name: run pic init"
+            "the stack has no id, so pic cannot tell it from another with its name:"
+            f" {wording.step(Init('stackId'))}"
         )
         yield Notice(Reason.STACK_ID_MISSING, setting, message)
 
 
 def _notice(reason: Reason, message: str) -> Notice:
     return Notice(reason, Ref("Register", "", "register"), message)
+
+
+def _choose_namespace() -> str:
+    by_hand = f"set {wording.setting('registerNamespace')}"
+    return by_hand if wording.is_component() else f"run {wording.command('init')}, or {by_hand}"

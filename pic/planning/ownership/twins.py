@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
+from pic.core import wording
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord, Maker, Record, Snapshot, record_id
 from pic.model.register import Register, RegisterStatus, bucket_of
@@ -43,7 +44,7 @@ def decided(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple[Liv
             doubt = "" if name in own else UNPROVEN
             return record if doubt == record.doubt else replace(record, doubt=doubt)
         maker = Maker.UNKNOWN if name in own else Maker.OTHER_STACK
-        doubt = f"stack {twin} has too, with the same pic:stackId"
+        doubt = f"stack {twin} has too, with the same {wording.setting('stackId')}"
         return replace(record, ours=name in own, maker=maker, doubt=doubt)
 
     return tuple(decide(it) if it.doubt or (it.ours and not it.legacy) else it for it in records)

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 
+from pic.core import wording
 from pic.model.access import Access
 from pic.model.ingress import Ingress
 from pic.model.names import STACK_ID_LABEL
@@ -68,7 +69,10 @@ def flaw(lock: str, name: str, secrets: Secrets, settings: Settings) -> Problem 
     """Return why a Secret does not serve a lock; None if it does, or if it was not read."""
     key = f"{PREFIX}{SECRET_REFS[lock]}"
     if not settings.read_secrets:
-        why = f"pic does not read the Secret {name}. The platform team has to set pic:readSecrets"
+        why = (
+            f"pic does not read the Secret {name}. The platform team has to set"
+            f" {wording.setting('readSecrets')}"
+        )
     else:
         secret = secrets.get(Stamp.of(name)[:2], Secret())
         why = secret.problem or secret.flaws.get(lock, "")

@@ -9,6 +9,7 @@ from dataclasses import field, replace
 from fnmatch import fnmatchcase
 from functools import cache, partial
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
@@ -301,9 +302,9 @@ def _class_tunnel(name: str, settings: Settings) -> tuple[str, str]:
     """Return the tunnel of a class, and what says so."""
     suffix = name.removeprefix(f"{OWN_CLASS}-")
     if suffix == name:
-        return settings.default_tunnel, "pic:defaultTunnel"
+        return settings.default_tunnel, wording.setting("defaultTunnel")
     if suffix in settings.tunnel_class_mapping:
-        return settings.tunnel_class_mapping[suffix], "pic:tunnelClassMapping"
+        return settings.tunnel_class_mapping[suffix], wording.setting("tunnelClassMapping")
     return suffix, f"class {name}"
 
 
@@ -357,7 +358,7 @@ def policy_refusal(host: str, namespace: str, settings: Settings) -> Problem | N
     if any(fnmatchcase(host, pattern) for pattern in patterns):
         return None
     message = (
-        f"{host} is not allowed in namespace {namespace}, where pic:hostPolicy allows"
-        f" {', '.join(patterns) or 'no hosts'}"
+        f"{host} is not allowed in namespace {namespace}, where {wording.setting('hostPolicy')}"
+        f" allows {', '.join(patterns) or 'no hosts'}"
     )
     return Problem(Reason.HOST_NOT_ALLOWED, message, host)

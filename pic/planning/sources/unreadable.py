@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pic.core import wording
 from pic.model.ingress import UNLISTED, Gateway
 from pic.model.names import DNS_PREFIX
 from pic.model.notices import Notice, Reason, Ref
@@ -84,7 +85,11 @@ def _message(unread: list[Unreadable]) -> str:
     sentences = ["pic cannot see everything that may protect a host in the cluster"]
     forbidden = [BY_NAME[it.kind] for it in unread if not it.problem]
     if resources := sorted(f"{it.plural}.{group}" for it in forbidden for group in it.groups):
-        sentences.append(f"Grant list on {', '.join(resources)} (pic help permissions)")
+        sentences.append(
+            f"Grant list on {', '.join(resources)} ({wording.command('help')} permissions)"
+        )
     if lacking := sorted(BY_NAME[it.kind].plural for it in unread if it.problem):
-        sentences.append(f"The snapshot file lacks {', '.join(lacking)}. Run pic snapshot again")
+        sentences.append(
+            f"The snapshot file lacks {', '.join(lacking)}. Run {wording.command('snapshot')} again"
+        )
     return ". ".join(sentences)

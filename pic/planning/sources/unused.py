@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 
+from pic.core import wording
 from pic.model.ingress import Ingress
 from pic.model.names import GATEWAY, HTTP_ROUTE, INGRESS, SERVICE, is_port_list
 from pic.model.notices import Ending, Ignored, Notice, Reason, Ref, Source, Stop
@@ -69,8 +70,9 @@ def notices(
     yield from _without_target(sources, settings)
     if settings.gateways and not settings.reads(HTTP_ROUTE):
         message = (
-            "this stack ignores the routes of the Gateways in pic:gateways. To expose all those"
-            " routes, add httproute to pic:sources. Otherwise remove pic:gateways"
+            f"this stack ignores the routes of the Gateways in {wording.setting('gateways')}. To"
+            f" expose all those routes, add httproute to {wording.setting('sources')}. Otherwise"
+            f" remove {wording.setting('gateways')}"
         )
         yield Notice(Reason.OBJECT_IGNORED, Ref("Setting", "", "gateways"), message, urgent=True)
 
@@ -78,15 +80,17 @@ def notices(
 def way_to_expose(source: Ingress, settings: Settings, *, is_misspelt: bool = False) -> str:
     """Say how to expose one source. A new entry in `pic:ingressClasses` would expose others too."""
     if source.route:
-        return "attach it to a Gateway of pic:gateways"
+        return f"attach it to a Gateway of {wording.setting('gateways')}"
     ours = ", ".join(filter(None, settings.ingress_classes)) or selection.OWN_CLASS
     directly = f"give it a class of pic ({ours})"
     name = selection.class_of(source)
     if is_misspelt or name.startswith(selection.OWN_CLASS):
         return directly
-    through = f"add the controller of the class {name[:MOST_SHOWN]} to pic:controllers"
+    through = (
+        f"add the controller of the class {name[:MOST_SHOWN]} to {wording.setting('controllers')}"
+    )
     if not name:
-        through = "give it the class of a controller in pic:controllers"
+        through = f"give it the class of a controller in {wording.setting('controllers')}"
     if not selection.opts_in(source):
         through += f' and set {_ENABLED} to "true"'
     return f"{through}. Or {directly}, so that no controller stands in front of it"
@@ -189,13 +193,15 @@ def _way(it: Unused, settings: Settings) -> str:
     """Say why pic does not use an object, and what to write in its place."""
     kind = it.about.kind
     if kind in (INGRESS, HTTP_ROUTE):
-        return f"this stack reads no {kind}. Add {kind.lower()} to pic:sources"
+        return f"this stack reads no {kind}. Add {kind.lower()} to {wording.setting('sources')}"
     if kind == GATEWAY:
-        also = "" if settings.reads(HTTP_ROUTE) else ", and httproute to pic:sources"
+        also = (
+            "" if settings.reads(HTTP_ROUTE) else f", and httproute to {wording.setting('sources')}"
+        )
         return (
             "this stack does not use the Gateway. To expose all its routes, add it to"
-            f' pic:gateways{also}. To expose only some, first set {_ENABLED} to "false" on the'
-            ' Gateway, and to "true" on those routes'
+            f" {wording.setting('gateways')}{also}. To expose only some, first set {_ENABLED} to"
+            ' "false" on the Gateway, and to "true" on those routes'
         )
     ports = f"write {PREFIX}tcp-ports or udp-ports on"
     if kind == SERVICE:
@@ -227,10 +233,12 @@ def _without_target(sources: Sequence[Ingress], settings: Settings) -> Iterator[
     """Yield one notice for all sources that ask for a target which the stack does not have."""
     wishes: dict[str, list[Ingress]] = {}
     if not settings.capabilities.records:
-        wishes[f"a DNS record, but pic:targets lacks {PIHOLE}"] = list(filter(_registers, sources))
+        wishes[f"a DNS record, but {wording.setting('targets')} lacks {PIHOLE}"] = list(
+            filter(_registers, sources)
+        )
     if not settings.capabilities.hosts:
         ours = (it for it in sources if selection.is_ours(selection.class_of(it), settings))
-        wishes["Pangolin, but pic:targets has only Pi-hole"] = [
+        wishes[f"Pangolin, but {wording.setting('targets')} has only Pi-hole"] = [
             it for it in ours if not _registers(it)
         ]
     for wish, asking in wishes.items():

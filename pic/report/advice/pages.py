@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Mapping
 
-from pic.core import origin
+from pic.core import origin, wording
 from pic.core.errors import HELD, LockedError, RefusedError
 from pic.model.notices import Reason, Verdict
 
@@ -17,7 +17,7 @@ _MORE: Mapping[int, str] = {
 def address(topic: str) -> str:
     """Return where to read `page#anchor`: in the repository, or without one in `pic help`."""
     if not origin.REPOSITORY:
-        return f"pic help {topic}"
+        return f"{wording.command('help')} {topic}"
     return f"{origin.REPOSITORY}/blob/main/docs/{topic.replace('#', '.md#')}"
 
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping
 
+from pic.core import wording
 from pic.model.notices import Ignored, Reason, Verdict
 from pic.model.reasons import Advice
 
@@ -9,8 +10,11 @@ from pic.model.reasons import Advice
 IGNORED_ADVICE: Mapping[Ignored, Advice] = {
     Ignored.OTHER_CLASS: Advice(
         "The class of the Ingress is not one of pic:ingressClasses.",
-        "To expose it through its controller, add that to pic:controllers, and set the annotation"
-        " enabled to true. To bypass the controller, give the Ingress a class of pic.",
+        lambda: (
+            f"To expose it through its controller, add that to {wording.setting('controllers')},"
+            " and set the annotation enabled to true. To bypass the controller, give the Ingress a"
+            " class of pic."
+        ),
     ),
     Ignored.LOCAL: Advice(
         "The Ingress belongs to an ingress controller of pic:controllers, and has not opted in.",
@@ -22,7 +26,7 @@ IGNORED_ADVICE: Mapping[Ignored, Advice] = {
     ),
     Ignored.NO_CLASS: Advice(
         "The Ingress has no class, and the cluster's default class is not one of pic's.",
-        "Set spec.ingressClassName to one of pic:ingressClasses.",
+        lambda: f"Set spec.ingressClassName to one of {wording.setting('ingressClasses')}.",
     ),
     Ignored.OTHER_GATEWAY: Advice(
         "The route names no Gateway of pic:gateways.",

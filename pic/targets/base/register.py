@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.model import bucket_data, names
 from pic.model.plan import FIELD_MANAGER, Plan, Snapshot
@@ -61,7 +62,7 @@ def _declaration(
         raise RefusedError(
             f"the register would exceed the 1 MiB limit of ConfigMap {namespace}/{name}. Shorten"
             " the access rules of hosts, or divide the namespaces among stacks with"
-            " pic:namespaces"
+            f" {wording.setting('namespaces')}"
         )
     inputs = {
         "apiVersion": "v1",

@@ -5,6 +5,7 @@ from functools import partial
 
 from pic.cluster.deletions import current, path_of
 from pic.cluster.listing import StatusError, Transport
+from pic.core import wording
 from pic.core.json_values import Raw
 from pic.model.ingress import Deletion
 from pic.model.notices import Reason
@@ -39,6 +40,7 @@ async def delete(transport: Transport, body: Raw, in_thread: InThread, seconds: 
             raise RuntimeError(
                 f"{Reason.HELD_BY_FINALIZER}: pic has begun to delete"
                 f" {title}{description(left.going or Deletion())}, and the host may be down until"
-                " its new object exists. Run pic up again once the old object is gone"
+                f" its new object exists. Run {wording.command('up')} again once the old object is"
+                " gone"
             )
         await asyncio.sleep(PAUSE_SECONDS)

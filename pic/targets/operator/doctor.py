@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from pic.cluster import listing, operator
 from pic.cluster.listing import Transport
+from pic.core import wording
 from pic.core.json_values import Raw, mapping, sequence, text
 from pic.model import operators
 from pic.model.operators import Schema
@@ -11,14 +12,6 @@ from pic.report.findings import NOT_NEEDED, Finding, failed, passed, skipped, wa
 from pic.settings.parse import Settings, Unpublish
 
 NAME = "operator"
-_UNPUBLISH = (
-    "a removed host stays public. To block such hosts, set pic:ownerReferences to false and"
-    " pic:unpublish to block (pic help operator)"
-)
-_BY_HAND = (
-    "a removed host stays public until you delete its resource in the dashboard of Pangolin"
-    " (pic help operator)"
-)
 
 
 def examine(transport: Transport, settings: Settings) -> Iterator[Finding]:
@@ -63,7 +56,7 @@ def _finding(
     known: operators.KnownOperator, where: str, schema: Schema, settings: Settings
 ) -> Finding:
     unpublishes = settings.unpublish is Unpublish.BLOCK
-    advice = "" if unpublishes else _UNPUBLISH if schema.protection else _BY_HAND
+    advice = "" if unpublishes else _unpublish_advice() if schema.protection else _by_hand_advice()
     # That operator writes the API key to its log.
     is_safe = unpublishes and schema.protection and known is not operators.NIKI
     return (passed if is_safe else warned)(
@@ -83,3 +76,18 @@ def _image(deployment: Raw) -> str:
     # Another container, such as a proxy for metrics, may stand before it.
     main = next((it for it in containers if it.get("name") == "manager"), None)
     return text((main or (containers[0] if containers else {})).get("image"))
+
+
+def _unpublish_advice() -> str:
+    return (
+        "a removed host stays public. To block such hosts, set"
+        f" {wording.setting('ownerReferences')} to false and {wording.setting('unpublish')} to"
+        f" block ({wording.command('help')} operator)"
+    )
+
+
+def _by_hand_advice() -> str:
+    return (
+        "a removed host stays public until you delete its resource in the dashboard of Pangolin"
+        f" ({wording.command('help')} operator)"
+    )

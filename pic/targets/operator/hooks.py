@@ -5,6 +5,7 @@ from collections.abc import Awaitable, Callable
 from functools import partial
 
 from pic.cluster.listing import PANGOLIN, StatusError, Transport
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer, mapping, text
 from pic.model.ingress import Owner
@@ -28,7 +29,6 @@ ATTEMPTS = 3
 LONGEST_SECONDS = 60.0
 PAUSE_SECONDS = 0.5
 _BLOCK = {"spec": {"httpConfig": {"blockAccess": True}}}
-_WAY_OUT = "To delete the object without blocking its host, set pic:unpublish to off"
 
 RunInThread = Callable[[Callable[[], Raw | None]], Awaitable[Raw | None]]
 
@@ -69,7 +69,7 @@ class Unpublisher:
             if current and not _asks_for_block(current):
                 raise RuntimeError(
                     f"PangolinResource {self.name} is not deleted: the installed CRD has no"
-                    f" blockAccess, so its host cannot be blocked first. {_WAY_OUT}"
+                    f" blockAccess, so its host cannot be blocked first. {_way_out()}"
                 )
         await self._wait(current)
 
@@ -84,7 +84,7 @@ class Unpublisher:
                     f"PangolinResource {self.name} is not deleted: blockAccess is set, but the"
                     f" operator has not confirmed it within {self.seconds:g} s, so the host may"
                     " still be public. Check that the operator is running, then run pic again."
-                    f" {_WAY_OUT}"
+                    f" {_way_out()}"
                 )
             await asyncio.sleep(PAUSE_SECONDS)
             current = await self.run_in_thread(partial(self._request, "GET"))
@@ -256,3 +256,9 @@ def _host(inputs: Values) -> str:
 
 def _generation(outputs: Values) -> object:
     return mapping(outputs.get("metadata"), "metadata").get("generation")
+
+
+def _way_out() -> str:
+    return (
+        f"To delete the object without blocking its host, set {wording.setting('unpublish')} to off"
+    )

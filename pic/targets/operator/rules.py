@@ -11,6 +11,8 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 
+from pic.core import wording
+from pic.core.remedies import Init
 from pic.core.text import not_filled_in
 from pic.model import names, serialise
 from pic.model.notices import Notice, Reason, Ref
@@ -20,8 +22,6 @@ from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel, crd_n
 from pic.planning.trail import Problem, ProblemError
 from pic.settings.kinds import ORGANIZATION, TUNNEL, tunnel_search
 from pic.settings.parse import Settings
-
-_OWN = ', or list "." in pic:tunnelNamespaces to use the tunnels in the namespace of the Ingress'
 
 
 class TunnelError(ProblemError):
@@ -129,10 +129,13 @@ class OperatorRules(HostRules):
         if search:
             return self._existing(name, search)
         if self._on_cluster:
+            remedy = wording.step(Init("tunnelNamespace", "--tunnel-namespace NAMESPACE"))
             raise TunnelError(
                 Reason.TUNNEL_NOT_FOUND,
                 f"pic does not know where to look for PangolinTunnel {name}, because"
-                f" pic:tunnelNamespace is not set: run pic init --tunnel-namespace NAMESPACE{_OWN}",
+                f' {wording.setting("tunnelNamespace")} is not set: {remedy}, or list "." in'
+                f" {wording.setting('tunnelNamespaces')} to use the tunnels in the namespace of"
+                " the Ingress",
             )
         return self._by_key.get((namespace, name)) or self._only(name, namespace)
 
@@ -148,7 +151,9 @@ class OperatorRules(HostRules):
         where = f"namespace {search[0]}" if len(search) == 1 else f"namespaces {', '.join(search)}"
         remedy = "create it, or correct the name"
         if self._settings.tunnel_namespace is None:
-            remedy = "create it, correct the name, or set pic:tunnelNamespace with pic init"
+            remedy = f"create it, correct the name, or set {wording.setting('tunnelNamespace')}"
+            if not wording.is_component():
+                remedy += f" with {wording.command('init')}"
         raise TunnelError(
             Reason.TUNNEL_NOT_FOUND, f"PangolinTunnel {name} does not exist in {where}: {remedy}"
         )
@@ -170,8 +175,9 @@ class OperatorRules(HostRules):
         places = ", ".join(sorted(f"{tunnel.namespace}/{tunnel.name}" for tunnel in candidates))
         raise TunnelError(
             Reason.TUNNEL_NOT_FOUND,
-            f"tunnel {name} is ambiguous, since {places} exist: set pic:tunnelNamespace, or write"
-            " namespace/name and list that namespace in pic:tunnelNamespaces",
+            f"tunnel {name} is ambiguous, since {places} exist: set"
+            f" {wording.setting('tunnelNamespace')}, or write namespace/name and list that"
+            f" namespace in {wording.setting('tunnelNamespaces')}",
         )
 
     def _ref(self, tunnel: Tunnel, namespace: str) -> TunnelRef:
@@ -230,8 +236,8 @@ def _permit(tunnel_namespace: str, reference: str, search: Sequence[str]) -> Non
     if tunnel_namespace not in search:
         raise TunnelError(
             Reason.TUNNEL_NOT_FOUND,
-            f"tunnel {reference} is not allowed, because pic:tunnelNamespaces does not list"
-            f" {tunnel_namespace}",
+            f"tunnel {reference} is not allowed, because {wording.setting('tunnelNamespaces')}"
+            f" does not list {tunnel_namespace}",
         )
 
 

@@ -5,6 +5,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pic.backend.state import StateResource
+from pic.core import wording
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan, Resource, Snapshot
 from pic.model.published import Published
@@ -91,9 +92,11 @@ class Pangolin(Target):
             return ()
         return (
             (
-                "pic:unpublish is block, but with pic:ownerReferences Kubernetes deletes each"
-                " PangolinResource together with its Ingress, before pic can block the host. Set"
-                " pic:ownerReferences to false, or pic:unpublish to off"
+                f"{wording.setting('unpublish')} is block, but with"
+                f" {wording.setting('ownerReferences')} Kubernetes deletes each PangolinResource"
+                " together with its Ingress, before pic can block the host. Set"
+                f" {wording.setting('ownerReferences')} to false, or"
+                f" {wording.setting('unpublish')} to off"
             ),
         )
 

@@ -8,6 +8,7 @@ self-test writes, to resources of its own.
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError, TargetError
 from pic.model.notices import Reason
 from pic.model.plan import listed_sites
@@ -129,7 +130,9 @@ def _organisation(reader: Reader, settings: Settings, raw: RawSnapshot) -> Itera
         yield from (skipped(name, "the check of the key failed") for name in AFTER[1:])
         return
     if not (resources or sites or domains):
-        message = f"organisation {settings.pangolin_org} is empty. Check pic:pangolinOrg"
+        message = (
+            f"organisation {settings.pangolin_org} is empty. Check {wording.setting('pangolinOrg')}"
+        )
         yield failed(KEY, message, exit_code=USAGE)
     else:
         yield from run_check(KEY, lambda: _rights(reader, resources, settings))
@@ -196,13 +199,20 @@ def _sites(sites: Sequence[Site], settings: Settings) -> Finding:
     listed = set(listed_sites(settings.default_tunnel))
     if settings.default_tunnel not in names and not listed <= names:
         known = ", ".join(sorted(it.nice_id for it in sites)[:_MOST_NAMES])
-        remedy = f"set pic:defaultTunnel to one of {known}"
-        message = f"pic:defaultTunnel is {settings.default_tunnel}, but there is no such site"
+        remedy = f"set {wording.setting('defaultTunnel')} to one of {known}"
+        message = (
+            f"{wording.setting('defaultTunnel')} is {settings.default_tunnel}, but there is no"
+            " such site"
+        )
         return failed(SITES, message, remedy, USAGE)
     named = Published(sites=tuple(sites)).site_named
     defaults = named(settings.default_tunnel) or [site for it in listed for site in named(it)]
     if why := min(filter(None, map(rules.unusable, defaults)), default=""):
-        return failed(SITES, f"pic:defaultTunnel cannot be used, because {why}", exit_code=USAGE)
+        return failed(
+            SITES,
+            f"{wording.setting('defaultTunnel')} cannot be used, because {why}",
+            exit_code=USAGE,
+        )
     message = f"{len(sites) - len(offline)} of {len(sites)} sites are online"
     advice = f"offline: {', '.join(offline[:_MOST_NAMES])}" if offline else ""
     # Sites of other clusters may be offline without harm to this stack.

@@ -6,6 +6,7 @@ Like the rest of the doctor it changes nothing: each write has a body that Pango
 from collections.abc import Iterator, Sequence
 
 from pic.cluster import listing
+from pic.core import wording
 from pic.core.errors import ClusterError, FailureClass, PangolinError
 from pic.core.http import Timeouts
 from pic.core.json_values import Raw
@@ -172,6 +173,7 @@ def _ports(raw: RawSnapshot, settings: Settings) -> Iterator[Finding]:
     points = ", ".join(f"{it}-{number} at :{number}/{it}" for it, number in sorted(asked))
     yield skipped(
         PORTS,
-        "pic cannot see whether Pangolin has flags.allow_raw_resources: true, and whether Traefik's"
-        f" static configuration has the entry points {points} (pic help ports)",
+        "pic cannot see whether Pangolin has flags.allow_raw_resources: true, and whether"
+        f" Traefik's static configuration has the entry points {points} ({wording.command('help')}"
+        " ports)",
     )

@@ -9,7 +9,7 @@ from contextlib import suppress
 from urllib.parse import urlsplit
 
 from pic.cluster.newt_secrets import Credentials, NewtSecret
-from pic.core import http
+from pic.core import http, wording
 from pic.core.errors import FailureClass, PangolinError, SettingsError
 from pic.model.plan import listed_sites
 from pic.model.published import Site
@@ -50,7 +50,10 @@ def check_endpoint(url: str, ca: str, setting: str) -> None:
     try:
         context = http.tls(ca_file=ca) if urlsplit(url).scheme == "https" else None
     except OSError as error:
-        problem = f"pic:pangolinCa cannot be used ({error}), so set it to certificates in PEM"
+        problem = (
+            f"{wording.setting('pangolinCa')} cannot be used ({error}), so set it to certificates"
+            " in PEM"
+        )
         raise PangolinError(problem, kind=FailureClass.INVALID) from error
     request = http.Request("GET", f"{url.rstrip('/')}/api/v1/", {"User-Agent": "pic"}, None)
     try:
@@ -111,7 +114,10 @@ def require(reader: Reader, reference: str) -> None:
             known = ", ".join(sorted(it.nice_id for it in sites)) or "it has none"
             problem = f"organisation {reader.org} has no site {name}"
             raise SettingsError(
-                [f"{problem}, so set pic:defaultTunnel to one of its sites ({known})"]
+                [
+                    f"{problem}, so set {wording.setting('defaultTunnel')} to one of its sites"
+                    f" ({known})"
+                ]
             )
 
 

@@ -7,6 +7,7 @@ domain of any organisation, so only those count that the organisation itself lis
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.model.access import Access
 from pic.model.notices import Notice, Reason
 from pic.model.operators import Organization
@@ -23,12 +24,7 @@ from pic.targets.pangolin_api.live import is_usual
 
 OFFLINE = "offline"
 _MOST_NAMES = 10
-_OF_EARLIER = "it belongs to the stack in pic:adoptFrom. Remove the host from that stack"
 _WAY_OUT = "pic did not create it. Delete it in Pangolin's dashboard, or use another {}"
-_TAKE_OVER = (
-    "pic did not create it. To keep the resource{}, ask the platform team to add {} to"
-    " pic:takeOver. Otherwise use another {}, or delete the resource in Pangolin's dashboard"
-)
 
 
 class ApiRules(HostRules):
@@ -130,8 +126,9 @@ class ApiRules(HostRules):
         if live is None:
             return self._maybe_private(host)
         message = (
-            f"PangolinResource {'/'.join(live.key)} of this stack still exposes {host} through"
-            " the operator. List pangolin as well in pic:targets, so that pic takes the host over"
+            f"PangolinResource {'/'.join(live.key)} of this stack still exposes {host} through the"
+            f" operator. List pangolin as well in {wording.setting('targets')}, so that pic takes"
+            " the host over"
         )
         return Problem(Reason.HOST_CONFLICT, message, host)
 
@@ -156,7 +153,7 @@ class ApiRules(HostRules):
             usual = self._of_stack(applicant, other)
         else:
             usual = (
-                _OF_EARLIER if kind is OwnerKind.EARLIER else self._of_stranger(applicant, other)
+                _of_earlier() if kind is OwnerKind.EARLIER else self._of_stranger(applicant, other)
             )
         way_out = way_out or self._untaken.get(other.published) or usual
         message = (
@@ -173,17 +170,20 @@ class ApiRules(HostRules):
         maker = f"stack {stack}" if stack else "another stack of pic"
         way_out = f"{maker} created it. Remove the host from that stack"
         last = self._memory.last(host) if self._memory else None
-        if last and last.namespace != applicant.namespace:
-            # A stack adopts a host only within its namespace.
+        if wording.is_component() or (last and last.namespace != applicant.namespace):
+            # A stack adopts a host only within its namespace, and a component adopts none.
             return (
-                f"{way_out}. If that stack will never run again, destroy it (see pic help"
-                " safety#an-abandoned-stack)"
+                f"{way_out}. If that stack will never run again, destroy it (see"
+                f" {wording.command('help')} safety#an-abandoned-stack)"
             )
         name = stack.partition(".")[2] or naming.stack_of(other.name)
         if not name or ((other.published.private or applicant.is_private) and not stack):
             return way_out
-        also = "" if stack else f" and pic:takeOver to {host}"
-        return f"{way_out}. If that stack will never run again, set pic:adoptFrom to {name}{also}"
+        also = "" if stack else f" and {wording.setting('takeOver')} to {host}"
+        return (
+            f"{way_out}. If that stack will never run again, set {wording.setting('adoptFrom')} to"
+            f" {name}{also}"
+        )
 
     def _of_stranger(self, applicant: Applicant, other: LiveResource) -> str:
         """Return what to do about a resource that no stack made."""
@@ -193,7 +193,12 @@ class ApiRules(HostRules):
         # pic takes a resource over only for a public host.
         if is_hindered or applicant.is_private:
             return _WAY_OUT.format(noun)
-        return _TAKE_OVER.format("" if other.port else " with its protection", applicant.host, noun)
+        kept = "the resource" if other.port else "the resource with its protection"
+        return (
+            f"pic did not create it. To keep {kept}, ask the platform team to add {applicant.host}"
+            f" to {wording.setting('takeOver')}. Otherwise use another {noun}, or delete the"
+            " resource in Pangolin's dashboard"
+        )
 
     def unknown_member(self, access: Access, host: str) -> Problem | None:
         """Return which role or user the organisation does not have, or that pic cannot tell."""
@@ -294,4 +299,11 @@ def _missing(reference: str, matches: tuple[Site, ...], published: Published) ->
     return (
         f"organisation {published.org} has no site {reference[:80]!r}. Create it in Pangolin's"
         f" dashboard, or correct the name. The niceIds of its sites are {listed}"
+    )
+
+
+def _of_earlier() -> str:
+    return (
+        f"it belongs to the stack in {wording.setting('adoptFrom')}. Remove the host from that"
+        " stack"
     )

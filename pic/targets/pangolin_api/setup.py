@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime
 
+from pic.core import wording
 from pic.core.errors import PangolinError
 from pic.model.plan import listed_sites
 from pic.model.published import Site
@@ -23,7 +24,7 @@ def review(
     file: StackFile, settings: Settings, environment: Mapping[str, str], ask: Ask, *, has_site: bool
 ) -> Review:
     """Choose a site unless the user has named one, and run the doctor's checks. Nothing changes."""
-    init = f"pic init --stack {file.stack}"
+    init = f"{wording.command('init')} --stack {file.stack}"
     if unset := list(_unset(settings, init)):
         return Review(problems=unset, is_open=True)
     # In a migration, the setting also names the tunnel of the operator's hosts.

@@ -8,6 +8,7 @@ the setting means nothing for it any more.
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.model import names
 from pic.model.access import LOCKS
 from pic.model.notices import Notice, Reason, Ref
@@ -100,7 +101,9 @@ def ways_out(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[
         waits += ", and only if that gives nobody new access"
     offers = {it.published for it in snapshot.live if it.offered}
     return {
-        row.id: f"pic:takeOver names it, but {rules.hindrance(row, snapshot) or waits}"
+        row.id: (
+            f"{wording.setting('takeOver')} names it, but {rules.hindrance(row, snapshot) or waits}"
+        )
         for row in _named(snapshot, settings)
         if row.id not in offers
     }

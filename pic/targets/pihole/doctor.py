@@ -9,9 +9,11 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from pic.cluster import listing
 from pic.cluster.listing import Timeouts
+from pic.core import wording
 from pic.core.errors import ClusterError, FailureClass, PiholeError
 from pic.core.frozen import frozen
 from pic.core.json_values import mapping, sequence
+from pic.core.remedies import Deploy
 from pic.model.plan import LiveRecord, record_id
 from pic.model.register import Register
 from pic.report.findings import (
@@ -122,7 +124,7 @@ def _interface(connection: _Connection) -> Finding:
     if answer.status not in _STATUS_BEFORE_LOGIN or (is_v6 and "session" not in answer.data):
         raise PiholeError(
             f"{client.url} answers, but without the interface {api.value} (HTTP {answer.status})."
-            " Check pic:piholeUrl and pic:piholeApi",
+            f" Check {wording.setting('piholeUrl')} and {wording.setting('piholeApi')}",
             kind=FailureClass.INVALID if answer.status < 500 else FailureClass.TEMPORARY,
         )
     return passed(REACHED, f"{client.url} answers with the interface {api.value}")
@@ -133,8 +135,14 @@ def _tls(connection: _Connection) -> Finding:
         advice = "set an https URL, unless you trust the network"
         return warned(TLS, "without TLS, pic sends the password as plain text", advice)
     if connection.settings.pihole_insecure:
-        advice = "set pic:piholeCa and pic:piholeServerName instead"
-        return warned(TLS, "pic accepts any certificate, because of pic:piholeInsecure", advice)
+        advice = (
+            f"set {wording.setting('piholeCa')} and {wording.setting('piholeServerName')} instead"
+        )
+        return warned(
+            TLS,
+            f"pic accepts any certificate, because of {wording.setting('piholeInsecure')}",
+            advice,
+        )
     return passed(TLS, "pic accepts the certificate")
 
 
@@ -219,7 +227,10 @@ def _records(
         return
     records = hosts_lines.records(lines, rules)
     if not settings.cluster_id:
-        message = f"{len(records)} records. Without pic:clusterId, pic cannot tell its own"
+        message = (
+            f"{len(records)} records. Without {wording.setting('clusterId')}, pic cannot tell its"
+            " own"
+        )
         yield skipped(RECORDS, message)
         return
     made = remembered_records(settings, environment)
@@ -245,9 +256,9 @@ def _lost(names: Sequence[str]) -> Iterator[str]:
     """Yield advice on records that Pi-hole has lost, as one does that cannot save them."""
     if names:
         yield (
-            f"{len(names)} of pic's records are missing, such as {names[0]}. Run pic up."
-            " If they disappear at each start of Pi-hole, mount the folder /etc/pihole"
-            " and not the file pihole.toml"
+            f"{len(names)} of pic's records are missing, such as {names[0]}."
+            f" {wording.sentence(Deploy())}. If they disappear at each start of Pi-hole, mount the"
+            " folder /etc/pihole and not the file pihole.toml"
         )
 
 
@@ -269,12 +280,13 @@ def _doubtful(lines: Sequence[str], rules: Rules) -> Iterator[str]:
         if line and 0 < hosts_line.written_names(line, rules.marker) < len(line.names):
             yield (
                 f"dns.hosts[{index}], with {line.names[0]}, has more names than pic wrote, so pic"
-                " leaves it alone. Delete the line, put your own names on another, and run pic up"
+                " leaves it alone. Delete the line, put your own names on another, and"
+                f" {wording.step(Deploy())}"
             )
         elif hosts_line.problem(text):
             yield (
-                f"dns.hosts[{index}] has a name that is not ASCII. FTL 6.7 refuses every"
-                " change because of it, so write it in punycode if pic up fails"
+                f"dns.hosts[{index}] has a name that is not ASCII. FTL 6.7 refuses every change"
+                f" because of it, so write it in punycode if {wording.command('up')} fails"
             )
 
 

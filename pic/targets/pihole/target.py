@@ -5,6 +5,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pic.backend.state import StackState
+from pic.core import wording
 from pic.core.errors import PiholeError
 from pic.model.plan import LiveRecord, Plan, Snapshot, Unanswered, record_id
 from pic.planning.changes import Changes
@@ -87,13 +88,17 @@ class Pihole(Target):
 
     def problems(self, settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
         """Return which of URL, address and password are missing."""
+        or_url, or_address = ", or PIHOLE_URL", ", or DEFAULT_TARGET_IP,"
+        if wording.is_component():
+            # A component takes no setting from the environment.
+            or_url = or_address = ""
         needed = (
-            (settings.pihole_url, "pic:piholeUrl is not set: set it, or PIHOLE_URL"),
+            (settings.pihole_url, f"{wording.setting('piholeUrl')} is not set: set it{or_url}"),
             (
                 settings.pihole_target_ip or settings.controllers or settings.reads(HTTP_ROUTE),
-                "pic:piholeTargetIp is not set: set it, or DEFAULT_TARGET_IP, to the IPv4 address"
-                " for records whose Ingress names none. With the value status, each record gets"
-                " the address of its ingress controller",
+                f"{wording.setting('piholeTargetIp')} is not set: set it{or_address} to the IPv4"
+                " address for records whose Ingress names none. With the value status, each record"
+                " gets the address of its ingress controller",
             ),
             (
                 any(environment.get(name) for name in PASSWORDS),
@@ -101,7 +106,11 @@ class Pihole(Target):
                 " environment; an app password needs webserver.api.app_sudo",
             ),
         )
-        return [f"pic:targets has pihole, and {problem}" for value, problem in needed if not value]
+        return [
+            f"{wording.setting('targets')} has pihole, and {problem}"
+            for value, problem in needed
+            if not value
+        ]
 
     def conditions(self, settings: Settings) -> Mapping[str, str]:
         """Return the URL of Pi-hole and the API that pic uses."""

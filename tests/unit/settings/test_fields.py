@@ -4,6 +4,7 @@ from collections.abc import Mapping
 
 import pytest
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.settings import readers
 from pic.settings.field import Field, Values, fields_of, setting
@@ -53,4 +54,10 @@ def test_a_row_of_the_table_describes_one_setting() -> None:
     field = next(field for field in FIELDS if field.key == "namespaces")
     variables = "PIC_WATCH_NAMESPACES, WATCH_NAMESPACE"
 
-    assert (field.key, field.allowed, "", variables, field.description) in settings_table()
+    assert (
+        field.key,
+        field.allowed,
+        "",
+        variables,
+        wording.render(field.description),
+    ) in settings_table()

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.model import names
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref, Stop
@@ -23,13 +24,6 @@ from pic.planning.sources.selection import Selected
 from pic.planning.trail import NoticeLog, Problem
 from pic.settings.field import Tenants
 from pic.settings.fields import ControllerEntry
-
-_NEEDS_POLICY = Problem(
-    Reason.HOST_NOT_ALLOWED,
-    "pic cannot see every route of an ingress controller, so a namespace could expose the internal"
-    " host of another one by naming it. Set pic:hostPolicy. If a single team uses the cluster,"
-    " you can instead set pic:tenants to one and pic:maxWeakened to 0",
-)
 
 
 def claims_of(
@@ -58,8 +52,9 @@ def _of_unknown_classes(request: PlanRequest) -> Iterator[Notice]:
     for entry in request.settings.controllers:
         if entry.class_name not in known:
             message = (
-                f"pic:controllers names the class {entry.class_name}, but the cluster has no such"
-                " IngressClass, and no Ingress of that class. Check it for a typo"
+                f"{wording.setting('controllers')} names the class {entry.class_name}, but the"
+                " cluster has no such IngressClass, and no Ingress of that class. Check it for a"
+                " typo"
             )
             yield Notice(
                 Reason.OBJECT_IGNORED, Ref("Setting", "", "controllers"), message, urgent=True
@@ -112,12 +107,14 @@ class _Leader:
         )
         options = selection.options_of(ours, self._settings)
         tunnel = entry.tunnel or self._settings.default_tunnel
-        origin = "pic:controllers" if entry.tunnel else "pic:defaultTunnel"
+        origin = (
+            wording.setting("controllers") if entry.tunnel else wording.setting("defaultTunnel")
+        )
         return Selected(replace(source, controller=name), options, tunnel, name, origin)
 
     def _obstacle(self, ingress: Ingress, entry: ControllerEntry) -> Problem | None:
         if self._settings.tenants is Tenants.MANY and self._settings.host_policy is None:
-            return _NEEDS_POLICY
+            return _needs_policy()
         if problem := self._ways.problems.get(entry.class_name):
             return problem
         is_plain = self._ways.proxies[entry.class_name].scheme == "http"
@@ -125,7 +122,7 @@ class _Leader:
             message = (
                 f"the Ingress redirects to HTTPS ({cause}), but {entry.service} speaks plain HTTP,"
                 " so visitors would be redirected for ever. Name the controller's port for HTTPS"
-                " in pic:controllers"
+                f" in {wording.setting('controllers')}"
             )
             return Problem(Reason.BACKEND_INVALID, message)
         return None
@@ -175,3 +172,13 @@ def _all_or_none(contest: Contest, notices: NoticeLog) -> Contest:
             )
             return contest.blocked_by(Problem(claim.blocked.reason, message), notices)
     return contest
+
+
+def _needs_policy() -> Problem:
+    return Problem(
+        Reason.HOST_NOT_ALLOWED,
+        "pic cannot see every route of an ingress controller, so a namespace could expose the"
+        f" internal host of another one by naming it. Set {wording.setting('hostPolicy')}. If a"
+        f" single team uses the cluster, you can instead set {wording.setting('tenants')} to one"
+        f" and {wording.setting('maxWeakened')} to 0",
+    )

@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from pic.core import wording
 from pic.model.ingress import Service, ServicePort
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
@@ -71,7 +72,7 @@ class Ways:
             scheme,
             [it.port for it in (service.ports if service else ()) if it.port in (80, 443)],
             to_backends="use an Ingress of the class pangolin",
-            to_http="name the controller's port for HTTP in pic:controllers",
+            to_http=f"name the controller's port for HTTP in {wording.setting('controllers')}",
         )
         address = f"{backend.service}.{backend.namespace}.svc.{self._settings.cluster_domain}"
         try:
@@ -85,10 +86,13 @@ class Ways:
 
     def _unreachable(self, entry: ControllerEntry, problem: Problem) -> Problem:
         place, listed = entry.backend.namespace, self._settings.namespaces
-        why, remedy = problem.message, "Correct its service in pic:controllers"
+        why, remedy = problem.message, f"Correct its service in {wording.setting('controllers')}"
         if listed and place not in listed:
-            why = f"pic:namespaces leaves out {place}, so pic cannot look up the port's name"
-            remedy = "Give the number of the port in pic:controllers"
+            why = (
+                f"{wording.setting('namespaces')} leaves out {place}, so pic cannot look up the"
+                " port's name"
+            )
+            remedy = f"Give the number of the port in {wording.setting('controllers')}"
         message = f"pic cannot reach the ingress controller {entry.class_name}. {why}. {remedy}"
         is_missing = problem.reason is Reason.BACKEND_NOT_FOUND
         return Problem(Reason.BACKEND_NOT_FOUND if is_missing else Reason.BACKEND_INVALID, message)

@@ -9,6 +9,7 @@ from fnmatch import fnmatchcase
 from functools import cache
 from typing import NamedTuple, assert_never
 
+from pic.core import wording
 from pic.model import names
 from pic.model.ingress import (
     Allowed,
@@ -146,8 +147,8 @@ class Parents:
                 both = ref.key in self._parents and (GATEWAY, namespace, name) in self._parents
                 if not both and is_one_edit(f"{ref.namespace}/{ref.name}", entry.gateway):
                     return (
-                        f"the route names {ref}, but pic:gateways lists {entry.gateway}. Check"
-                        " both for a typo"
+                        f"the route names {ref}, but {wording.setting('gateways')} lists"
+                        f" {entry.gateway}. Check both for a typo"
                     )
         return ""
 
@@ -258,7 +259,7 @@ def _unaccepted(route: HttpRoute, parent: ParentRef, door: Door) -> str:
     if not entries:
         return (
             f"the route's status has no entry for {parent}. Wait for the Gateway's controller, or"
-            " set status: ignore in pic:gateways"
+            f" set status: ignore in {wording.setting('gateways')}"
         )
     # A controller that is gone leaves its entry behind.
     current = [entry.refusal for entry in entries if not entry.stale]

@@ -10,6 +10,7 @@ from dataclasses import replace
 from functools import cache, cached_property
 from typing import NamedTuple
 
+from pic.core import wording
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.ingress import HttpRoute, Ingress, Owner, Rule, is_granted
@@ -250,7 +251,7 @@ class RouteClaims:
             doors = (it.door for attached in by_host.values() for it in attached)
             options = passing_by(options, source, doors, self._settings)
         tunnel = entry.tunnel or self._settings.default_tunnel
-        origin = "pic:gateways" if entry.tunnel else "pic:defaultTunnel"
+        origin = wording.setting("gateways") if entry.tunnel else wording.setting("defaultTunnel")
         name = f"{head.namespace}/{head.name}"
         return Selected(source, options, tunnel, name, origin, blocked, inherited)
 
@@ -405,7 +406,9 @@ def _ignored(route: _Route) -> Stop | None:
     if not route.excluded:
         parents = ", ".join(dict.fromkeys(map(str, route.spec.parents)))
         message = (
-            f"pic:gateways does not list {parents}" if parents else ("the route has no parentRefs")
+            f"{wording.setting('gateways')} does not list {parents}"
+            if parents
+            else ("the route has no parentRefs")
         )
         if parents and all(it.kind not in (GATEWAY, LISTENER_SET) for it in route.spec.parents):
             message = f"pic reads Gateways and ListenerSets, but not {parents}"

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.model.access import NO_ACCESS
 from pic.model.ingress import UNLISTED, HttpRoute, PathType, ServiceBackend, is_granted
 from pic.model.notices import Reason
@@ -14,7 +15,6 @@ from pic.planning.trail import Problem
 from pic.settings import kinds
 from pic.settings.fields import GatewayEntry
 
-_WAY_OUT = "set target: gateway in pic:gateways"
 _MOST_FIELDS = 3
 _POLICIES = {
     kinds.POLICY,
@@ -57,7 +57,7 @@ def _of_backends(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Proble
     if route.tls_policies:
         message = (
             "pic cannot make Pangolin verify the certificate of a backend, as required by"
-            f" {_listed(route.tls_policies)}. To fix this, {_WAY_OUT}"
+            f" {_listed(route.tls_policies)}. To fix this, {_way_out()}"
         )
         return Problem(Reason.ROUTE_UNSUPPORTED, message)
     return None
@@ -78,7 +78,7 @@ def unread_policies(snapshot: Snapshot) -> Problem | None:
 
 def unsupported(what: str, remedy: str = "change the route") -> Problem:
     """Return the problem of a route that cannot be expressed, with both ways out."""
-    return Problem(Reason.ROUTE_UNSUPPORTED, f"{what}. To fix this, {remedy}, or {_WAY_OUT}")
+    return Problem(Reason.ROUTE_UNSUPPORTED, f"{what}. To fix this, {remedy}, or {_way_out()}")
 
 
 def options(
@@ -126,3 +126,7 @@ def _beyond_operator(route: HttpRoute, schema: Schema) -> list[str]:
 def _listed(fields: Sequence[str]) -> str:
     rest = f" and {len(fields) - _MOST_FIELDS} more" if len(fields) > _MOST_FIELDS else ""
     return f"{', '.join(fields[:_MOST_FIELDS])}{rest}"
+
+
+def _way_out() -> str:
+    return f"set target: gateway in {wording.setting('gateways')}"

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator
 
+from pic.core import wording
 from pic.model.ingress import HttpRoute
 from pic.model.notices import Reason
 from pic.planning.trail import Problem
@@ -34,8 +35,8 @@ def problems(route: HttpRoute) -> Iterator[Problem]:
     found = {name: match[0] for name, _, value in parts if (match := _VARIABLE.search(value))}
     for name, variable in list(found.items())[:_MOST_HEADERS]:
         message = (
-            f"header {name[:_MOST_SHOWN]} has the variable {variable[:_MOST_SHOWN]}, which Pangolin"
-            " does not fill in and sends as text. If the Gateway should fill it in, set"
-            " target: gateway in pic:gateways"
+            f"header {name[:_MOST_SHOWN]} has the variable {variable[:_MOST_SHOWN]}, which"
+            " Pangolin does not fill in and sends as text. If the Gateway should fill it in, set"
+            f" target: gateway in {wording.setting('gateways')}"
         )
         yield Problem(Reason.TARGET_CANNOT, message)

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
+from pic.core import wording
 from pic.model.ingress import Gateway, Listener, ServiceBackend, ServicePort
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
@@ -147,7 +148,8 @@ def _unknown_service(door: Door, ways: Sequence[_Way]) -> Problem:
     choice = f"one of {', '.join(sorted(map(str, ways)))}" if ways else "NAMESPACE/NAME:PORT"
     message = (
         f"pic cannot tell which Service leads to port {door.listener.port} of"
-        f" {door.gateway.head.about.title}. Set service in pic:gateways to {choice}"
+        f" {door.gateway.head.about.title}. Set service in {wording.setting('gateways')} to"
+        f" {choice}"
     )
     return Problem(Reason.BACKEND_NOT_FOUND, message)
 
@@ -155,7 +157,7 @@ def _unknown_service(door: Door, ways: Sequence[_Way]) -> Problem:
 def _unknown_scheme(door: Door, way: _Way) -> Problem:
     message = (
         f"pic cannot tell whether {door.gateway.head.about.title} speaks HTTP or HTTPS at Service"
-        f" {way}. Set scheme in pic:gateways"
+        f" {way}. Set scheme in {wording.setting('gateways')}"
     )
     return Problem(Reason.BACKEND_INVALID, message)
 
@@ -165,19 +167,19 @@ def _mismatch(door: Door, way: _Way, scheme: str) -> str:
     title, listener = door.gateway.head.about.title, way.listener
     if way.is_astray and listener:
         return (
-            f"service {door.entry.service} in pic:gateways leads to listener {listener.name} of"
-            f" {title}, to which the route is not attached, so visitors may get 404 or endless"
-            " redirects. Attach the route to that listener, or name the port of"
+            f"service {door.entry.service} in {wording.setting('gateways')} leads to listener"
+            f" {listener.name} of {title}, to which the route is not attached, so visitors may get"
+            " 404 or endless redirects. Attach the route to that listener, or name the port of"
             f" {door.listener.name}"
         )
     if way.is_astray:
         return (
-            f"service {door.entry.service} in pic:gateways matches no listener of {title}, so"
-            f" visitors may get 404. Name the port of listener {door.listener.name}"
+            f"service {door.entry.service} in {wording.setting('gateways')} matches no listener of"
+            f" {title}, so visitors may get 404. Name the port of listener {door.listener.name}"
         )
     if listener and listener.protocol == "HTTPS" and scheme == "http":
         return (
-            f"scheme in pic:gateways is http, but listener {listener.name} of {title} speaks"
-            " HTTPS. Remove scheme, or attach the route to a listener for HTTP"
+            f"scheme in {wording.setting('gateways')} is http, but listener {listener.name} of"
+            f" {title} speaks HTTPS. Remove scheme, or attach the route to a listener for HTTP"
         )
     return ""

@@ -2,6 +2,7 @@
 
 from functools import cache
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.ingress import Gateway, Owner, ParentRef, services_at
@@ -50,7 +51,7 @@ class Proxy:
     @property
     def setting(self) -> str:
         """The setting that has its entry."""
-        return "pic:controllers" if self.classes else "pic:gateways"
+        return wording.setting("controllers") if self.classes else wording.setting("gateways")
 
 
 class Directory:

@@ -7,6 +7,7 @@ cluster, so a list of local addresses would admit the whole internet.
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Resource
 from pic.model.policy import AccessPolicy
@@ -47,8 +48,9 @@ class Exposure:
         # The guard holds such a host, but it does not judge a plan from files alone.
         if not (self._snapshot.cluster_id or live) and (unknown := reach.unknown(policy)):
             message = (
-                f"{reach.host} is not exposed until you approve the digest that pic diff shows for"
-                f" the cluster. {unknown_in_words(reach, unknown)}"
+                f"{reach.host} is not exposed until you approve the digest that"
+                f" {wording.command('diff')} shows for the cluster."
+                f" {unknown_in_words(reach, unknown)}"
             )
             self._refuse(contest, Notice(Reason.UNKNOWN_FILTER, sources[0], message, reach.host))
             return None

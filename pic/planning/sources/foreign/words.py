@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from dataclasses import field, replace
 from enum import StrEnum
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model.names import INGRESS
 
@@ -108,8 +109,12 @@ class Remedy:
     """
 
     effect: Effect
-    here: str
-    closest: str = ""
+    here: wording.Text
+    closest: wording.Text = ""
+
+
+def _through_gateway() -> str:
+    return f"`target: gateway` in `{wording.setting('gateways')}` leads through the Gateway"
 
 
 def _protection(closest: str) -> Remedy:
@@ -136,7 +141,9 @@ REMEDIES: Mapping[Topic, Remedy] = {
         f"{_API}, `{_OURS}whitelist-emails` lets in email addresses with a one-time code"
     ),
     Topic.OPT_OUT: _protection(f'`{_OURS}enabled: "false"` keeps pic from exposing it'),
-    Topic.GATEWAY: _protection("`target: gateway` in `pic:gateways` leads through the Gateway"),
+    Topic.GATEWAY: Remedy(
+        Effect.PROTECTS, lambda: f"{_through_gateway()}; otherwise {_SSO}", _through_gateway
+    ),
     Topic.ALLOWED: _protection(
         f"{_API}, `{_OURS}rules` that end with `deny cidr 0.0.0.0/0` and `deny cidr ::/0` allow"
         " only some addresses"
@@ -249,12 +256,12 @@ class Word:
     @property
     def here(self) -> str:
         """What happens here in its place, in Markdown."""
-        return REMEDIES[self.topic].here
+        return wording.render(REMEDIES[self.topic].here)
 
     @property
     def closest(self) -> str:
         """What comes closer to its protection than `sso`, without markup; empty for nothing."""
-        return REMEDIES[self.topic].closest.replace("`", "")
+        return wording.render(REMEDIES[self.topic].closest).replace("`", "")
 
     @property
     def here_in_text(self) -> str:

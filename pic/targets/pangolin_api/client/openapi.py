@@ -8,6 +8,7 @@ refuses a whole body for one field that it does not know.
 
 from collections.abc import Iterator
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
@@ -67,12 +68,13 @@ def read(document: object, url: str) -> Dialect:
     else:
         raise PangolinError(
             f"{url} is not the Integration API of Pangolin, because its openapi.json lists no"
-            " resources. Check pic:pangolinUrl",
+            f" resources. Check {wording.setting('pangolinUrl')}",
             kind=FailureClass.INVALID,
         )
     raise PangolinError(
         f"the Pangolin at {url} is older than {OLDEST}, the oldest version that pic supports."
-        " Update Pangolin, or list pangolin instead of pangolin-api in pic:targets",
+        " Update Pangolin, or list pangolin instead of pangolin-api in"
+        f" {wording.setting('targets')}",
         kind=FailureClass.INVALID,
     )
 

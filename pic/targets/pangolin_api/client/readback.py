@@ -6,6 +6,7 @@ the proxy does not read.
 
 from collections.abc import Iterator, Mapping
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model.access import LOCKS, Asked
 from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, SSO, WHITELIST, Live, Rule, Wanted
@@ -45,8 +46,9 @@ def unknown(live: Live, wanted: Asked) -> str:
     if not silent:
         return ""
     return (
-        f"Pangolin does not say whether {_NOUNS[silent[0]]} is on ({silent[0]}). Run pic doctor"
-        " --self-test, and update pic if it is older than your Pangolin"
+        f"Pangolin does not say whether {_NOUNS[silent[0]]} is on ({silent[0]}). Run"
+        f" {wording.command('doctor')} --self-test, and update pic if it is older than your"
+        " Pangolin"
     )
 
 

@@ -12,6 +12,7 @@ import contextlib
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw
 from pic.model.published import PublicResource
@@ -309,8 +310,8 @@ class Update:
             fate = self._switch_off() if is_open else "The host is not more open than you asked for"
         texts = ", ".join(gap.text for gap in gaps)
         return NotInForceError(
-            f"Pangolin has accepted the access of {self._wanted.host}, but {texts}. {fate}. Run pic"
-            " doctor --self-test",
+            f"Pangolin has accepted the access of {self._wanted.host}, but {texts}. {fate}. Run"
+            f" {wording.command('doctor')} --self-test",
             texts,
         )
 

@@ -6,6 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from threading import Lock
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw, text
 from pic.model.access import LOCKS
@@ -83,8 +84,8 @@ class Link:
 
 def _no_secrets(lock: str, stamp: str) -> Credentials:
     raise PangolinError(
-        f"the {LOCKS[lock]} comes from the Secret {Stamp.of(stamp).secret}, but pic:readSecrets is"
-        " off. Set it to true",
+        f"the {LOCKS[lock]} comes from the Secret {Stamp.of(stamp).secret}, but"
+        f" {wording.setting('readSecrets')} is off. Set it to true",
         kind=FailureClass.INVALID,
     )
 
@@ -310,7 +311,8 @@ def _refuse_another(number: ResourceId, host: str, nice_id: str, state: Raw) -> 
     if not resource.is_same(host, nice_id, state):
         raise PangolinError(
             f"resource {number} of this Pangolin belongs to {host} ({nice_id}) and not to"
-            f" {text(state.get(resource.HOST))}, so pic leaves it unchanged. Check pic:pangolinUrl"
-            " and pic:pangolinOrg, or run pulumi refresh to remove the resource from the state",
+            f" {text(state.get(resource.HOST))}, so pic leaves it unchanged. Check"
+            f" {wording.setting('pangolinUrl')} and {wording.setting('pangolinOrg')}, or run"
+            " pulumi refresh to remove the resource from the state",
             kind=FailureClass.INVALID,
         )

@@ -12,6 +12,7 @@ from typing import TypeVar
 
 from pulumi.provider.experimental import provider as sdk
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import text
 from pic.model.plan import READS_SECRETS
@@ -58,7 +59,8 @@ class Pangolin(sdk.Provider):
         server = Server(*(text(args.get(name)) for name in ("url", "org", "ca")))
         if not server.url or not server.org:
             raise PangolinError(
-                "the provider needs url and org: set pic:pangolinUrl and pic:pangolinOrg",
+                f"the provider needs url and org: set {wording.setting('pangolinUrl')} and"
+                f" {wording.setting('pangolinOrg')}",
                 kind=FailureClass.INVALID,
             )
         self._link = Link(lambda: self._connect(server))

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import field
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.frozen import frozen
 from pic.model.plan import LiveRecord
@@ -87,7 +88,7 @@ def open_session(
     if not cluster_id:
         raise PiholeError(
             "the id of the cluster is unknown, and pic marks its records with it: set"
-            " pic:clusterId",
+            f" {wording.setting('clusterId')}",
             kind=FailureClass.INVALID,
         )
     secret = password(environment)
@@ -107,7 +108,8 @@ def new_client(settings: Settings, timeouts: SessionTimeouts) -> Client:
     """
     if not settings.pihole_url:
         raise PiholeError(
-            "the URL of Pi-hole is not set: set pic:piholeUrl", kind=FailureClass.INVALID
+            f"the URL of Pi-hole is not set: set {wording.setting('piholeUrl')}",
+            kind=FailureClass.INVALID,
         )
     trust = Trust(settings.pihole_ca, settings.pihole_server_name, settings.pihole_insecure)
     return Client(settings.pihole_url, trust, timeouts.http)

@@ -8,6 +8,7 @@ and removes all its addresses.
 from collections.abc import Mapping, Sequence
 from urllib.parse import quote
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PiholeError
 from pic.model import names
 from pic.model.plan import Family, LiveRecord
@@ -23,10 +24,6 @@ RETRY_AFTER = 60  # seconds
 # third one repeats that, in case another program has written in between.
 ROUNDS = 3
 
-_WRONG_API = (
-    "; no released Pi-hole has the interface dns-local: set pic:piholeApi to v6 if it is a Pi-hole"
-    " v6"
-)
 
 Addresses = dict[str, set[str]]
 Failures = dict[RecordEdit, PiholeError]
@@ -184,7 +181,7 @@ def _checked_host(edit: RecordEdit) -> str:
     if edit.family is not Family.A:
         raise PiholeError(
             f"{edit.host} gets no record with {edit.ip}: the interface dns-local accepts only IPv4"
-            " addresses; set pic:piholeApi to v6 for both families",
+            f" addresses; set {wording.setting('piholeApi')} to v6 for both families",
             kind=FailureClass.INVALID,
         )
     hosts_lines.checked_address(edit, edit.ip)
@@ -209,7 +206,8 @@ def _record(row: object) -> tuple[str, str]:
 
 def _unknown_form() -> PiholeError:
     return PiholeError(
-        "Pi-hole returned its records in a form that pic does not know: pic:piholeApi dns-local"
+        "Pi-hole returned its records in a form that pic does not know:"
+        f" {wording.setting('piholeApi')} dns-local"
         ' needs {"data": [{"domain": …, "ip": …}]}',
         kind=FailureClass.INVALID,
     )
@@ -232,10 +230,17 @@ def _refusal(answer: Response, action: str) -> PiholeError:
             message = f"{problem}: too many requests"
             return PiholeError(message, kind=FailureClass.RATE_LIMITED, retry_after=RETRY_AFTER)
         case 404:
-            return PiholeError(problem + _WRONG_API)
+            return PiholeError(problem + _wrong_api())
         case status if status < 500:
             # Version 6 answers an unknown path like this, and names its own interface.
-            advice = _WRONG_API if "/api" in str(answer.data) else ""
+            advice = _wrong_api() if "/api" in str(answer.data) else ""
             return PiholeError(problem + advice, kind=FailureClass.INVALID)
         case _:
             return PiholeError(problem)
+
+
+def _wrong_api() -> str:
+    return (
+        f"; no released Pi-hole has the interface dns-local: set {wording.setting('piholeApi')} to"
+        " v6 if it is a Pi-hole v6"
+    )

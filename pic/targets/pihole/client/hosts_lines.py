@@ -14,6 +14,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.frozen import frozen
 from pic.model.names import UnusableHostError, normalise
@@ -276,9 +277,10 @@ def _removal(edit: RecordEdit, text: str | None, ours: Mapping[int, Line]) -> Ch
 def conflict_error(edit: RecordEdit, addresses: Sequence[str], rules: Rules) -> PiholeError:
     """Return the error for a host that has foreign records with other addresses."""
     advice = (
-        "pic:piholeTakeOver does not cover it, or its line has other names too: change it by hand"
+        f"{wording.setting('piholeTakeOver')} does not cover it, or its line has other names too:"
+        " change it by hand"
         if rules.take_over is not TakeOver.NONE
-        else "remove it by hand, or set pic:piholeTakeOver"
+        else f"remove it by hand, or set {wording.setting('piholeTakeOver')}"
     )
     return PiholeError(
         f"RecordConflict: pic wants {edit.host} with {edit.ip}, but Pi-hole has a record of another"

@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from dataclasses import field
 from urllib.parse import urlsplit
 
-from pic.core import http
+from pic.core import http, wording
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
@@ -140,8 +140,8 @@ class Client:
                 raise self._unanswered(error) from error
             if answer.redirect:
                 raise PiholeError(
-                    f"{self.url} redirects to {answer.redirect}. Set pic:piholeUrl to the URL of"
-                    " Pi-hole itself",
+                    f"{self.url} redirects to {answer.redirect}. Set"
+                    f" {wording.setting('piholeUrl')} to the URL of Pi-hole itself",
                     kind=FailureClass.INVALID,
                 )
             self.settled = True
@@ -159,26 +159,31 @@ class Client:
                 advice = self._closed
             case ssl.SSLError():
                 problem = f"the TLS handshake failed ({error.reason or error})"
-                advice = "Check whether pic:piholeUrl must begin with http:// instead"
+                advice = (
+                    f"Check whether {wording.setting('piholeUrl')} must begin with http:// instead"
+                )
             case TimeoutError():
                 silence = f"no data within {self._policy.timeouts.read:g} s"
                 problem = str(error) if isinstance(failure, http.TooLateError) else silence
                 advice = "Pi-hole may be busy or stuck. Check its web interface"
             case OSError():
                 problem = error.strerror or str(error) or type(error).__name__
-                advice = "Check that Pi-hole runs, and check pic:piholeUrl"
+                advice = f"Check that Pi-hole runs, and check {wording.setting('piholeUrl')}"
             case _:
                 is_cut = isinstance(failure, http.TooLargeError)
                 kind = "IncompleteRead" if is_cut else type(error).__name__
                 problem = f"the answer is broken, with {kind}"
-                advice = "Check that pic:piholeUrl is the URL of a Pi-hole"
+                advice = f"Check that {wording.setting('piholeUrl')} is the URL of a Pi-hole"
         return PiholeError(f"no answer from {self.url} ({problem}). {advice}")
 
     @property
     def _closed(self) -> str:
         advice = "Check that webserver.acl of Pi-hole allows this machine, and that Pi-hole runs"
         if self._tls is None:
-            advice += ". If its port is one for https, pic:piholeUrl must begin with https://"
+            advice += (
+                f". If its port is one for https, {wording.setting('piholeUrl')} must begin with"
+                " https://"
+            )
         return advice
 
     def _untrusted(self, error: ssl.SSLCertVerificationError) -> PiholeError:
@@ -207,8 +212,8 @@ def _context(trust: Trust) -> ssl.SSLContext:
         return http.tls(ca_file=trust.ca, verify=not trust.insecure, common_name=True)
     except OSError as error:
         raise PiholeError(
-            f"pic:piholeCa is {trust.ca!r}: {error.strerror or error}; set it to a PEM file of"
-            " certificates",
+            f"{wording.setting('piholeCa')} is {trust.ca!r}: {error.strerror or error}; set it to"
+            " a PEM file of certificates",
             kind=FailureClass.INVALID,
         ) from error
 
@@ -223,13 +228,14 @@ def certificate_remedy(code: int, name: str | None) -> str:
     if code in _OTHER_NAME:
         return (
             f"It is not valid for {name}. The certificate that Pi-hole generates is only valid for"
-            " the name pi.hole, and for no address: set pic:piholeServerName to its name"
+            f" the name pi.hole, and for no address: set {wording.setting('piholeServerName')} to"
+            " its name"
         )
     if code == _EXPIRED:
         return "Renew it; Pi-hole generates a new one when it restarts"
     return (
-        "Set pic:piholeCa to a file with the certificate of its issuer. For the certificate that"
-        " Pi-hole generates, that is its /etc/pihole/tls_ca.crt, which changes with each renewal,"
-        " every 45 days. A certificate of your own lasts longer. pic:piholeInsecure accepts any"
-        " certificate"
+        f"Set {wording.setting('piholeCa')} to a file with the certificate of its issuer. For the"
+        " certificate that Pi-hole generates, that is its /etc/pihole/tls_ca.crt, which changes"
+        " with each renewal, every 45 days. A certificate of your own lasts longer."
+        f" {wording.setting('piholeInsecure')} accepts any certificate"
     )

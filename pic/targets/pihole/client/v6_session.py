@@ -10,6 +10,7 @@ from collections.abc import Callable
 from types import TracebackType
 from typing import Self
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.http import NoAnswerError
 from pic.core.json_values import Raw, text
@@ -23,10 +24,6 @@ PAUSE = 1.1
 RESTART_PAUSES = 8
 
 _GONE = (ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError)
-_NOT_V6 = (
-    "{} answers, but not as a Pi-hole of version 6 does ({}). pic:piholeApi v6 needs Pi-hole v6.0.3"
-    " or newer; version 5 and older have another interface"
-)
 
 
 class Session:
@@ -147,7 +144,7 @@ class Session:
         if answer.status in (401, 403, 429) or answer.status >= 500:
             return answers.refusal(answer, "logging in")
         reason = answers.error_message(answer) or answer.text or "no message"
-        message = _NOT_V6.format(self._client.url, f"{answer.status}: {reason}")
+        message = _not_v6(self._client.url, f"{answer.status}: {reason}")
         return PiholeError(message, kind=FailureClass.INVALID)
 
 
@@ -156,3 +153,11 @@ def _header_value(sid: str) -> str:
     if not sid.isascii() or not sid.isprintable():
         raise PiholeError("Pi-hole returned a session id that an HTTP header cannot hold")
     return sid
+
+
+def _not_v6(url: str, answer: str) -> str:
+    return (
+        f"{url} answers, but not as a Pi-hole of version 6 does ({answer})."
+        f" {wording.setting('piholeApi')} v6 needs Pi-hole v6.0.3 or newer; version 5 and older"
+        " have another interface"
+    )

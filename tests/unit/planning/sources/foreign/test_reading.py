@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from pic.core import wording
 from pic.model.pass_through import OPTIONS
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import NAMES, PREFIX
@@ -158,7 +159,7 @@ def test_every_topic_has_a_remedy_and_is_used() -> None:
 
 
 def test_advice_names_only_annotations_that_pic_has() -> None:
-    advice = " ".join(it.here for it in REMEDIES.values())
+    advice = " ".join(wording.render(it.here) for it in REMEDIES.values())
 
     assert set(re.findall(rf"{PREFIX}([-a-z]+)", advice)) <= set(NAMES)
 
