@@ -8,6 +8,7 @@ that a branch is confined to all come from these rows. A new kind needs a row he
 from collections.abc import Callable, Sequence
 from functools import partial
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.plan import VERSION
@@ -150,7 +151,7 @@ class Kind:
     version: str = "v1"
     namespaces: Callable[[Settings], Sequence[str]] = everywhere
     needed: Callable[[Settings], bool] = _exposes
-    remedy: str = ""
+    remedy: wording.Text = ""
     namespaced: bool = True
     earlier_groups: tuple[str, ...] = ()
     earlier_versions: tuple[str, ...] = ()
@@ -191,7 +192,7 @@ _of_gateway_api = partial(
     Kind,
     namespaces=watched_namespaces,
     needed=_has_gateways,
-    remedy="remove httproute from pic:sources",
+    remedy=lambda: f"remove httproute from {wording.setting('sources')}",
     earlier_versions=("v1beta1",),
     optional=True,
     source=HTTP_ROUTE,
@@ -223,7 +224,7 @@ KINDS = (
         needed=lambda settings: settings.reads(INGRESS),
         wanted=_has_proxies,
         source=INGRESS,
-        remedy="narrow pic:namespaces",
+        remedy=lambda: f"narrow {wording.setting('namespaces')}",
         # Kubernetes 1.22 removed extensions/v1beta1, but old files still declare it.
         earlier_groups=("extensions",),
     ),
@@ -234,7 +235,7 @@ KINDS = (
         "to find the default class",
         needed=_has_default_class,
         wanted=_has_proxies,
-        remedy='remove "" from pic:ingressClasses',
+        remedy=lambda: f'remove "" from {wording.setting("ingressClasses")}',
         namespaced=False,
         earlier_groups=("extensions",),
     ),
@@ -244,7 +245,7 @@ KINDS = (
         "services",
         "to look up the ports of backends",
         namespaces=watched_namespaces,
-        remedy="narrow pic:namespaces",
+        remedy=lambda: f"narrow {wording.setting('namespaces')}",
     ),
     Kind(
         TUNNEL,
@@ -254,7 +255,7 @@ KINDS = (
         version=VERSION,
         namespaces=tunnel_namespaces,
         needed=_has_operator,
-        remedy="set pic:tunnelNamespace",
+        remedy=lambda: f"set {wording.setting('tunnelNamespace')}",
     ),
     # In the same namespaces as the tunnels, which refer to them.
     Kind(
@@ -265,7 +266,7 @@ KINDS = (
         version=VERSION,
         namespaces=tunnel_namespaces,
         needed=_has_operator,
-        remedy="set pic:tunnelNamespace",
+        remedy=lambda: f"set {wording.setting('tunnelNamespace')}",
     ),
     # In all namespaces: our objects remain where pic read Ingresses before pic:namespaces changed.
     Kind(
@@ -368,7 +369,7 @@ ENDPOINT_SLICES = Kind(
     "EndpointSlice",
     "discovery.k8s.io",
     "endpointslices",
-    "to let pic explain see whether a Service has ready pods",
+    lambda: f"to let {wording.command('explain')} see whether a Service has ready pods",
     namespaces=watched_namespaces,
 )
 BY_NAME = {kind.name: kind for kind in (*KINDS, NAMESPACE_KIND)}

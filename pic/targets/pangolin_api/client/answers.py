@@ -3,6 +3,7 @@
 import re
 from dataclasses import replace
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.targets.pangolin_api.client.connection import KEY, Answer
@@ -48,8 +49,9 @@ def data(answer: Answer, request: str, action: str) -> Raw:
         raise _error(answer, request, action)
     if answer.body is None:
         raise PangolinError(
-            f"the answer to {request} is not JSON: {answer.text!r}. Set pic:pangolinUrl to the URL"
-            " of the Integration API, not of the dashboard",
+            f"the answer to {request} is not JSON: {answer.text!r}. Set"
+            f" {wording.setting('pangolinUrl')} to the URL of the Integration API, not of the"
+            " dashboard",
             kind=FailureClass.INVALID,
         )
     try:
@@ -95,8 +97,9 @@ def broken(request: str, problem: str) -> PangolinError:
 def _error(answer: Answer, request: str, action: str) -> PangolinError:
     if _lacks_route(answer):
         return NoRouteError(
-            f"this server does not know {request} (404, not JSON). Check that pic:pangolinUrl is"
-            " the URL of the Integration API, and check the version of Pangolin",
+            f"this server does not know {request} (404, not JSON). Check that"
+            f" {wording.setting('pangolinUrl')} is the URL of the Integration API, and check the"
+            " version of Pangolin",
             kind=FailureClass.INVALID,
         )
     message = _message(answer)
@@ -142,8 +145,8 @@ def _forbidden(message: str, action: str) -> PangolinError:
         return lacks(action)
     if "organization" in message or "root access" in message:
         remedy = (
-            f"the key in {KEY} has no access to this organisation ({message}). Set pic:pangolinOrg"
-            " to the organisation of the key, or use another key"
+            f"the key in {KEY} has no access to this organisation ({message}). Set"
+            f" {wording.setting('pangolinOrg')} to the organisation of the key, or use another key"
         )
         return PangolinError(remedy, kind=FailureClass.AUTH)
     return NotOfferedError(f"Pangolin refuses {action}: {message}", kind=FailureClass.INVALID)

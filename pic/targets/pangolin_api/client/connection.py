@@ -14,7 +14,7 @@ from dataclasses import field
 from threading import Lock, Semaphore
 from urllib.parse import urlencode, urlsplit
 
-from pic.core import http
+from pic.core import http, wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
@@ -198,8 +198,8 @@ class Connection:
             raise unanswered from error
         if location := response.redirect:
             raise PangolinError(
-                f"{self.url} redirects to {location}. Set pic:pangolinUrl to the URL of the"
-                " Integration API itself",
+                f"{self.url} redirects to {location}. Set {wording.setting('pangolinUrl')} to the"
+                " URL of the Integration API itself",
                 kind=FailureClass.INVALID,
             )
         after = response.headers.get("Retry-After", "")
@@ -211,13 +211,13 @@ class Connection:
         if isinstance(cause, ssl.SSLCertVerificationError):
             return PangolinError(
                 f"pic does not accept the certificate of {self.url}: {cause.verify_message}. Give"
-                " the server a certificate from a public authority, or set pic:pangolinCa to a"
-                " file with the certificate of its issuer",
+                " the server a certificate from a public authority, or set"
+                f" {wording.setting('pangolinCa')} to a file with the certificate of its issuer",
                 kind=FailureClass.AUTH,
             )
         return PangolinError(
             f"no answer from {self.url} ({_described(error)}). Check that Pangolin runs with"
-            " flags.enable_integration_api, and check pic:pangolinUrl"
+            f" flags.enable_integration_api, and check {wording.setting('pangolinUrl')}"
         )
 
 
@@ -239,8 +239,8 @@ def open_connection(url: str, key: str, timeouts: Timeouts, ca: str = "") -> Con
         context = http.tls(ca_file=ca) if urlsplit(base).scheme == "https" else None
     except OSError as error:
         raise PangolinError(
-            f"pic:pangolinCa is {ca!r}: {error.strerror or error}. Set it to a PEM file of"
-            " certificates",
+            f"{wording.setting('pangolinCa')} is {ca!r}: {error.strerror or error}. Set it to a"
+            " PEM file of certificates",
             kind=FailureClass.INVALID,
         ) from error
     pool = http.pool(context, maxsize=IN_FLIGHT, block=True)

@@ -6,6 +6,7 @@ A request that fails may have changed the backend and not the members, so member
 import contextlib
 from collections.abc import Iterator
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, integer, text
 from pic.model.resource_id import ResourceId
@@ -37,8 +38,8 @@ def create(reader: Reader, wanted: Wanted) -> ResourceId:
     if others := sorted(row.nice_id for row in rows if row.nice_id != wanted.nice_id):
         raise ConflictError(
             f"another private resource in Pangolin already uses {wanted.host}:"
-            f" {', '.join(others)}. pic leaves that resource unchanged. Run pic diff to see what"
-            " to do",
+            f" {', '.join(others)}. pic leaves that resource unchanged. Run"
+            f" {wording.command('diff')} to see what to do",
             kind=FailureClass.INVALID,
         )
     number = min(rows, key=lambda row: row.id.number).id if rows else _create(reader, body)

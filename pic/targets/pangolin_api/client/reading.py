@@ -11,6 +11,7 @@ from functools import partial
 from typing import TypeVar
 from urllib.parse import quote
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence
@@ -40,8 +41,8 @@ def dialect(connection: Connection) -> Dialect:
     if answer.status == 404 and answer.body is not None:
         # The server behind the dashboard answers so.
         raise NoRouteError(
-            f"{connection.url} is not an Integration API (404), so set pic:pangolinUrl to the URL"
-            " of that API, and not of the dashboard",
+            f"{connection.url} is not an Integration API (404), so set"
+            f" {wording.setting('pangolinUrl')} to the URL of that API, and not of the dashboard",
             kind=FailureClass.INVALID,
         )
     if answer.status >= 400 or answer.body is None:

@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.model import access
@@ -370,7 +371,7 @@ class _Port(_Subject):
         if not free:
             raise _UntriedError(
                 f"the ports {PORT_NUMBERS[0]} to {PORT_NUMBERS[-1]}, which the test uses, are all"
-                " in pic:portPolicy or have a resource"
+                f" in {wording.setting('portPolicy')} or have a resource"
             )
         # By chance, so that the tests of two stacks seldom meet.
         self._wanted = replace(self._wanted, host=secrets.choice(free))
