@@ -105,9 +105,8 @@ class Dialogue:
         given = ",".join(filter(None, (situation.settings.acknowledge, *digests)))
         config = replace(situation.config, settings=replace(situation.settings, acknowledge=given))
         deploying.progress_reporter(self.options)("reading the cluster again")
-        everything = getattr(self.options, "full", False)
         return situations.read_and_plan(
-            config, situation.transport, self.environment, everything=everything
+            config, situation.transport, self.environment, focus=situation.closer.focus
         )
 
     def _show(self, situation: Situation, plan: Plan, changes: Changes) -> None:

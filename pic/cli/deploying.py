@@ -23,6 +23,7 @@ from pic.core.errors import (
 from pic.engine.outcome.events import DeployResult, Failure
 from pic.model.notices import Level, Notice
 from pic.model.serialise import held_json, present
+from pic.planning.depths import Focus
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint
 from pic.run import situation as situations
@@ -98,7 +99,7 @@ def read_and_plan(
     options: argparse.Namespace,
     environment: Mapping[str, str],
     *,
-    everything: bool = False,
+    focus: Focus | None = None,
     deploys: bool = True,
 ) -> tuple["Engine", Situation]:
     """Read the settings, the cluster and the targets, and plan; also return the engine.
@@ -106,7 +107,7 @@ def read_and_plan(
     Args:
         options: The flags.
         environment: The environment of this process.
-        everything: Whether to read all that is ours whole, also where nothing suggests a change.
+        focus: What to read for, if that is more than a plan.
         deploys: False for a verb that only reviews, and so needs no right to Secrets.
 
     Raises:
@@ -127,7 +128,7 @@ def read_and_plan(
     progress_reporter(options)("reading the cluster")
     transport = listing.connect_to(access)
     situation = situations.read_and_plan(
-        run_config, transport, environment, everything=everything, deploys=deploys
+        run_config, transport, environment, focus=focus, deploys=deploys
     )
     guard.check_cluster(situation.snapshot.cluster_id, settings, access.pinned.place)
     engine.hosts = situation.size

@@ -18,6 +18,7 @@ from pic.engine.drive.engine import Engine
 from pic.engine.drive.passes import import_ahead
 from pic.engine.outcome.events import DeployResult
 from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
+from pic.planning.depths import Purpose
 from pic.planning.guard.refusals import UP_AGAIN
 from pic.run import probing, provenance, published_status, settling
 from pic.run.situation import Situation
@@ -118,7 +119,9 @@ def _wait(situation: Situation, options: argparse.Namespace) -> None:
         FailedError: Some hosts are not ready in time.
     """
     keys = [resource.key for resource in situation.plan.resources]
-    read = partial(published_status.read_again, situation, in_force=options.probe)
+    # A probe is judged by the block and the rules that are in force.
+    purpose = Purpose.REPORT if options.probe else Purpose.PLAN
+    read = partial(published_status.read_again, situation, purpose)
     if options.probe:
         read = partial(probing.probed, read, probing.asking())
     report = wait.wait_for(

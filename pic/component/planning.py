@@ -22,6 +22,7 @@ from pic.engine.prepare import repair, unread, unread_register
 from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
 from pic.model.names import DNS_REGISTER, HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ref
+from pic.planning.depths import Focus, Purpose
 from pic.planning.guard import refusals as guard
 from pic.planning.sources import selection
 from pic.planning.sources.annotations import PREFIX
@@ -126,7 +127,8 @@ class Reader:
 
     def _gathered(self, config: StackConfig, transport: Transport, request: Request) -> Situation:
         past = request.past
-        closer = Closer(self.environment, in_force=request.may_refresh, deploys=True)
+        purpose = Purpose.REFRESH if request.may_refresh else Purpose.PLAN
+        closer = Closer(self.environment, focus=Focus(purpose), deploys=True)
         if request.is_preview:
             objects = previewing.changing([*request.objects, *request.awaited], past.entries)
             preview = previewing.Preview(transport, closer, objects, self.info)

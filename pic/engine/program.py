@@ -34,6 +34,7 @@ from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
 from pic.model.names import BUCKET_TYPE
 from pic.model.register import Register
 from pic.planning.changes import Changes
+from pic.planning.depths import Focus, Purpose
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership import twins
 from pic.report import text as text_report
@@ -136,7 +137,7 @@ def _planned(
     config: StackConfig, transport: Transport, environment: Mapping[str, str]
 ) -> Situation:
     # The guard must see each block that the refresh finds, or the engine would lift it.
-    closer = reading.Closer(environment, in_force=True, deploys=True)
+    closer = reading.Closer(environment, focus=Focus(Purpose.REFRESH), deploys=True)
     return situations.gather(config, reading.Cluster(transport, closer))
 
 

@@ -6,6 +6,7 @@
 
 from collections.abc import Iterable, Mapping
 from dataclasses import field
+from enum import IntEnum
 
 from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, Access
@@ -190,6 +191,61 @@ class Detail:
     forwarding: Mapping[str, str] = field(default_factory=dict)
 
 
+class Depth(IntEnum):
+    """How much pic reads of one resource. Each depth includes those before it.
+
+    LIST: Its row in the list of resources.
+    RULES: Its block and its rules.
+    PROTECTION: Its whitelist too, and so all that keeps visitors out.
+    SETTINGS: All that pic sets, such as the paths.
+    WHOLE: Every way in, whoever has set it.
+    """
+
+    LIST = 0
+    RULES = 1
+    PROTECTION = 2
+    SETTINGS = 3
+    WHOLE = 4
+
+
+@frozen
+class Question:
+    """What to read of one resource.
+
+    Attributes:
+        managed: The parts of access as code that pic sets. From `Depth.SETTINGS` on, they are read.
+    """
+
+    row: PublicResource
+    depth: Depth
+    managed: Access = NO_ACCESS
+
+
+@frozen
+class HostReading:
+    """What Pangolin has answered about one resource.
+
+    Attributes:
+        at: When it was read, in RFC 3339.
+        policy: Who gets in; None if Pangolin has rejected the question.
+        detail: None in that case too, and below `Depth.SETTINGS`.
+        problem: Why pic does not know who passes; empty if it does.
+    """
+
+    question: Question
+    at: str
+    policy: AccessPolicy | None = None
+    detail: Detail | None = None
+    problem: str = ""
+
+    def answers(self, question: Question) -> bool:
+        """Say whether it has all that a question asks for."""
+        own = self.question
+        if self.problem or own.depth < question.depth:
+            return False
+        return (own.row, own.managed) == (question.row, question.managed)
+
+
 @frozen
 class Published:
     """What one organisation has.
@@ -197,14 +253,11 @@ class Published:
     Attributes:
         url: The Integration API that was asked, for messages.
         resources: All that have a host, ours or not.
-        details: What was read of single resources, by their id.
+        readings: What was read of single resources, by their id.
         members: Who can be named; None if no Ingress names anyone, so that it was not read.
         word: What this Pangolin calls a resource in paths.
-        remembered: Whether sites and base domains are those that pic remembers.
+        deep_read: When a deployment last read all of ours on their own; empty if unknown.
         due: Whether it is time to read all of ours on their own.
-        unread: Why pic does not know who passes at a resource that it has asked about, by its id.
-        policies: Who gets into the resources that were read on their own, by their id.
-        entrances: The ids of those of which roles, users and share links were read too.
         private_asked: Whether pic has asked for the list of private resources too.
         private_refused: Whether the key may not list them, in a stack that needs none.
         private_unread: Why Pangolin did not list its private resources; empty if it did, or if
@@ -217,18 +270,25 @@ class Published:
     sites: tuple[Site, ...] = ()
     domains: tuple[BaseDomain, ...] = ()
     resources: tuple[PublicResource, ...] = ()
-    details: Mapping[ResourceId, Detail] = field(default_factory=dict)
+    readings: Mapping[ResourceId, HostReading] = field(default_factory=dict)
     members: Members | None = None
     word: str = ""
-    remembered: bool = field(default=False, compare=False)
+    deep_read: str = field(default="", compare=False)
     due: bool = False
-    unread: Mapping[ResourceId, str] = field(default_factory=dict)
-    policies: Mapping[ResourceId, AccessPolicy] = field(default_factory=dict)
-    entrances: frozenset[ResourceId] = frozenset()
     private_asked: bool = False
     private_refused: bool = False
     private_unread: str = ""
     response_headers: bool | None = None
+
+    def depth(self, resource: ResourceId) -> Depth:
+        """Return how much pic has asked about a resource."""
+        reading = self.readings.get(resource)
+        return reading.question.depth if reading else Depth.LIST
+
+    def detail(self, resource: ResourceId) -> Detail | None:
+        """Return the settings of a resource, if they were read."""
+        reading = self.readings.get(resource)
+        return reading.detail if reading else None
 
     def site_named(self, text: str) -> tuple[Site, ...]:
         """Return the sites with a niceId, or else with a name: one, none, or an ambiguity."""
@@ -246,13 +306,12 @@ class Published:
 
 @frozen
 class Known:
-    """What pic remembers of an organisation, so that it need not ask for everything in each run.
+    """What pic remembers of an organisation.
 
     Attributes:
-        url: The Integration API, as in `Published`, like `org`, `word`, `sites` and `domains`.
+        url: The Integration API, as in `Published`, like `org` and `word`.
         stack_id: `pic:stackId` of the stack that remembers it.
         read: When pic last read all of its resources on their own, in RFC 3339.
-        sites: All as online, because that changes at any time.
     """
 
     url: str
@@ -260,5 +319,3 @@ class Known:
     stack_id: str
     word: str
     read: str
-    sites: tuple[Site, ...] = ()
-    domains: tuple[BaseDomain, ...] = ()

@@ -19,7 +19,8 @@ def _gaps(snapshot: Snapshot, notices: Sequence[Notice]) -> Iterator[Gap]:
         lists += filter(None, [published.private_unread])
         # A list that no host of this stack needs is not missed.
         needed = (why for why in lists if any(why in it.message for it in notices))
-        if why := next(iter((*published.unread.values(), *needed)), ""):
+        problems = (it.problem for it in published.readings.values() if it.problem)
+        if why := next(iter((*problems, *needed)), ""):
             error = PangolinError(f"pic has not read all of Pangolin: {why}")
             yield Gap(str(TargetName.PANGOLIN_API), error, partly=True)
     for target, unread in sorted(snapshot.unread.items()):

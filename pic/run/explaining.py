@@ -6,10 +6,11 @@ from dataclasses import asdict, field
 from pic.cluster.status import StatusRow, operator_line
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
+from pic.model.published import Depth
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.planning.trail import FullTrail
 from pic.run import published_status
-from pic.run.situation import Situation, gather, with_entrances
+from pic.run.situation import Situation, gather, read_deeper
 from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import RESOURCE
@@ -71,7 +72,9 @@ def with_ways_in(world: World, explained: Iterable[Explanation]) -> World:
     ids = frozenset(it.live.published for it in explained if it.live and it.live.published)
     if not ids:
         return world
-    return _world(with_entrances(world.situation, ids), world.objects, by_plan=world.by_plan)
+    return _world(
+        read_deeper(world.situation, ids, Depth.WHOLE), world.objects, by_plan=world.by_plan
+    )
 
 
 def explainer(situation: Situation) -> Explainer:

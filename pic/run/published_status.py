@@ -8,6 +8,7 @@ from pic.cluster import listing, status
 from pic.cluster.status import StatusReport
 from pic.core.json_values import MalformedError, Raw
 from pic.model.plan import LiveResource, Plan, Snapshot
+from pic.planning.depths import Focus, Purpose
 from pic.run import planning
 from pic.run.reading import Reading
 from pic.run.situation import Situation, gather, listed_now
@@ -17,12 +18,12 @@ from pic.targets import registry as targets
 from pic.targets.base.interface import StatusRequest, Target
 
 
-def read_again(situation: Situation, *, in_force: bool = True) -> StatusReport:
+def read_again(situation: Situation, purpose: Purpose = Purpose.REPORT) -> StatusReport:
     """Read what the operator, or the target itself, says now, and report on our hosts.
 
     Args:
         situation: What was read and planned.
-        in_force: Whether to read block and rules of each host, and not only those that pic has set.
+        purpose: Decides how much is read of each host.
 
     Raises:
         ClusterError: Our objects could not be listed completely.
@@ -31,7 +32,7 @@ def read_again(situation: Situation, *, in_force: bool = True) -> StatusReport:
     target = targets.of_hosts(situation.settings)
     if not situation.settings.capabilities.direct:
         return _of_objects(situation)
-    plain = replace(situation.closer, everything=False, also=frozenset(), in_force=in_force)
+    plain = replace(situation.closer, focus=Focus(purpose), recent={})
     now = gather(situation.config, Reading(_listed(situation, target), situation.transport, plain))
     if why := now.snapshot.unread.get(target.name):
         raise why.error

@@ -9,8 +9,10 @@ from pic.cluster.listing import Transport
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.model.plan import Plan, Snapshot
+from pic.model.published import HostReading
 from pic.model.resource_id import ResourceId
 from pic.model.secrets import Secret
+from pic.planning.depths import Focus
 from pic.planning.sources import locks
 from pic.run import planning
 from pic.run.stack_config import StackConfig
@@ -28,20 +30,15 @@ class Closer:
 
     Attributes:
         environment: Holds the credentials of the targets.
-        everything: Whether to look at all that is ours.
-        also: The ids of what to look at in any case.
-        entrances: The ids of those of which a report wants to know every way in.
-        in_force: Whether to read block and rules of all that is ours, whoever has set them.
+        recent: Readings that need not be repeated, by the id of their resource.
         deploys: Whether the plan is for a deployment, which must be allowed to get Secrets.
         coming: The Secrets that may not exist yet, since the same program may make them.
     """
 
     environment: Mapping[str, str] | None = field(default=None, repr=False)
     timeouts: ReadTimeouts | None = None
-    everything: bool = False
-    also: frozenset[ResourceId] = frozenset()
-    entrances: frozenset[ResourceId] = frozenset()
-    in_force: bool = False
+    focus: Focus = field(default_factory=Focus)
+    recent: Mapping[ResourceId, HostReading] = field(default_factory=dict, repr=False)
     deploys: bool = False
     coming: frozenset[tuple[str, str]] = frozenset()
 
@@ -50,8 +47,7 @@ class Closer:
         if self.environment is None:
             return snapshot
         memory = planning.memory_of(config, snapshot)
-        what = self.everything, self.also, self.entrances, self.in_force
-        look = Look(memory, self.environment, self.timeouts, *what)
+        look = Look(memory, self.environment, self.timeouts, self.focus, self.recent)
         return targets.look_closer(snapshot, plan, config.settings, look)
 
 

@@ -42,5 +42,5 @@ def settle(situation: Situation, environment: Mapping[str, str], clock: Clock) -
     for live in going[:MOST_NAMED]:
         clock.tell(deletions.waiting(live, live.going or Deletion()))
     wait_until_gone(situation.transport, going, SECONDS, clock)
-    closer = Closer(environment, in_force=situation.closer.in_force, deploys=True)
+    closer = Closer(environment, focus=situation.closer.focus, deploys=True)
     return situations.gather(situation.config, Cluster(situation.transport, closer))

@@ -4,7 +4,7 @@ Every verb that plans calls `gather`. So a review, a deployment and the watcher 
 same plan for the same cluster.
 """
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import field, replace
 
 from pic.backend.state import StackState
@@ -12,10 +12,11 @@ from pic.cluster.listing import Transport
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
 from pic.model.plan import LiveResource, Plan, Snapshot
-from pic.model.published import PublicResource
+from pic.model.published import Depth, HostReading, PublicResource
 from pic.model.register import StateMemory
 from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes
+from pic.planning.depths import Focus
 from pic.planning.hosts import api_host
 from pic.planning.ownership.memory import Memory
 from pic.planning.trail import Trail
@@ -152,11 +153,11 @@ def read_and_plan(
     transport: Transport,
     environment: Mapping[str, str],
     *,
-    everything: bool = False,
+    focus: Focus | None = None,
     deploys: bool = True,
 ) -> Situation:
     """Gather from a cluster; the flags are those of a `Closer`."""
-    closer = Closer(environment, everything=everything, deploys=deploys)
+    closer = Closer(environment, focus=focus or Focus(), deploys=deploys)
     return gather(config, Cluster(transport, closer))
 
 
@@ -175,20 +176,39 @@ def only_closings(situation: Situation) -> Situation:
 
 
 def with_details(situation: Situation, lives: Iterable[LiveResource]) -> Situation:
-    """Read some live resources whole and plan again, so that a run can declare them as they are."""
-    ids = frozenset(live.published for live in lives if live.shallow)
+    """Read the settings of some resources and plan again, so that a run can declare them."""
+    return read_deeper(situation, [it.published for it in lives if it.shallow], Depth.SETTINGS)
+
+
+def read_deeper(situation: Situation, ids: Collection[ResourceId], depth: Depth) -> Situation:
+    """Read more of some resources, and plan again."""
     if not ids:
         return situation
-    closer = replace(situation.closer, also=ids)
+    focus = situation.closer.focus
+    focus = replace(focus, resources={**focus.resources, **dict.fromkeys(ids, depth)})
+    closer = replace(situation.closer, focus=focus)
     return _planned_again(replace(situation, closer=closer), situation.snapshot)
 
 
-def with_entrances(situation: Situation, ids: frozenset[ResourceId]) -> Situation:
-    """Read every way into the resources with these ids, for `Published.policies`."""
-    if not ids:
+def as_a_run_plans(situation: Situation) -> Situation:
+    """Plan again from no more than `pic up` reads, so that it accepts the digests of the plan."""
+    published = situation.snapshot.published
+    if published is None:
         return situation
-    closer = replace(situation.closer, entrances=ids)
-    return _planned_again(replace(situation, closer=closer), situation.snapshot)
+    closer = replace(situation.closer, focus=Focus(), recent=published.readings)
+    listed = with_readings(situation, {}).snapshot
+    return _planned_again(replace(situation, closer=closer), listed)
+
+
+def with_readings(situation: Situation, readings: Mapping[ResourceId, HostReading]) -> Situation:
+    """Compare the same plan with other readings of single resources. No I/O."""
+    snapshot, settings = situation.snapshot, situation.settings
+    if snapshot.published is None or snapshot.published.readings == readings:
+        return situation
+    snapshot = replace(snapshot, published=replace(snapshot.published, readings=readings))
+    snapshot = targets.of_hosts(settings).observe(snapshot, situation.memory, settings)
+    changes = planning.changes_for(situation.config, snapshot, situation.plan)
+    return replace(situation, snapshot=snapshot, changes=changes)
 
 
 def with_own_records(situation: Situation, state: StackState | None) -> Situation:

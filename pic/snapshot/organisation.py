@@ -44,17 +44,15 @@ def known(organisation: Known) -> dict[str, object]:
         "stack": organisation.stack_id,
         "word": organisation.word,
         "read": organisation.read,
-        "sites": sites(organisation.sites),
-        "domains": domains(organisation.domains),
     }
 
 
 def read_known(body: Raw) -> Known:
-    """Return what the register says of an organisation; raises as `read_sites` does."""
+    """Return what the register says of an organisation. Sites and domains in it are ignored."""
     url, org, stack_id, word, read = (
         text(body.get(name)) for name in ("url", "org", "stack", "word", "read")
     )
-    return Known(url, org, stack_id, word, read, read_sites(body), read_domains(body))
+    return Known(url, org, stack_id, word, read)
 
 
 def rows_of(body: Raw, name: str, make: Callable[[Sequence[object]], T]) -> Iterator[T]:

@@ -18,12 +18,12 @@ from pic.core.json_values import Raw
 from pic.model.access import LOCKS
 from pic.model.operators import Schema
 from pic.model.plan import LiveRecord, Plan, Unanswered
-from pic.model.policy import AccessPolicy
-from pic.model.published import Detail, PublicResource, Published
+from pic.model.published import HostReading, Published
 from pic.model.register import moment
 from pic.model.resource_id import ResourceId
 from pic.model.secrets import Secret
 from pic.planning.changes import Changes, FieldChange, RecordChanges
+from pic.planning.depths import Focus, Purpose
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint, reading
 from pic.run.reading import Closer, Reading
@@ -70,15 +70,6 @@ class TargetReading:
             shadows=self.shadows,
             published=self.published,
         )
-
-
-@frozen
-class SingleReading:
-    """What was read of one resource on its own, while the list had this row."""
-
-    row: PublicResource
-    detail: Detail | None
-    policy: AccessPolicy | None
 
 
 Version = tuple[int, TargetReading, tuple[bytes, ...] | None, Mapping[str, list[bytes]]]
@@ -129,7 +120,7 @@ class Evaluator:
     # Those of the last plan, the one that pic has asked for longest ago first.
     _secrets: dict[tuple[str, str], Secret] = field(default_factory=dict, init=False)
     # What the last plan has read of single resources; None for one that the next plan reads again.
-    _details: Mapping[ResourceId, SingleReading | None] = field(default_factory=dict, init=False)
+    _details: Mapping[ResourceId, HostReading | None] = field(default_factory=dict, init=False)
     _rivals: Rivals = field(init=False)
     _sites: frozenset[str] = field(default=frozenset(), init=False)
 
@@ -223,8 +214,9 @@ class Evaluator:
         self._register = listing.read_register(self.transport, self.config.settings)
         objects = {**raw.objects, **self._register, **self._of_operator}
         raw = replace(raw, objects=objects, now=self.transport.now())
-        raw = neighbours.marked(self._with_details(raw), self.config.settings)
-        closer = Closer(self.environment, self.timeouts, deploys=True)
+        raw = neighbours.marked(raw, self.config.settings)
+        recent = {number: it for number, it in self._details.items() if it}
+        closer = Closer(self.environment, self.timeouts, Focus(Purpose.WATCH), recent, deploys=True)
         situation = gather(self.config, Reading(reading.assembled(raw), self.transport, closer))
         self._evaluation, self._version = _evaluation(situation), version
         self._next_change, self._sites = situation.plan.next_change, sites.used(situation.plan)
@@ -232,16 +224,6 @@ class Evaluator:
         self._rivals.wait_for(contested(situation), self._register.get(CONFIG_MAP, ()))
         self.plan_count += 1
         return self._compare(self._evaluation), situation.plan
-
-    def _with_details(self, raw: RawSnapshot) -> RawSnapshot:
-        """Add what was read of single resources since the resync, if their rows are the same."""
-        if raw.published is None or not self._details:
-            return raw
-        rows = raw.published.resources
-        known = [it for row in rows if (it := self._details.get(row.id)) and it.row == row]
-        details = {it.row.id: it.detail for it in known if it.detail}
-        policies = {it.row.id: it.policy for it in known if it.policy}
-        return replace(raw, published=replace(raw.published, details=details, policies=policies))
 
     def _read(self, *, read_targets: bool) -> tuple[RawSnapshot, Version]:
         """Return everything that planning reads, and a version that changes with it."""
@@ -293,17 +275,15 @@ class Evaluator:
         return replace(evaluation, verdict=replace(evaluation.verdict, in_sync=in_sync))
 
 
-def _details(situation: Situation) -> dict[ResourceId, SingleReading | None]:
+def _details(situation: Situation) -> dict[ResourceId, HostReading | None]:
     """Return what a plan has read of single resources, as far as no run is about to change it."""
     published, memory = situation.snapshot.published or Published(), situation.memory
     unsettled = {*situation.changes.names, *(it.host for it in situation.plan.resources if it.held)}
     unsettled |= {it.host for it in situation.plan.held}
-    details: dict[ResourceId, SingleReading | None] = dict.fromkeys(published.unread)
-    for row in published.resources:
-        read = SingleReading(row, published.details.get(row.id), published.policies.get(row.id))
-        if row.id not in details and (read.detail or read.policy):
-            is_settled = row.host not in unsettled and memory.is_confirmed(row.host)
-            details[row.id] = read if is_settled else None
+    details: dict[ResourceId, HostReading | None] = {}
+    for number, it in published.readings.items():
+        host = it.question.row.host
+        details[number] = it if host not in unsettled and memory.is_confirmed(host) else None
     return details
 
 

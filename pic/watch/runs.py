@@ -2,13 +2,14 @@
 
 import math
 import tempfile
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from pic.core import logs
 from pic.core.frozen import frozen
 from pic.core.logs import Log
+from pic.model.resource_id import ResourceId
 from pic.run import standby
 from pic.watch import run_report
 from pic.watch.child_process import ChildProcess
@@ -81,13 +82,13 @@ class Runs:
             run.process.terminate()
             run.folder.cleanup()
 
-    def start(self, now: float) -> None:
-        """Start a run."""
+    def start(self, now: float, doubted: Collection[ResourceId] = ()) -> None:
+        """Start a run, which reads these resources although the list shows no difference."""
         if self._standby and self._standby.process.exit_code is not None:
             self.dismiss()
         self._run, self._standby = self._standby or self._spawn(), None
         self._run.deadline = now + self.limits.run
-        self._run.process.tell(standby.GO)
+        self._run.process.tell(standby.go(doubted))
 
     def _spawn(self) -> _Run:
         folder = tempfile.TemporaryDirectory(prefix="pic-run-")

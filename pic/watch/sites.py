@@ -16,11 +16,9 @@ def online(published: Published | None, references: Collection[str]) -> dict[str
     """Return whether each site is online, by its niceId, as far as this very reading says it."""
     if published is None:
         return {}
-    # pic remembers every site as online, and the list of resources corrects only those in it.
-    listed = {it.id for row in published.resources for it in row.sites if it.online is not None}
     return {
         site.nice_id: site.online
         for site in published.sites_of(references)
         # A local site is no tunnel, so nothing reports its state.
-        if (site.checks or site.wireguard) and (site.id in listed or not published.remembered)
+        if site.checks or site.wireguard
     }

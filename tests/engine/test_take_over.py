@@ -62,7 +62,7 @@ def test_it_keeps_its_id_and_every_protection(scene: Scene) -> None:
     assert stage.pic("up").code == 0
     scene.pangolin.log.clear()
     assert stage.pic("up").code == 0
-    assert (len(scene.pangolin.log), made.entrance()) == (1, before)
+    assert (len(scene.pangolin.log), made.entrance()) == (3, before)
 
 
 def interrupt(scene: Scene, how: str) -> None:

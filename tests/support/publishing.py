@@ -10,6 +10,7 @@ from dev.pangolin_api import Pangolin, Version
 from pic.cluster import listing
 from pic.model.names import STACK_LABEL
 from pic.model.register import Register
+from pic.planning.depths import Focus, Purpose
 from pic.planning.ownership.memory import Ownership
 from pic.run import situation as situations
 from pic.run.situation import Situation
@@ -40,6 +41,12 @@ RESOURCES = "/apis/tunnel.pangolin.io/v1alpha1/pangolinresources"
 HOST = "web.example.com"
 # The base domain and the site that a simulated Pangolin begins with.
 SITE = "home"
+# What every run asks Pangolin.
+LISTS = [
+    "GET /org/home/resources?page=1&pageSize=1000",
+    "GET /org/home/sites?page=1&pageSize=1000",
+    "GET /org/home/domains?limit=1000&offset=0",
+]
 
 
 def settings_for(url: str, **others: Any) -> Settings:
@@ -88,7 +95,8 @@ class Publisher:
     def situation(self, *, everything: bool = False, **others: Any) -> Situation:
         config = self.config(**others)
         transport = listing.connect(config.settings, self.environment)
-        return situations.read_and_plan(config, transport, self.environment, everything=everything)
+        focus = Focus(Purpose.COMPARE if everything else Purpose.PLAN)
+        return situations.read_and_plan(config, transport, self.environment, focus=focus)
 
     def deploy(self, **others: Any) -> Situation:
         """Do in Pangolin what the engine would have done, and write the register."""

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 
 from pic.cli import common, deploying
 from pic.engine import drift
+from pic.planning.depths import Focus, Purpose
 
 DIFFERENT = 7
 
@@ -33,7 +34,7 @@ def add(verbs: common.Verbs) -> None:
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the drift."""
     engine, situation = deploying.read_and_plan(
-        options, environment, everything=True, deploys=False
+        options, environment, focus=Focus(Purpose.COMPARE), deploys=False
     )
     drifted = drift.find(engine.state(), situation)
     if options.output == "json":

@@ -13,11 +13,12 @@ from pic.cluster.status import StatusReport
 from pic.core.clock import Clock
 from pic.core.errors import FailedError
 from pic.model.policy import AccessLevel
+from pic.planning.depths import Focus, Purpose
 from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
 from pic.run import probing, published_status, reading
 from pic.run.reading import Closer, Reading
-from pic.run.situation import Situation, gather
+from pic.run.situation import Situation, as_a_run_plans, gather
 from pic.settings.kinds import RESOURCE
 
 
@@ -92,11 +93,10 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         # A wait plans each time, so that it notices a Service or a Secret that has come since.
         nonlocal situation
         raw = reading.read(transport, config.settings, environment)
-        source = Reading(reading.assembled(raw), transport, Closer(environment))
-        situation = gather(config, source, FullTrail)
-        if config.settings.capabilities.direct and not situation.snapshot.silent:
-            return published_status.read_again(situation)
-        return published_status.report(situation, raw.objects.get(RESOURCE, ()))
+        closer = Closer(environment, focus=Focus(Purpose.REPORT))
+        whole = gather(config, Reading(reading.assembled(raw), transport, closer), FullTrail)
+        situation = as_a_run_plans(whole)
+        return published_status.report(whole, raw.objects.get(RESOURCE, ()))
 
     read: probing.Read = read_rows
     if options.probe:

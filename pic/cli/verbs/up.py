@@ -11,6 +11,9 @@ from pic.cli.deploying import Record
 from pic.core import logs
 from pic.core.errors import PicError, SettingsError
 from pic.model.notices import Level, Reason
+from pic.model.published import Depth
+from pic.model.resource_id import ResourceId
+from pic.planning.depths import Focus, Purpose
 from pic.run import standby
 from pic.run.situation import Situation
 from pic.settings.stack_file import stacks
@@ -69,8 +72,11 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Deploy, and write the file of `--report` however that ends."""
-    if environment.get(standby.VARIABLE) and not _stand_by():
+    doubted = _stand_by() if environment.get(standby.VARIABLE) else ()
+    if doubted is None:
         return 0
+    purpose = Purpose.COMPARE if options.full else Purpose.PLAN
+    focus = Focus(purpose, dict.fromkeys(doubted, Depth.SETTINGS))
     if options.acknowledge and not Path("Pulumi.yaml").is_file() and not stacks(Path.cwd()):
         # The Events and the log of a run name this command, also to users who have no project.
         raise SettingsError(
@@ -88,7 +94,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     error: PicError | None = None
     try:
         with deploying.stoppable():
-            code = up(options, environment, record)
+            code = up(options, environment, record, focus)
     except PicError as raised:
         error = raised
         raise
@@ -97,19 +103,21 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     return code
 
 
-def _stand_by() -> bool:
-    """Load what a deployment needs, and say whether the watcher wants this run."""
+def _stand_by() -> tuple[ResourceId, ...] | None:
+    """Load what a deployment needs, and return the watcher's word as `standby.wait` does."""
     from pic.cli import deployment  # noqa: PLC0415 - as in `up`
 
     deployment.import_ahead()
-    return sys.stdin.readline() == standby.GO
+    return standby.wait(sys.stdin)
 
 
-def up(options: argparse.Namespace, environment: Mapping[str, str], record: Record) -> int:
+def up(
+    options: argparse.Namespace, environment: Mapping[str, str], record: Record, focus: Focus
+) -> int:
     """Read, plan, guard, deploy and report; return the exit code."""
     from pic.engine.drive import idle_run  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
 
-    engine, situation = deploying.read_and_plan(options, environment, everything=options.full)
+    engine, situation = deploying.read_and_plan(options, environment, focus=focus)
     engine.obstacles().refuse(engine.stack)
 
     # Most scheduled runs end here: they have nothing to deploy and nothing to report.

@@ -16,6 +16,7 @@ from pic.model.names import SERVICE, normalised
 from pic.model.notices import Ending, Held, HostFate, Notice, Ref, Source, Stop
 from pic.model.plan import Family, LiveResource, Plan, Resource, Snapshot, TunnelRef
 from pic.model.ports import HostOrPort
+from pic.model.published import Depth, Published
 from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
 from pic.planning.changes import Changes
@@ -311,7 +312,7 @@ class Explainer:
         if resource and resource.held:
             # The guard keeps it live, although no source may count for it any more.
             live, ending = live or lookup.lives.get(resource.key), Ending.HELD
-        entrances = self.snapshot.published.entrances if self.snapshot.published else ()
+        published = self.snapshot.published or Published()
         return Explanation(
             host,
             ending,
@@ -329,7 +330,7 @@ class Explainer:
             tuple(lookup.records.get(host, ())),
             lookup.failures.get(host, ""),
             bool(self.snapshot.cluster_id),
-            live is not None and live.published in entrances,
+            live is not None and published.depth(live.published) is Depth.WHOLE,
             self.settings.namespaces,
             self.settings.capabilities.direct,
         )

@@ -9,17 +9,18 @@ resources as values, because only `pic/engine` may import Pulumi.
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar, Protocol
 
 from pic.backend.state import StackState, StateResource
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw
 from pic.model.plan import LiveRecord, Plan, Resource, Snapshot
-from pic.model.published import PublicResource, Published
+from pic.model.published import HostReading, PublicResource, Published, Question
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes
+from pic.planning.depths import Focus
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings, TargetName
@@ -62,19 +63,28 @@ class Look:
         memory: What pic remembers of the hosts.
         environment: Holds the credentials of the target.
         timeouts: How long to wait. None waits as long as a deployment may.
-        everything: Whether to look at all that is ours, also where nothing suggests a difference.
-        also: The ids of what to look at in any case.
-        entrances: The ids of those of which a report wants to know every way in.
-        in_force: Whether to read block and rules of all that is ours, whoever has set them.
+        recent: Readings that need not be repeated, by the id of their resource.
     """
 
     memory: Memory
     environment: Mapping[str, str] = field(default_factory=dict, repr=False)
     timeouts: ReadTimeouts | None = None
-    everything: bool = False
-    also: frozenset[ResourceId] = frozenset()
-    entrances: frozenset[ResourceId] = frozenset()
-    in_force: bool = False
+    focus: Focus = field(default_factory=Focus)
+    recent: Mapping[ResourceId, HostReading] = field(default_factory=dict)
+
+
+class HostReader(Protocol):
+    """Reads single resources of a target."""
+
+    @property
+    def requests(self) -> int:
+        """How many requests it has sent."""
+
+    def batch_size(self, budget: int) -> int:
+        """Return how many hosts to read at once, so that even the costliest stay in a budget."""
+
+    def read(self, questions: Sequence[Question], now: str) -> Mapping[ResourceId, HostReading]:
+        """Return the answers, or raise a `TargetError`. A resource that is gone has none."""
 
 
 @frozen
@@ -206,6 +216,16 @@ class Target(ABC):
         """
         del plan, settings, look
         return snapshot
+
+    def host_reader(
+        self,
+        published: Published,
+        settings: Settings,
+        environment: Mapping[str, str],
+        timeouts: ReadTimeouts | None,
+    ) -> HostReader:
+        """Connect, in order to read single resources. Only a direct target has any."""
+        raise NotImplementedError
 
     def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         """Return a snapshot that says which of the things that were read are ours."""

@@ -164,7 +164,7 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     port = Port.named(resource.host.partition("/")[0])
     host = port.name if port else host
     number = live.published if live else NO_ID
-    placed, detail = sites.placed(published, resource, number), published.details.get(number)
+    placed, detail = sites.placed(published, resource, number), published.detail(number)
     if resource.held and live and live.shallow:
         placed = []  # the provider leaves them
     # Only a move needs the id, so a host that has lost its base domain can still be closed.

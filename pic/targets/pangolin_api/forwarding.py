@@ -73,7 +73,7 @@ def fates(
     published: Published, number: ResourceId, resource: Resource
 ) -> tuple[list[str], list[str]]:
     """Return the settings that a resource keeps when a plan takes it over, and those it loses."""
-    detail = published.details.get(number)
+    detail = published.detail(number)
     if detail is None:
         return [_UNREAD], []
     asked = resource.spec.access

@@ -127,7 +127,10 @@ def of_row(
     offered: bool = False,
 ) -> LiveResource:
     """Return a resource as the object of a register's entry."""
-    detail = published.details.get(row.id)
+    reading, detail = published.readings.get(row.id), published.detail(row.id)
+    unread = reading.problem if reading else ""
+    if not unread and detail is None:
+        unread = specs.unlisted(row)
     is_made = offered or bool(row.targets) or row.nice_id.startswith(MARK)
     spec = specs.spec(published, row, entry, is_made=is_made)
     return LiveResource(
@@ -140,10 +143,12 @@ def of_row(
         published=row.id,
         shallow=detail is None,
         found=specs.policy(published, row, entry, spec),
-        unread=published.unread.get(row.id) or ("" if detail else specs.unlisted(row)),
+        unread=unread,
         offered=offered,
         lock_ids=row.lock_ids,
         suspended=row.name == naming.suspended(row.host) or (row.enabled and not spec.enabled),
+        read_at=reading.at if reading else "",
+        remembered_at=published.deep_read,
     )
 
 

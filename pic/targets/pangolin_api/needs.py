@@ -1,4 +1,4 @@
-"""Finds the features that sources or the register use, before anything is planned. No I/O.
+"""Finds the features that sources or the register use. No I/O.
 
 Each of them costs a request or an action of the key, which no other stack has to pay.
 """
@@ -8,6 +8,10 @@ from dataclasses import replace
 
 from pic.core.frozen import frozen
 from pic.model.access import NAMES
+from pic.model.plan import Plan, Snapshot
+from pic.model.published import Published
+from pic.model.register import RegisterStatus
+from pic.planning.ownership.memory import Memory
 from pic.planning.sources.annotations import MEMBERS, PREFIX
 from pic.settings.kinds import CONFIG_MAP, GATEWAY, HTTP_ROUTE, INGRESS, optional_kinds
 from pic.settings.parse import Settings
@@ -86,3 +90,31 @@ def _map(value: object) -> Mapping[str, object]:
 
 def _maps(value: object) -> Iterator[Mapping[str, object]]:
     return map(_map, value if isinstance(value, list) else ())
+
+
+def missing(snapshot: Snapshot, published: Published, plan: Plan, memory: Memory) -> Needs:
+    """Return what the objects of the cluster did not call for, and plan or memory do."""
+    remembered = [it.access for it in memory.register.hosts.values() if not it.gone]
+    private = not published.private_asked and any(it.private for it in remembered)
+    headers = published.response_headers is None and any(it.response_headers for it in remembered)
+    members = published.members is None and (private or _names_members(snapshot, plan))
+    names = False
+    if not published.private_asked and not published.private_refused:
+        names = _may_meet_private_resource(snapshot, plan, memory)
+    return Needs(members, private, headers, names=names)
+
+
+def _names_members(snapshot: Snapshot, plan: Plan) -> bool:
+    accesses = [it.spec.access for it in plan.resources]
+    if snapshot.state:
+        # A hold may keep the members of a host that only the state remembers.
+        accesses += [it.access for it in snapshot.state.hosts]
+    return any(it.roles or it.users for it in accesses)
+
+
+def _may_meet_private_resource(snapshot: Snapshot, plan: Plan, memory: Memory) -> bool:
+    """Say whether one may be ours by a register that is lost, or have the name of a new host."""
+    if memory.stored.status is RegisterStatus.ABSENT or memory.stored.unreadable:
+        return True
+    existing = {live.host for live in snapshot.live if live.published}
+    return any(it.host not in existing and not it.port for it in plan.resources)

@@ -29,7 +29,7 @@ def spec(published: Published, row: PublicResource, entry: HostEntry, *, is_made
         entry: What pic remembers of its host.
         is_made: Whether its login is meant. Pangolin creates each resource with one.
     """
-    detail = published.details.get(row.id)
+    detail = published.detail(row.id)
     tunnel, targets = sites.folded(published, sites.in_force((detail or row).targets))
     enabled = (detail or row).enabled
     if port := row.port:
@@ -41,7 +41,7 @@ def spec(published: Published, row: PublicResource, entry: HostEntry, *, is_made
             http=_NO_LOGIN,
             targets=targets,
         )
-    read = published.policies.get(row.id)
+    read = _read_policy(published, row)
     access = _access(published, detail, entry) if detail else _remembered(row, entry, read)
     http = _http(published, row, entry, is_made=is_made)
     if row.name == naming.changing(row.host):
@@ -67,7 +67,8 @@ def policy(published: Published, row: PublicResource, entry: HostEntry, has: Spe
         entry: What pic remembers of its host.
         has: What `spec` has returned for it.
     """
-    found = published.policies.get(row.id) or policies.listed(row)
+    read = _read_policy(published, row)
+    found = read or policies.listed(row)
     own, remembered = has.policy, entry.policy
     values: dict[str, Any] = {
         lock: stamp for lock, stamp in own.locks.items() if lock in found.locks
@@ -81,7 +82,7 @@ def policy(published: Published, row: PublicResource, entry: HostEntry, has: Spe
     # Without the lists of the organisation, its roles and users are only ids.
     for name in (published.members.unread if published.members else {}).keys() & own.managed:
         values[name] = getattr(own, name)
-    shared = found.shared if row.id in published.policies else remembered.shared
+    shared = found.shared if read else remembered.shared
     return replace(found, **values, shared=shared, managed=entry.declared.managed, unknown=unknown)
 
 
@@ -89,6 +90,11 @@ def unlisted(row: PublicResource) -> str:
     """Return why the list leaves open who passes; empty if it does not."""
     is_silent = None in (row.sso, row.whitelist) and not row.port
     return "the list of Pangolin does not say whether it has a login" if is_silent else ""
+
+
+def _read_policy(published: Published, row: PublicResource) -> AccessPolicy | None:
+    reading = published.readings.get(row.id)
+    return reading.policy if reading else None
 
 
 def _access(published: Published, detail: Detail, entry: HostEntry) -> Access:
@@ -126,19 +132,33 @@ def _as_listed(access: Access, row: PublicResource) -> Access:
 def _http(
     published: Published, row: PublicResource, entry: HostEntry, *, is_made: bool
 ) -> HttpConfig:
-    detail = published.details.get(row.id)
+    detail = published.detail(row.id)
     domains = {domain.id: domain.base for domain in published.domains}
     base = domains.get(detail.domain_id, "") if detail else ""
     base = base or names.suffix_of(row.host, tuple(domains.values())) or row.host
-    # The list has the login that the proxy uses. What neither says is as pic has set it.
-    sso = detail.sso if detail and row.sso is None else row.sso
-    sso = (entry.sso or not entry.form) if sso is None else sso
-    read = published.policies.get(row.id)
-    block = read.blocked if read and Part.BLOCKED not in read.unknown else row.blocked
     return HttpConfig(
         base,
         names.subdomain(row.host, base),
-        sso=sso if is_made else entry.sso,
-        block_access=(entry.block_access or entry.withheld) if block is None else block,
+        sso=_has_sso(row, detail, entry) if is_made else entry.sso,
+        block_access=_is_blocked(row, _read_policy(published, row), entry),
         domain_id=detail.domain_id if detail else None,
     )
+
+
+def _has_sso(row: PublicResource, detail: Detail | None, entry: HostEntry) -> bool:
+    if row.sso is not None:
+        return row.sso  # the list has the login that the proxy uses
+    if detail and detail.sso is not None:
+        return detail.sso
+    if entry.form:
+        return entry.sso
+    # The register does not know this host either. In doubt, it has a login to lose.
+    return True
+
+
+def _is_blocked(row: PublicResource, read: AccessPolicy | None, entry: HostEntry) -> bool:
+    if read and Part.BLOCKED not in read.unknown:
+        return read.blocked
+    if row.blocked is not None:
+        return row.blocked
+    return entry.block_access or entry.withheld

@@ -61,7 +61,7 @@ def _is_unmet(notice: Notice, live: LiveResource) -> bool:
 def _row(live: LiveResource, row: PublicResource, published: Published, planned: Spec) -> StatusRow:
     sites = _sites(row, published)
     problems = [*_problems(live, row), *_offline(sites), *_of_access(live, row, planned)]
-    detail = published.details.get(row.id)
+    detail = published.detail(row.id)
     if sent := detail and detail.forwarding.get(forwarding.PROXY_PROTOCOL):
         note = f"it sends {sent}, which its backend must expect: the dashboard sets that"
         problems.append(HostProblem(Link.RESOURCE, ReadyState.READY, note))

@@ -12,6 +12,7 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan, Resource, Snapshot, Unanswered
 from pic.model.published import Known, PublicResource, Published
 from pic.model.resource_id import ResourceId
+from pic.planning import depths
 from pic.planning.changes import Changes
 from pic.planning.hosts import resources
 from pic.planning.ownership import confirming
@@ -34,16 +35,18 @@ from pic.targets.base.interface import Declarations, Look, ReadTimeouts, StatusR
 from pic.targets.base.setup import Ask, Review
 from pic.targets.pangolin_api import (
     declaration,
+    host_reading,
     known,
     needs,
     reading,
     rules,
     state,
     take_over,
-    unclear,
 )
 from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api.client.connection import api_key
+from pic.targets.pangolin_api.client.openapi import Dialect
+from pic.targets.pangolin_api.client.reading import Reader
 from pic.targets.pangolin_api.hooks import HOOKS
 from pic.targets.pangolin_api.provider.resource import differences
 
@@ -69,29 +72,52 @@ class PangolinApi(Target):
             return raw
         remembered = _remembered(raw, settings)
         is_due = remembered is not None and known.is_due(remembered, raw.now, _age(settings))
-        memory = None if is_due else remembered
+        word = remembered.word if remembered and not is_due else ""
         try:
             asked = needs.of(needs.asking(raw, settings))
-            published = reading.read(settings, environment, timeouts, memory, needs=asked)
+            published = reading.read(settings, environment, timeouts, word, needs=asked)
         except PangolinError as error:
             why = Unanswered(settings.pangolin_url, error)
             return replace(raw, unread={**raw.unread, self.name: why})
-        return replace(raw, published=replace(published, due=is_due))
+        deep_read = remembered.read if remembered else ""
+        return replace(raw, published=replace(published, deep_read=deep_read, due=is_due))
 
     def look_closer(
         self, snapshot: Snapshot, plan: Plan, settings: Settings, look: Look
     ) -> Snapshot:
         """Read single resources where the list leaves open whether they are as planned."""
         published = snapshot.published
-        questions = published and unclear.questions(snapshot, published, plan, look)
-        if not published or not questions:
+        if published is None:
+            return snapshot
+        lists = needs.missing(snapshot, published, plan, look.memory)
+        wanted = depths.what_to_read(snapshot, plan, look.memory, look.focus)
+        # No question is asked twice, so that planning ends whatever the answer was.
+        questions = [it for it in wanted if it.depth > published.depth(it.row.id)]
+        if lists == needs.NOTHING and not questions:
             return snapshot
         try:
-            more = reading.answered(published, questions, settings, look)
+            reader = _reader(published, settings, look.environment, look.timeouts)
+            if lists != needs.NOTHING:
+                more = reading.with_needs(reader, published, lists)
+            else:
+                hosts = host_reading.ApiHostReader(reader, published.members)
+                more = host_reading.answered(published, questions, look.recent, hosts, snapshot.now)
         except PangolinError as error:
             why = Unanswered(settings.pangolin_url, error)
             return replace(snapshot, published=None, unread={**snapshot.unread, self.name: why})
         return replace(snapshot, published=more)
+
+    def host_reader(
+        self,
+        published: Published,
+        settings: Settings,
+        environment: Mapping[str, str],
+        timeouts: ReadTimeouts | None,
+    ) -> host_reading.ApiHostReader:
+        """Connect, in order to read single resources."""
+        return host_reading.ApiHostReader(
+            _reader(published, settings, environment, timeouts), published.members
+        )
 
     def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         """Add what Pangolin has to the live resources, with labels on those of this stack."""
@@ -134,7 +160,7 @@ class PangolinApi(Target):
         return Plan(resources=planned)
 
     def finish(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
-        """Report what is taken over, and add sites and base domains to the register."""
+        """Report what is taken over, and add the time of the last deep read to the register."""
         if request.settings.take_over:
             for notice in take_over.notices(request, plan, notices.sorted()):
                 notices.put(notice)
@@ -227,6 +253,15 @@ class PangolinApi(Target):
         from pic.targets.pangolin_api import doctor, doctor_features  # noqa: PLC0415 - as above
 
         yield from doctor.examine(context, settings, doctor_features.sources(context, settings))
+
+
+def _reader(
+    published: Published,
+    settings: Settings,
+    environment: Mapping[str, str],
+    timeouts: ReadTimeouts | None,
+) -> Reader:
+    return reading.connect(settings, environment, timeouts, Dialect(published.word)).reader
 
 
 def _untaken(request: PlanRequest) -> Mapping[ResourceId, str]:

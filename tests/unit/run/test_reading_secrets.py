@@ -9,10 +9,11 @@ import pytest
 
 from pic.cluster import listing
 from pic.model.notices import Reason
+from pic.model.published import Depth
 from pic.model.resource_id import ResourceId
 from pic.run import reading
 from pic.run.reading import Closer, Cluster, Reading
-from pic.run.situation import gather, with_entrances
+from pic.run.situation import gather, read_deeper
 from pic.settings.parse import TargetName
 from pic.watch.evaluation import SECRETS_A_CHECK, Evaluator
 from pic.watch.store import Store
@@ -59,7 +60,7 @@ def test_a_run_gets_each_secret_of_its_own_sources_once(publisher):
         foreign,
     )
 
-    situation = with_entrances(publisher.situation(), frozenset({ResourceId(1)}))
+    situation = read_deeper(publisher.situation(), [ResourceId(1)], Depth.WHOLE)
 
     assert asked(publisher.api) == ["prod/door"]
     assert passwords(situation.plan) == dict.fromkeys(

@@ -8,7 +8,7 @@ import pytest
 
 from pic.core.json_values import Raw
 from pic.model.names import BUCKET_LABEL, STACK_LABEL, object_name
-from pic.model.published import BaseDomain, Known, Site
+from pic.model.published import Known
 from pic.model.register import (
     ORGANISATION,
     Bucket,
@@ -33,8 +33,6 @@ KNOWN = Known(
     STACK_ID,
     "resource",
     "2026-01-01T00:00:00Z",
-    (Site(1, "home", "Home"),),
-    (BaseDomain("domain1", "example.com"), BaseDomain("d2", "a.example.org", False, True)),  # noqa: FBT003
 )
 
 
@@ -71,9 +69,7 @@ def test_what_is_known_of_an_organisation_is_read_as_it_was_written() -> None:
     assert full.parts == (*FULL.parts, ORGANISATION)
 
 
-@pytest.mark.parametrize(
-    "content", ["{", "[]", '{"sites": [[1]]}', '{"sites": [["x", "a", "b"]]}', None]
-)
+@pytest.mark.parametrize("content", ["{", "[]", None])
 def test_what_is_not_known_of_an_organisation_is_written_again(content: str | None) -> None:
     [found] = register.read([config_map({register.KNOWN: content}, ORGANISATION)]).values()
 

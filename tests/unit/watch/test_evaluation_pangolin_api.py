@@ -18,10 +18,9 @@ from pic.watch.evaluation import Evaluator
 from pic.watch.store import Store
 from tests.support.api import REGISTER, SHORT_TIMEOUTS, ingress, service
 from tests.support.evaluators import refill
-from tests.support.publishing import HOST, LABEL, Publisher, publishing
+from tests.support.publishing import HOST, LABEL, LISTS, Publisher, publishing
 from tests.unit.targets.pangolin_api.test_state_kinds import LOCKED, deploy
 
-LIST = "GET /org/home/resources?page=1&pageSize=1000"
 RESOURCES = f"{PANGOLIN}/pangolinresources"
 QUICK = ReadTimeouts(1.0, 1.0, 1.0)
 
@@ -56,7 +55,7 @@ def test_what_is_published_is_in_sync_until_someone_changes_it(publisher: Publis
     assert not evaluator.evaluate()[0].verdict.in_sync
 
 
-def test_an_evaluation_without_a_change_sends_one_request(publisher: Publisher) -> None:
+def test_an_evaluation_without_a_change_reads_only_the_lists(publisher: Publisher) -> None:
     publisher.deploy()
     evaluator = evaluator_of(publisher)
     evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
@@ -64,7 +63,7 @@ def test_an_evaluation_without_a_change_sends_one_request(publisher: Publisher) 
     publisher.server.log.clear()
 
     assert evaluator.evaluate()[0].verdict.in_sync
-    assert list(map(str, publisher.server.log)) == [LIST]
+    assert list(map(str, publisher.server.log)) == LISTS
 
 
 def test_what_is_due_is_left_to_a_run(publisher: Publisher) -> None:
@@ -173,7 +172,7 @@ def test_a_blocked_host_is_read_again_for_a_resync_and_not_for_each_change(publi
     publisher.server.log.clear()
 
     assert evaluator.evaluate()[1] is not None
-    assert list(map(str, publisher.server.log)) == [LIST]
+    assert list(map(str, publisher.server.log)) == LISTS
 
     publisher.ingresses(blocked)
     refill(evaluator)

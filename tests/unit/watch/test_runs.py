@@ -183,7 +183,7 @@ def test_a_process_that_died_on_standby_is_replaced(tmp_path: Path) -> None:
         assert watched.report(1.0).exit_code == 0
 
 
-@pytest.mark.parametrize(("word", "code"), [("", 0), (standby.GO, SettingsError.exit_code)])
+@pytest.mark.parametrize(("word", "code"), [("", 0), (standby.go(), SettingsError.exit_code)])
 def test_pic_up_on_standby_does_nothing_without_the_word(tmp_path: Path, word, code) -> None:
     command = [sys.executable, "-m", "pic", "up", "--stack", "none", "--report", "run.json"]
     variables = {standby.VARIABLE: "1", "PYTHONPATH": str(Path(standby.__file__).parents[2])}

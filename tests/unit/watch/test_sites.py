@@ -11,8 +11,8 @@ from pic.run import fingerprint
 from pic.watch import sites
 from pic.watch.evaluation import Evaluator
 from tests.support.api import ingress
-from tests.support.publishing import HOST, SITE, Publisher, publishing
-from tests.unit.watch.test_evaluation_pangolin_api import LIST, evaluator_of
+from tests.support.publishing import HOST, LISTS, SITE, Publisher, publishing
+from tests.unit.watch.test_evaluation_pangolin_api import evaluator_of
 
 
 @pytest.fixture
@@ -43,7 +43,7 @@ def test_the_list_of_resources_shows_that_a_site_has_gone_offline(
     evaluator.evaluate()
 
     assert evaluator.sites_online == {SITE: False}
-    assert list(map(str, publisher.server.log)) == [LIST]
+    assert list(map(str, publisher.server.log)) == LISTS
 
 
 def test_no_site_is_known_while_pangolin_does_not_answer(
@@ -56,8 +56,7 @@ def test_no_site_is_known_while_pangolin_does_not_answer(
     assert evaluator.sites_online == {}
 
 
-def test_a_site_that_pic_only_remembers_and_a_local_one_are_unknown() -> None:
+def test_a_local_site_is_unknown() -> None:
     both = (Site(1, "home", "Home"), Site(2, "local", "Local", checks=False))
 
     assert sites.online(Published(sites=both), {"home", "local"}) == {"home": True}
-    assert sites.online(Published(sites=both, remembered=True), {"home", "local"}) == {}

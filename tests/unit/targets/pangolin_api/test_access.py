@@ -255,7 +255,7 @@ def test_a_review_of_a_snapshot_file_shows_other_rules(publisher: Publisher) -> 
     asks(publisher, rules="- deny country AQ")
     seen = publisher.situation()
     # A file has no single resources, and nothing looks closer.
-    published = replace(seen.snapshot.published or Published(), details={})
+    published = replace(seen.snapshot.published or Published(), readings={})
     shallow = Reading(replace(seen.snapshot, published=published))
 
     changes = gather(seen.config, shallow).changes
@@ -345,7 +345,7 @@ def test_rules_are_only_compared_where_they_are_asked_for(publisher: Publisher) 
     publisher.situation(everything=True)
 
     paths = {entry.path.rpartition("/")[2].partition("?")[0] for entry in publisher.server.log}
-    assert {"rules", "targets"} <= paths
+    assert {"policies", "targets"} <= paths
     assert not {"roles", "users", "whitelist"} & paths
 
 

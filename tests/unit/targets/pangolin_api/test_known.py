@@ -1,4 +1,4 @@
-"""Tests which requests a run needs: the list alone, where the register remembers the rest."""
+"""Tests what a run reads of an organisation, and when the deep read is due."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -28,7 +28,7 @@ def messages(situation: Situation, reason: Reason) -> list[str]:
     return [notice.message for notice in situation.plan.notices if notice.reason is reason]
 
 
-def test_what_the_list_does_not_prove_is_read_again(publisher: Publisher) -> None:
+def test_a_new_site_is_found(publisher: Publisher) -> None:
     publisher.deploy()
     publisher.server.store.site("home", "Cellar")
     publisher.ingresses(ingress("web", HOST, tunnel_name="cellar"))

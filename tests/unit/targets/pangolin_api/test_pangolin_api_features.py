@@ -8,6 +8,7 @@ from dev.gateway_api import objects
 from dev.pangolin_api import V1_24
 from pic.cluster import status
 from pic.model.notices import Reason
+from pic.model.published import Depth
 from pic.model.register import Register
 from pic.planning.sources.annotations import PREFIX
 from pic.run import published_status
@@ -104,18 +105,18 @@ def raw(publisher, name):
 def test_a_lock_is_ours_for_as_long_as_pangolin_has_it(publisher):
     ours = lock(publisher)
     [row] = report(publisher).rows
-    assert (at_rest(publisher), row.readiness.value, row.message) == (1, "ready", "")
+    assert (at_rest(publisher), row.readiness.value, row.message) == (3, "ready", "")
 
     ours.send("POST", "/password", password=None)
     [row] = report(publisher).rows
     assert row.access == "public"
     assert says(row.message, "pic up")
     assert deploy(publisher).changes
-    assert (at_rest(publisher), ours.row().locks) == (1, {"password"})
+    assert (at_rest(publisher), ours.row().locks) == (3, {"password"})
 
     ours.send("POST", "/pincode", pincode="654321")
     assert not deploy(publisher).changes, "only the register notes it"
-    assert at_rest(publisher) == 1
+    assert at_rest(publisher) == 3
     assert says(report(publisher).rows[0].message)
 
 
@@ -124,7 +125,7 @@ def test_the_block_of_a_killed_rotation_is_lifted_without_an_acknowledgement(pub
     ours.send("POST", "", name=naming.changing(HOST), blockAccess=True)
 
     assert deploy(publisher).plan.held == ()
-    assert (at_rest(publisher), ours.entrance().blocked) == (1, False)
+    assert (at_rest(publisher), ours.entrance().blocked) == (3, False)
 
 
 def test_ports_come_to_rest_also_after_a_lost_register(publisher):
@@ -132,7 +133,7 @@ def test_ports_come_to_rest_also_after_a_lost_register(publisher):
     deploy(publisher)
     rows = [(it.host, it.readiness.value, it.url, it.message) for it in report(publisher).rows]
     assert (at_rest(publisher), rows) == (
-        1,
+        3,
         [(PORT, "ready", "", ""), ("udp:15353", "ready", "", "")],
     )
 
@@ -183,7 +184,7 @@ def two_sites(publisher):
 def test_each_site_has_the_backend_and_is_repaired(publisher):
     other = two_sites(publisher)
     store = publisher.server.store
-    assert (at_rest(publisher), len(store.targets)) == (1, 2)
+    assert (at_rest(publisher), len(store.targets)) == (3, 2)
 
     [lost] = (number for number, it in store.targets.items() if it["siteId"] == other)
     publisher.client.reader.request(
@@ -195,7 +196,7 @@ def test_each_site_has_the_backend_and_is_repaired(publisher):
 
     publisher.client.reader.request("DELETE", f"/target/{lost}", "")
     assert deploy(publisher).changes
-    assert (at_rest(publisher), len(store.targets)) == (1, 2)
+    assert (at_rest(publisher), len(store.targets)) == (3, 2)
 
 
 def test_an_unknown_site_keeps_the_host_on_those_it_has(publisher):
@@ -227,7 +228,7 @@ def test_a_private_host_comes_to_rest(publisher):
     situation = deploy(publisher)
 
     # Both lists of resources, roles and users.
-    assert at_rest(publisher) == 4
+    assert at_rest(publisher) == 6
     [row] = published_status.read_again(situation).rows
     assert (row.readiness.value, row.message, row.url, row.access) == ("ready", "", "", "private")
     situation = publisher.situation()
@@ -285,9 +286,9 @@ def test_entrances_are_read_when_a_report_asks(publisher):
     ids = frozenset(row.id for row in situation.snapshot.published.resources)
     publisher.client.delete(gone.id)
 
-    policies = situations.with_entrances(situation, ids).snapshot.published.policies
+    readings = situations.read_deeper(situation, ids, Depth.WHOLE).snapshot.published.readings
 
-    assert {number: it.roles for number, it in policies.items()} == {
+    assert {number: it.policy.roles for number, it in readings.items()} == {
         made.id: ("Devs",),
         -1: ("Devs",),
     }
@@ -300,13 +301,13 @@ def test_only_a_route_with_response_headers_asks_for_them(publisher):
     publisher.api.set_objects(f"{GATEWAY_API}/gateways", objects.gateway())
     publisher.api.set_objects(f"{GATEWAY_API}/httproutes", objects.route(key="prod/web"))
     deploy(publisher, **routes)
-    assert at_rest(publisher, **routes) == 1
+    assert at_rest(publisher, **routes) == 3
 
     rule = objects.filtered("ResponseHeaderModifier", set=[{"name": "X-A", "value": "b"}])
     publisher.api.set_objects(f"{GATEWAY_API}/httproutes", objects.route(rule, key="prod/web"))
     deploy(publisher, **routes)
 
-    assert at_rest(publisher, **routes) == 2
+    assert at_rest(publisher, **routes) == 4
     assert publisher.server.store.resources[publisher.id_of(objects.HOST)]["responseHeaders"]
 
 

@@ -12,11 +12,10 @@ from pic.model.register import Register
 from pic.run.situation import Situation
 from pic.targets.pangolin_api.client import naming
 from tests.support.api import STACK_ID, ingress
-from tests.support.publishing import HOST, Publisher, publishing
+from tests.support.publishing import HOST, LISTS, Publisher, publishing
 from tests.support.wording import says
 
 OTHER = "shop.example.com"
-LIST = "GET /org/home/resources?page=1&pageSize=1000"
 
 
 @pytest.fixture
@@ -56,7 +55,7 @@ def test_an_ingress_is_published_and_then_nothing_is_left_to_do(publisher: Publi
     publisher.server.log.clear()
     again = publisher.situation()
     assert not again.changes.needs_run
-    assert list(map(str, publisher.server.log)) == [LIST]
+    assert list(map(str, publisher.server.log)) == LISTS
 
 
 def test_a_login_is_added_and_its_loss_is_held(publisher: Publisher) -> None:
@@ -239,8 +238,7 @@ def test_a_live_host_stays_while_its_domain_is_not_verified(publisher: Publisher
     publisher.deploy()
     publisher.server.store.domains[publisher.server.domain_id]["verified"] = False
 
-    assert publisher.situation().plan.notices == ()  # pic remembers that it was verified
-    situation = publisher.situation(deep_read_hours=0)
+    situation = publisher.situation()
 
     assert (bool(situation.changes), [it.held for it in situation.plan.resources]) == (
         False,

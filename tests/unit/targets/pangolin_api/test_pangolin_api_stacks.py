@@ -5,8 +5,7 @@ from dataclasses import replace
 import pytest
 
 from pic.model.notices import Reason, Verdict
-from pic.targets.base.interface import Look
-from pic.targets.pangolin_api import unclear
+from pic.planning.depths import Focus, what_to_read
 from tests.support import api
 from tests.support.publishing import HOST, publishing
 from tests.support.wording import says
@@ -108,7 +107,7 @@ def test_a_create_that_failed_since_another_stack_was_first_leaves_no_question_o
     publisher.remember(None)
     situation = publisher.situation()
     noted = {situation.config.label: {HOST: "another resource has it"}}
-    snapshot, look = replace(situation.snapshot, failures=noted), Look(situation.memory)
+    snapshot = replace(situation.snapshot, failures=noted)
 
     assert [it.host for it in snapshot.live] == [HOST]
-    assert unclear.questions(snapshot, snapshot.published, situation.plan, look) is None
+    assert what_to_read(snapshot, situation.plan, situation.memory, Focus()) == []

@@ -75,14 +75,13 @@ def test_a_public_host_may_be_on_a_local_site(publisher, tmp_path):
 
 def test_a_live_host_keeps_its_site_and_still_gets_its_login(publisher):
     publisher.ingresses(ingress("web", HOST))
-    remembered = publisher.deploy().plan.register.known
+    publisher.deploy()
     publisher.ingresses(ingress("web", HOST, tunnel_name="home, router", sso="true"))
 
     situation = publisher.deploy()
 
     [kept] = situation.plan.resources
     assert (kept.spec.tunnel.sites, publisher.server.reach(HOST)) == (("home",), "login")
-    assert situation.memory.stored.known.sites == remembered.sites
 
 
 def test_doctor_and_init_refuse_a_wireguard_site_as_the_default(publisher, tmp_path):

@@ -10,7 +10,7 @@ from pic.settings.parse import Tenants
 from pic.targets.pangolin_api import forwarding
 from tests.support.api import CORE, ingress, service
 from tests.support.hand_made import HOST, HandMade
-from tests.support.publishing import publishing
+from tests.support.publishing import LISTS, publishing
 from tests.support.wording import says
 
 
@@ -48,7 +48,7 @@ def test_it_keeps_all_that_no_annotation_names(publisher):
         publisher.server.log.clear()
         after = publisher.situation(take_over=take_over)
         assert (bool(after.changes), after.plan.notices) == (False, ())
-        assert len(publisher.server.log) == 1
+        assert len(publisher.server.log) == len(LISTS)
 
 
 def test_what_the_key_may_not_read_is_not_said_to_be_absent(publisher):

@@ -8,10 +8,9 @@ from typing import Any
 import pytest
 
 from pic.core.errors import FailureClass, PangolinError
-from pic.model.access import NO_ACCESS
 from pic.model.backends import Backend
 from pic.model.plan import HttpConfig, Plan, Resource, Snapshot, Spec, TunnelRef
-from pic.model.published import Detail, PublicResource, Published
+from pic.model.published import Depth, PublicResource, Published, Question
 from pic.model.register import Register
 from pic.model.resource_id import ResourceId
 from pic.planning.ownership.memory import Ownership
@@ -21,7 +20,7 @@ from pic.run.situation import gather
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.interface import Look, ReadTimeouts
-from pic.targets.pangolin_api import reading
+from pic.targets.pangolin_api import host_reading, reading
 from pic.targets.pangolin_api.client.connection import KEY
 from pic.targets.pangolin_api.target import PangolinApi
 from tests.support.api import ingress
@@ -96,15 +95,14 @@ def test_what_is_gone_when_pic_looks_closer_is_left_out(publisher: Publisher) ->
     settings = settings_for(publisher.server.url)
     published = reading.read(settings, publisher.environment)
     gone = PublicResource(ResourceId(999), "pic-x", "x", "x.example.com")
-    look = replace(LOOK, environment=publisher.environment)
+    reader = host_reading.ApiHostReader(publisher.client.reader, None)
 
     more = replace(published, resources=(*published.resources, gone))
-    detailed = reading.detailed(
-        more, {publisher.id_of(): NO_ACCESS, 999: NO_ACCESS}, settings, look
-    )
+    questions = [Question(row, Depth.SETTINGS) for row in more.resources]
+    detailed = host_reading.answered(more, questions, {}, reader, "")
 
     assert detailed.resources == published.resources
-    assert list(detailed.details) == [publisher.id_of()]
+    assert list(detailed.readings) == [publisher.id_of()]
 
 
 def test_a_pangolin_that_stops_to_answer_in_between_changes_nothing(publisher: Publisher) -> None:
@@ -113,7 +111,7 @@ def test_a_pangolin_that_stops_to_answer_in_between_changes_nothing(publisher: P
     situation = publisher.situation()
     publisher.server.die("a test")
     config, closer = situation.config, Closer(publisher.environment)
-    published = replace(situation.snapshot.published or Published(), details={})
+    published = replace(situation.snapshot.published or Published(), readings={})
     shallow = planning.decided(config, replace(situation.snapshot, published=published))
 
     after = gather(config, Reading(shallow, closer=closer))
@@ -173,8 +171,8 @@ def test_a_second_resource_of_a_host_keeps_its_own_marker(publisher: Publisher) 
     published = situation.snapshot.published or Published()
     [row] = published.resources
     second = replace(row, id=ResourceId(999), nice_id=f"{row.nice_id}x")
-    detail: Detail = published.details[row.id]
-    both = replace(published, resources=(row, second), details={row.id: detail, second.id: detail})
+    read = published.readings[row.id]
+    both = replace(published, resources=(row, second), readings={row.id: read, second.id: read})
     snapshot = planning.decided(situation.config, replace(situation.snapshot, published=both))
     [planned] = situation.plan.resources
     live = max(snapshot.live, key=lambda it: it.published)

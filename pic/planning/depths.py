@@ -1,0 +1,143 @@
+"""Decides how much a run reads of each host in Pangolin. No I/O.
+
+Pangolin's list of resources shows neither block, rules, members nor paths, and each of these takes
+a request for each host. So a run relies on the register, unless its purpose or a doubt about one
+host asks for more.
+"""
+
+from collections.abc import Mapping
+from dataclasses import field
+from enum import Enum, auto
+
+from pic.core.frozen import frozen
+from pic.model.access import NO_ACCESS, Access
+from pic.model.notices import Reason, Verdict
+from pic.model.plan import LiveResource, Plan, Resource, Snapshot
+from pic.model.policy import Part
+from pic.model.published import Depth, Question
+from pic.model.resource_id import ResourceId
+from pic.model.serialise import form
+from pic.planning.changes import differences
+from pic.planning.ownership.memory import USABLE, Memory
+
+
+class Purpose(Enum):
+    """What a run reads for.
+
+    PLAN: To deploy or to review a change.
+    WATCH: To see whether a run is due. The deep read of `pic:deepReadHours` is left to that run.
+    REFRESH: To deploy with an engine that may refresh. It would then find a block from the
+        dashboard, and lift it unless the guard has seen it too.
+    COMPARE: To find every difference in what pic sets.
+    REPORT: To say who gets into each host.
+    """
+
+    PLAN = auto()
+    WATCH = auto()
+    REFRESH = auto()
+    COMPARE = auto()
+    REPORT = auto()
+
+
+_LEAST_DEPTH = {
+    Purpose.PLAN: Depth.LIST,
+    Purpose.WATCH: Depth.LIST,
+    Purpose.REFRESH: Depth.RULES,
+    Purpose.COMPARE: Depth.SETTINGS,
+    Purpose.REPORT: Depth.WHOLE,
+}
+
+
+@frozen
+class Focus:
+    """The purpose of a run, and the single resources of which it needs more than that."""
+
+    purpose: Purpose = Purpose.PLAN
+    resources: Mapping[ResourceId, Depth] = field(default_factory=dict)
+
+
+def what_to_read(snapshot: Snapshot, plan: Plan, memory: Memory, focus: Focus) -> list[Question]:
+    """Return a question for each resource of which the list does not show enough.
+
+    An answer may change the plan, so a run asks again until it has all answers.
+    """
+    published = snapshot.published
+    if published is None:
+        return []
+    least = _LEAST_DEPTH[focus.purpose]
+    if published.due and focus.purpose is not Purpose.WATCH:
+        least = max(least, Depth.SETTINGS)
+
+    rows = {row.id: row for row in published.resources}
+    hosts = _PlannedHosts(plan, memory)
+    questions = []
+    for live in snapshot.live:
+        if live.published not in rows:
+            continue
+        depth = focus.resources.get(live.published, Depth.LIST)
+        if memory.kind_of(live) in USABLE:
+            depth = max(depth, least, hosts.depth_needed(live))
+        if depth < Depth.SETTINGS and (live.port or live.policy.private):
+            continue  # the list shows all the protection that these can have
+        if depth > Depth.LIST:
+            questions.append(Question(rows[live.published], depth, hosts.managed_parts(live)))
+    return questions
+
+
+class _PlannedHosts:
+    """Says what a plan depends on, for each live resource of the stack."""
+
+    def __init__(self, plan: Plan, memory: Memory) -> None:
+        self._plan, self._memory = plan, memory
+        self._resources = {it.host: it for it in plan.resources}
+        # The digests of these changes name protection that the list does not show.
+        self._judged = {it.host for it in plan.held if it.verdict is Verdict.WEAKENED}
+        self._contested = {it.host for it in plan.notices if it.reason is Reason.HOST_CONFLICT}
+
+    def depth_needed(self, live: LiveResource) -> Depth:
+        """Return how much of a resource has to be read for the plan to be right."""
+        planned = self._resources.get(live.host)
+        if live.offered:
+            return Depth.WHOLE  # a take-over reports what stays
+        if planned and _replaces_whitelist_with_sso(planned, live):
+            return Depth.WHOLE  # roles and users that others have set begin to count
+        if not self._memory.is_confirmed(live.host):
+            return Depth.SETTINGS  # the register is written first, and Pangolin may have refused
+        if planned and not self._is_settled(planned, live):
+            return Depth.SETTINGS
+        if planned is None:
+            return Depth.PROTECTION  # the last chance to see what others have set
+        # A block or a rule is too important to be taken from memory.
+        is_restricted = live.spec.http.block_access or live.spec.access.rules
+        return Depth.RULES if is_restricted else Depth.LIST
+
+    def managed_parts(self, live: LiveResource) -> Access:
+        """Return the access that pic has set, that it plans, or that a held change asks for."""
+        parts = NO_ACCESS
+        if entry := self._memory.register.hosts.get(live.host):
+            parts = entry.access
+        if planned := self._resources.get(live.host):
+            parts = self._plan.asked.get(live.host, NO_ACCESS).over(planned.spec.access).over(parts)
+        return parts
+
+    def _is_settled(self, planned: Resource, live: LiveResource) -> bool:
+        """Say whether register, list and plan agree on a host, and nothing puts that in doubt."""
+        entry = self._memory.register.hosts.get(planned.host)
+        if entry is None or entry.form != form(planned.spec) or live.key != planned.key:
+            return False
+        if planned.held:
+            return False  # it is declared as it is, so all of it has to be known
+        if planned.host in self._judged or planned.host in self._contested:
+            return False
+        policy = live.policy
+        if policy.shared or policy.unread(Part.BLOCKED):
+            return False
+        if planned.spec.access.rules and policy.unread(Part.RULES):
+            return False
+        return not any(differences(planned, live))
+
+
+def _replaces_whitelist_with_sso(planned: Resource, live: LiveResource) -> bool:
+    if not planned.spec.http.sso:
+        return False
+    return live.policy.emails is not None and not live.policy.sso

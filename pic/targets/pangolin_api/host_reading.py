@@ -1,0 +1,141 @@
+"""Reads single resources of Pangolin, each as deeply as its question asks."""
+
+from collections.abc import Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from functools import partial
+
+from pic.core.json_values import text
+from pic.model.access import Access
+from pic.model.policy import MEMBERS, AccessPolicy, Part
+from pic.model.published import Depth, Detail, HostReading, Members, Published, Question
+from pic.model.resource_id import ResourceId
+from pic.targets.pangolin_api import access, forwarding, reading
+from pic.targets.pangolin_api.client import model, policies, private, readback, targets
+from pic.targets.pangolin_api.client.connection import IN_FLIGHT
+from pic.targets.pangolin_api.client.errors import GoneError, RejectedError
+from pic.targets.pangolin_api.client.reading import Reader
+
+_LISTS = {Depth.RULES: (Part.RULES,), Depth.PROTECTION: policies.PROTECTION}
+# The lists of roles, users, share links and private resources serve all hosts.
+_SHARED_REQUESTS = 4
+
+
+class ApiHostReader:
+    """Answers questions about single resources, over one connection."""
+
+    def __init__(self, reader: Reader, members: Members | None) -> None:
+        self._reader, self._members = reader, members
+
+    @property
+    def requests(self) -> int:
+        """How many requests it has sent."""
+        return self._reader.connection.sent
+
+    def batch_size(self, budget: int) -> int:
+        """Return how many hosts to read at once, so that even the costliest stay in a budget."""
+        hosts = (budget - _SHARED_REQUESTS) // policies.MOST_REQUESTS
+        return max(0, min(IN_FLIGHT, hosts))
+
+    def read(self, questions: Sequence[Question], now: str) -> dict[ResourceId, HostReading]:
+        """Return the answers. A resource that does not exist any more has none.
+
+        Raises:
+            PangolinError: Pangolin does not answer.
+        """
+        if self._members is None and any(it.depth is Depth.WHOLE for it in questions):
+            self._members = reading.members(self._reader)
+        with ThreadPoolExecutor(IN_FLIGHT) as pool:
+            answers = list(pool.map(partial(self._answer, now=now), questions))
+        return {it.question.row.id: it for it in answers if it}
+
+    def _answer(self, question: Question, now: str) -> HostReading | None:
+        try:
+            if question.depth in _LISTS:
+                lists = _LISTS[question.depth]
+                policy = policies.read(self._reader, question.row, self._members, lists)
+                return HostReading(question, now, policy)
+            live, policy = self._resource(question)
+        except GoneError:
+            return None
+        except RejectedError as error:
+            # The run goes on without this host: a block needs only the list.
+            return HostReading(question, now, problem=str(error))
+        if isinstance(live, str):
+            return HostReading(question, now, policy, problem=live)
+        detail = _detail(live, access.of(live, question.managed, self._members))
+        problem = ""
+        # Of one without targets, the next update sends every switch that is unknown.
+        if live.targets or live.unread:
+            problem = readback.unknown(live, question.managed)
+        return HostReading(question, now, policy, detail, problem)
+
+    def _resource(self, question: Question) -> tuple[model.Live | str, AccessPolicy]:
+        reader, row, managed = self._reader, question.row, question.managed
+        if question.depth is Depth.WHOLE:
+            return policies.whole(reader, row, self._members, managed)
+        reader = reader.for_host(row)
+        live = (
+            private.live(reader, row.id, managed) if row.private else reader.live(row.id, managed)
+        )
+        if live is None:
+            raise GoneError(f"the resource of {row.host} was deleted during this run")
+        return live, policies.completed(reader, live, row, self._members, managed)
+
+
+def answered(
+    published: Published,
+    questions: Sequence[Question],
+    recent: Mapping[ResourceId, HostReading],
+    reader: ApiHostReader,
+    now: str,
+) -> Published:
+    """Return the same with the answers, and without the resources that have gone meanwhile.
+
+    Raises:
+        PangolinError: Pangolin does not answer.
+    """
+    answers = {}
+    for question in questions:
+        earlier = recent.get(question.row.id)
+        if earlier and earlier.answers(question):
+            answers[question.row.id] = _narrowed(earlier, question)
+    answers |= reader.read([it for it in questions if it.row.id not in answers], now)
+    gone = {it.row.id for it in questions} - answers.keys()
+    return replace(
+        published,
+        resources=tuple(row for row in published.resources if row.id not in gone),
+        readings={**published.readings, **answers},
+    )
+
+
+def _narrowed(earlier: HostReading, question: Question) -> HostReading:
+    """Return only what a question asks for, so that plan and digests are those of any other run."""
+    if earlier.policy is None or question.depth is earlier.question.depth:
+        return earlier
+    unasked = {Part.LINKS, Part.CLIENTS}
+    if not earlier.policy.shared:  # a shared policy comes in one answer
+        if question.depth in _LISTS:
+            unasked.update(it for it in policies.LISTS if it not in _LISTS[question.depth])
+        else:
+            unasked.update(it for it in MEMBERS if getattr(question.managed, it) is None)
+    policy = earlier.policy.taking(policies.listed(question.row), unasked)
+    if question.depth in _LISTS:
+        return HostReading(question, earlier.at, policy)
+    return replace(earlier, question=question, policy=policy)
+
+
+def _detail(live: model.Live, asked: Access) -> Detail:
+    fields = live.fields
+    return Detail(
+        live.flag(model.ENABLED) is not False,
+        live.flag(model.SSO),
+        text(fields.get("domainId")),
+        tuple(targets.backend_of(target.fields) for target in live.targets),
+        asked,
+        policy=live.policy or 0,
+        hides_users=live.hides_users,
+        role_ids=live.roles,
+        user_ids=live.users,
+        forwarding=forwarding.of(fields, is_port=bool(live.port)),
+    )
