@@ -15,7 +15,8 @@ from pathlib import Path
 from types import NoneType, UnionType
 from typing import get_args, get_origin, get_type_hints
 
-from pic.report.component_words import described
+from pic.component.arguments import described
+from pic.core.component_wording import Component
 from pic.settings.field import Field
 from pic.settings.fields import FIELDS, Settings
 
@@ -82,7 +83,7 @@ def _literal(words: Iterable[str]) -> str:
 
 
 def _description(field: Field) -> str:
-    text = f"{field.attribute}: {described(field)}"
+    text = f"{field.attribute}: {described(field, Component())}"
     lines = textwrap.wrap(
         text, 100, initial_indent=" " * 12, subsequent_indent=" " * 16, break_on_hyphens=False
     )

@@ -8,22 +8,22 @@ from collections.abc import Set as AbstractSet
 from datetime import timedelta
 from enum import Enum
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
+from typing import get_type_hints
 
 import pulumi
 
 from pic.backend.components import SEPARATOR
 from pic.component.wire import Members
+from pic.core import component_wording, wording
 from pic.core.errors import SettingsError
-from pic.report.component_words import reworded
-from pic.settings.fields import FIELDS
+from pic.settings.field import Field
+from pic.settings.fields import FIELDS, Settings
 from pic.settings.parse import value_problems
-
-__all__ = ["REFUSED", "by_key", "check", "reworded", "settings"]
 
 # The settings that are no arguments, each with its reason and what to do instead.
 REFUSED = {row.attribute: row.not_in_component for row in FIELDS if row.not_in_component}
 _KEYS = {row.attribute: row.key for row in FIELDS if row.attribute not in REFUSED}
-_OPTIONS = ("provider", "providers", "parent", "depends_on", "protect", "aliases")
+_OPTIONS = ("provider", "providers", "parent", "dependsOn", "protect", "aliases")
 
 
 def by_key(given: Mapping[str, object]) -> dict[str, object]:
@@ -56,7 +56,7 @@ def check(
         *_name_problems(name),
         *_ingress_problems(ingresses),
         *map(_other_problem, others),
-        *map(reworded, value_problems(known)),
+        *value_problems(known),
     ]
     if problems:
         raise pulumi.RunError("\n".join(f"pic.Exposure({name!r}): {it}" for it in problems))
@@ -72,12 +72,20 @@ def settings(values: Mapping[str, object]) -> dict[str, object]:
     """
     given = {key: _plain(value) for key, value in values.items() if value is not None}
     if problems := value_problems(given):
-        raise SettingsError([reworded(it) for it in problems])
+        raise SettingsError(problems)
     # The annotation would change a resource of the user's own program.
     given.setdefault("piholeAnnotate", False)
     if not any(str(given.get(key, "")).strip() for key in ("registerNamespace", "tunnelNamespace")):
         given["registerNamespace"] = "kube-system"
     return {key: _without_numbers(value) for key, value in given.items()}
+
+
+def described(field: Field, renderer: component_wording.Component) -> str:
+    """Return the description of a setting as an argument, with the values that it allows."""
+    with wording.using(renderer):
+        text = wording.render(field.description)
+    is_plain = get_type_hints(Settings)[field.attribute] in (bool, int, int | None)
+    return text if is_plain else f"{text} Allowed: {field.allowed}."
 
 
 def _name_problems(name: object) -> Iterator[str]:
@@ -97,14 +105,17 @@ def _ingress_problems(ingresses: object) -> Iterator[str]:
     if kinds := sorted({type(it).__name__ for it in wrong}):
         yield (
             f"ingresses takes a list of resources, not {' or '.join(kinds)}: pass the Ingresses and"
-            " HTTPRoutes of your program, or the Chart, ConfigFile or ConfigGroup that has them"
+            f" HTTPRoutes of your program, or {component_wording.current().group()} that has them"
         )
 
 
 def _other_problem(name: str) -> str:
     """Say what is wrong with an argument, and never its value: that may be a secret."""
+    renderer = component_wording.current()
     simple = name.lower().replace("_", "")
     if reason := next((it for key, it in REFUSED.items() if key.replace("_", "") == simple), ""):
+        if simple in component_wording.OF_PROVIDER:
+            reason += f". Set it there, and {renderer.pass_option('providers', '[provider]')}"
         return f"{name} is not an argument, because {reason}"
     if simple.endswith(("key", "token", "password")):
         is_pihole = "pihole" in simple or simple == "password"
@@ -113,9 +124,9 @@ def _other_problem(name: str) -> str:
             f"{name} is not an argument, because it must stay out of the state. Set {variable} in"
             " the environment"
         )
-    if option := next((it for it in _OPTIONS if it.replace("_", "") == simple), ""):
-        return f"{name} is an option of Pulumi: pass opts=pulumi.ResourceOptions({option}=…)"
-    names = {it.replace("_", ""): it for it in (*_KEYS, "ingresses", "opts")}
+    if option := next((it for it in _OPTIONS if it.lower() == simple), ""):
+        return f"{name} is an option of Pulumi: {renderer.pass_option(option)}"
+    names = {it.lower(): renderer.argument(it) for it in (*_KEYS.values(), "ingresses", "opts")}
     near = [] if name == "opts" else difflib.get_close_matches(simple, names, n=1)
     return f"unknown argument {name}" + (f"; did you mean {names[near[0]]}?" if near else "")
 

@@ -16,7 +16,7 @@ from pic.component.past import Past
 from pic.component.planning import Request
 from pic.component.program import Program
 from pic.component.wire import UNKNOWN
-from pic.core import wording
+from pic.core import component_wording, wording
 from pic.core.errors import EngineError, FailureClass, PicError, SettingsError, TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
@@ -205,7 +205,8 @@ async def _resolved(values: Mapping[str, object]) -> dict[str, object]:
             [
                 (
                     f"{wording.setting(key)} is a secret, but the state stores pic's settings in"
-                    " clear text. If the value may be stored there, pass pulumi.Output.unsecret(…)"
+                    " clear text. If the value may be stored there, "
+                    f"{component_wording.current().pass_in_clear()}"
                 )
                 for key in secret
             ]

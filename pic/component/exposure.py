@@ -10,6 +10,7 @@ from pulumi import Input
 
 from pic.backend import components
 from pic.component import arguments, deployment
+from pic.core import component_wording, wording
 
 _Names: TypeAlias = Input[Sequence[Input[str]]]
 Access: TypeAlias = Literal[
@@ -276,6 +277,8 @@ class Exposure(pulumi.ComponentResource):
             pulumi.RunError: An argument is wrong. Nothing is registered then.
         """
         values = arguments.by_key(locals())
+        # Most of the work happens after this call has returned, so the choice must last.
+        wording.choose(component_wording.current())
         arguments.check(name, values, others, ingresses)
         deployment.claim(name, opts)
         # The engine would show each changed input as a change of the component itself.

@@ -16,7 +16,7 @@ from pulumi.runtime.settings import get_monitor
 
 from pic.component import wire
 from pic.component.wire import UNKNOWN, Members
-from pic.core import wording
+from pic.core import component_wording, wording
 from pic.core.errors import EngineError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
@@ -193,8 +193,9 @@ async def _add_members(given: Given, members: Members, *, is_strict: bool) -> No
         raise SettingsError(
             [
                 f"in YAML, Pulumi does not tell pic which objects {name} has. Pass {name} in"
-                " depends_on, leave out ingresses, and choose the Ingresses with"
-                f" {wording.setting('namespaces')} and {wording.setting('ingressClasses')}"
+                f" {component_wording.argument('dependsOn')}, leave out ingresses, and choose the"
+                f" Ingresses with {wording.setting('namespaces')} and"
+                f" {wording.setting('ingressClasses')}"
             ]
         )
     known = [
@@ -215,7 +216,8 @@ async def _add_members(given: Given, members: Members, *, is_strict: bool) -> No
         raise SettingsError(
             [
                 f"ingresses has {name}, in which pic finds no Ingress, HTTPRoute or Service. If it"
-                " has only routes, remove its resource_prefix, or else pass it in depends_on"
+                f" has only routes, remove its {component_wording.argument('resourcePrefix')}, or"
+                f" else pass it in {component_wording.argument('dependsOn')}"
             ]
         )
 

@@ -7,6 +7,7 @@ from itertools import chain, count
 from pic.backend import components
 from pic.backend.components import Component, Record
 from pic.backend.state import PROVIDER_TYPE, StackState
+from pic.core import component_wording
 from pic.core.errors import EngineError, RefusedError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, text
@@ -148,9 +149,15 @@ def _moved(past: Past, other: Component, shared: Sequence[str], *, is_stored: bo
     # Without --force, the CLI refuses a protected component.
     forget = f"first run pulumi state delete --force '{past.urn}', which has no host. Then "
     forget = forget if is_stored and not past.children else ""
-    return (
+    renderer = component_wording.current()
+    aliases = renderer.assignment("aliases", f'["{other.urn}"]')
+    message = (
         f"The state has {what} under another URN, which the engine would delete. Nothing was"
         f" changed.\nIf the component has a new name or parent, {forget}add"
-        f' aliases=["{other.urn}"] to its options.\nTo replace that component, remove it in one run'
+        f" {aliases} to its options.\nTo replace that component, remove it in one run"
         " and add this one in the next."
     )
+    if isinstance(renderer, component_wording.Package):
+        # The package learns of a program's components one by one.
+        message += "\nTo keep both, add that component to dependsOn."
+    return message

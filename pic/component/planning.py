@@ -13,6 +13,7 @@ from pic.component import past as pasts
 from pic.component import previewing
 from pic.component.given import Cluster, Object
 from pic.component.past import Past
+from pic.core import wording
 from pic.core.clock import Clock
 from pic.core.errors import ClusterError, RefusedError, SettingsError, TargetError
 from pic.core.frozen import frozen
@@ -184,8 +185,9 @@ def route_problems(objects: Sequence[Object], settings: Settings) -> Iterator[st
     routes = [it.ref for it in objects if it.is_alone and it.ref.kind == HTTP_ROUTE]
     if routes and not (settings.gateways and settings.reads(HTTP_ROUTE)):
         yield (
-            f"ingresses has {routes[0].title}: name its Gateway in pic:gateways, such as"
-            ' ["infra/public"], and leave out pic:sources or add "httproute" to it'
+            f"ingresses has {routes[0].title}: name its Gateway in {wording.setting('gateways')},"
+            f' such as ["infra/public"], and leave out {wording.setting("sources")} or add'
+            ' "httproute" to it'
         )
 
 
@@ -211,7 +213,10 @@ def unused(objects: Sequence[Object], situation: Situation) -> Iterator[str]:
         if ref in accounted or (ref.kind == HTTP_ROUTE and not settings.reads(HTTP_ROUTE)):
             continue
         if settings.namespaces and ref.namespace not in settings.namespaces:
-            yield f"{ref.title} is not exposed: add {ref.namespace} to pic:namespaces"
+            yield (
+                f"{ref.title} is not exposed: add {ref.namespace} to"
+                f" {wording.setting('namespaces')}"
+            )
         elif source is None:
             yield f"{ref.title} is not in the cluster: pulumi up --refresh creates it again"
         elif settings.capabilities.hosts and not source.route:

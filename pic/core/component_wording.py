@@ -3,7 +3,8 @@
 from pic.core import wording
 from pic.core.remedies import Adopt, Approve, Init, Remedy
 
-_OF_PROVIDER = ("kubeconfig", "context")
+# The settings that a component takes from its Kubernetes provider.
+OF_PROVIDER = ("kubeconfig", "context")
 
 
 class Component(wording.Renderer):
@@ -21,7 +22,7 @@ class Component(wording.Renderer):
 
     def setting(self, key: str) -> str:
         """Return the argument that takes a setting."""
-        if key in _OF_PROVIDER:
+        if key in OF_PROVIDER:
             return f"the {key} of the Kubernetes provider"
         return self.argument(key)
 
@@ -88,3 +89,8 @@ def current() -> Component:
     """Return the renderer of the package if that is chosen, and otherwise the one for Python."""
     chosen = wording.current()
     return chosen if isinstance(chosen, Component) else Component()
+
+
+def argument(key: str) -> str:
+    """Return the name of an argument or of a resource option, such as `depends_on`."""
+    return current().argument(key)

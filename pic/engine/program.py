@@ -17,7 +17,7 @@ from pic.backend import history, location, obstacles, processes, run_records, st
 from pic.backend.state import StackState
 from pic.cluster import access, listing
 from pic.cluster.listing import Transport
-from pic.core import private_folder
+from pic.core import private_folder, wording
 from pic.core.clock import Clock
 from pic.core.errors import (
     EngineError,
@@ -166,8 +166,9 @@ def _refuse_shared(config: StackConfig, registers: Mapping[str, Register]) -> No
     theirs = twins.records_of_twins(registers, config.ownership, settings)
     if shared := theirs.keys() & registers.get(config.label, Register()).records.keys():
         raise RefusedError(
-            f"Stack {theirs[min(shared)]} has the same pic:stackId, and also has these records:"
-            f" {twins.listed(shared)}. Nothing was changed. Run pic destroy, which leaves them."
+            f"Stack {theirs[min(shared)]} has the same {wording.setting('stackId')}, and also has"
+            f" these records: {twins.listed(shared)}. Nothing was changed. Run"
+            f" {wording.command('destroy')}, which leaves them."
         )
 
 

@@ -14,6 +14,7 @@ from pic.component import arguments, wire
 from pic.component import program as programs
 from pic.component.exposure import Exposure
 from pic.component.program import Program
+from pic.core import component_wording, wording
 from pic.package.schema import schema
 from pic.report.component_words import for_package
 from pic.settings.fields import FIELDS
@@ -40,6 +41,7 @@ class Servicer(ProviderServicer):
         return await super().GetSchema(request, context)
 
     async def Construct(self, request: Any, context: Any) -> Any:  # noqa: D102, N802
+        wording.choose(component_wording.Package())
         program = self._programs.setdefault(request.monitorEndpoint, Program(worded=for_package))
         programs.CALLER.set(program)
         call = ProviderServicer(_Construction(_taken(request.inputs)), [], self.engine_address)

@@ -6,9 +6,10 @@ from types import NoneType, UnionType
 from typing import get_args, get_origin, get_type_hints
 
 from pic.backend import components
+from pic.component.arguments import described
 from pic.component.exposure import Access
+from pic.core.component_wording import Package
 from pic.core.json_values import Raw
-from pic.report.component_words import described, for_package
 from pic.settings.fields import FIELDS, Settings
 
 HOST, GATEWAY = "pic:index:Host", "pic:index:Gateway"
@@ -80,7 +81,7 @@ def schema(version: str) -> Raw:
     inputs = {
         it.key: {
             **(_OWN_TYPES.get(it.key) or _type(hints[it.attribute])),
-            "description": for_package(described(it)),
+            "description": described(it, Package()),
         }
         for it in FIELDS
         if not it.not_in_component

@@ -177,10 +177,7 @@ _ORG = readers.matching(re.compile(r"[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?"), 
 _NO_WATCHER = (
     "a component has no watcher. Remove this setting, or use pic watch with a stack of pic"
 )
-_OF_PROVIDER = (
-    "the cluster is that of the Kubernetes provider. Set it there, and pass"
-    " opts=pulumi.ResourceOptions(providers=[provider])"
-)
+_OF_PROVIDER = "the cluster is that of the Kubernetes provider"
 
 
 def _scheme(value: object) -> str:

@@ -369,7 +369,7 @@ ENDPOINT_SLICES = Kind(
     "EndpointSlice",
     "discovery.k8s.io",
     "endpointslices",
-    lambda: f"to let {wording.command('explain')} see whether a Service has ready pods",
+    "to explain whether a Service has ready pods",
     namespaces=watched_namespaces,
 )
 BY_NAME = {kind.name: kind for kind in (*KINDS, NAMESPACE_KIND)}

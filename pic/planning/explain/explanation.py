@@ -10,6 +10,7 @@ from functools import cached_property
 from itertools import chain, islice
 from typing import NamedTuple, TypeVar
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model.ingress import Ingress
 from pic.model.names import SERVICE, normalised
@@ -352,7 +353,9 @@ class Explainer:
         selected = self.trail.last(Selected, key)
         name = selected.class_name if selected else selection.class_of(ingress)
         if ingress.route:
-            yield Fact("gateway", name or "none of pic:gateways", "spec.parentRefs")
+            yield Fact(
+                "gateway", name or f"none of {wording.setting('gateways')}", "spec.parentRefs"
+            )
         elif ingress.kind != SERVICE:
             yield Fact("class", name or "none", selection.class_origin(ingress))
         enabled = f"{annotations.PREFIX}enabled"
@@ -389,7 +392,7 @@ class Explainer:
 
     def _tunnel(self, head: Claim, selected: Selected) -> Fact:
         is_default = (
-            selected.tunnel_origin == "pic:defaultTunnel"
+            selected.tunnel_origin == wording.setting("defaultTunnel")
             and self.settings.default_tunnel == _DEFAULTS.default_tunnel
         )
         origin = DEFAULT if is_default else selected.tunnel_origin
@@ -426,7 +429,7 @@ class Explainer:
             elif asked:
                 origin = _misspelling(name, asked[0])
             elif is_on:
-                origin = "pic:defaultLogin" if name == "sso" and by_default else LIVE
+                origin = wording.setting("defaultLogin") if name == "sso" and by_default else LIVE
             yield Fact(name, _word(bool(is_on or asked)), origin)
 
     def _of_gateway(self, claims: Sequence[Claim], key: str) -> str:

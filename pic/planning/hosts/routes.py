@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple, assert_never
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.text import not_filled_in
 from pic.model import names
@@ -152,7 +153,7 @@ class Resolver:
             raise BackendError(
                 Reason.EXTERNAL_NAME_REFUSED,
                 f"Service {service.name} has type ExternalName, which could expose any address."
-                " Use another type, or set pic:allowExternalName",
+                f" Use another type, or set {wording.setting('allowExternalName')}",
             )
         try:
             address = names.normalise(service.external_name)
@@ -583,5 +584,5 @@ def _report_collisions(routes: Routes) -> None:
 def _origin_of_proxy(source: Ingress) -> str:
     """Return what decides the scheme of a source behind a proxy; empty for another source."""
     if source.gateway:
-        return "the Gateway's listener, or pic:gateways"
-    return "pic:controllers" if source.controller else ""
+        return f"the Gateway's listener, or {wording.setting('gateways')}"
+    return wording.setting("controllers") if source.controller else ""

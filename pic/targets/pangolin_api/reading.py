@@ -4,6 +4,7 @@ import contextlib
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.model.published import (
     Members,
@@ -150,7 +151,7 @@ def _refuse_nothing(settings: Settings, rows: Sequence[object]) -> None:
     # With a root key, Pangolin answers so for an organisation that does not exist.
     raise PangolinError(
         f"organisation {settings.pangolin_org} has no site, no base domain and no resource: check"
-        " pic:pangolinOrg",
+        f" {wording.setting('pangolinOrg')}",
         kind=FailureClass.INVALID,
     )
 

@@ -3,6 +3,8 @@
 from collections.abc import Iterator, Mapping
 
 from pic.cluster.status import StatusRow
+from pic.core import wording
+from pic.core.remedies import Deploy
 from pic.model.access import LOCKS
 from pic.model.notices import Notice, Reason
 from pic.model.plan import LiveResource, Spec
@@ -44,7 +46,10 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
                 unmet and f"it lacks a protection that its annotations ask for ({unmet.reason})"
             )
             if (live.namespace, live.host) in request.closed_ports and live.key not in specs:
-                problem = "it is still open, although its Service asks to close it: run pic up"
+                problem = (
+                    "it is still open, although its Service asks to close it:"
+                    f" {wording.step(Deploy())}"
+                )
             if problem:
                 row = row.having(not_in_force(problem))
             yield row
@@ -94,10 +99,13 @@ def _of_access(live: LiveResource, row: PublicResource, planned: Spec) -> Iterat
         message = rules.shared_policy(live)
         yield not_in_force(message) if is_short else _remark(message)
     elif lacking := _lacking(has, asked):
-        yield not_in_force(f"it lacks the {lacking} that it should have. Run pic up")
+        yield not_in_force(
+            f"it lacks the {lacking} that it should have. {wording.sentence(Deploy())}"
+        )
     if is_bypassed(has, asked) and (has.shared or not _lacking(has, asked)):
         yield not_in_force(
-            f"a setting that pic did not make lets anyone in. Run pic explain {live.host}",
+            f"a setting that pic did not make lets anyone in. Run {wording.command('explain')}"
+            f" {live.host}",
         )
     if "" in has.locks.values():
         yield _remark(
@@ -128,13 +136,17 @@ def _remark(message: str) -> HostProblem:
 
 def _problems(live: LiveResource, row: PublicResource) -> Iterator[HostProblem]:
     if not row.enabled:
-        step = "pic up enables it again" if live.suspended else "Enabling it needs your approval"
+        step = (
+            f"{wording.deployer()} enables it again"
+            if live.suspended
+            else "Enabling it needs your approval"
+        )
         yield HostProblem(Link.RESOURCE, ReadyState.ERROR, f"it is disabled in Pangolin. {step}")
     if live.renamed:
         yield HostProblem(
             Link.RESOURCE,
             ReadyState.ERROR,
-            f"someone has moved it to {live.renamed}. pic up moves it back",
+            f"someone has moved it to {live.renamed}. {wording.deployer()} moves it back",
         )
     targets = [target for target in row.targets if target.enabled]
     if not targets:

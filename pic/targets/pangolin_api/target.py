@@ -6,6 +6,7 @@ from datetime import timedelta
 from typing import TYPE_CHECKING
 
 from pic.backend.state import StateResource
+from pic.core import wording
 from pic.core.errors import PangolinError
 from pic.core.json_values import Raw
 from pic.model.notices import Notice, Reason, Ref
@@ -179,26 +180,32 @@ class PangolinApi(Target):
         needed = (
             (
                 settings.pangolin_url,
-                "pic:pangolinUrl is not set: set it to the URL of the Integration API, such as"
-                " https://api.example.com",
+                f"{wording.setting('pangolinUrl')} is not set: set it to the URL of the"
+                " Integration API, such as https://api.example.com",
             ),
             (
                 settings.pangolin_org,
-                "pic:pangolinOrg is not set: set it to the id of the organisation, which the"
-                " dashboard shows in its URL",
+                f"{wording.setting('pangolinOrg')} is not set: set it to the id of the"
+                " organisation, which the dashboard shows in its URL",
             ),
-            (settings.stack_id, "pic:stackId is not set: run pic init"),
+            (
+                settings.stack_id,
+                f"{wording.setting('stackId')} is not set: run {wording.command('init')}",
+            ),
             (
                 register_namespace(settings),
                 (
-                    "pic:registerNamespace is not set, so pic cannot record which namespace owns a"
-                    " host. Set it to a namespace that only the platform team can write to"
+                    f"{wording.setting('registerNamespace')} is not set, so pic cannot record"
+                    " which namespace owns a host. Set it to a namespace that only the platform"
+                    " team can write to"
                 ),
             ),
         )
         missing = [problem for value, problem in needed if not value]
         missing += filter(None, [_key_problem(environment)])
-        return [f"pic:targets has pangolin-api, and {problem}" for problem in missing]
+        return [
+            f"{wording.setting('targets')} has pangolin-api, and {problem}" for problem in missing
+        ]
 
     def conditions(self, settings: Settings) -> Mapping[str, str]:
         """Return the URL of the API and the organisation."""

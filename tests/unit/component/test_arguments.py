@@ -9,12 +9,18 @@ import pulumi
 import pytest
 
 from pic.component import arguments
+from pic.core import component_wording, wording
 from pic.core.errors import SettingsError
 from pic.settings.fields import FIELDS
 from pic.settings.parse import Settings, TargetName, parse
 from tests.support.wording import says
 
 DEFAULTS = {"piholeAnnotate": False, "registerNamespace": "kube-system"}
+
+
+@pytest.fixture(autouse=True)
+def _for_python():
+    wording.choose(component_wording.Component())
 
 
 class Later:
