@@ -106,13 +106,24 @@ class Api:
             org = self._org_of_resource(name)
         if kind in {"site-resource", "private-resource"}:
             org = self._org_of_private(name)
+        if kind == "site":
+            org = self._org_of_site(name)
         if kind == "target":
-            target = self._store.targets.get(_number(name))
-            if target is None:
-                raise Refusal(404, f"Target with ID {name} not found")
-            org = self._org_of_resource(str(target["resourceId"]))
+            org = self._org_of_target(name)
         if key.org not in {None, org}:
             raise Refusal(403, "Key does not have access to this organization")
+
+    def _org_of_target(self, name: str) -> str:
+        target = self._store.targets.get(_number(name))
+        if target is None:
+            raise Refusal(404, f"Target with ID {name} not found")
+        return self._org_of_resource(str(target["resourceId"]))
+
+    def _org_of_site(self, name: str) -> str:
+        row = self._store.sites.get(_number(name))
+        if row is None:
+            raise Refusal(404, f"Site with ID {name} not found")
+        return str(row["orgId"])
 
     def _org_of_private(self, name: str) -> str:
         row = self._store.private.get(_number(name))
@@ -151,6 +162,7 @@ def _table(installation: Installation) -> list[tuple[str, str, str, Handler]]:
         ("GET", "orgs", "listOrgs", lambda _, __: success({"orgs": sorted(store.orgs)}, "Orgs")),
         ("GET", "org/{}/domains", "listOrgDomains", listing.domains),
         ("GET", "org/{}/sites", "listSites", listing.sites),
+        ("GET", "site/{}", "getSite", Sites(installation).get),
         ("PUT", "org/{}/site", "createSite", Sites(installation).create),
         ("GET", "org/{}/roles", "listRoles", listing.roles),
         ("GET", "org/{}/users", "listUsers", listing.users),

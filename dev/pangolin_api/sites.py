@@ -1,4 +1,4 @@
-"""Creates sites of the kind newt."""
+"""Creates and shows sites of the kind newt."""
 
 from dev.pangolin_api import schema
 from dev.pangolin_api.installation import Installation
@@ -19,6 +19,12 @@ class Sites:
 
     def __init__(self, installation: Installation) -> None:
         self._installation, self._store = installation, installation.store
+
+    def get(self, name: str, _: Request) -> Answer:
+        """Return a site with the id of its newt, which the list of sites lacks."""
+        newt = self._store.newts.get(int(name), {})
+        row = self._store.sites[int(name)] | {"newtId": newt.get("newtId")}
+        return success(row, "Site retrieved successfully")
 
     def create(self, org: str, request: Request) -> Answer:
         """Insert a site, and then its newt. On SQLite, the site stays if the newt's id is taken."""

@@ -16,6 +16,7 @@ PORTS = ("tcp", "udp")  # the modes of raw resources
 ACTIONS = (
     "listOrgDomains",
     "listSites",
+    "getSite",
     "createSite",
     "listResources",
     "getResource",

@@ -34,8 +34,8 @@ from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base import plugin_check
 from pic.targets.base.doctor_context import DoctorContext
+from pic.targets.pangolin_api import doctor_audit, rules
 from pic.targets.pangolin_api import doctor_features as features
-from pic.targets.pangolin_api import rules
 from pic.targets.pangolin_api.client import client, naming, self_test
 from pic.targets.pangolin_api.client.client import Client, Server
 from pic.targets.pangolin_api.client.connection import Timeouts
@@ -136,6 +136,7 @@ def _organisation(reader: Reader, settings: Settings, raw: RawSnapshot) -> Itera
         yield failed(KEY, message, exit_code=USAGE)
     else:
         yield from run_check(KEY, lambda: _rights(reader, resources, settings))
+        yield from doctor_audit.examine(reader, resources)
     yield _members(reader)
     yield (default := _sites(sites, settings))
     if not default.is_failure and not all(it.checks for it in sites):

@@ -16,12 +16,13 @@ from pic.model.published import Site
 from pic.settings.parse import Settings
 from pic.targets.pangolin_api.client import answers, client
 from pic.targets.pangolin_api.client.connection import Timeouts
-from pic.targets.pangolin_api.client.errors import ConflictError
+from pic.targets.pangolin_api.client.errors import ConflictError, NoRouteError, RejectedError
 from pic.targets.pangolin_api.client.reading import Reader
 
 # Kubernetes starts a failed container again, so a wrong address need not take minutes to show.
 TIMEOUTS = Timeouts(connect=5.0, retries=1)
 _LARGEST = 2**20
+_GET_SITE = "getSite"
 
 
 def connect(settings: Settings, environment: Mapping[str, str]) -> Reader:
@@ -92,7 +93,7 @@ def provide(reader: Reader, name: str, secret: NewtSecret) -> bool:
             ]
         )
     credentials = credentials or secret.create()
-    _refuse_other_site(reader.org, sites, name, secret, credentials)
+    _refuse_other_site(reader, sites, name, secret, credentials)
     is_new = site is None
     site = site or _create(reader, name, credentials)
     if credentials.site != (reference := f"{reader.org}/{site.id}"):
@@ -127,7 +128,7 @@ def _named(sites: Sequence[Site], name: str) -> Site | None:
 
 
 def _refuse_other_site(
-    org: str, sites: Sequence[Site], name: str, secret: NewtSecret, credentials: Credentials
+    reader: Reader, sites: Sequence[Site], name: str, secret: NewtSecret, credentials: Credentials
 ) -> None:
     """Refuse credentials that are those of another site than the one with this name.
 
@@ -137,16 +138,37 @@ def _refuse_other_site(
         return
     bound_org, _, number = credentials.site.rpartition("/")
     bound, site = next((it for it in sites if str(it.id) == number), None), _named(sites, name)
-    if bound_org != org:
+    # After Pangolin is restored from a backup, another site may get the number. The newt decides.
+    has_newt = {it: _has_newt(reader, it, credentials) for it in {bound, site} if it}
+    if site and has_newt[site]:
+        bound = site
+    elif bound and has_newt[bound] is False:
+        bound = None
+    if bound_org != reader.org:
         problem = f"belongs to a site of the organisation {bound_org}, so"
     elif bound == site:
         # Also if both are None: the site was deleted in the dashboard, and its newt with it.
         return
-    elif bound:
+    elif bound and has_newt[bound]:
         problem = f"belongs to the site that is now called {bound.nice_id}, so rename it back or"
+    elif bound:
+        problem = (
+            f"was made for site number {number}, which is now {bound.nice_id}. If Pangolin was"
+            " restored from a backup, that may be another site, and pic can tell once the key has"
+            f' "{answers.label(_GET_SITE)}". If the site was renamed, rename it back or'
+        )
     else:
         problem = f"belongs to a deleted site, and not to today's site {name}, so"
     raise SettingsError([f"the {secret} {problem} choose another name for the site"])
+
+
+def _has_newt(reader: Reader, site: Site, credentials: Credentials) -> bool | None:
+    """Say whether the credentials are those of a site; None if Pangolin does not tell this key."""
+    try:
+        row = reader.get(f"/site/{site.id}", _GET_SITE)
+    except (RejectedError, NoRouteError):
+        return None
+    return row["newtId"] == credentials.id if "newtId" in row else None
 
 
 def _create(reader: Reader, name: str, credentials: Credentials) -> Site:

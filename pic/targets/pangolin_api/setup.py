@@ -9,11 +9,12 @@ from pic.core import wording
 from pic.core.errors import PangolinError
 from pic.model.plan import listed_sites
 from pic.model.published import Site
+from pic.report.blocks import sentence
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.targets.base.doctor_context import DoctorContext
 from pic.targets.base.setup import NEEDED, Ask, Review, checked
-from pic.targets.pangolin_api import doctor
+from pic.targets.pangolin_api import doctor, doctor_audit
 from pic.targets.pangolin_api.client import client
 from pic.targets.pangolin_api.client.connection import KEY, Timeouts
 
@@ -39,8 +40,10 @@ def review(
     sites = _sites(context, settings)
     site = _choose(sites, settings, ask) if chooses else ""
     settings = replace(settings, default_tunnel=site or settings.default_tunnel)
-    problems = []
+    problems, warnings = [], []
     for finding in doctor.examine(context, settings):
+        if finding.name == doctor_audit.AUDIT:
+            warnings.append(f"{sentence(finding.message)} {sentence(finding.remedy)}")
         # The plugin is of this machine, not of Pangolin, and one host stops no run.
         if not finding.is_failure or finding.name in (doctor.PLUGIN, doctor.HOSTS):
             continue
@@ -58,7 +61,7 @@ def review(
     accepted = f"Pangolin accepts the key, and has the site {settings.default_tunnel}."
     is_open = bool(sites) and not _exists(sites, settings.default_tunnel)
     is_unread = bool(problems) and not sites
-    return Review(site, problems, () if problems else (accepted,), is_open, is_unread)
+    return Review(site, problems, () if problems else (accepted, *warnings), is_open, is_unread)
 
 
 def _unset(settings: Settings, init: str) -> Iterator[str]:

@@ -113,12 +113,12 @@ class Update:
         except (GoneError, GivenUpError, NotInForceError):
             raise
         except PangolinError as error:
-            protected = "" if self._is_closed or not self._live.targets else self._protect()
+            protected = "" if self._is_closed or not self._live.targets else self._protect(error)
             if self._is_blocked:
                 protected = self._after_block()
             if not protected:
                 raise
-            message = f"{error}. {protected}".removesuffix(f": {error}")
+            message = f"{error}. {protected}"
             raise PangolinError(message, kind=error.kind, retry_after=error.retry_after) from error
         return Lag(self._access_pause, self._route_pause)
 
@@ -333,7 +333,7 @@ class Update:
             " in the dashboard"
         )
 
-    def _protect(self) -> str:
+    def _protect(self, failure: PangolinError) -> str:
         """Send the block and the login by themselves, and say how that went; empty for none."""
         fields = steps.protection(self._live, self._wanted)
         if not fields:
@@ -344,7 +344,9 @@ class Update:
             rows = self._rows()
             live = reading.as_listed(self._reader.resource(self._live.id), rows)
         except PangolinError as error:
-            return f"Its {what} may not be in force: {error}"
+            # The message begins with the first failure, and need not repeat it.
+            why = "" if error.args == failure.args else f": {error}"
+            return f"Its {what} may not be in force{why}"
         found = {name: live.flag(name) for name in fields}
         if found == fields:
             return f"Its {what} is in force"

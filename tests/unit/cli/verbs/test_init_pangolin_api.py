@@ -57,6 +57,15 @@ def test_url_organisation_and_key_suffice(init: Init, pangolin: Pangolin, tmp_pa
     assert pangolin.store.resources == {}
 
 
+def test_a_key_that_cannot_audit_is_accepted_with_a_warning(init, pangolin):
+    pangolin.forbid("listAccessTokens")
+
+    code, out = init()
+
+    assert code == 0
+    assert says(lines_with(out, "lacks"), "List Access Tokens")
+
+
 @pytest.mark.parametrize("wrong", [{"key": "wrong.key"}, {"org": "other"}, {"org": ""}])
 def test_a_wrong_key_or_organisation_is_no_success(init: Init, wrong: dict[str, str]) -> None:
     code, out = init(**wrong)

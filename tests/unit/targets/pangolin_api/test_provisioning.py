@@ -116,6 +116,41 @@ def test_a_site_that_was_deleted_in_the_dashboard_comes_back_for_the_running_new
     assert world.body["data"] == data
 
 
+def test_a_stranger_with_the_number_of_a_lost_site_is_not_taken_for_it(world):
+    world.secret.create()
+    world.secret.bind("home/1")
+
+    assert [world.provide(), world.provide()] == [True, False]
+    assert world.newt_can_connect()
+
+
+def test_a_site_that_is_restored_under_an_earlier_number_is_kept(world):
+    world.provide()
+    world.secret.bind("home/9")
+
+    assert world.provide() is False
+    assert world.secret.read().site == f"home/{world.site['siteId']}"
+
+
+def test_a_stranger_with_the_number_and_the_name_is_refused(world):
+    world.provide()
+    world.server.store.newts[world.site["siteId"]]["newtId"] = "other"
+
+    with pytest.raises(SettingsError, match="deleted site"):
+        world.provide()
+
+
+def test_a_key_that_may_not_get_sites_works_and_does_not_guess(world):
+    world.server.forbid("getSite")
+    assert [world.provide(), world.provide()] == [True, False]
+    world.site.update(niceId="border", name="Border")
+
+    with pytest.raises(SettingsError) as raised:
+        world.provide()
+
+    assert says(raised.value, "border", "Get Site")
+
+
 @pytest.mark.parametrize("change", ["renamed", "replaced", "other organisation"])
 def test_the_credentials_of_another_site_create_nothing(world, change):
     world.provide()

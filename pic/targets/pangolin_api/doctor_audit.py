@@ -1,0 +1,41 @@
+"""Checks whether the key may read all that decides who gets into a host.
+
+A deployment needs these actions only for some features, so a key without them gets a warning.
+"""
+
+from collections.abc import Iterator, Sequence
+
+from pic.model.published import PublicResource
+from pic.report.findings import Finding, warned
+from pic.targets.pangolin_api.client.reading import POLICY_ACTION, Reader
+from pic.targets.pangolin_api.doctor_features import forbidden, permissions
+
+AUDIT = "pangolin audit"
+# Each action, with the end of a path that needs it.
+OF_RESOURCE = {
+    POLICY_ACTION: "policies",
+    "listResourceRules": "rules",
+    "listResourceRoles": "roles",
+    "listResourceUsers": "users",
+    "getResourceWhitelist": "whitelist",
+}
+OF_ORG = {"listAccessTokens": "access-tokens", "listRoles": "roles", "listUsers": "users"}
+
+
+def examine(reader: Reader, resources: Sequence[PublicResource]) -> Iterator[Finding]:
+    """Yield a warning if the key lacks some of the actions. Any resource serves to try them."""
+    paths: dict[str, str] = {}
+    if resources:
+        resource = reader.path(resources[0].id)
+        paths = {action: f"{resource}/{end}" for action, end in OF_RESOURCE.items()}
+    paths |= {action: f"{reader.org_path}/{end}" for action, end in OF_ORG.items()}
+    lacking = [action for action, path in paths.items() if forbidden(reader, action, ("GET", path))]
+    if not lacking:
+        return
+    message = (
+        f"the key lacks {permissions(*lacking)}, so pic cannot always tell who gets into a host"
+    )
+    advice = "edit the key in the dashboard of Pangolin under Organization > API Keys"
+    if not resources:
+        advice += f". Also check that it has {permissions(*OF_RESOURCE)}"
+    yield warned(AUDIT, message, advice)

@@ -1,0 +1,44 @@
+"""Names the actions that a key lacks to tell who gets in."""
+
+from pathlib import Path
+
+import pytest
+
+import pic
+from pic.targets.pangolin_api import doctor_audit
+from pic.targets.pangolin_api.client.answers import label
+from tests.support.pangolin_client import pangolin, wanted
+from tests.support.pangolin_server import on_each_profile
+
+ACTIONS = [*doctor_audit.OF_RESOURCE, *doctor_audit.OF_ORG]
+
+
+def examined(client):
+    return list(doctor_audit.examine(client.reader, client.reader.resources()))
+
+
+@on_each_profile
+def test_a_full_key_gets_no_warning(version):
+    with pangolin(version) as (_, client):
+        client.create(wanted())
+
+        assert examined(client) == []
+
+
+@pytest.mark.parametrize("action", ACTIONS)
+def test_a_lacking_action_is_a_warning(action):
+    with pangolin() as (server, client):
+        client.create(wanted())
+        server.forbid(action)
+
+        (found,) = examined(client)
+
+    assert (found.is_warning, found.exit_code) == (True, 0)
+    assert [it for it in ACTIONS if label(it) in found.message] == [action]
+
+
+def test_the_manual_asks_every_stack_for_these_actions():
+    page = Path(pic.__file__).parent.parent / "docs" / "pangolin-api.md"
+    rows = "".join(it for it in page.read_text().splitlines() if it.startswith("| every stack"))
+
+    assert [it for it in ACTIONS if label(it) not in rows] == []
