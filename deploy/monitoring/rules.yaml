@@ -66,8 +66,29 @@ spec:
           for: 6m
           labels: {severity: critical}
           annotations:
-            summary: "Site {{ $labels.site }} is offline, so no request reaches a backend through it."
+            summary: "Site {{ $labels.site }} is offline or deleted, so no request reaches a backend through it."
             runbook: pic help troubleshooting#picsiteoffline
+        - alert: PicProtectionNotInForce
+          expr: max by (namespace) (pic_protection_alarms{risk="not-in-force"}) > 0
+          for: 1m
+          labels: {severity: critical}
+          annotations:
+            summary: "{{ $value }} hosts lack a protection that is asked for."
+            runbook: pic help troubleshooting#picprotectionnotinforce
+        - alert: PicProtectionUnverified
+          expr: max by (namespace) (pic_protection_alarms{risk="unverified"}) > 0
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: "pic cannot verify the protection of {{ $value }} hosts."
+            runbook: pic help troubleshooting#picprotectionunverified
+        - alert: PicHostsInError
+          expr: max by (namespace) (pic_hosts_in_error) > 0
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: "{{ $value }} hosts are in error."
+            runbook: pic help troubleshooting#pichostsinerror
         - alert: PicRemovalsRefused
           expr: pic_removals_refused > 0 and pic_leader == 1
           for: 5m

@@ -33,7 +33,8 @@ from pic.settings.kinds import CONFIG_MAP, NAMESPACE
 from pic.snapshot import neighbours
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.interface import ReadTimeouts
-from pic.watch import sites
+from pic.watch import findings, sites
+from pic.watch.findings import Findings
 from pic.watch.rivals import Rivals, contested
 from pic.watch.schedule import Verdict
 from pic.watch.store import Store, UnpackedObjects, pack
@@ -100,6 +101,7 @@ class Evaluator:
         deployed: What the last run has deployed; None if unknown.
         plan_count: How many plans were made.
         full_at: When a run is due to check the targeted passes, in RFC 3339; empty for never.
+        found: What the last plan has shown of the live hosts.
     """
 
     config: StackConfig
@@ -110,6 +112,7 @@ class Evaluator:
     deployed: Raw | None = None
     plan_count: int = 0
     full_at: str = ""
+    found: Findings = field(default=findings.UNKNOWN, init=False)
     _cluster: tuple[str, Schema] | None = field(default=None, init=False)
     _of_operator: Mapping[str, list[Raw]] = field(default_factory=dict, init=False)
     _register: Mapping[str, list[Raw]] = field(default_factory=dict, init=False)
@@ -219,7 +222,8 @@ class Evaluator:
         closer = Closer(self.environment, self.timeouts, Focus(Purpose.WATCH), recent, deploys=True)
         situation = gather(self.config, Reading(reading.assembled(raw), self.transport, closer))
         self._evaluation, self._version = _evaluation(situation), version
-        self._next_change, self._sites = situation.plan.next_change, sites.used(situation.plan)
+        self._next_change, self._sites = situation.plan.next_change, sites.used(situation)
+        self.found = findings.of(situation)
         self._secrets, self._details = dict(situation.snapshot.secrets), _details(situation)
         self._rivals.wait_for(contested(situation), self._register.get(CONFIG_MAP, ()))
         self.plan_count += 1

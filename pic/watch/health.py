@@ -18,7 +18,7 @@ from pic.model.plan import Plan
 from pic.settings.parse import Settings
 from pic.watch import http_server, metrics, probes
 from pic.watch.http_server import HttpPage, Pages
-from pic.watch.metrics import MetricValues
+from pic.watch.metrics import HostValues, MetricValues
 from pic.watch.probes import Check, HealthState, MaxAges
 
 NO_PAGES: Pages = {}
@@ -89,6 +89,7 @@ class Health:
                     notices={},
                     held={},
                     sites={},
+                    live=HostValues(),
                     removals_refused=0,
                     last_success=None,
                 )
@@ -148,6 +149,11 @@ class Health:
         with self._lock:
             self._sites_read_at = self._clock()
             self._values = replace(self._values, sites=online)
+
+    def hosts_checked(self, live: HostValues) -> None:
+        """Report the alarms, the hosts in error, and how far the audit has come."""
+        with self._lock:
+            self._values = replace(self._values, live=live)
 
     @property
     def values(self) -> MetricValues:

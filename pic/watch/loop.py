@@ -16,6 +16,8 @@ from pic.core.json_values import text
 from pic.core.logs import Log
 from pic.model.plan import Plan
 from pic.watch import memory, presence, schedule
+from pic.watch.alarm_events import AlarmEvents
+from pic.watch.alarms import Alarms
 from pic.watch.approvals import Approvals
 from pic.watch.evaluation import Evaluator
 from pic.watch.health import Health
@@ -58,6 +60,7 @@ class Loop:
         settings_changed: Says whether the settings differ from those at the start, and are valid.
         up: The command that deploys this stack with the settings of this watcher.
         publisher: None if the watcher publishes no status. It then takes no approvals either.
+        events: None with `pic:events: false`.
     """
 
     store: Store
@@ -74,8 +77,10 @@ class Loop:
     presence: Presence | None = None
     publisher: Publisher | None = None
     approvals: Approvals | None = None
+    events: AlarmEvents | None = None
     state: ScheduleState = field(default_factory=ScheduleState)
     _lookout: Lookout = field(init=False)
+    _alarms: Alarms = field(init=False)
     _leading: bool | None = field(default=None, init=False)
     _lease_problem: str = field(default="", init=False)
     _has_planned: bool = field(default=False, init=False)
@@ -86,6 +91,7 @@ class Loop:
     def __post_init__(self) -> None:
         """Begin to look out for changes that make a run due."""
         self._lookout = Lookout(self.store, self.evaluator.config.settings)
+        self._alarms = Alarms(self.log)
 
     def run(self) -> StopReason:
         """Loop until a stop is requested, or the settings have changed.
@@ -134,7 +140,7 @@ class Loop:
         self._take_updates()
         self._check_unwatched()
         self._check_approvals()
-        until = min(self._act(), self._publish())
+        until = min(self._act(), self._publish(), self._post_events())
         # Only now: the plan is gone, and a run has not waited for this.
         if self._has_planned:
             self._has_planned = False
@@ -154,6 +160,7 @@ class Loop:
         if leading != self._leading:
             # Another leader may deploy meanwhile, so this watcher no longer knows what is deployed.
             self.evaluator.deployed = None
+            self._alarms = Alarms(self.log)
             self.state = schedule.after_takeover(self.state)
         self._leading, self._lease_problem = leading, problem
         if not leading:
@@ -182,6 +189,7 @@ class Loop:
         self.evaluator.full_at = text(report.raw.get("fullAt"))
         self.state = schedule.after_run_end(self.state, now, report, self.intervals)
         self.health.run_ended(now, report.raw)
+        self._check_repairs(report, now)
         if self.publisher:
             self.publisher.run_ended(text(report.raw.get("error")))
         if not report.temporary:
@@ -189,6 +197,17 @@ class Loop:
         if self.state.retry_at < schedule.NEVER:
             wait = self.state.retry_at - now
             self.log(logs.WARN, f"the run failed: trying again in {wait:.0f} s at the latest")
+
+    def _check_repairs(self, report: RunReport, now: float) -> None:
+        self._alarms.run_ended(report)
+        self.health.hosts_checked(self._alarms.values)
+        if self.evaluator.found.changing and not report.temporary:
+            # Nothing in the cluster shows whether the run has mended these hosts in Pangolin.
+            self.state = schedule.after_changes(self.state, now, now)
+
+    def _post_events(self) -> float:
+        """Post the Events of alarms that are due, and return when to look again."""
+        return self.events.post(self._alarms.raised) if self.events else schedule.NEVER
 
     def _take_updates(self) -> None:
         updates = self.store.take_updates()
@@ -279,7 +298,6 @@ class Loop:
             self._log_problem(str(error))
             self.state = schedule.after_failed_evaluation(self.state, now, self.intervals)
             return
-        self._report_sites(were_read=read_targets)
         if plan is not None:
             self._report(plan, evaluation.removals)
             self._has_planned = True
@@ -290,6 +308,7 @@ class Loop:
         if self.publisher:
             self.publisher.evaluated(verdict, plan, is_resync=is_resync)
         self.state = schedule.after_evaluation(self.state, now, verdict, self.intervals)
+        self._report_targets(were_read=read_targets)
         if (seconds := self.evaluator.next_change) is not None:
             self.state = schedule.with_wake(self.state, now + seconds)
         # For metrics and health, a check that finds nothing to do is a run without changes.
@@ -297,9 +316,12 @@ class Loop:
             self.health.run_ended(now, {"version": 1, "exitCode": 0})
             self._spend_approvals()
 
-    def _report_sites(self, *, were_read: bool) -> None:
+    def _report_targets(self, *, were_read: bool) -> None:
         if were_read:
             self.health.sites_read(self.evaluator.sites_online)
+            run_follows = self.state.run_wanted or self.state.running
+            self._alarms.evaluated(self.evaluator.found, run_follows=run_follows)
+            self.health.hosts_checked(self._alarms.values)
 
     def _report(self, plan: Plan, removals: int) -> None:
         notices = [*plan.notices, *self.evaluator.config.remarks]

@@ -44,6 +44,23 @@ class Histogram:
 
 
 @frozen
+class HostValues:
+    """What the watcher has found out about its live hosts.
+
+    Attributes:
+        alarms: The number of hosts with an alarm, by risk.
+        errors: The number of hosts in error.
+        oldest_reading: The Unix time of the audit's oldest reading; None without one.
+        unread: The number of hosts that the audit has not read; None if there is no audit.
+    """
+
+    alarms: Mapping[str, int] = field(default_factory=dict)
+    errors: int | None = None
+    oldest_reading: float | None = None
+    unread: int | None = None
+
+
+@frozen
 class MetricValues:
     """The values of all metrics.
 
@@ -74,6 +91,7 @@ class MetricValues:
     leader: bool = False
     unexpected: int = 0
     sites: Mapping[str, bool] = field(default_factory=dict)
+    live: HostValues = field(default_factory=HostValues)
 
 
 def run_outcome(exit_code: object, changed: object) -> str:
@@ -100,6 +118,7 @@ def families(values: MetricValues) -> Iterable[Metric]:
         _notices(values),
         _held(values),
         _sites(values),
+        *_live(values.live),
         GaugeMetricFamily(
             "pic_removals_refused",
             "Removals that the guard refuses now.",
@@ -175,6 +194,29 @@ def _sites(values: MetricValues) -> Metric:
     for site, is_online in sorted(values.sites.items()):
         family.add_metric([site], is_online)
     return family
+
+
+def _live(values: HostValues) -> Iterable[Metric]:
+    alarms = GaugeMetricFamily(
+        "pic_protection_alarms",
+        "Hosts whose protection is not in force or cannot be verified, by risk.",
+        labels=["risk"],
+    )
+    for risk, count in sorted(values.alarms.items()):
+        alarms.add_metric([risk], count)
+    # A gauge with the value None has no sample.
+    return (
+        alarms,
+        GaugeMetricFamily("pic_hosts_in_error", "Live hosts that are in error.", values.errors),
+        GaugeMetricFamily(
+            "pic_audit_oldest_reading_timestamp_seconds",
+            "When the audit read the host that it has not read for longest, as Unix time.",
+            values.oldest_reading,
+        ),
+        GaugeMetricFamily(
+            "pic_audit_unread_hosts", "Live hosts of which the audit has no reading.", values.unread
+        ),
+    )
 
 
 class _PicCollector(Collector):

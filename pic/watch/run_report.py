@@ -32,11 +32,18 @@ class RunReport:
     temporary: bool = False
     deployed: Raw | None = None
     raw: Raw = field(default_factory=dict)
+    failed_hosts: frozenset[str] = field(default=frozenset(), compare=False)
 
     @property
     def refused(self) -> bool:
         """The guard refused the changes."""
         return self.exit_code == RefusedError.exit_code
+
+    def has_failed_for(self, host: str) -> bool:
+        """Say whether the run names a host as failed, or has failed without changing anything."""
+        if self.exit_code and not self.raw.get("changed"):
+            return True
+        return host in self.failed_hosts
 
 
 def read(content: str, exit_code: int) -> RunReport:
@@ -61,6 +68,7 @@ def _parse(raw: Raw, exit_code: int) -> RunReport:
         temporary=_is_temporary(exit_code, classes),
         deployed=mapping(raw.get("deployed"), "deployed") or None if exit_code == 0 else None,
         raw=raw,
+        failed_hosts=frozenset(text(failure.get("host")) for failure in failures),
     )
 
 

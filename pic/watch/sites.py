@@ -1,24 +1,71 @@
 """Says which of the sites that a stack's hosts use are online. No I/O."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 
-from pic.model.plan import Plan
+from pic.model.notices import Reason
+from pic.model.plan import listed_sites
 from pic.model.published import Published
+from pic.planning.hosts.claims import Claim
+from pic.planning.sources.selection import Selected
+from pic.planning.trail import FullTrail
+from pic.run import planning
+from pic.run.situation import Situation
+
+# Tenants choose the names of missing sites, and each name becomes a series of a metric.
+MOST_MISSING, LONGEST_NAME = 20, 80
 
 
-def used(plan: Plan) -> frozenset[str]:
-    """Return the sites that the hosts of a plan lead through, by `Site.reference`."""
+def used(situation: Situation) -> frozenset[str]:
+    """Return the sites of the hosts by `Site.reference`, and deleted ones as sources name them."""
+    published, plan = situation.snapshot.published, situation.plan
+    if published is None:
+        return frozenset()
     tunnels = (it.spec.tunnel for it in plan.resources)
-    return frozenset(site for tunnel in tunnels if tunnel for site in tunnel.sites)
+    references = {site for tunnel in tunnels if tunnel for site in tunnel.sites}
+    sites = {site.reference for site in published.sites_of(references)}
+    if any(notice.reason is Reason.TUNNEL_NOT_FOUND for notice in plan.notices):
+        missing = sorted({name[:LONGEST_NAME] for name in _deleted(situation, published)})
+        sites.update(missing[:MOST_MISSING])
+    return frozenset(sites)
+
+
+def _deleted(situation: Situation, published: Published) -> Iterator[str]:
+    """Yield the missing sites of hosts that pic has published, and a missing default site."""
+    # Pangolin deletes the targets with their site, so only the sources still have its name.
+    trail = FullTrail()
+    planning.plan_for(situation.config, situation.snapshot, trail)
+    existing = {site.id for site in published.sites}
+    serving = {row.host: {it.site for it in row.targets} & existing for row in published.resources}
+    entries = situation.memory.register.hosts.values()
+    known = {(it.host, namespace) for it in entries for namespace in it.owners}
+    known |= {(it.host, it.namespace) for it in situation.plan.resources}
+    for source in situation.snapshot.ingresses:
+        for selected in trail.every(Selected, source.key):
+            found, missing = _look_up(selected.tunnel, published)
+            is_default = selected.tunnel == situation.settings.default_tunnel
+            for claim in trail.every(Claim, source.key):
+                # A new host, or one that still leads through another site, has only a wrong name.
+                is_elsewhere = bool(serving.get(claim.host, set()) - found)
+                if not is_elsewhere and (is_default or (claim.host, source.namespace) in known):
+                    yield from missing
+
+
+def _look_up(tunnel: str, published: Published) -> tuple[set[int], list[str]]:
+    """Return the ids of the sites of a tunnel, and the names that no site has."""
+    # The name of a site may have a comma.
+    names = (tunnel,) if published.site_named(tunnel) else listed_sites(tunnel)
+    found = {site.id for name in names for site in published.site_named(name)}
+    return found, [name for name in names if name and not published.site_named(name)]
 
 
 def online(published: Published | None, references: Collection[str]) -> dict[str, bool]:
-    """Return whether each site is online, by its niceId, as far as this very reading says it."""
+    """Return whether each site is online, by its niceId. A site that does not exist is not."""
     if published is None:
         return {}
-    return {
-        site.nice_id: site.online
-        for site in published.sites_of(references)
+    states = dict.fromkeys(references, False)
+    for site in published.sites_of(references):
+        states.pop(site.reference, None)
         # A local site is no tunnel, so nothing reports its state.
-        if site.checks or site.wireguard
-    }
+        if site.checks or site.wireguard:
+            states[site.nice_id] = site.online
+    return states

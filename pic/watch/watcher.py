@@ -4,6 +4,7 @@ import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
@@ -13,7 +14,8 @@ from pic.core import logs
 from pic.core.frozen import frozen
 from pic.core.logs import Log
 from pic.run.stack_config import StackConfig
-from pic.watch import follower, memory
+from pic.watch import alarm_events, follower, memory
+from pic.watch.alarm_events import AlarmEvents
 from pic.watch.approvals import Approvals
 from pic.watch.evaluation import Evaluator
 from pic.watch.health import Health
@@ -86,6 +88,7 @@ def watch(
         approvals = Approvals(transport, config, log)
         publisher = Publisher(watch_config.publish, environment, log, wakeup.wake)
     command = partial(watch_config.command, approvals=approvals)
+    events = AlarmEvents(replace(transport, timeouts=alarm_events.TIMEOUTS), log, time.monotonic)
     with ExitStack() as stack:
         # The stack unwinds backwards: the followers end before their connections do.
         stack.callback(transport.pool.clear)
@@ -105,6 +108,7 @@ def watch(
             presence=Presence(transport, config, log),
             publisher=publisher,
             approvals=approvals,
+            events=events if config.settings.events else None,
         )
         stack.enter_context(
             follower.following(listings, transport, store, log, settings=config.settings)

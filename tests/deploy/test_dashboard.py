@@ -19,6 +19,7 @@ VALUES = metrics.MetricValues(
     hosts={("pangolin", "declared"): 1},
     notices={"HostConflict": 1},
     held={"removed": 1},
+    live=metrics.HostValues({"unverified": 0}, 0, 1.0, 0),
     sites={"home": True},
 )
 

@@ -76,3 +76,31 @@ def test_only_a_site_that_stays_offline_fires_its_alert(tmp_path: Path) -> None:
     case = {"interval": "1m", "input_series": series, "promql_expr_test": [firing]}
 
     assert "SUCCESS" in run("test", tmp_path, {"rule_files": ["alerts.json"], "tests": [case]})
+
+
+def test_an_open_host_fires_at_once_and_one_failed_reading_does_not(tmp_path: Path) -> None:
+    (tmp_path / "alerts.json").write_text(json.dumps(ALERTS))
+    minutes = {
+        'pic_protection_alarms{namespace="open",risk="not-in-force"}': "0x17 1 1 1",
+        'pic_protection_alarms{namespace="well",risk="not-in-force"}': "0x20",
+        'pic_protection_alarms{namespace="blind",risk="unverified"}': "1x20",
+        'pic_protection_alarms{namespace="once",risk="unverified"}': "0x14 1x5",
+        'pic_hosts_in_error{namespace="down"}': "2x20",
+    }
+    expected = {
+        "open": "PicProtectionNotInForce",
+        "blind": "PicProtectionUnverified",
+        "down": "PicHostsInError",
+    }
+    firing = {
+        "expr": 'count by (alertname, namespace) (ALERTS{alertstate="firing",namespace!=""})',
+        "eval_time": "20m",
+        "exp_samples": [
+            {"labels": f'{{alertname="{alert}",namespace="{namespace}"}}', "value": 1}
+            for namespace, alert in expected.items()
+        ],
+    }
+    series = [{"series": name, "values": values} for name, values in minutes.items()]
+    case = {"interval": "1m", "input_series": series, "promql_expr_test": [firing]}
+
+    assert "SUCCESS" in run("test", tmp_path, {"rule_files": ["alerts.json"], "tests": [case]})

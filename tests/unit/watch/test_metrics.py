@@ -3,7 +3,7 @@
 import pytest
 
 from pic.watch import metrics
-from pic.watch.metrics import BUCKETS, OUTCOMES, Histogram, MetricValues
+from pic.watch.metrics import BUCKETS, OUTCOMES, Histogram, HostValues, MetricValues
 from tests.support.wording import says
 
 AT_START = """\
@@ -37,6 +37,10 @@ pic_run_duration_seconds_sum 0.0
 # TYPE pic_notices gauge
 # TYPE pic_held gauge
 # TYPE pic_site_online gauge
+# TYPE pic_protection_alarms gauge
+# TYPE pic_hosts_in_error gauge
+# TYPE pic_audit_oldest_reading_timestamp_seconds gauge
+# TYPE pic_audit_unread_hosts gauge
 # TYPE pic_removals_refused gauge
 pic_removals_refused 0.0
 # TYPE pic_queue_age_seconds gauge
@@ -71,6 +75,7 @@ def test_every_value_is_exposed() -> None:
         notices={"TunnelNotFound": 2, "HostConflict": 1},
         held={"weakened": 2, "moved": 1},
         sites={"office": False, "home": True},
+        live=HostValues({"unverified": 2}, errors=3, oldest_reading=60.0, unread=0),
         removals_refused=7,
         queue_age=3.5,
         leader=True,
@@ -90,6 +95,10 @@ def test_every_value_is_exposed() -> None:
         'pic_held{verdict="weakened"} 2.0',
         'pic_site_online{site="home"} 1.0',
         'pic_site_online{site="office"} 0.0',
+        'pic_protection_alarms{risk="unverified"} 2.0',
+        "pic_hosts_in_error 3.0",
+        "pic_audit_oldest_reading_timestamp_seconds 60.0",
+        "pic_audit_unread_hosts 0.0",
         "pic_removals_refused 7.0",
         "pic_queue_age_seconds 3.5",
         "pic_leader 1.0",

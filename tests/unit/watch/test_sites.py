@@ -11,7 +11,7 @@ from pic.run import fingerprint
 from pic.watch import sites
 from pic.watch.evaluation import Evaluator
 from tests.support.api import ingress
-from tests.support.publishing import HOST, LISTS, SITE, Publisher, publishing
+from tests.support.publishing import HOST, SITE, Publisher, publishing
 from tests.unit.watch.test_evaluation_pangolin_api import evaluator_of
 
 
@@ -32,18 +32,16 @@ def evaluator(publisher: Publisher) -> Evaluator:
     return evaluator
 
 
-def test_the_list_of_resources_shows_that_a_site_has_gone_offline(
+def test_an_evaluation_shows_that_a_site_has_gone_offline(
     publisher: Publisher, evaluator: Evaluator
 ) -> None:
     assert evaluator.sites_online == {SITE: True}
     for row in publisher.server.store.sites.values():
         row["online"] = False
-    publisher.server.log.clear()
 
     evaluator.evaluate()
 
     assert evaluator.sites_online == {SITE: False}
-    assert list(map(str, publisher.server.log)) == LISTS
 
 
 def test_no_site_is_known_while_pangolin_does_not_answer(
@@ -56,7 +54,50 @@ def test_no_site_is_known_while_pangolin_does_not_answer(
     assert evaluator.sites_online == {}
 
 
-def test_a_local_site_is_unknown() -> None:
+def test_the_state_of_a_local_site_is_unknown() -> None:
     both = (Site(1, "home", "Home"), Site(2, "local", "Local", checks=False))
 
     assert sites.online(Published(sites=both), {"home", "local"}) == {"home": True}
+
+
+def seen_by_a_new_watcher(publisher):
+    evaluator = evaluator_of(publisher)
+    evaluator.evaluate()
+    return evaluator.sites_online
+
+
+def through(tunnel, host=HOST):
+    source = ingress(host.partition(".")[0], host)
+    source["metadata"]["annotations"] = {"pangolin.ingress.k8s.io/tunnel-name": tunnel}
+    return source
+
+
+@pytest.mark.parametrize(
+    ("tunnel", "deleted", "expected"),
+    [
+        (SITE, SITE, {SITE: False}),
+        ("unused", "unused", {"unused": False}),
+        (f"{SITE},unused", "unused", {SITE: True, "unused": False}),
+    ],
+)
+def test_a_deleted_site_is_offline(publisher, tunnel, deleted, expected):
+    publisher.ingresses(through(tunnel, "new.example.com"))
+    publisher.deploy()
+    running, store = evaluator_of(publisher), publisher.server.store
+    running.evaluate()
+    (number,) = (key for key, it in store.sites.items() if it["niceId"] == deleted)
+    del store.sites[number]
+    for key in [key for key, it in store.targets.items() if it["siteId"] == number]:
+        del store.targets[key]
+
+    running.evaluate()
+    publisher.remember(publisher.situation().plan.register)
+
+    assert running.sites_online == expected
+    assert seen_by_a_new_watcher(publisher) == expected
+
+
+def test_a_misspelt_site_is_not_offline(publisher):
+    publisher.ingresses(through("hmoe"), through("hoem", "new.example.com"))
+
+    assert seen_by_a_new_watcher(publisher) == {SITE: True}

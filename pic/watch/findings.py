@@ -1,0 +1,154 @@
+"""Keeps the little that alarms and metrics need of a plan and the state of its hosts. No I/O."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import field, replace
+
+from pic.core.frozen import frozen
+from pic.model.ingress import Owner
+from pic.model.knowledge import Basis
+from pic.model.plan import LiveResource
+from pic.model.policy import AccessPolicy, Part
+from pic.model.problems import ReadyState, Risk
+from pic.model.register import moment
+from pic.planning.ownership.inventory import Inventory
+from pic.run import planning, published_status
+from pic.run.situation import Situation
+
+
+@frozen
+class Finding:
+    """A protection that a host should have, and that is not in force or cannot be verified.
+
+    Attributes:
+        sources: The objects that ask for the host.
+        remembered: The parts of access that pic had not asked for when it found this.
+    """
+
+    risk: Risk
+    message: str
+    sources: tuple[Owner, ...] = ()
+    remembered: frozenset[Part] = frozenset()
+
+
+@frozen
+class AuditProgress:
+    """How far the watcher has come with reading each host on its own.
+
+    Attributes:
+        oldest: The Unix time of the oldest reading; None if no host was read.
+        unread: The number of hosts without a reading.
+    """
+
+    oldest: float | None
+    unread: int
+
+
+@frozen
+class Findings:
+    """What one plan has shown of the live hosts.
+
+    Attributes:
+        risks: By host.
+        errors: The hosts that `pic status` shows in error.
+        changing: Those of `risks` and `errors` that the next run changes.
+        remembered: The parts of access that pic has not asked for, by host.
+        audit: None with an operator, whose objects the watcher follows.
+        answered: Whether the target has answered. If not, no host is known to be well.
+    """
+
+    risks: Mapping[str, Finding] = field(default_factory=dict)
+    errors: frozenset[str] = frozenset()
+    changing: frozenset[str] = frozenset()
+    remembered: Mapping[str, frozenset[Part]] = field(default_factory=dict)
+    audit: AuditProgress | None = None
+    answered: bool = True
+
+    def have_checked(self, host: str, earlier: Finding) -> bool:
+        """Say whether pic has asked again for all that an earlier finding may rest on."""
+        return self.answered and self.remembered.get(host, frozenset()) <= earlier.remembered
+
+
+UNKNOWN = Findings(answered=False)
+
+
+def of(situation: Situation) -> Findings:
+    """Return what the rows of `pic status` would show."""
+    if situation.lacks_hosts:
+        waiting = dict(_undeployed(situation))
+        return Findings(waiting, changing=frozenset(waiting), answered=False)
+    lives = list(Inventory(situation.snapshot.live, situation.memory).ours)
+    rows = published_status.report(situation).rows
+    remembered, sources = _remembered(lives), _Sources(situation, lives)
+    risks = {}
+    for row in rows:
+        if problems := row.risks:
+            is_certain = any(it.risk is Risk.NOT_IN_FORCE for it in problems)
+            risks[row.host] = Finding(
+                Risk.NOT_IN_FORCE if is_certain else Risk.UNVERIFIED,
+                "; ".join(it.message for it in problems),
+                sources.of(row.host),
+                remembered.get(row.host, frozenset()),
+            )
+    errors = frozenset(row.host for row in rows if row.readiness is ReadyState.ERROR)
+    changing = situation.changes.names & {*errors, *risks}
+    audit = _progress(situation, lives) if situation.settings.capabilities.direct else None
+    return Findings(risks, errors, changing, remembered, audit)
+
+
+class _Sources:
+    """Finds the objects of the cluster that ask for a host."""
+
+    def __init__(self, situation: Situation, lives: list[LiveResource]) -> None:
+        self._existing = {it.key: it for it in situation.snapshot.ingresses}
+        self._behind_proxy = situation.trail.behind_proxy
+        self._owners = {it.host: it.sources for it in lives}
+        self._owners |= {it.host: it.owners for it in situation.plan.resources if it.owners}
+
+    def of(self, host: str) -> tuple[Owner, ...]:
+        keys = {it.about.key for it in self._owners.get(host, ())}
+        keys |= {it.key for it in self._behind_proxy.get(host, ())}
+        return tuple(self._existing[key].owner for key in sorted(keys) if key in self._existing)
+
+
+def _remembered(lives: list[LiveResource]) -> dict[str, frozenset[Part]]:
+    # Most hosts have equal sets, and share one to save memory.
+    shared: dict[frozenset[Part], frozenset[Part]] = {}
+    by_host = {}
+    for live in lives:
+        if live.published:
+            parts = frozenset(it for it in Part if live.knowledge(it).basis is Basis.REMEMBERED)
+            by_host[live.host] = shared.setdefault(parts, parts)
+    return by_host
+
+
+def _progress(situation: Situation, lives: list[LiveResource]) -> AuditProgress:
+    known = [live.routing for live in lives]
+    times = [it.at or situation.snapshot.now for it in known if it.basis is Basis.READ]
+    oldest = min((moment(it).timestamp() for it in set(times)), default=None)
+    return AuditProgress(oldest, len(known) - len(times))
+
+
+def _undeployed(situation: Situation) -> Iterator[tuple[str, Finding]]:
+    """Yield the hosts whose new protection waits for a Pangolin that pic cannot read."""
+    # The plan of such a situation has no hosts. One as from files shows what the sources ask for.
+    snapshot = replace(situation.snapshot, unread={})
+    entries = situation.memory.register.hosts
+    for resource in planning.plan_for(situation.config, snapshot).resources:
+        entry = entries.get(resource.host)
+        if entry is None or entry.gone or entry.namespace != resource.namespace:
+            continue
+        if added := _added(resource.spec.policy, entry.policy):
+            message = f"its {added} is not deployed, because pic cannot read Pangolin"
+            yield resource.host, Finding(Risk.UNVERIFIED, message, resource.owners, frozenset(Part))
+
+
+def _added(asked: AccessPolicy, deployed: AccessPolicy) -> str:
+    if deployed.blocked:
+        return ""
+    is_added = {
+        "block": asked.blocked,
+        "private visibility": asked.private and not deployed.private,
+        "login": asked.has_login and not deployed.has_login,
+        "list of rules": asked.rules and asked.rules != deployed.rules,
+    }
+    return next((name for name in is_added if is_added[name]), "")
