@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeAlias
 
-from pic.cli import exits
+from pic.cli import exits, renderers
 from pic.cli.verbs import SUMMARIES
 from pic.core import logs
 from pic.core.errors import RefusedError, SettingsError
@@ -19,6 +19,7 @@ from pic.model import names
 from pic.run import stack_config
 from pic.run.stack_config import StackConfig
 from pic.settings import project_file
+from pic.settings.kinds import register_namespace
 
 if TYPE_CHECKING:
     from pic.cli.component import Chosen
@@ -158,6 +159,7 @@ def load(
         return chosen.stack, with_log_level(chosen.config)
     stack = options.stack or (None if offline else stack_config.only_stack(Path.cwd()))
     config = stack_config.load(Path.cwd(), stack, options.config, environment)
+    renderers.choose(options, environment, register_namespace(config.settings))
     return stack or "", with_log_level(config)
 
 
@@ -213,7 +215,9 @@ def deployable(
         raise SettingsError(
             ["Pulumi.yaml is not in this folder. Run pic in the folder of the project"]
         )
-    return stack, with_log_level(stack_config.deployable(settings, stack, environment))
+    config = stack_config.deployable(settings, stack, environment)
+    renderers.choose(options, environment, register_namespace(config.settings))
+    return stack, with_log_level(config)
 
 
 def _refuse_foreign(options: argparse.Namespace) -> None:

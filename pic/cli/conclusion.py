@@ -6,9 +6,9 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TextIO
 
-from pic.cli import counting, deploying, exits, run_log, screen
+from pic.cli import counting, deploying, run_log, screen
 from pic.cli.run_log import LogContext, LogLine
-from pic.core import logs
+from pic.core import logs, wording
 from pic.core.errors import (
     FailedError,
     TargetError,
@@ -17,7 +17,6 @@ from pic.engine.outcome.events import UNREGISTERED, DeployResult, Failure, Outco
 from pic.model.notices import Held, Level, Notice, Reason, acknowledging
 from pic.model.plan import LiveResource, Plan, record_id
 from pic.planning.changes import Changes
-from pic.planning.guard.refusals import UP_AGAIN
 from pic.planning.trail import FullTrail
 from pic.report import accounts, blocks, groups
 from pic.report import text as text_report
@@ -59,7 +58,6 @@ class Output:
         """Print a section of the report and an empty line, unless the section is empty."""
         stream = stream or sys.stdout
         if text:
-            text = exits.with_stack(text, self.options)
             print(
                 screen.fitted(text, stream, self.environment), end="\n\n", file=stream, flush=True
             )
@@ -203,10 +201,10 @@ def _unpublished(situation: Situation, lives: Sequence[LiveResource]) -> Sequenc
 
 def _print_held(output: Output, held: Sequence[Held]) -> None:
     if held and output.is_on_screen:
-        command = UP_AGAIN.format(acknowledging(held))
+        command = wording.approval(acknowledging(held))
         output.section(f"Still held: {blocks.counted(len(held), 'change')}\nTo approve: {command}")
     else:
-        output.section(text_report.render_held(held, UP_AGAIN))
+        output.section(text_report.render_held(held))
 
 
 def _print_going(situation: Situation) -> None:

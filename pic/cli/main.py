@@ -16,9 +16,9 @@ from itertools import pairwise
 from types import ModuleType
 from typing import Any, NoReturn
 
-from pic.cli import abbreviations, exits, naming
+from pic.cli import abbreviations, exits, naming, renderers
 from pic.cli.verbs import GROUPS, SUMMARIES
-from pic.core import logs, windows
+from pic.core import logs, windows, wording
 from pic.core.errors import EXIT_CODES, INTERRUPTED, PicError, RefusedError, SettingsError
 from pic.core.logs import LogFormat
 from pic.core.version import installed_version
@@ -190,6 +190,15 @@ def main(
         environment: The environment variables; None takes those of this process.
     """
     words = abbreviations.spelled_out(sys.argv[1:] if arguments is None else arguments)
+    if environment is None:
+        environment = os.environ
+    if naming.invoked() != naming.FIRST:
+        environment = {**environment, wording.PROGRAM_VARIABLE: naming.invoked()}
+    with wording.using(wording.Renderer(program=naming.invoked())):
+        return _parse_and_run(words, environment)
+
+
+def _parse_and_run(words: Sequence[str], environment: Mapping[str, str]) -> int:
     with naming.in_hints():
         try:
             options = parser(words).parse_args(words)
@@ -202,7 +211,7 @@ def main(
     is_data = options.verb in _DATA_VERBS or getattr(options, "output", "text") != "text"
     with naming.in_hints(stdout=not is_data, stderr=not options.log_format):
         logs.configure(_log_format(options.log_format), logs.INFO)
-        code = _run(options, os.environ if environment is None else environment)
+        code = _run(options, environment)
         # The last line of a log for programs is the error itself (docs/monitoring.md).
         if code and options.verbose and not options.log_format:
             _explain(code)
@@ -251,13 +260,14 @@ _IN_ASCII = str.maketrans({"→": "->", "…": "...", "·": "-"})
 
 def _run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     try:
+        renderers.choose(options, environment)
         if options.verb in UNIX_VERBS:
             windows.refuse(f"pic {options.verb}")
         exit_code: int = options.run(options, environment)
         sys.stdout.flush()
     except PicError as error:
         digest = error.digest if isinstance(error, RefusedError) else ""
-        exits.fail(options, exits.with_stack(str(error), options), error.exit_code, digest)
+        exits.fail(options, str(error), error.exit_code, digest)
         return error.exit_code
     except BrokenPipeError:
         # The reader, such as `head`, has closed the pipe. Python would flush into it at exit.

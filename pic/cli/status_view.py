@@ -1,19 +1,21 @@
 """Holds what `pic status` shows, and prints it as text or JSON."""
 
 import argparse
-from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import field, replace
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import field
 
 from pic.cli import reporting
 from pic.cluster import status
 from pic.cluster.status import StatusReport
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.text import table, visible
 from pic.model.notices import Ending, Held, Level, Notice, Reason, Source
 from pic.model.plan import Gap, Plan, gaps_json, hosts_unread
 from pic.model.policy import AccessLevel
 from pic.model.serialise import Json, held_json
-from pic.report import accounts, commands, text
+from pic.report import accounts, text
+from pic.report.offers import Offer, offers_of
 from pic.report.review import WITHOUT_LOGIN
 from pic.report.text import View
 from pic.run.situation import Situation
@@ -28,6 +30,7 @@ class Shown:
         absent: The planned hosts that are not live, each with the word for it.
         is_direct: Whether the rows are of Pangolin itself, and not of the operator.
         warnings: About hosts that may be ready all the same.
+        offers: What a user may approve besides the held changes.
     """
 
     report: StatusReport
@@ -38,6 +41,7 @@ class Shown:
     unread: Sequence[Gap] = ()
     is_direct: bool = False
     warnings: Sequence[Json] = ()
+    offers: Sequence[Offer] = ()
 
     @classmethod
     def of(cls, situation: Situation, report: StatusReport) -> "Shown":
@@ -52,6 +56,7 @@ class Shown:
             plan.unread,
             situation.settings.capabilities.direct,
             [_warning(it) for it in plan.notices if _concerns_the_status(it, plan)],
+            offers_of(plan.notices),
         )
 
     @property
@@ -90,54 +95,46 @@ class Shown:
             self.unread,
             self.is_direct,
             [it for it in self.warnings if namespace in ("", it["namespace"])],
+            [it for it in self.offers if namespace in ("", it.namespace)],
         )
 
-    def as_text(self, command: str, none: str, view: View, worded: Callable[[str], str]) -> str:
+    def as_text(self, none: str, view: View) -> str:
         """Return all of it as text.
 
         Args:
-            command: The command that acknowledges what is held, with `{}` for the digest.
             none: What to say without a live object.
             view: How much a reader wants to see.
-            worded: Changes advice. A table may wrap a message, so it gets them changed.
         """
-        rows = tuple(replace(row, message=worded(row.message)) for row in self.report.rows)
         # A hold has its own lines below, with its digest.
         holds = {(Ending.HELD, it.host, it.verdict) for it in self.held}
-        asked = [
-            {**it, "message": worded(str(it["message"]))}
-            for it in self.asked
-            if (it["state"], it["host"], it["reason"]) not in holds
-        ]
+        asked = [it for it in self.asked if (it["state"], it["host"], it["reason"]) not in holds]
         kept = {fate.host for it in self.sources for fate in it.hosts if fate.is_kept}
         parts = (
             text.unread(self.unread),
             status.as_text(
-                replace(self.report, rows=rows),
+                self.report,
                 view.width,
                 none="" if self.unread else none,
                 whole=self.is_direct,
                 kept=kept,
             ),
             _asked(asked, kept, view.width),
-            _offers(self.asked, command),
+            _offers(self.offers),
             *(
                 f"Warning about {_source(it)}: {visible(str(it['message']))}"
                 for it in self.warnings
             ),
             text.sources(self.sources, view),
-            text.render_held(self.held, command),
+            text.render_held(self.held),
             self.none_exposed and f"{self.none_exposed}.",
             accounts.line(self.sources, self.absent),
         )
-        return worded("\n\n".join(filter(None, parts)))
+        return "\n\n".join(filter(None, parts))
 
 
 def print_status(
     options: argparse.Namespace,
     shown: Shown,
-    command: str,
-    worded: Callable[[str], str],
     more: Mapping[str, object] | None = None,
 ) -> None:
     """Print a status in the format of the flags; `more` has further keys for JSON."""
@@ -160,7 +157,7 @@ def print_status(
     else:
         is_part = options.namespace or options.access
         none = "No live host of this stack matches the filter." if is_part else status.NONE_LIVE
-        print(shown.as_text(command, none, reporting.view(options), worded))
+        print(shown.as_text(none, reporting.view(options)))
 
 
 def _concerns_the_status(notice: Notice, plan: Plan) -> bool:
@@ -180,14 +177,10 @@ def _warning(notice: Notice) -> Json:
     }
 
 
-def _offers(hosts: Sequence[Json], command: str) -> str:
-    """Return the commands that move hosts, each in one line: a table may wrap them."""
+def _offers(offers: Sequence[Offer]) -> str:
+    """Return the commands that take the offers, each in one line: a table may wrap them."""
     return "\n".join(
-        f"To move {status.short_line(str(host['host']))} to {host['namespace']}:"
-        f" {command.format(digest)}"
-        for host in hosts
-        if host["reason"] == Reason.HOST_CONFLICT
-        and (digest := commands.offered(str(host["message"])))
+        visible(f"To approve {it.what}: {wording.approval(it.digest)}") for it in offers
     )
 
 

@@ -10,14 +10,13 @@ from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, string_map, text
 from pic.core.remedies import Deploy
-from pic.core.text import blanked, table
+from pic.core.text import blanked, shortened, table
 from pic.model.plan import LiveResource, Plan
 from pic.model.policy import AccessLevel
 from pic.model.ports import HostOrPort
 from pic.model.problems import HostProblem, Link, ReadyState, Risk, not_in_force, worst
 from pic.planning.ownership.memory import OwnerKind, Ownership
 from pic.planning.sources.paths import served_path
-from pic.report import commands
 from pic.snapshot import pangolin
 from pic.snapshot.parse import identity
 
@@ -273,9 +272,7 @@ def one_line(message: str) -> str:
 
 def short_line(message: str) -> str:
     """Return the same, cut to fit a table."""
-    line = one_line(message)
-    longest = commands.room(line, LONGEST_MESSAGE)
-    return line if len(line) <= longest else f"{line[: longest - 1]}…"
+    return shortened(one_line(message), LONGEST_MESSAGE)
 
 
 def operator_line(row: StatusRow) -> str:

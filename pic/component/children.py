@@ -23,7 +23,6 @@ from pic.engine.prepare import kept_resources
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.plan import READS_SECRETS
 from pic.planning.changes import Changes
-from pic.planning.guard import refusals as guard
 from pic.report import hosts_output
 from pic.report import text as text_report
 from pic.run import situation as situations
@@ -160,7 +159,7 @@ class Children:
             what = f"loses {it.field}" if " " not in it.field else f"is opened wider: {it.field}"
             self.warn(f"with this run, {it.host} {what}")
         if changes.held:
-            self.warn(text_report.render_held(changes.held, guard.BY_PULUMI))
+            self.warn(text_report.render_held(changes.held))
 
 
 def _observed(situation: Situation, environment: Mapping[str, str]) -> Mapping[str, object]:

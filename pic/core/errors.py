@@ -18,7 +18,7 @@ PicError
 from collections.abc import Sequence
 from enum import Enum
 
-from pic.core.remedies import Approve, Remedy
+from pic.core.remedies import Remedy
 
 
 class FailureClass(Enum):
@@ -109,9 +109,9 @@ class RefusedError(PicError):
 
     exit_code = 3
 
-    def __init__(self, message: str, *, digest: str = "") -> None:
+    def __init__(self, message: str, *, digest: str = "", remedy: Remedy | None = None) -> None:
         self.digest = digest
-        super().__init__(message, remedy=Approve(digest) if digest else None)
+        super().__init__(message, remedy=remedy)
 
 
 class ClusterError(PicError):

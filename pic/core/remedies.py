@@ -70,7 +70,17 @@ class CreateSite:
     name: str
 
 
-Remedy = Approve | Deploy | Set | Init | Adopt | NewKey | CreateSite
+@frozen
+class RenameSite:
+    """Choose another name for the site that pic is to create."""
+
+
+@frozen
+class UseSite:
+    """Use a site that exists, and let pic create none."""
+
+
+Remedy = Approve | Deploy | Set | Init | Adopt | NewKey | CreateSite | RenameSite | UseSite
 
 
 def offered(remedy: Remedy | None) -> str:

@@ -25,6 +25,20 @@ def blanked(text: str) -> str:
     return _replaced(text, lambda _: " ")
 
 
+def last_words(text: str, longest: int) -> str:
+    """Return the whole words at the end of a long text, after a space; empty if none fits."""
+    _, space, words = text[-longest:].partition(" ")
+    return space + words
+
+
+def shortened(text: str, longest: int) -> str:
+    """Return a message without its middle if it is too long, because its end says what to do."""
+    if len(text) <= longest:
+        return text
+    end = last_words(text, longest // 4)
+    return f"{text[: longest - 1 - len(end)]}…{end}"
+
+
 def _replaced(text: str, substitute: Callable[[str], str]) -> str:
     # Nearly every text is visible as a whole, and one call for it is fast.
     if is_visible(text):

@@ -6,13 +6,32 @@ it is made, so it cannot be a constant of a module. Nothing changes a message af
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
-from typing import ClassVar, assert_never
+from dataclasses import dataclass, replace
+from typing import ClassVar, Self, assert_never
 
-from pic.core.remedies import Adopt, Approve, CreateSite, Deploy, Init, NewKey, Remedy, Set
+from pic.core.remedies import (
+    Adopt,
+    Approve,
+    CreateSite,
+    Deploy,
+    Init,
+    NewKey,
+    Remedy,
+    RenameSite,
+    Set,
+    UseSite,
+)
 
 # A table is built before the renderer is chosen, so it holds a function for a text that needs one.
 Text = str | Callable[[], str]
+
+# The manifests of a pod set these, so that each of its processes gives the same advice.
+WATCHER_VARIABLE, CHART_VARIABLE = "PIC_WATCHER", "PIC_CHART"
+# Tells the processes that pic starts under which name the user has started it.
+PROGRAM_VARIABLE = "PIC_PROGRAM"
+KEY_PAGE = "in the dashboard of Pangolin under Organization > API Keys"
+# Marks a text to copy, in the format of a report.
+Quote = Callable[[str], str]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -30,6 +49,10 @@ class Renderer:
     program: str = "pic"
     stack_flags: str = ""
 
+    def for_stack(self, stack: str) -> Self:
+        """Return a renderer that names the stack, even if the user has not."""
+        return replace(self, stack_flags=self.stack_flags or f"--stack {stack}")
+
     def setting(self, key: str) -> str:
         """Return the name under which the user sets a setting."""
         return f"pic:{key}"
@@ -45,6 +68,10 @@ class Renderer:
         words = (self.program, verb, self.stack_flags if names_stack else "", arguments)
         return " ".join(filter(None, words))
 
+    def overview(self) -> str:
+        """Return the command that lists every source with its hosts."""
+        return self.command("plan", "--all")
+
     def deployer(self) -> str:
         """Return what deploys the stack, as the subject of a sentence."""
         return self.command("up")
@@ -52,6 +79,10 @@ class Renderer:
     def approval(self, digest: str) -> str:
         """Return the text that the user copies to approve a digest."""
         return self.command("up", f"--acknowledge {digest}")
+
+    def passing_check(self, digest: str, quote: Quote = str) -> str:
+        """Return the clause that says how a refused review passes; empty if none has to."""
+        return f"set {quote(f'PIC_ACKNOWLEDGE={digest}')} in the environment of this check"
 
     def step(self, remedy: Remedy) -> str:  # noqa: PLR0911 - one for each remedy
         """Return a remedy as an imperative clause, without a capital or a full stop."""
@@ -67,9 +98,13 @@ class Renderer:
             case Adopt(stack):
                 return self.step(Set("adoptFrom", stack))
             case NewKey():
-                return "create a new key in Pangolin's dashboard, under Organization > API Keys"
+                return f"create a new key {KEY_PAGE}"
             case CreateSite():
                 return "create the site in Pangolin's dashboard, or correct the name"
+            case RenameSite():
+                return "choose another name for the site"
+            case UseSite():
+                return "use the site as it is"
             case _:
                 assert_never(remedy)
 

@@ -8,6 +8,7 @@ if __name__ == "__main__":
     # The imports make many objects and no garbage. `serving` turns the collector on again.
     gc.disable()
 
+from pic.core import pod_wording, wording
 from pic.targets.base import serving
 from pic.targets.pangolin_api.client.client import Client, Server, connect
 from pic.targets.pangolin_api.client.model import Credentials
@@ -48,6 +49,7 @@ def main(environment: Mapping[str, str]) -> None:
     The engine passes its own address as an argument, for log lines that this provider does not
     send.
     """
+    wording.choose(pod_wording.inherited(environment))
     serving.run(Pangolin(connector(environment), secrets=opener(environment)))
 
 

@@ -9,6 +9,7 @@ if __name__ == "__main__":
     # The imports make many objects and no garbage. `serving` turns the collector on again.
     gc.disable()
 
+from pic.core import pod_wording, wording
 from pic.settings.parse import Settings
 from pic.targets.base import serving
 from pic.targets.pihole.client.protocol import Hosts
@@ -36,6 +37,7 @@ def main(environment: Mapping[str, str]) -> None:
     The engine passes its own address as an argument, for log lines that this provider does not
     send.
     """
+    wording.choose(pod_wording.inherited(environment))
     window = window_for(environment.get("PULUMI_PARALLEL", ""))
     serving.run(Pihole(session_opener(environment), window))
 

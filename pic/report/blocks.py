@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from pic.core.frozen import frozen
+from pic.core.remedies import Remedy
 from pic.core.text import visible
 
 # A section with more blocks than this says once what several of them have in common.
@@ -22,6 +23,7 @@ class Block:
         label: The most important fact, such as who can open the host.
         source: What it comes from, such as an Ingress.
         routine: Whether a long section on a screen may count it instead of naming it.
+        remedy: The step that its details advise.
     """
 
     sign: str
@@ -30,6 +32,7 @@ class Block:
     source: str = ""
     details: tuple[str, ...] = ()
     routine: bool = False
+    remedy: Remedy | None = None
 
 
 def section(title: str, blocks: Sequence[Block], *, most: int = 0, whole: bool = False) -> str:
@@ -74,7 +77,7 @@ def _lines(run: Sequence[Block], names: int, labels: int, most: int) -> Iterator
 def sentence(text: str) -> str:
     """Return a clause as a sentence. A name at its start keeps its case."""
     first = text.partition(" ")[0]
-    if first.isalpha() and first.islower() and first != "pic":
+    if first.isalpha() and first.islower() and first not in ("pic", "picctl", "kubectl"):
         text = text[0].upper() + text[1:]
     return text if text.endswith((".", "?")) else f"{text}."
 

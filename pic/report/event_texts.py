@@ -10,7 +10,8 @@ from collections.abc import Iterable, Sequence
 
 from pic.core import wording
 from pic.core.frozen import frozen
-from pic.core.text import visible
+from pic.core.remedies import offered
+from pic.core.text import shortened, visible
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Level, Notice, Reason
 from pic.report import shares
@@ -24,17 +25,23 @@ MAX_MESSAGE = 1000
 
 @frozen
 class EventText:
-    """The warning that one Ingress gets for one reason."""
+    """The warning that one Ingress gets for one reason.
+
+    Attributes:
+        offers: The digests that its notices offer, if each of them offers one.
+    """
 
     ingress: Owner
     reason: str
     message: str
+    offers: tuple[str, ...] = ()
 
     @property
     def digest(self) -> str:
         """Names this text for exactly this Ingress, so that it is reported only once."""
         # The uid and not the name: an Ingress that was created again has no Events yet.
-        text = json.dumps([self.ingress.uid, self.reason, self.message])
+        # The same offer is no news, although each way to run has another command for it.
+        text = json.dumps([self.ingress.uid, self.reason, self.offers or self.message])
         return hashlib.sha256(text.encode()).hexdigest()[:DIGEST_LENGTH]
 
 
@@ -45,16 +52,14 @@ def warnings(notices: Iterable[Notice], ingresses: Iterable[Ingress]) -> tuple[E
     Ingress from a manifest file has no uid and cannot have Events.
     """
     sources = {ingress.key: ingress for ingress in ingresses if ingress.uid}
-    messages: dict[tuple[Owner, str], set[str]] = {}
+    messages: dict[tuple[Owner, str], list[Notice]] = {}
     for notice in notices:
         if notice.level is Level.WARNING and (source := sources.get(notice.about.key)):
-            messages.setdefault((source.owner, notice.reason.value), set()).add(notice.text)
+            messages.setdefault((source.owner, notice.reason.value), []).append(notice)
     # Sorted before the limit, so that every run picks the same warnings.
     ordered = sorted(messages, key=lambda key: (key[0].about.key, key[1]))
     chosen = shares.shared_out(ordered, WARNINGS_A_RUN, lambda key: key[0].namespace)
-    return tuple(
-        EventText(owner, reason, _text(sorted(messages[owner, reason]))) for owner, reason in chosen
-    )
+    return tuple(_event(owner, reason, messages[owner, reason]) for owner, reason in chosen)
 
 
 def digests(texts: Iterable[EventText]) -> list[str]:
@@ -69,10 +74,9 @@ def unreported(texts: Iterable[EventText], reported: Iterable[str]) -> tuple[Eve
     return tuple(text for text in texts if text.digest not in stored)
 
 
-def _text(messages: Sequence[str]) -> str:
-    rest = (
-        f" … and {len(messages) - 1} more: run {wording.command('plan')}"
-        if len(messages) > 1
-        else ""
-    )
-    return f"{visible(messages[0])[: MAX_MESSAGE - len(rest)]}{rest}"
+def _event(owner: Owner, reason: str, notices: Sequence[Notice]) -> EventText:
+    first, *others = sorted({it.text for it in notices})
+    rest = f" … and {len(others)} more: run {wording.command('plan')}" if others else ""
+    message = shortened(visible(first), MAX_MESSAGE - len(rest)) + rest
+    offers = tuple(sorted({offered(it.remedy) for it in notices}))
+    return EventText(owner, reason, message, offers if all(offers) else ())

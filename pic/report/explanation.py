@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pic.core import wording
+from pic.core.remedies import Approve
 from pic.core.text import visible
 from pic.model import serialise
 from pic.model.names import SERVICE
@@ -212,7 +213,7 @@ def _record(record: RecordFact) -> str:
 
 def _guard(explained: Explanation) -> Iterator[Entry]:
     for held in explained.held:
-        approval = f"To approve the change, run pic up --acknowledge {held.digest}"
+        approval = f"To approve the change, {wording.step(Approve(held.digest))}"
         yield "guard", f"{held.reason} (held as {held.verdict}). {approval}"
     if explained.judged and explained.resource and not explained.held:
         yield "guard", "no change is held"

@@ -11,6 +11,7 @@ from datetime import timedelta
 from enum import StrEnum
 
 from pic.core.frozen import frozen
+from pic.core.remedies import offered
 from pic.core.text import visible
 from pic.model.notices import Ending, Level, Notice, Source
 from pic.model.plan import Gap, LiveResource, Resource, hosts_unread
@@ -20,7 +21,6 @@ from pic.planning.explain.explanation import CREATED, UNREAD, Claimant, Explaine
 from pic.planning.explain.past import Past, What
 from pic.report import (
     blocks,
-    commands,
     explanation,
     groups,
     ingress_words,
@@ -224,7 +224,7 @@ def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
 
 def _concerns(explained: Explanation, errors: Sequence[str]) -> Iterator[Concern]:
     for held in explained.held:
-        [block] = notice_blocks.of_held([held], "")
+        [block] = notice_blocks.of_held([held])
         text = " ".join(
             (f"This {'DNS record' if '/' in held.host else 'host'} {block.label}.", *block.details)
         )
@@ -238,13 +238,11 @@ def _concerns(explained: Explanation, errors: Sequence[str]) -> Iterator[Concern
         for notice in groups.besides(explained.held, explained.notices)
         if notice.level is Level.WARNING
     )
+    # A reader copies the command at the end of these, so no full stop may follow it.
+    offers = {it.message for it in explained.notices if offered(it.remedy)}
     for text in dict.fromkeys(filter(None, texts)):
-        yield Concern(_clipped(_sentence(" ".join(text.split())), LONGEST_SENTENCE))
-
-
-def _sentence(text: str) -> str:
-    """Return a text with a full stop, unless it ends with a command that a reader copies."""
-    return text if commands.offered(text) else blocks.sentence(text)
+        line = " ".join(text.split())
+        yield Concern(_clipped(line if text in offers else blocks.sentence(line), LONGEST_SENTENCE))
 
 
 @frozen

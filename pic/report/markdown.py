@@ -10,11 +10,12 @@ from dataclasses import replace
 from itertools import accumulate
 from operator import itemgetter
 
+from pic.core import wording
 from pic.core.frozen import frozen
-from pic.core.text import visible
+from pic.core.text import last_words, visible
 from pic.model.notices import Held, Source
 from pic.model.plan import Gap, Plan
-from pic.report import accounts, commands, comment_lists, notice_blocks, shares, summary, tables
+from pic.report import accounts, comment_lists, notice_blocks, shares, summary, tables
 from pic.report import text as text_report
 from pic.report.blocks import MANY, Block
 from pic.report.comment_lists import BlockList
@@ -29,6 +30,7 @@ MAX_TEXT = 400
 MAX_REFUSAL = 4_000
 # One host with very many paths must not fill the comment.
 MAX_DETAILS = 4_000
+_LONGEST_END = 120
 ABSENT = "—"
 
 # Matches text that is safe between backticks, in a table as well.
@@ -95,8 +97,10 @@ def _refusal(review: Review) -> Iterator[str]:
         yield f"> The digest {code(review.stale_acknowledgement)} approves other changes."
         yield ">"
     if review.acknowledgeable:
-        yield "> To approve exactly these changes, set"
-        yield f"> {code(review.variable)} in the environment of this check, and deploy with:"
+        if step := wording.current().passing_check(review.changes.digest, code):
+            yield f"> To approve exactly these changes, {step}, and deploy with:"
+        else:
+            yield "> To approve exactly these changes:"
         yield ">"
         # The command needs no escaping: a stack name has only letters, digits, "-", "_" and ".".
         yield "> ```sh"
@@ -114,14 +118,13 @@ def code(text: str, limit: int = MAX_TEXT) -> str:
         limit: How many characters of it to show.
     """
     shown = visible(text)
-    limit = commands.room(shown, limit)
     if not _TAME.fullmatch(shown):
         # Each character may become an entity of up to 18 characters.
         limit = MAX_TEXT
     if len(shown) > limit:
-        digest = commands.offered(shown)
-        end = f" pic up --acknowledge {digest}" if digest else ""
-        shown = f"{shown[:limit]}… ({len(shown):,} characters){end}"
+        # The end of a message says what to do.
+        end = last_words(shown, _LONGEST_END)
+        shown = f"{shown[: limit - len(end)]}… ({len(shown):,} characters){end}"
     if _TAME.fullmatch(shown):
         return f"`{shown}`"
     return f"<code>{''.join(map(_entity, shown))}</code>" if shown else ABSENT
@@ -272,7 +275,7 @@ def _held(review: Review) -> _Part:
 
 
 def _held_row(held: Held) -> str:
-    [block] = notice_blocks.of_held([held], "")
+    [block] = notice_blocks.of_held([held])
     why = f"{_label(block.label)} — {code(' '.join(block.details))}"
     cells = (code(held.host), held.verdict, code(held.old), code(held.new), why, code(held.digest))
     return _line(cells)
@@ -287,7 +290,9 @@ def item(block: Block, *, signed: bool) -> str:
     """Return a block as an item of a list, with its details as a list below it."""
     name = f"{_VERBS[block.sign]} {code(block.name)}" if signed else code(block.name)
     cells = (name, _label(block.label), block.source and code(block.source))
-    details = [f"  - {code(it)}" for it in block.details]
+    # A reader must see all that a digest would approve.
+    limit = MAX_DETAILS if block.remedy else MAX_TEXT
+    details = [f"  - {code(it, limit)}" for it in block.details]
     shown = max(1, sum(size <= MAX_DETAILS for size in accumulate(map(len, details))))
     if details[shown:]:
         details[shown:] = [f"  - and {len(details) - shown:,} more, which `--output json` shows"]

@@ -1,7 +1,7 @@
 """Makes the blocks of held changes and of notices."""
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 
 from pic.model.access import LOCKS
 from pic.model.notices import Held, Level, Notice, Reason, Verdict
@@ -39,21 +39,21 @@ def would(held: Held) -> str:
     return OPENS if is_opened else WOULD[held.verdict]
 
 
-def of_held(changes: Sequence[Held], command: str) -> list[Block]:
+def of_held(changes: Sequence[Held], approval: Callable[[str], str] | None = None) -> list[Block]:
     """Return the held changes, each with its command; of many, each with its digest alone.
 
     Args:
         changes: What waits.
-        command: The command that approves a change, with `{}` for the digest; empty for none.
+        approval: Returns the command that approves a digest; None shows no command.
     """
-    if command and len(changes) > blocks.MANY:
+    if approval and len(changes) > blocks.MANY:
         return [Block("!", it.host, would(it), it.digest, (sentence(it.reason),)) for it in changes]
     return [
-        Block("!", it.host, would(it), details=tuple(_held_details(it, command))) for it in changes
+        Block("!", it.host, would(it), details=tuple(_held_details(it, approval))) for it in changes
     ]
 
 
-def _held_details(held: Held, command: str) -> Iterator[str]:
+def _held_details(held: Held, approval: Callable[[str], str] | None) -> Iterator[str]:
     yield sentence(_CAUSE.sub(". ", held.reason))
     noun = "DNS record" if "/" in held.host else "host"
     # A host that loses its login may keep its block, so what comes instead says too little.
@@ -61,8 +61,8 @@ def _held_details(held: Held, command: str) -> Iterator[str]:
     if held.verdict is Verdict.SHADOWING:
         instead = f", not in {held.new}"
     yield f"For now, the {noun} {_outcome(held)}{instead}."
-    if command:
-        yield f"To approve: {command.format(held.digest)}"
+    if approval:
+        yield f"To approve: {approval(held.digest)}"
 
 
 def _outcome(held: Held) -> str:
@@ -112,7 +112,7 @@ def _notice(notice: Notice, opened: Collection[str]) -> Block:
         reason, subject = "will be PUBLIC", f"{subject} ({reason})"
     if notice.is_still_open:
         reason, subject = "is still PUBLIC", f"{subject} ({reason})"
-    return Block(sign, notice.host, reason, subject, _message(notice.message))
+    return Block(sign, notice.host, reason, subject, _message(notice.message), remedy=notice.remedy)
 
 
 def _group(group: groups.Group) -> Block:

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from typing import TYPE_CHECKING
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import serialise
 from pic.model.files import Unrendered
@@ -145,10 +146,14 @@ class Review:
         """Whether the stack has DNS records; without Pi-hole a report does not mention them."""
         return self.changes.records != RecordChanges()
 
+    def approval(self, digest: str) -> str:
+        """Return the command that approves a digest. It names the stack, since others read it."""
+        return wording.current().for_stack(self.stack).approval(digest)
+
     @property
     def held_command(self) -> str:
         """The command that lets everything through that is held."""
-        return f"pic up --stack {self.stack} --acknowledge {self.changes.acknowledge_all}"
+        return self.approval(self.changes.acknowledge_all)
 
     @property
     def acknowledgeable(self) -> bool:
@@ -158,7 +163,7 @@ class Review:
     @property
     def command(self) -> str:
         """The command that lets exactly these changes through."""
-        return f"pic up --stack {self.stack} --acknowledge {self.changes.digest}"
+        return self.approval(self.changes.digest)
 
     @property
     def variable(self) -> str:

@@ -1,7 +1,7 @@
 """Prints plans, changes and reviews as plain text for a terminal."""
 
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
 from pic.core import wording
 from pic.core.frozen import frozen
@@ -262,7 +262,7 @@ def render_review(review: Review, view: View = USUAL) -> str:
     return _joined(
         unread(review.changes.unread),
         _refusal(review) if review.refusals else "",
-        render_held(review.changes.held, f"pic up --stack {review.stack} --acknowledge {{}}"),
+        render_held(review.changes.held, review.approval),
         _warnings_and_changes(review, view),
         _kept(review.held_records),
         _notes(review.notices, view),
@@ -281,16 +281,10 @@ def render_review(review: Review, view: View = USUAL) -> str:
     )
 
 
-def render_proposal(review: Review, view: View, command: str) -> str:
-    """Return what a user reads before a question: held changes, warnings, changes and counts.
-
-    Args:
-        review: What the run would do.
-        view: How much to show.
-        command: As for `render_held`.
-    """
+def render_proposal(review: Review, view: View) -> str:
+    """Return what a user reads before a question: held changes, warnings, changes and counts."""
     return _joined(
-        render_held(review.changes.held, command),
+        render_held(review.changes.held),
         _warnings_and_changes(review, view),
         summary.totals(review),
     )
@@ -310,17 +304,17 @@ def _warnings_and_changes(review: Review, view: View) -> str:
     )
 
 
-def render_held(held: Sequence[Held], command: str) -> str:
+def render_held(held: Sequence[Held], approval: Callable[[str], str] = wording.approval) -> str:
     """Return the section of held changes, with the commands that approve them.
 
     Args:
         held: What waits; the text is empty for nothing.
-        command: The command that approves a change, with `{}` for the digest; empty for none.
+        approval: Returns the command that approves a digest.
     """
-    text = blocks.section(HELD, notice_blocks.of_held(held, command))
-    if len(held) <= 1 or not command:
+    text = blocks.section(HELD, notice_blocks.of_held(held, approval))
+    if len(held) <= 1:
         return text
-    text += f"\n\n  To approve all {len(held):,}: {command.format(acknowledging(held))}"
+    text += f"\n\n  To approve all {len(held):,}: {approval(acknowledging(held))}"
     if len(held) > blocks.MANY:
         text += "\n  To approve one change, use the digest in its line instead."
     return text
@@ -332,10 +326,11 @@ def _refusal(review: Review) -> str:
         stale = visible(review.stale_acknowledgement)
         lines.append(f"      The digest {stale} approves other changes.")
     if review.acknowledgeable:
-        lines += [
-            f"      If this is intended, set {review.variable} in the environment of this check.",
-            f"      Then deploy with: {review.command}",
-        ]
+        if step := wording.current().passing_check(review.changes.digest):
+            lines.append(f"      If this is intended, {step}.")
+            lines.append(f"      Then deploy with: {review.command}")
+        else:
+            lines.append(f"      To approve: {review.command}")
     return "\n".join(lines)
 
 

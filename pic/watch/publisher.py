@@ -13,6 +13,8 @@ from pic.watch.schedule import NEVER, Verdict
 
 # Gives the process the error of the last run, which no object in the cluster shows.
 ERROR_VARIABLE = "PIC_LAST_ERROR"
+# Gives it the digests that approve that run, if the guard has refused it.
+DIGEST_VARIABLE = "PIC_LAST_DIGEST"
 _LONGEST_ERROR = 4_000
 # A pending host gets ready without any change in the cluster, for example once newt has connected.
 FIRST_RETRY = 10.0
@@ -36,6 +38,7 @@ class Publisher:
     _retry: float = field(default=FIRST_RETRY, init=False)
     _seen: int = field(default=0, init=False)
     _error: str = field(default="", init=False)
+    _digest: str = field(default="", init=False)
 
     def evaluated(self, verdict: Verdict, plan: Plan | None, *, is_resync: bool) -> None:
         """Take in an evaluation, and its plan if it has made one."""
@@ -47,8 +50,9 @@ class Publisher:
         elif is_resync:
             self._due_at = -NEVER
 
-    def run_ended(self, error: str) -> None:
-        """Take in the end of a run, with its error if it has failed."""
+    def run_ended(self, error: str, digest: str = "") -> None:
+        """Take in the end of a run, with its error and the digest that would approve it."""
+        self._digest = digest
         self._error, self._retry, self._due_at = error[:_LONGEST_ERROR], FIRST_RETRY, -NEVER
 
     def check(self, now: float) -> float:
@@ -59,7 +63,11 @@ class Publisher:
                 self._due_at, self._retry = min(self._due_at, now + self._retry), 2 * self._retry
             self._child = None
         if self._child is None and now >= self._due_at:
-            environment = {**self.environment, ERROR_VARIABLE: self._error}
+            environment = {
+                **self.environment,
+                ERROR_VARIABLE: self._error,
+                DIGEST_VARIABLE: self._digest,
+            }
             self._child = ChildProcess(self.command, environment, self.log, self.wake)
             self._due_at = NEVER
         return NEVER if self._child else self._due_at

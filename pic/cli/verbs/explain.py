@@ -8,6 +8,7 @@ from difflib import get_close_matches
 
 from pic.cli import common, exits, file_flags, file_summary, reporting
 from pic.cli.watcher import finding
+from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.core.text import visible
 from pic.model.names import (
@@ -88,7 +89,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     explanations = [explainer.explain(it.host) for it in explanations]
     as_json = options.output == "json"
     text = _text(explanations, source, world, explainer, as_json=as_json)
-    sys.stdout.write(text if as_json else exits.worded(exits.with_stack(text, options), options))
+    sys.stdout.write(text if as_json else exits.worded(text, options))
     if options.verbose and not as_json:
         sys.stdout.writelines(f"{line}\n" for line in _pages(explanations))
     reporting.end_if_unread(explainer.plan.unread, is_shown=not as_json)
@@ -109,8 +110,7 @@ def _of_watcher(options: argparse.Namespace, about: Ref | None, found: finding.F
             names = [_host(published.explanations, options.what[0], "")]
     except SettingsError as error:
         if not shown.unread:
-            problem = str(error).replace("pic plan --all", "pic status --all")
-            raise SettingsError([problem, found.heading]) from error
+            raise SettingsError([str(error), found.heading]) from error
     explained = [published.explanations[name] for name in names]
     if as_json:
         document = report.document([it.json for it in explained], source)
@@ -120,7 +120,7 @@ def _of_watcher(options: argparse.Namespace, about: Ref | None, found: finding.F
         parts = [found.heading, text_report.unread(shown.unread)]
         parts += [report.render_source(source, shown.absent)] if source else []
         parts += [report.visible_lines(it.text.split("\n")) for it in explained]
-        print(found.worded("\n\n".join(filter(None, parts))))
+        print("\n\n".join(filter(None, parts)))
     reporting.end_if_unread(shown.unread, is_shown=not as_json)
     found.end_if_stale()
     return 0
@@ -205,7 +205,7 @@ def _host(known: Collection[str], text: str, whose: str) -> str:
         raise SettingsError(
             [
                 f"no {kind}{whose} asks for {shown}, and pic has no record of that host{hint}. Run"
-                f" pic plan --all to see every {kind} and its hosts"
+                f" {wording.current().overview()} to see every {kind} and its hosts"
             ]
         )
     return host
@@ -232,8 +232,8 @@ def _listed(sources: Sequence[Source], about: Ref) -> Source:
     which = " with tcp-ports or udp-ports" if about.kind == SERVICE else ""
     raise SettingsError(
         [
-            f"there is no {about.kind} {visible(wanted[:LONGEST_SHOWN])}{which}{hint}. Run pic"
-            f" plan --all to see every {about.kind}"
+            f"there is no {about.kind} {visible(wanted[:LONGEST_SHOWN])}{which}{hint}. Run"
+            f" {wording.current().overview()} to see every {about.kind}"
         ]
     )
 

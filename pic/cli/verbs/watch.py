@@ -16,7 +16,7 @@ from pathlib import Path
 from pic.cli import common
 from pic.cluster import listing
 from pic.cluster.listing import ClusterAccess
-from pic.core import logs
+from pic.core import logs, wording
 from pic.core.errors import RefusedError, SettingsError
 from pic.core.version import installed_version
 from pic.run.stack_config import StackConfig
@@ -135,6 +135,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Watch until a signal; restart the watcher when the settings change."""
     # pic turns the garbage collector off, because other verbs end before it would matter.
     gc.enable()
+    # The runs inherit this, and so they advise the same way to approve.
+    publishes = "true" if _publishes(options, environment) else ""
+    environment = {**environment, wording.WATCHER_VARIABLE: publishes}
     with stop_on_signals() as wakeup:
         while _watch(options, environment, wakeup) is StopReason.SETTINGS:
             logs.log(logs.INFO, "the settings have changed: restarting with the new settings")
@@ -146,13 +149,15 @@ def _watch(
     options: argparse.Namespace, environment: Mapping[str, str], wakeup: Wakeup
 ) -> StopReason:
     stack, config = common.deployable(options, environment)
+    # The runs name the stack, and must word their warnings as this process does.
+    wording.choose(wording.current().for_stack(stack))
     watch_config = watcher.WatchConfig(
         config,
         _arguments(options, stack, environment),
         environment,
         RunLimits(options.run_timeout, options.grace),
         Intervals.of(config.settings),
-        shlex.join(["pic", "up", "--stack", stack, *_settings(options)]),
+        shlex.join(["--stack", stack, *_settings(options)]),
         _publish_command(options, stack, config, environment),
     )
     # Another process reads the credentials, so this one does not load the Kubernetes client.
@@ -199,12 +204,17 @@ def _publish_command(
     options: argparse.Namespace, stack: str, config: StackConfig, environment: Mapping[str, str]
 ) -> list[str]:
     """Return the command that publishes the status; empty if this watcher publishes none."""
-    in_pod = bool(environment.get("KUBERNETES_SERVICE_HOST"))
-    is_wanted = in_pod if options.publish is None else options.publish
-    if not (is_wanted and register_namespace(config.settings)):
+    if not (_publishes(options, environment) and register_namespace(config.settings)):
         return []
     words = ["status", "--stack", stack, "--publish", "--quiet"]
     return [sys.executable, "-m", "pic", *words, *_shared(options)]
+
+
+def _publishes(options: argparse.Namespace, environment: Mapping[str, str]) -> bool:
+    """Say whether this watcher is to publish its status, and to take approvals."""
+    if options.publish is None:
+        return bool(environment.get("KUBERNETES_SERVICE_HOST"))
+    return bool(options.publish)
 
 
 def _is_elected(options: argparse.Namespace, environment: Mapping[str, str]) -> bool:
@@ -296,7 +306,9 @@ class _SettingsCheck:
             return False
         try:
             # The engine writes the file too, so another stamp need not mean other settings.
-            return common.deployable(self.options, self.environment) != self.current
+            # Reading them chooses a renderer, but that of the running watcher must stay.
+            with wording.using(wording.current()):
+                return common.deployable(self.options, self.environment) != self.current
         except (SettingsError, RefusedError) as error:
             logs.log(logs.ERROR, f"keeping the current settings: {error}")
             return False

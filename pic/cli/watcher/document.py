@@ -14,8 +14,10 @@ from pic.core.dataclass_json import restore
 from pic.core.errors import FailureClass, TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, mapping, maps, text
+from pic.model.notices import acknowledging
 from pic.model.plan import Gap
 from pic.model.serialise import Json
+from pic.report.offers import Offer
 
 # It changes only if a reader of an earlier release would misread the document.
 VERSION = 1
@@ -92,7 +94,16 @@ def load(content: bytes) -> Status:
     if document.get("version") != VERSION:
         raise MalformedError(f"it has the format {document.get('version')!r}")
     status = restore(Status, document.get("status"))
-    return replace(status, shown=replace(status.shown, unread=gaps))
+    offers = status.shown.offers
+    if "offers" not in mapping(mapping(document["status"], "status")["shown"], "shown"):
+        offers = _earlier_offers(status)
+    return replace(status, shown=replace(status.shown, unread=gaps, offers=offers))
+
+
+def _earlier_offers(status: Status) -> list[Offer]:
+    """Return the offers of a release whose messages name only `pic up` as the way to approve."""
+    held = {acknowledging(status.shown.held), *(it.digest for it in status.shown.held)}
+    return [Offer(digest, what) for digest, what in status.offers.items() if digest not in held]
 
 
 def _gap(raw: Mapping[str, object]) -> Gap:

@@ -4,7 +4,6 @@ Nothing here reads a Secret or connects to a target, so no API key can leave thi
 """
 
 import argparse
-import re
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -13,10 +12,12 @@ from pic.cli.watcher import document
 from pic.cli.watcher.document import Status
 from pic.cluster import listing, mailbox
 from pic.cluster.listing import StatusError, Transport
-from pic.cluster.mailbox import USUAL_NAMESPACE, Mailbox
+from pic.cluster.mailbox import Mailbox
+from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError
+from pic.core.pod_wording import USUAL_NAMESPACE, Pod
 from pic.core.text import visible
 from pic.model.register import expired, moment
 from pic.report.explanation import visible_lines
@@ -25,7 +26,6 @@ from pic.settings.parse import parse
 from pic.settings.stack_file import short_name, stacks
 from pic.watch import presence
 
-_UP = re.compile(r"\bpic up (?:--stack \S+ )?--acknowledge\b")
 _UNITS = ((86_400, "days"), (3_600, "hours"), (60, "minutes"))
 _QUICK = (
     "In a stack of this size, the watcher does not read each host, so settings made by hand in"
@@ -69,7 +69,7 @@ class Found:
         first = f"The watcher in namespace {where} published this for stack {status.stack}"
         lines = [f"{first} {_duration(self.age)} ago.", *[_QUICK] * status.is_quick]
         lines += ["", *status.trouble.split("\n")] if status.trouble else []
-        return self.worded(visible_lines(lines))
+        return visible_lines(lines)
 
     @property
     def as_json(self) -> Mapping[str, object]:
@@ -90,12 +90,6 @@ class Found:
         """The advice to ask the watcher's pod itself."""
         where = self.mailbox.namespace
         return f"Run the command in the watcher's pod, with kubectl -n {where} exec"
-
-    def worded(self, text: str) -> str:
-        """Return a text that approves with `pic acknowledge`, which needs no project."""
-        where = self.mailbox.namespace
-        flag = "" if where == USUAL_NAMESPACE else f" --watcher {where}"
-        return _UP.sub(f"pic acknowledge{flag}", text)
 
     def again(self) -> "Found":
         """Return the status that the same watcher has published by now."""
@@ -150,7 +144,10 @@ def find(options: argparse.Namespace, environment: Mapping[str, str]) -> Found |
 
 
 def candidates(options: argparse.Namespace, environment: Mapping[str, str]) -> list[Found]:
-    """Return the status of each stack that the flags may mean; raises as `find` does."""
+    """Return the status of each stack that the flags may mean; raises as `find` does.
+
+    Once there is one, the advice of this process is for the user of that watcher.
+    """
     namespace = options.watcher or USUAL_NAMESPACE
     given = stack_config.overrides(options.config)
     if others := sorted(given.keys() - {"context", "kubeconfig"}):
@@ -158,6 +155,7 @@ def candidates(options: argparse.Namespace, environment: Mapping[str, str]) -> l
     found = read_all(listing.connect(parse(given, {})[0], environment), namespace)
     wanted = short_name(options.stack or "")
     if chosen := [it for it in found if wanted in ("", short_name(it.status.stack))]:
+        wording.choose(Pod(program=wording.current().program, watcher=namespace))
         return chosen
     if found:
         raise SettingsError([f"namespace {namespace} has no stack {wanted}, only {_names(found)}"])

@@ -1,7 +1,6 @@
 """Reads what `pic status` and `pic explain` would show, and stores it in the cluster."""
 
 import argparse
-import re
 from collections.abc import Iterator, Mapping
 from datetime import timedelta
 
@@ -11,11 +10,12 @@ from pic.cli.watcher import document
 from pic.cli.watcher.document import Explained, Status
 from pic.cluster.listing import StatusError
 from pic.cluster.status import sort_rows
+from pic.core import wording
 from pic.core.errors import ClusterError, FailedError, RefusedError, SettingsError
+from pic.core.remedies import offered
 from pic.model.notices import acknowledging
 from pic.model.register import moment, timestamp
 from pic.planning.guard import refusals as guard
-from pic.report import commands
 from pic.report import explanation as report
 from pic.run import explaining
 from pic.run.explaining import World
@@ -23,23 +23,24 @@ from pic.run.situation import Situation
 from pic.run.sources import Sources
 from pic.settings.kinds import register_namespace
 from pic.watch.approvals import mailbox_of
-from pic.watch.publisher import ERROR_VARIABLE
+from pic.watch.publisher import DIGEST_VARIABLE, ERROR_VARIABLE
 
 # Every way into a host takes about five requests, and Pangolin answers one request at a time.
 MOST_READ_WHOLE = 50
 # A watcher may miss one resync, and a run may delay the next.
 _RESYNCS, _LEAST_VALID = 3, timedelta(minutes=2)
-_PROPOSED = re.compile(r"--acknowledge ([0-9a-f,]+)")
 
 
 def publish(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Store the status of a stack, and return the exit code that `pic status` would have."""
-    stack, config = common.load(options, environment)
+    # Its readers approve through the watcher, whoever has started this process.
+    stack, config = common.load(options, {**environment, wording.WATCHER_VARIABLE: "true"})
     if not register_namespace(config.settings):
         raise SettingsError(["--publish stores the status in pic:registerNamespace, so set that"])
     world = explaining.read(config, Sources(environment))
     guard.check_cluster(world.situation.snapshot.cluster_id, config.settings)
-    status = status_of(stack, world, environment.get(ERROR_VARIABLE, ""))
+    last_error = environment.get(ERROR_VARIABLE, "")
+    status = status_of(stack, world, last_error, environment.get(DIGEST_VARIABLE, ""))
     mailbox = mailbox_of(world.situation.transport, config)
     try:
         mailbox.publish(document.dump(status))
@@ -48,7 +49,7 @@ def publish(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     return 0 if status.shown.is_well and not status.shown.unread else FailedError.exit_code
 
 
-def status_of(stack: str, world: World, last_error: str = "") -> Status:
+def status_of(stack: str, world: World, last_error: str = "", last_digest: str = "") -> Status:
     """Return the status of a stack that was read. This reads each host of a small stack whole."""
     # A run plans from the first reading, so only that has the digests that a run accepts.
     planned = world.situation
@@ -64,7 +65,9 @@ def status_of(stack: str, world: World, last_error: str = "") -> Status:
         for it in map(explainer.explain, sorted(explainer.hosts))
     }
     shown = Shown.of(planned, sort_rows(world.rows.values()))
-    trouble = _refusal(planned) or (last_error and f"The last run has failed: {last_error}")
+    trouble, refused = last_error and f"The last run has failed: {last_error}", last_digest
+    if refusal := _refusal(planned):
+        trouble, refused = f"The guard refuses the next run: {refusal}", offered(refusal.remedy)
     now = planned.snapshot.now
     valid = max(_RESYNCS * planned.settings.resync_period, _LEAST_VALID)
     return Status(
@@ -74,30 +77,28 @@ def status_of(stack: str, world: World, last_error: str = "") -> Status:
         shown,
         explanations,
         {it.about.title: explainer.hosts_of(it) for it in shown.sources},
-        dict(_offers(shown, trouble)),
+        dict(_offers(shown, refused)),
         trouble,
         is_quick,
     )
 
 
-def _refusal(situation: Situation) -> str:
-    """Return why the guard refuses the next run; empty if it does not."""
+def _refusal(situation: Situation) -> RefusedError | None:
+    """Return why the guard refuses the next run; None if it does not."""
     if situation.lacks_hosts:
-        return ""
+        return None
     try:
-        guard.check(situation.changes, situation.settings, guard.UP_AGAIN)
+        guard.check(situation.changes, situation.settings)
     except RefusedError as error:
-        return f"The guard refuses the next run: {error}"
-    return ""
+        return error
+    return None
 
 
-def _offers(shown: Shown, trouble: str) -> Iterator[tuple[str, str]]:
+def _offers(shown: Shown, refused: str) -> Iterator[tuple[str, str]]:
     """Yield each digest that a user may approve, with what it is for."""
-    for digests in _PROPOSED.findall(trouble):
-        yield from ((digest, "the run that the guard has refused") for digest in digests.split(","))
-    for host in shown.asked:
-        if digest := commands.offered(str(host["message"])):
-            yield digest, f"the request of {host['namespace']} for {host['host']}"
+    for digest in filter(None, refused.split(",")):
+        yield digest, "the run that the guard has refused"
+    yield from ((it.digest, it.what) for it in shown.offers)
     if shown.held:
         yield acknowledging(shown.held), f"all {len(shown.held):,} held changes"
     yield from ((it.digest, f"the held change of {it.host} ({it.verdict})") for it in shown.held)

@@ -268,7 +268,7 @@ async def _conclude(final: FinalPlan, failed: Collection[str], checks: Checks) -
         # `pic up` reports both after the engine has ended.
         return
     try:
-        final.raise_refusal(guard.BY_PULUMI, final.changes.names.difference(failed))
+        final.raise_refusal(final.changes.names.difference(failed))
     except RefusedError as error:
         doubt = (
             "Pulumi may have skipped steps of this run. Check the protection with"
@@ -366,7 +366,7 @@ def _log_notices(notices: Sequence[Notice], checks: Checks) -> None:
 def _stop_if_refused(final: FinalPlan, checks: Checks) -> None:
     """Raise the guard's refusal, unless hosts have to close first. A preview only warns."""
     try:
-        final.raise_refusal(guard.BY_PULUMI)
+        final.raise_refusal()
     except RefusedError as error:
         if pulumi.runtime.is_dry_run():
             first = "only close the hosts that it shows, and " if final.only_closes else ""

@@ -5,6 +5,7 @@ If nothing has to be done, there is no pass, and Pulumi is not even imported.
 
 from collections.abc import Collection
 from dataclasses import replace
+from functools import partial
 
 from pic.backend import history, location
 from pic.backend.state import StackState
@@ -25,15 +26,12 @@ from pic.engine.prepare import last_run, unread, unread_register
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.plan import Plan
 from pic.planning.guard import refusals as guard
-from pic.planning.guard.refusals import UP_AGAIN
 from pic.run import failing
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT, short_name
 
-__all__ = ["UP_AGAIN", "destroy", "full_removal", "up"]
-
-DESTROY_AGAIN = "pic destroy --acknowledge {}"
+__all__ = ["destroy", "full_removal", "up"]
 
 
 def up(
@@ -61,7 +59,7 @@ def up(
     warn, outputs = warn or tell, final.state.outputs
     final.state.obstacles.refuse(engine.stack)
     if not final.may_deploy:
-        final.raise_refusal(UP_AGAIN)
+        final.raise_refusal()
     full = full or last_run.is_due(final, outputs)
     if not full and last_run.unchanged(final, outputs):
         return idle_run.end_idle(final, outputs, warn)
@@ -135,7 +133,7 @@ def destroy(
     unread.check_given_up(settings, situation.unread_targets, given_up)
     unread.refuse(situation.unread_targets, given_up)
     removal = full_removal(situation)
-    guard.check(removal, settings, DESTROY_AGAIN.replace(" --", f"{unread.flags(given_up)} --"))
+    guard.check(removal, settings, partial(unread.destroy_command, given_up))
     with engine.exclusive():
         if engine.outputs() is None:
             engine.create()

@@ -28,7 +28,6 @@ from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint
 from pic.run.situation import Situation
-from pic.settings.parse import Settings
 from pic.targets.base.interface import Declarations
 
 if TYPE_CHECKING:
@@ -137,13 +136,12 @@ class Passes:
         if removed := repair.unplanned_removals(situation.snapshot, situation.plan, previewed):
             changes = replace(situation.changes, removed=(*situation.changes.removed, *removed))
             try:
-                guard.check_unplanned(
-                    changes, removed, situation.settings, _up_again(situation.settings)
-                )
+                guard.check_unplanned(changes, removed, situation.settings)
             except RefusedError as error:
                 raise RefusedError(
                     f"The engine would do more than the plan says, since {reason}.\n{error}",
                     digest=error.digest,
+                    remedy=error.remedy,
                 ) from error
 
     def _declare(self, plan: Plan, state: StackState, only: scope.Scope | None = None) -> Outcome:
@@ -171,12 +169,6 @@ def result_of(changes: Changes, situation: Situation, passes: Iterable[Outcome])
         error = raised
     withheld = kept_resources.failures(situation.withheld)
     return DeployResult(changes, done, situation.unread_targets, error, withheld)
-
-
-def _up_again(settings: Settings) -> str:
-    """Return the command that acknowledges a second digest, next to the one of the plan."""
-    first = f"{settings.acknowledge}," if settings.acknowledge else ""
-    return guard.UP_AGAIN.replace("{}", f"{first}{{}}")
 
 
 def counted(count: int) -> str:

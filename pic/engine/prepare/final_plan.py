@@ -77,23 +77,22 @@ class FinalPlan(Situation):
             return not self.has_state
         return self.has_state and state == self.state and state.inputs == self.state.inputs
 
-    def raise_refusal(self, command: str, done: Collection[str] = ()) -> None:
+    def raise_refusal(self, done: Collection[str] = ()) -> None:
         """Raise the guard's `RefusedError`, if there is one.
 
         Args:
-            command: The command that lifts it, with `{}` for the digest.
             done: The hosts that the engine has written.
         """
         if self.refused is None:
             return
         closed = sorted(self.changes.names.intersection(done))
         try:
-            guard.check(self.refused.changes, self.refused.settings, command, closed=closed)
+            guard.check(self.refused.changes, self.refused.settings, closed=closed)
         except RefusedError as error:
             if not self.kept_register:
                 raise
             message = f"{error}\n{unread_register.NO_APPROVAL}"
-            raise RefusedError(message, digest=error.digest) from error
+            raise RefusedError(message, digest=error.digest, remedy=error.remedy) from error
 
 
 def finalize(situation: Situation, state: StackState | None, way: Way) -> FinalPlan:

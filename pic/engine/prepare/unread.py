@@ -3,7 +3,7 @@
 from collections.abc import Collection, Mapping
 
 from pic.backend.state import StackState
-from pic.core import envelope
+from pic.core import envelope, wording
 from pic.core.errors import FailureClass, SettingsError, TargetError
 from pic.engine.outcome.events import target_of
 from pic.run.situation import Situation
@@ -81,7 +81,7 @@ def refuse(errors: Mapping[str, TargetError], given_up: Collection[str] = ()) ->
     if not left:
         return
     causes = "".join(f"{name} was not read: {error}\n" for name, error in left.items())
-    command = f"pic destroy{flags([*given_up, *left])}"
+    command = destroy_command([*given_up, *left])
     first = next(iter(left.values()))
     raise type(first)(
         f"{causes}Nothing was deleted. Correct that, and run again. If {' or '.join(left)} is gone"
@@ -112,6 +112,9 @@ def check_given_up(
         )
 
 
-def flags(given_up: Collection[str]) -> str:
-    """Return the flags that give targets up, each after a space."""
-    return "".join(f" --give-up {name}" for name in sorted(set(given_up)))
+def destroy_command(given_up: Collection[str], digest: str = "") -> str:
+    """Return the command that gives these targets up, and approves a digest if there is one."""
+    flags = [f"--give-up {name}" for name in sorted(set(given_up))]
+    if digest:
+        flags.append(f"--acknowledge {digest}")
+    return wording.command("destroy", " ".join(flags))

@@ -6,21 +6,19 @@ of a refusal lifts only that refusal: every held change stays held. No digest al
 cluster.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
 from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.core.frozen import frozen
-from pic.core.remedies import Adopt
+from pic.core.remedies import Adopt, Approve
 from pic.model.plan import LiveResource
 from pic.planning.changes import Changes
 from pic.planning.ownership.memory import Limits
 from pic.settings.parse import Settings
 
 MAX_LISTED = 10
-UP_AGAIN = "pic up --acknowledge {}"
-BY_PULUMI = "PIC_ACKNOWLEDGE={} pulumi up"
 
 
 @frozen
@@ -36,14 +34,18 @@ class Refusal:
 
 
 def check(
-    changes: Changes, settings: Settings, command: str = BY_PULUMI, *, closed: Sequence[str] = ()
+    changes: Changes,
+    settings: Settings,
+    approval: Callable[[str], str] = wording.approval,
+    *,
+    closed: Sequence[str] = (),
 ) -> None:
     """Allow the changes or refuse them.
 
     Args:
         changes: What the run would do.
         settings: The settings, which contain the limits and the acknowledgement.
-        command: The command that lets the changes through, with `{}` for their digest.
+        approval: Returns the command that approves a digest.
         closed: The hosts that the run has closed in spite of the refusal.
 
     Raises:
@@ -51,8 +53,8 @@ def check(
             step.
     """
     if refusals := refusals_of(changes, settings):
-        text = message(refusals, changes, settings, command, closed=closed)
-        raise RefusedError(text, digest=_digest(refusals, changes))
+        text = _message(refusals, settings, approval(changes.digest), closed)
+        raise _error(text, refusals, changes, Approve(changes.digest))
 
 
 def refusals_of(changes: Changes, settings: Settings) -> list[Refusal]:
@@ -67,16 +69,13 @@ def allows_closings(changes: Changes, settings: Settings) -> bool:
     return bool(refusals) and all(it.acknowledgeable for it in refusals)
 
 
-def check_unplanned(
-    changes: Changes, removed: Sequence[LiveResource], settings: Settings, command: str
-) -> None:
+def check_unplanned(changes: Changes, removed: Sequence[LiveResource], settings: Settings) -> None:
     """Refuse what the engine would remove beyond the plan, if it is too much for one run.
 
     Args:
         changes: What the plan would do, and in `removed` also what the engine would.
         removed: What the engine would remove beyond the plan.
         settings: The settings, which contain the limits and the acknowledgement.
-        command: As for `check`.
 
     Raises:
         RefusedError: The guard refuses.
@@ -93,9 +92,10 @@ def check_unplanned(
     # The digest that has lifted a refusal of the plan must not lift this one too.
     changes = replace(changes, no_host_survives=False, no_record_survives=False)
     if refusals := _unacknowledged([Refusal(text)], changes, settings):
-        raise RefusedError(
-            message(refusals, changes, settings, command), digest=_digest(refusals, changes)
-        )
+        # The next run needs the digests of this one again.
+        both = Approve(",".join(filter(None, (settings.acknowledge, changes.digest))))
+        text = _message(refusals, settings, wording.approval(both.digest))
+        raise _error(text, refusals, changes, both)
 
 
 def _unacknowledged(refusals: list[Refusal], changes: Changes, settings: Settings) -> list[Refusal]:
@@ -105,33 +105,31 @@ def _unacknowledged(refusals: list[Refusal], changes: Changes, settings: Setting
     return refusals
 
 
-def message(
-    refusals: Sequence[Refusal],
-    changes: Changes,
-    settings: Settings,
-    command: str = BY_PULUMI,
-    *,
-    closed: Sequence[str] = (),
-) -> str:
-    """Return the whole refusal, with the next step."""
-    lines = [refusal.message for refusal in refusals]
+def _error(
+    text: str, refusals: Sequence[Refusal], changes: Changes, remedy: Approve
+) -> RefusedError:
     if all(refusal.acknowledgeable for refusal in refusals):
-        if settings.acknowledge:
-            lines.append(f"The digest {settings.acknowledge} approves other changes.")
-        advice = "Nothing was changed. If this is intended, approve exactly these changes"
-        if closed:
-            advice = (
-                f"pic has deployed only the protection of {_listed(closed)}. If the removal is"
-                " intended, approve it"
-            )
-        lines.append(f"{advice}: {command.format(changes.digest)}")
-    else:
-        lines.append("Nothing was changed.")
+        return RefusedError(text, digest=changes.digest, remedy=remedy)
+    return RefusedError(text)
+
+
+def _message(
+    refusals: Sequence[Refusal], settings: Settings, command: str, closed: Sequence[str] = ()
+) -> str:
+    """Return the whole refusal, with the command if an approval helps."""
+    lines = [refusal.message for refusal in refusals]
+    if not all(refusal.acknowledgeable for refusal in refusals):
+        return "\n".join([*lines, "Nothing was changed."])
+    if settings.acknowledge:
+        lines.append(f"The digest {settings.acknowledge} approves other changes.")
+    advice = "Nothing was changed. If this is intended, approve exactly these changes"
+    if closed:
+        advice = (
+            f"pic has deployed only the protection of {_listed(closed)}. If the removal is"
+            " intended, approve it"
+        )
+    lines.append(f"{advice}: {command}")
     return "\n".join(lines)
-
-
-def _digest(refusals: Sequence[Refusal], changes: Changes) -> str:
-    return changes.digest if all(refusal.acknowledgeable for refusal in refusals) else ""
 
 
 def check_cluster(cluster_id: str, settings: Settings, place: str = "") -> None:

@@ -9,7 +9,9 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.core.frozen import frozen
+from pic.core.remedies import Approve
 from pic.model.notices import Notice, Reason, Ref, Stop, Verdict
 from pic.model.plan import Resource
 from pic.model.policy import OPEN, AccessPolicy, Part
@@ -250,11 +252,14 @@ class Sharing:
                 f"{asked.in_words('also exposes')}. Visitors of {resource.host} get there already,"
                 " and nobody has approved that"
             )
+            remedy = None
             if offer := offers.get(resource.host):
-                message += f". To accept it, run pic up --acknowledge {digests.of(offer)}"
+                remedy = Approve(digests.of(offer))
+                message += f". To accept it, {wording.step(remedy)}"
             else:
                 message += ". The host stays at this proxy until you approve its held change"
-            self._notices.put(Notice(reason, self._about(resource), message, resource.host))
+            about = self._about(resource)
+            self._notices.put(Notice(reason, about, message, resource.host, remedy=remedy))
 
     def _unblocked(self, declared: Mapping[str, Resource]) -> Iterator[tuple[Resource, Reach]]:
         for resource in declared.values():

@@ -11,7 +11,9 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from pic.core import wording
 from pic.core.frozen import frozen
+from pic.core.remedies import Approve
 from pic.model import unmanaged
 from pic.model.notices import Reason, Verdict, digest_of
 from pic.model.plan import LiveResource
@@ -33,6 +35,14 @@ _MOVE = "from {} ({}) to {} ({})"
 
 
 @frozen
+class Advice:
+    """What a namespace that loses a host can do, as a sentence without its end and as a value."""
+
+    text: str
+    remedy: Approve | None = None
+
+
+@frozen
 class Offer:
     """The move of a host to a namespace that claims it.
 
@@ -49,11 +59,11 @@ class Offer:
     earlier: str = ""
 
     @property
-    def advice(self) -> str:
-        """How to take the offer, as a sentence without its end."""
-        return (
-            f"To move it {self.change}, the platform team runs pic up --acknowledge {self.digest}"
-        )
+    def advice(self) -> Advice:
+        """How to take the offer."""
+        remedy = Approve(self.digest)
+        text = f"To move it {self.change}, the platform team can {wording.step(remedy)}"
+        return Advice(text, remedy)
 
 
 def offers_of(
@@ -185,7 +195,7 @@ def _of_several(
         return _hand_over(contenders, incumbents, taken, notices)
     if advice and any(claim.ingress.home == left for claim in contenders):
         notices.trail.moved_from[host] = left
-        advice[left] = FINISH
+        advice[left] = Advice(FINISH)
     return _decide(contenders, incumbents, first, advice, notices)
 
 
@@ -202,19 +212,16 @@ def _defended(
     if owner is None or not direct or place in entry.tenants:
         return claims
     message = f"{host} belongs to {owner.about.title}, because its namespace already owns the host"
-    if offer := _offer(entry, direct, memory, next(iter(inventory.ours_for(host)), None)):
-        if offer.digest in memory.limits.settings.acknowledge.split(","):
-            notices.trail.handovers[host] = offer.digest
-            winner, why = direct[0].ingress, f"the move was approved with {offer.digest}"
-            for claim in claims:
-                if claim not in direct:
-                    _refuse(
-                        claim, f"{host} belongs to {winner.about.title}, because {why}", notices
-                    )
-            return direct
-        message = f"{message}. {offer.advice}"
+    offer = _offer(entry, direct, memory, next(iter(inventory.ours_for(host)), None))
+    if offer and offer.digest in memory.limits.settings.acknowledge.split(","):
+        notices.trail.handovers[host] = offer.digest
+        winner, why = direct[0].ingress, f"the move was approved with {offer.digest}"
+        for claim in claims:
+            if claim not in direct:
+                _refuse(claim, f"{host} belongs to {winner.about.title}, because {why}", notices)
+        return direct
     for claim in direct:
-        _refuse(claim, message, notices)
+        _refuse(claim, message, notices, offer.advice if offer else None)
     return [it for it in claims if it not in direct]
 
 
@@ -255,7 +262,7 @@ def _decide(
     claims: Sequence[Claim],
     incumbents: Mapping[str, LiveResource],
     first: str,
-    advice: Mapping[str, str],
+    advice: Mapping[str, Advice],
     notices: NoticeLog,
 ) -> Contest:
     """Give the host to the oldest claim of an incumbent's namespace, else to the oldest of all.
@@ -288,15 +295,17 @@ def _decide(
     if not owns(ranked[0]) and winner.age > min(claim.ingress.age for claim in claims):
         why = "the older Ingress is being deleted"
     message = f"{claims[0].host} belongs to {winner.about.title}, because {why}"
-    advised = {namespace: f"{message}. {step}" for namespace, step in advice.items()}
     for claim in claims:
         if claim.ingress.home != winner.home:
-            _refuse(claim, advised.get(claim.ingress.home, message), notices)
+            _refuse(claim, message, notices, advice.get(claim.ingress.home))
     return _contest(claims, winner.home, incumbents)
 
 
-def _refuse(claim: Claim, message: str, notices: NoticeLog) -> None:
-    notices.refuse(claim.ingress, claim.host, Problem(Reason.HOST_CONFLICT, message, claim.host))
+def _refuse(claim: Claim, message: str, notices: NoticeLog, advice: Advice | None = None) -> None:
+    problem = Problem(Reason.HOST_CONFLICT, message, claim.host)
+    if advice:
+        problem = replace(problem, message=f"{message}. {advice.text}", remedy=advice.remedy)
+    notices.refuse(claim.ingress, claim.host, problem)
 
 
 def _contest(claims: Sequence[Claim], home: str, incumbents: Mapping[str, LiveResource]) -> Contest:

@@ -9,6 +9,8 @@ import math
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
+from pic.core import wording
+from pic.core.remedies import Approve
 from pic.model.ingress import ServiceBackend
 from pic.model.notices import Reason, digest_of
 from pic.model.policy import declared
@@ -126,13 +128,14 @@ def _joining(
             notices.trail.joins[host][guest] = digest
             joining.append(guest)
             continue
+        remedy = Approve(digest)
         message = (
             f"{host} belongs to {entry.owners_in_words}. The Gateway serves this route too, but"
             " the route cannot keep the host or give it a Secret. To make namespace"
-            f" {guest} an owner as well, the platform team runs pic up --acknowledge {digest}"
+            f" {guest} an owner as well, the platform team can {wording.step(remedy)}"
         )
         for claim in claims:
-            notices.add(claim.ingress, Problem(Reason.HOST_CONFLICT, message, host))
+            notices.add(claim.ingress, Problem(Reason.HOST_CONFLICT, message, host, remedy=remedy))
     return joining
 
 

@@ -1,0 +1,56 @@
+"""Chooses the renderer that words the advice of a command line."""
+
+import argparse
+import re
+from collections.abc import Mapping
+
+from pic.cli import naming
+from pic.core import wording
+from pic.core.remedies import Approve, Remedy
+from pic.core.wording import CHART_VARIABLE, WATCHER_VARIABLE, Renderer
+
+_STACK_ID = re.compile(r"(pic:)?stackId=\w+")
+
+
+class PullRequest(Renderer):
+    """Advises the readers of a comment, whose head says how to approve the held changes."""
+
+    def step(self, remedy: Remedy) -> str:
+        """Name a digest without a command, since the pipeline deploys."""
+        if isinstance(remedy, Approve):
+            return f"approve the digest {remedy.digest} ({self.command('help', 'pipelines')})"
+        return super().step(remedy)
+
+
+def choose(
+    options: argparse.Namespace, environment: Mapping[str, str], namespace: str | None = None
+) -> None:
+    """Choose the renderer of this process.
+
+    Args:
+        options: The parsed flags.
+        environment: Says whether this process belongs to a watcher, the chart or a pipeline.
+        namespace: The namespace of the stack's register; None until the settings are read.
+
+    Raises:
+        SettingsError: The chart's variable is damaged.
+    """
+    kind = PullRequest if environment.get("PIC_INPUT_VERB") == "diff" else Renderer
+    program = environment.get(wording.PROGRAM_VARIABLE) or naming.FIRST
+    renderer = kind(program=program, stack_flags=_stack_flags(options))
+    if environment.get(WATCHER_VARIABLE) or environment.get(CHART_VARIABLE):
+        from pic.core import pod_wording  # noqa: PLC0415 - only a pod needs it
+
+        if namespace is None:
+            namespace = pod_wording.USUAL_NAMESPACE
+        renderer = pod_wording.for_pod(renderer, environment, namespace)
+    wording.choose(renderer)
+
+
+def _stack_flags(options: argparse.Namespace) -> str:
+    """Return the flags with which the user has named the stack."""
+    stack = getattr(options, "stack", None)
+    if not stack:
+        return ""
+    ids = [it for it in getattr(options, "config", ()) if _STACK_ID.fullmatch(it)]
+    return f"--stack {stack}" + "".join(f" --config {it}" for it in ids)

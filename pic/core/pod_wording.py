@@ -1,0 +1,171 @@
+"""Words advice for a stack that a watcher, or another pod of the Helm chart, deploys."""
+
+import json
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from pic.core.dataclass_json import restore
+from pic.core.errors import SettingsError
+from pic.core.frozen import frozen
+from pic.core.json_values import MalformedError
+from pic.core.remedies import Approve, CreateSite, Deploy, NewKey, Remedy, RenameSite, Set, UseSite
+from pic.core.wording import (
+    CHART_VARIABLE,
+    KEY_PAGE,
+    PROGRAM_VARIABLE,
+    WATCHER_VARIABLE,
+    Quote,
+    Renderer,
+)
+
+# The namespace of the manifests in deploy/, and the one that the manual gives the chart.
+USUAL_NAMESPACE = "pic"
+# These verbs need only the published status.
+_FROM_ANYWHERE = ("status", "explain", "acknowledge")
+# These need the stack file, which under Helm only the pod has.
+_WITH_THE_STACK = ("plan", "diff", "drift", "doctor", "history", "up")
+# The chart derives these settings from values of its own.
+_VALUES = {
+    "pangolinUrl": "pangolin.apiUrl",
+    "pangolinOrg": "pangolin.org",
+    "pangolinCa": "pangolin.ca",
+    "defaultTunnel": "site.name",
+}
+
+
+@frozen
+class Chart:
+    """A release of the chart whose pod writes the stack file from the values.
+
+    Attributes:
+        secret: The name of the Secret with the API key.
+        sites: The sites that the pod creates.
+        workload: What `kubectl exec` takes to reach the watcher; empty for a CronJob.
+    """
+
+    namespace: str
+    secret: str
+    sites: tuple[str, ...] = ()
+    workload: str = ""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Pod(Renderer):
+    """Advises a user who may have nothing but a kubeconfig and the chart's values.
+
+    Attributes:
+        watcher: The namespace in which a watcher takes approvals; empty if none does.
+        chart: None if the user has written the stack file, as for the kustomize overlays.
+    """
+
+    watcher: str = ""
+    chart: Chart | None = None
+
+    def setting(self, key: str) -> str:
+        """Return the chart's value, if the stack file comes from the values."""
+        if self.chart is None:
+            return super().setting(key)
+        return _VALUES.get(key, f"settings.{key}")
+
+    def api_key(self) -> str:
+        """Return the Secret, if its name is known."""
+        return f"the Secret {self.chart.secret}" if self.chart else super().api_key()
+
+    def command(self, verb: str, arguments: str = "") -> str:
+        """Return a command line that works on the user's machine."""
+        if verb in _FROM_ANYWHERE and self.watcher:
+            flag = "" if self.watcher == USUAL_NAMESPACE else f"--watcher {self.watcher}"
+            return " ".join(filter(None, (self.program, verb, flag, arguments)))
+        if verb in (*_FROM_ANYWHERE, *_WITH_THE_STACK) and self.chart and self.chart.workload:
+            into_pod = f"kubectl -n {self.chart.namespace} exec {self.chart.workload} --"
+            return f"{into_pod} {Renderer().command(verb, arguments)}"
+        return super().command(verb, arguments)
+
+    def overview(self) -> str:
+        """Return the verb that needs no project, if a watcher publishes its status."""
+        return self.command("status", "--all") if self.watcher else super().overview()
+
+    def deployer(self) -> str:
+        """Return the watcher, or else the next run of the pod."""
+        return "the watcher" if self.watcher else "the next run"
+
+    def approval(self, digest: str) -> str:
+        """Return `pic acknowledge`, or the chart's value if no watcher takes approvals."""
+        if self.watcher:
+            return self.command("acknowledge", digest)
+        return f'{self.setting("acknowledge")}: "{digest}"'
+
+    def passing_check(self, digest: str, quote: Quote = str) -> str:  # noqa: ARG002 - overrides
+        """Return nothing, since no pipeline waits for a review in the pod."""
+        return ""
+
+    def step(self, remedy: Remedy) -> str:
+        """Return the step that works for a pod."""
+        match remedy:
+            case Approve(digest) if not self.watcher:
+                return f"upgrade the release with {self.approval(digest)}"
+            case Deploy(flags=""):
+                whose = "the watcher's" if self.watcher else "the"
+                return f"wait for {whose} next run"
+            case NewKey():
+                return self._new_key()
+        return self._with_values(remedy) or super().step(remedy)
+
+    def _new_key(self) -> str:
+        # The user may have stored a new key already, and then only the restart is missing.
+        step = f"put a valid key into {self.api_key()}"
+        if self.chart is None:
+            step += ", and then restart the watcher, which keeps the key that it started with"
+        elif self.chart.workload:
+            step += ", and then delete the watcher's pod, which keeps the key that it started with"
+        return f"{step}. You can create a key {KEY_PAGE}"
+
+    def _with_values(self, remedy: Remedy) -> str:
+        """Return the step if it differs under Helm; else an empty text."""
+        if self.chart is None:
+            return ""
+        match remedy:
+            case CreateSite(name) if name in self.chart.sites:
+                # A site from the dashboard would have other credentials than those of newt.
+                return (
+                    f"delete the pods of pic and of newt in namespace {self.chart.namespace}, so"
+                    " that pic creates the site again. Do not create it by hand"
+                )
+            case RenameSite():
+                return "choose another site.name"
+            case UseSite():
+                return "set site.create to false"
+            case Set("pangolinCa"):
+                # The setting names a file, but the value has the content.
+                return "set pangolin.ca to the certificate of its authority, in PEM"
+        return ""
+
+
+def inherited(environment: Mapping[str, str]) -> Renderer:
+    """Return the renderer of a provider, whose engine has passed on the variables of the run."""
+    base = Renderer(program=environment.get(PROGRAM_VARIABLE) or Renderer.program)
+    return for_pod(base, environment, USUAL_NAMESPACE)
+
+
+def for_pod(base: Renderer, environment: Mapping[str, str], namespace: str) -> Renderer:
+    """Return the renderer of the pod that the variables describe; `base` if they describe none.
+
+    Args:
+        base: Has the name of the program and the flags of the stack.
+        environment: The variables of this process.
+        namespace: Where a watcher would take approvals; empty if the stack has no such place.
+
+    Raises:
+        SettingsError: The chart's variable is damaged.
+    """
+    chart = None
+    if described := environment.get(CHART_VARIABLE):
+        try:
+            chart = restore(Chart, json.loads(described))
+        except (MalformedError, ValueError) as error:
+            problem = f"{CHART_VARIABLE} cannot be read ({error}). Only the Helm chart may set it"
+            raise SettingsError([problem]) from error
+    watcher = namespace if environment.get(WATCHER_VARIABLE) == "true" else ""
+    if not watcher and chart is None:
+        return base
+    return Pod(program=base.program, stack_flags=base.stack_flags, watcher=watcher, chart=chart)
