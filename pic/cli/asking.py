@@ -9,7 +9,7 @@ import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from pic.cli import deploying, exits, screen
+from pic.cli import deploying, screen
 from pic.core import logs
 from pic.core.errors import InterruptedRunError, RefusedError
 from pic.core.text import visible
@@ -63,7 +63,7 @@ class Dialogue:
             "pic refuses the other changes. Deploy only these?" if final.refused else "Deploy?"
         )
         if final.changes and not self._agrees(question):
-            final.raise_refusal(guard.UP_AGAIN)
+            final.raise_refusal()
             raise InterruptedRunError(
                 "Nothing was deployed. To deploy without this question, run pic up --yes"
             )
@@ -114,8 +114,8 @@ class Dialogue:
         review = reviews.of_stack(review, situation.settings)
         width = screen.width(sys.stderr)
         view = View(verbose=self.options.verbose, width=width, direct=review.direct)
-        proposal = text.render_proposal(review, view, guard.UP_AGAIN)
-        self._write(exits.with_stack(f"\n{proposal}\n", self.options))
+        proposal = text.render_proposal(review, view)
+        self._write(f"\n{proposal}\n")
         self.has_shown = True
 
     def _agrees(self, question: str) -> bool:

@@ -19,7 +19,6 @@ from pic.engine.drive.passes import import_ahead
 from pic.engine.outcome.events import DeployResult
 from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
 from pic.planning.depths import Purpose
-from pic.planning.guard.refusals import UP_AGAIN
 from pic.run import probing, provenance, published_status, settling
 from pic.run.situation import Situation
 
@@ -86,7 +85,7 @@ def _report(output: conclusion.Output, final: FinalPlan, result: DeployResult) -
             # The exit code is that of the refusal.
             logs.log(logs.ERROR, str(error))
         done = result.outcome.taken.difference(result.reasons) if result.outcome else ()
-        final.raise_refusal(UP_AGAIN, done)
+        final.raise_refusal(done)
     conclusion.say_if_none_exposed(final)
     conclusion.conclude(output, final, result)
 

@@ -12,8 +12,6 @@ from pic.core.json_values import Raw, mapping, maps, string_map, text
 from pic.model import names
 from pic.model.plan import FIELD_MANAGER
 
-# The namespace of the manifests in deploy/, and the one that the manual gives the chart.
-USUAL_NAMESPACE = "pic"
 # A ConfigMap holds 1 MiB.
 LARGEST = 1_000_000
 _STATUS_KEY, _DIGEST_KEY = "status.json.xz", "digest"

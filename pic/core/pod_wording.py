@@ -8,7 +8,17 @@ from pic.core.dataclass_json import restore
 from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError
-from pic.core.remedies import Approve, CreateSite, Deploy, NewKey, Remedy, RenameSite, Set, UseSite
+from pic.core.remedies import (
+    Approve,
+    CreateSite,
+    Deploy,
+    Init,
+    NewKey,
+    Remedy,
+    RenameSite,
+    Set,
+    UseSite,
+)
 from pic.core.wording import (
     CHART_VARIABLE,
     KEY_PAGE,
@@ -109,7 +119,9 @@ class Pod(Renderer):
                 return f"wait for {whose} next run"
             case NewKey():
                 return self._new_key()
-        return self._with_values(remedy) or super().step(remedy)
+        if self.chart and (step := self._with_values(remedy, self.chart)):
+            return step
+        return super().step(remedy)
 
     def _new_key(self) -> str:
         # The user may have stored a new key already, and then only the restart is missing.
@@ -120,24 +132,24 @@ class Pod(Renderer):
             step += ", and then delete the watcher's pod, which keeps the key that it started with"
         return f"{step}. You can create a key {KEY_PAGE}"
 
-    def _with_values(self, remedy: Remedy) -> str:
+    def _with_values(self, remedy: Remedy, chart: Chart) -> str:
         """Return the step if it differs under Helm; else an empty text."""
-        if self.chart is None:
-            return ""
         match remedy:
-            case CreateSite(name) if name in self.chart.sites:
+            case CreateSite(name) if name in chart.sites:
                 # A site from the dashboard would have other credentials than those of newt.
                 return (
-                    f"delete the pods of pic and of newt in namespace {self.chart.namespace}, so"
+                    f"delete the pods of pic and of newt in namespace {chart.namespace}, so"
                     " that pic creates the site again. Do not create it by hand"
                 )
             case RenameSite():
                 return "choose another site.name"
             case UseSite():
                 return "set site.create to false"
+            case Init(key):
+                return self.step(Set(key))
             case Set("pangolinCa"):
                 # The setting names a file, but the value has the content.
-                return "set pangolin.ca to the certificate of its authority, in PEM"
+                return "set pangolin.ca to the certificate of its issuer"
         return ""
 
 

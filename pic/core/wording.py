@@ -84,7 +84,7 @@ class Renderer:
         """Return the clause that says how a refused review passes; empty if none has to."""
         return f"set {quote(f'PIC_ACKNOWLEDGE={digest}')} in the environment of this check"
 
-    def step(self, remedy: Remedy) -> str:  # noqa: PLR0911 - one for each remedy
+    def step(self, remedy: Remedy) -> str:  # noqa: C901, PLR0911 - one for each remedy
         """Return a remedy as an imperative clause, without a capital or a full stop."""
         match remedy:
             case Approve(digest):

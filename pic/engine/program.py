@@ -76,6 +76,7 @@ def run(
     """
     # A run is short and frees little memory, so garbage collection only costs time.
     gc.disable()
+    wording.choose(wording.PlainPulumi())
     _record_cli(environment)
     hooks = Hooks()
     try:
@@ -236,7 +237,7 @@ async def _refuse_update(settings: Settings) -> None:
 def _report_held(changes: Changes) -> None:
     """Warn, last of all, about what waits for an acknowledgement."""
     if changes.held:
-        pulumi.log.warn(text_report.render_held(changes.held, guard.BY_PULUMI))
+        pulumi.log.warn(text_report.render_held(changes.held))
 
 
 def _config(environment: Mapping[str, str], service_account: Path) -> StackConfig:

@@ -10,8 +10,8 @@ from collections.abc import Collection
 from itertools import islice
 
 from pic.forge import inert
-from pic.forge.interface import LABEL
 from pic.model.notices import Held
+from pic.report.markdown import HOW_TO_APPROVE
 from pic.settings.stack_file import PROJECT
 
 COMMAND = "/pic acknowledge"
@@ -27,6 +27,8 @@ _TITLE = "#### Held: needs your approval"
 _REPORTED = re.compile(
     rf"^{_TITLE} \(\d+\)\n\n\| Host \|.*\n\| --- \|.*\n((?:\|.*\n)+)", re.MULTILINE
 )
+_COMMAND_BLOCK = re.compile(rf"\n{re.escape(HOW_TO_APPROVE)}\n> ```sh\n.*\n> ```\n")
+_BY_HAND = "\nFor a change that the first table lacks, see `pic help pipelines#approve-by-hand`.\n"
 
 
 def marker(stack: str) -> str:
@@ -56,11 +58,17 @@ def comment(stack: str, commit: str, report: str, instead_of_label: str = "") ->
 
 
 def _with_reasons(report: str, offered: Collection[str]) -> str:
-    """Return a report that has only the reasons of its held changes, if the head shows them all."""
+    """Return a report that has only the reasons of its held changes, if the head shows them all.
+
+    The head says how to approve, so the report's own command is left out.
+    """
+    if not offered:
+        return report
     table = _REPORTED.search(report)
     rows = table[1].split("\n")[:-1] if table else []
     if not table or not all(row in offered for row in rows):
-        return report
+        return _COMMAND_BLOCK.sub(_BY_HAND, report)
+    report = _COMMAND_BLOCK.sub("", report)
     cells = (row.split("|") for row in rows)
     reasons = "".join(f"- {it[1].strip()} — {it[5].strip()}\n" for it in cells)
     return report.replace(table[0], f"#### Why these changes are held\n\n{reasons}", 1)
@@ -94,8 +102,8 @@ def _table(rows: list[str], instead_of_label: str) -> list[str]:
         _TITLE,
         "",
         instead_of_label
-        or f"To approve the changes in this table, add the label `{LABEL}`, or comment"
-        f" `{COMMAND} DIGEST`. You need write access. After a push, do it again.",
+        or f"To approve changes in this table, comment `{COMMAND} DIGEST` with one or more digests."
+        " You need write access. After a push, do it again.",
         "",
         "| Host | Verdict | Now | If approved | Digest |",
         "| --- | --- | --- | --- | --- |",

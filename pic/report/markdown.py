@@ -32,6 +32,10 @@ MAX_REFUSAL = 4_000
 MAX_DETAILS = 4_000
 _LONGEST_END = 120
 ABSENT = "—"
+HOW_TO_APPROVE = (
+    "> [!WARNING]\n"
+    "> A deployment leaves out what is held, and makes all other changes. To approve:\n>"
+)
 
 # Matches text that is safe between backticks, in a table as well.
 _TAME = re.compile(r"[^\s`|\\]([^`|\\]*[^\s`|\\])?")
@@ -262,15 +266,7 @@ def _held(review: Review) -> _Part:
     """Return the held changes as a table, whose rows `pic.forge.offer` reads."""
     header = _header(("Host", "Verdict", "Now", "If approved", "Why", "Digest"))
     rows = ((it.namespace, _held_row(it)) for it in review.changes.held)
-    tail = (
-        "",
-        "> [!WARNING]",
-        "> A deployment leaves out what is held, and makes all other changes. To approve:",
-        ">",
-        "> ```sh",
-        f"> {review.held_command}",
-        "> ```",
-    )
+    tail = ("", HOW_TO_APPROVE, "> ```sh", f"> {review.held_command}", "> ```")
     return replace(_part(text_report.HELD, header, rows), tail=tail)
 
 

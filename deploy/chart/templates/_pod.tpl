@@ -79,7 +79,19 @@ env:
       secretKeyRef: {name: {{ quote .Values.secret }}, key: backend, optional: true}
   - {name: GOMEMLIMIT, value: {{ quote .Values.pod.goMemoryLimit }}}
   - {name: GOGC, value: "100"}
+  {{- $watches := eq .Values.mode "watch" }}
+  {{- if and $watches (not (has "--no-publish" (.Values.pod.extraArgs | default list))) }}
+  # A command that you run in this pod gives the same advice as the watcher.
+  - {name: PIC_WATCHER, value: "true"}
+  {{- end }}
   {{- if include "pic.endpoint" . }}
+  # Lets messages name the values and the objects of this release.
+  - name: PIC_CHART
+    value: {{ dict
+      "namespace" .Release.Namespace
+      "secret" .Values.pangolinApi.secret
+      "sites" (include "pic.ownSites" . | fromJsonArray)
+      "workload" (ternary (printf "deployment/%s-watch" .Release.Name) "" $watches) | toJson | quote }}
   - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
   - {name: POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
   # Each pod has a new stack file, so the salt of a passphrase is in the state alone.

@@ -44,6 +44,8 @@ spec:
             # lets them use more memory to run faster.
             - {name: GOMEMLIMIT, value: 300MiB}
             - {name: GOGC, value: "100"}
+            # A command that you run in this pod gives the same advice as the watcher.
+            - {name: PIC_WATCHER, value: "true"}
           envFrom:
             - configMapRef: {name: pic-backend, optional: true}
             # For example AWS_ACCESS_KEY_ID or PGPASSWORD.

@@ -5,7 +5,6 @@ and Kubernetes tries again with the API key that the Secret has by then.
 """
 
 import hashlib
-import re
 import socket
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
@@ -14,10 +13,11 @@ from pathlib import Path
 from pic.backend.command import Command
 from pic.cluster import events, listing, newt_secrets
 from pic.cluster.listing import StatusError, Transport
-from pic.core import logs, yaml_text
+from pic.core import logs, wording, yaml_text
 from pic.core.errors import ClusterError, PicError, RefusedError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
+from pic.core.pod_wording import Chart, Pod
 from pic.core.yaml_text import YamlError
 from pic.engine.drive.engine import Engine
 from pic.model.ingress import Owner
@@ -53,26 +53,6 @@ class Values:
         """The namespace of the release."""
         return text(self.settings.get("registerNamespace"))
 
-    def worded(self, message: str) -> str:
-        """Return a message as one line that names chart values in place of settings."""
-        words = {
-            r"\bpic:targets has pangolin-api, and ": "",
-            r"\bpic:pangolinUrl\b": "pangolin.apiUrl",
-            r"\bpic:pangolinOrg\b": "pangolin.org",
-            r"\bpic:pangolinCa to a file with\b": "pangolin.ca to",
-            r"\bpic:pangolinCa\b": "pangolin.ca",
-            r"\bpic:defaultTunnel\b": "site.name",
-            r"\buse the site as it is\b": "set site.create to false",
-            r"\banother name for the site\b": "another site.name",
-            r"\bpic:(?=\w)": "settings.",
-            r"(?<=key in )PANGOLIN_API_KEY": f"the Secret {self.key_secret}",
-            r"\bPANGOLIN_API_KEY\b": f"the key in the Secret {self.key_secret}",
-            r"\.?\n": ". ",
-        }
-        for pattern, replacement in words.items():
-            message = re.sub(pattern, replacement, message)
-        return message
-
 
 def set_up(file: StackFile, path: Path, environment: Mapping[str, str]) -> None:
     """Write the stack file from the chart's values, and provide what the stack needs in Pangolin.
@@ -81,12 +61,15 @@ def set_up(file: StackFile, path: Path, environment: Mapping[str, str]) -> None:
         PicError: A value is wrong, or a server does not answer. An Event of the pod says so too.
     """
     values = _read(path)
+    wording.choose(Pod(chart=Chart(values.namespace, values.key_secret, tuple(values.sites))))
     transport = listing.connect(Settings(), environment)
     try:
         settings = _write_stack(file, values, transport, environment)
         _provide_sites(settings, values, transport, environment)
     except PicError as error:
-        failure = PicError(values.worded(str(error)))
+        # An Event and the status of a container show one line.
+        *first, last = str(error).split("\n")
+        failure = PicError(". ".join([*(it.removesuffix(".") for it in first), last]))
         failure.exit_code = error.exit_code
         _tell_pod(transport, values.namespace, str(failure), environment)
         raise failure from error
@@ -135,7 +118,8 @@ def _refuse_other_cluster(file: StackFile, cluster_id: str, environment: Mapping
     if (other := text(deployed.get("cluster"))) not in ("", cluster_id):
         raise RefusedError(
             f"the state of stack {file.stack} belongs to the cluster {other}, so give this release"
-            " another value for stack, or set pic:stackId to the old id if the stack has moved here"
+            f" another value for stack, or set {wording.setting('stackId')} to the old id if the"
+            " stack has moved here"
         )
 
 

@@ -4,10 +4,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from pic.cluster.listing import CORE, StatusError, Transport, read_register
-from pic.cluster.mailbox import USUAL_NAMESPACE
 from pic.cluster.review_access import is_allowed
 from pic.core.errors import ClusterError
 from pic.core.json_values import mapping, maps, sequence
+from pic.core.pod_wording import USUAL_NAMESPACE
 from pic.report.findings import Finding, failed, passed, skipped
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import Settings

@@ -2,13 +2,18 @@
 
 import argparse
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 
-from pic.cli import common
+from pic.cli import common, foreign
 from pic.cli.watcher import finding
 from pic.cli.watcher.finding import Found
 from pic.cluster.listing import StatusError
+from pic.core import wording
+from pic.core.component_wording import Component
 from pic.core.errors import ClusterError, SettingsError
+from pic.core.remedies import Approve
 from pic.core.text import visible
+from pic.settings.stack_file import stacks
 
 
 def add(verbs: common.Verbs) -> None:
@@ -34,15 +39,34 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Leave an approval for each digest, or for none if one of them is unknown."""
-    found = finding.candidates(options, environment)
     digests = dict.fromkeys(filter(None, ",".join(options.digests).lower().split(",")))
-    holders = {digest: _holder(digest, found) for digest in digests or [""]}
+    instead = _in_project(options, environment, ",".join(digests))
+    try:
+        found = finding.candidates(options, environment)
+        holders = {digest: _holder(digest, found) for digest in digests or [""]}
+    except SettingsError as error:
+        raise SettingsError([*error.problems, *instead]) from error
+    except ClusterError as error:
+        raise ClusterError("\n".join([str(error), *instead])) from error
     for digest, holder in holders.items():
         _approve(digest, holder)
         print(f"Approved {visible(holder.status.offers[digest])}.")
-    flag = f" --watcher {options.watcher}" if options.watcher else ""
-    print(f"The watcher has yet to deploy that. To see the result, run pic status{flag}")
+    print(f"The watcher has yet to deploy that. To see the result, run {wording.command('status')}")
     return 0
+
+
+def _in_project(
+    options: argparse.Namespace, environment: Mapping[str, str], digests: str
+) -> list[str]:
+    """Return the line that says how to approve without a watcher, if this folder is a project."""
+    if options.watcher or environment.get(wording.WATCHER_VARIABLE):
+        return []
+    renderer = wording.current()
+    if not stacks(Path.cwd()):
+        if not foreign.project(Path.cwd()):
+            return []
+        renderer = Component()
+    return [f"If you deploy this project yourself, {renderer.step(Approve(visible(digests)))}"]
 
 
 def _holder(digest: str, found: Sequence[Found]) -> Found:

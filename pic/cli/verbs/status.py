@@ -5,11 +5,12 @@ from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
 
-from pic.cli import common, exits, reporting
+from pic.cli import common, reporting
 from pic.cli.status_view import Shown, print_status
 from pic.cli.watcher import finding
 from pic.cluster import listing, wait
 from pic.cluster.status import StatusReport
+from pic.core import wording
 from pic.core.clock import Clock
 from pic.core.errors import FailedError
 from pic.model.policy import AccessLevel
@@ -82,6 +83,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if found := finding.find(options, environment):
         return _of_watcher(options, found)
     stack, config = common.load(options, environment)
+    wording.choose(wording.current().for_stack(stack))
     common.progress(options, "reading the cluster")
     access = listing.resolve(config.settings, environment)
     transport = listing.connect_to(access)
@@ -107,8 +109,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         clock = Clock(lambda line: common.say(options, line))
         report = wait.wait_for(read, keys, options.wait, clock)
     shown = Shown.of(situation, report).only(options.namespace, options.access)
-    command = f"pic up --stack {stack} --acknowledge {{}}"
-    print_status(options, shown, command, partial(exits.worded, options=options))
+    print_status(options, shown)
     reporting.end_if_unread(shown.unread, is_shown=options.output != "json")
     return 0 if shown.is_well else FailedError.exit_code
 
@@ -133,7 +134,7 @@ def _of_watcher(options: argparse.Namespace, found: finding.Found) -> int:
     shown = replace(found.status.shown, report=report).only(options.namespace, options.access)
     if options.output != "json":
         print(f"{found.heading}\n")
-    print_status(options, shown, found.worded(guard.UP_AGAIN), found.worded, found.as_json)
+    print_status(options, shown, found.as_json)
     reporting.end_if_unread(shown.unread, is_shown=options.output != "json")
     found.end_if_stale()
     return 0 if shown.is_well and not found.status.trouble else FailedError.exit_code

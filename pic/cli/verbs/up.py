@@ -78,7 +78,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     purpose = Purpose.COMPARE if options.full else Purpose.PLAN
     focus = Focus(purpose, dict.fromkeys(doubted, Depth.SETTINGS))
     if options.acknowledge and not Path("Pulumi.yaml").is_file() and not stacks(Path.cwd()):
-        # The Events and the log of a run name this command, also to users who have no project.
+        # A watcher of an earlier release names this command, also to users who have no project.
         raise SettingsError(
             [
                 "pic up needs the folder of a project. If a watcher in the cluster holds the"

@@ -157,7 +157,7 @@ def _watch(
         environment,
         RunLimits(options.run_timeout, options.grace),
         Intervals.of(config.settings),
-        shlex.join(["--stack", stack, *_settings(options)]),
+        shlex.join(["pic", "up", "--stack", stack, *_settings(options)]),
         _publish_command(options, stack, config, environment),
     )
     # Another process reads the credentials, so this one does not load the Kubernetes client.

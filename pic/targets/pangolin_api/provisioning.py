@@ -11,6 +11,7 @@ from urllib.parse import urlsplit
 from pic.cluster.newt_secrets import Credentials, NewtSecret
 from pic.core import http, wording
 from pic.core.errors import FailureClass, PangolinError, SettingsError
+from pic.core.remedies import RenameSite, UseSite
 from pic.model.plan import listed_sites
 from pic.model.published import Site
 from pic.settings.parse import Settings
@@ -88,7 +89,7 @@ def provide(reader: Reader, name: str, secret: NewtSecret) -> bool:
             [
                 f"the site {name} exists in Pangolin, but the {secret} with the credentials of its"
                 " newt does not, and Pangolin cannot show them again, so restore that Secret,"
-                " choose another name for the site, or use the site as it is if you run its newt"
+                f" {wording.step(RenameSite())}, or {wording.step(UseSite())} if you run its newt"
                 " yourself"
             ]
         )
@@ -159,7 +160,7 @@ def _refuse_other_site(
         )
     else:
         problem = f"belongs to a deleted site, and not to today's site {name}, so"
-    raise SettingsError([f"the {secret} {problem} choose another name for the site"])
+    raise SettingsError([f"the {secret} {problem} {wording.step(RenameSite())}"])
 
 
 def _has_newt(reader: Reader, site: Site, credentials: Credentials) -> bool | None:

@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from pic.core import wording
+from pic.core.remedies import CreateSite
 from pic.model.access import Access
 from pic.model.notices import Notice, Reason
 from pic.model.operators import Organization
@@ -80,7 +81,7 @@ class ApiRules(HostRules):
         for name in names:
             matches = published.site_named(name)
             if len(matches) != 1:
-                return _problem(_missing(name, matches, published))
+                return _missing(name, matches, published)
             if why := unusable(matches[0]):
                 return _problem(why)
             sites += matches
@@ -288,18 +289,20 @@ def _problem(message: str) -> Problem:
     return Problem(Reason.TUNNEL_NOT_FOUND, message)
 
 
-def _missing(reference: str, matches: tuple[Site, ...], published: Published) -> str:
+def _missing(reference: str, matches: tuple[Site, ...], published: Published) -> Problem:
     names = sorted(site.nice_id for site in matches or published.sites)
     listed = ", ".join(names[:_MOST_NAMES]) or "none"
     if matches:
-        return (
+        return _problem(
             f"several sites of organisation {published.org} are named {reference[:80]!r}. Use one"
             f" of their niceIds: {listed}"
         )
-    return (
-        f"organisation {published.org} has no site {reference[:80]!r}. Create it in Pangolin's"
-        f" dashboard, or correct the name. The niceIds of its sites are {listed}"
+    remedy = CreateSite(reference)
+    message = (
+        f"organisation {published.org} has no site {reference[:80]!r}. The niceIds of its sites are"
+        f" {listed}. {wording.sentence(remedy)}"
     )
+    return Problem(Reason.TUNNEL_NOT_FOUND, message, remedy=remedy)
 
 
 def _of_earlier() -> str:

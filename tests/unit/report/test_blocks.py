@@ -92,7 +92,7 @@ def test_a_change_of_many_hosts_is_said_once() -> None:
 def test_many_held_changes_have_one_line_each_with_their_digest() -> None:
     held = [Held(it, Verdict.REMOVED, "apps", "apps", "", "too many", f"d-{it}") for it in HOSTS]
 
-    lines = text.render_held(held, "pic up --acknowledge {}").splitlines()
+    lines = text.render_held(held).splitlines()
 
     assert [line.split()[-1] for line in lines[2:302]] == [it.digest for it in held]
     assert says(lines[302:], 300, "Too many", f"pic up --acknowledge {acknowledging(held)}")

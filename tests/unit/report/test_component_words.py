@@ -2,7 +2,7 @@ import re
 
 import pytest
 
-from pic.planning.guard.refusals import BY_PULUMI
+from pic.core.wording import PlainPulumi
 from pic.report.component_words import for_package, reworded
 from pic.run.stack_config import target_problems
 from pic.settings.parse import parse
@@ -14,8 +14,8 @@ DIGEST = "3f1c9a3f1c9a"
 # Each has a message for a stack of pic, and the facts that it must have for the component.
 MESSAGES = {
     "settings": ("over pic:maxRemovalRatio (pic:maxRemovals)", "max_removal_ratio", "max_removals"),
-    "variable": (f"changes: {BY_PULUMI.format(DIGEST)}", f'acknowledge="{DIGEST}"'),
-    "two digests": (f"both: {BY_PULUMI.format('ab,cd')}", 'acknowledge="ab,cd"'),
+    "variable": (f"changes: {PlainPulumi().approval(DIGEST)}", f'acknowledge="{DIGEST}"'),
+    "two digests": (f"both: {PlainPulumi().approval('ab,cd')}", 'acknowledge="ab,cd"'),
     "team": (f"the team runs pic up --acknowledge {DIGEST}", f'acknowledge="{DIGEST}"'),
     "command": (f"pic up --stack dev --acknowledge {DIGEST}", f'acknowledge="{DIGEST}"'),
     "review": (

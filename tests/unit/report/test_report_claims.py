@@ -9,12 +9,12 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import HttpConfig, Plan, Resource, Spec
 from pic.planning.changes import Changes
 from pic.planning.hosts.contests import Offer
-from pic.report import markdown, review, summary, text, wrapping
+from pic.report import markdown, offers, review, summary, text, wrapping
 from tests.support.wording import says
 
 STACK = review.StackRef("pic", "prod")
 DIGEST = "0123456789abcdef"
-OFFER = f"{'a.' * 200}org goes to Ingress a/web. {Offer('b', 'from a to b', DIGEST).advice}"
+OFFER = f"{'a.' * 200}org goes to Ingress a/web. {Offer('b', 'from a to b', DIGEST).advice.text}"
 
 
 def ruled(*lines):
@@ -66,11 +66,15 @@ def test_no_changes_is_said_only_of_what_was_read(reason):
 @pytest.mark.parametrize("width", [0, 40])
 def test_status_has_the_command_that_moves_a_host_in_one_piece(width):
     asked = {"state": "refused", "host": "a.org", "namespace": "b", "ingress": "web"}
-    shown = Shown(StatusReport(), asked=[{**asked, "reason": "HostConflict", "message": OFFER}])
+    shown = Shown(
+        StatusReport(),
+        asked=[{**asked, "reason": "HostConflict", "message": OFFER}],
+        offers=[offers.Offer(DIGEST, "the request of b for a.org")],
+    )
 
-    out = shown.as_text("pic up --stack prod --acknowledge {}", "", text.View(width=width), str)
+    out = shown.as_text("", text.View(width=width))
 
-    command = f"pic up --stack prod --acknowledge {DIGEST}"
+    command = f": pic up --acknowledge {DIGEST}"
     assert says([line for line in out.splitlines() if command in line], "a.org", command)
     assert "…" not in out
 

@@ -132,7 +132,8 @@ def test_a_comment_has_one_table_of_held_changes_and_their_reasons_below_it() ->
     head, _, report = comment.partition("<!-- pic:report -->")
     assert all(offer.shows(comment, "prod", "abc", held) for held in ALL)
     assert "|" not in report
-    assert says(report, *(held.host for held in ALL), reviewed(*ALL).held_command)
+    assert says(report, *(held.host for held in ALL))
+    assert comment.count("acknowledge") == 1
     assert all(held.reason[1:10] not in head for held in ALL)
 
 
@@ -142,6 +143,7 @@ def test_a_comment_keeps_the_table_of_the_report_if_its_head_lacks_a_row() -> No
     comment = offer.comment("prod", "abc", markdown.render_review(reviewed(WEAKENED, odd)))
 
     assert "| `odd.example.com` |" in comment.partition("<!-- pic:report -->")[2]
+    assert (comment.count("acknowledge"), "#approve-by-hand" in comment) == (1, True)
 
 
 def test_the_command_for_several_changes_has_one_digest_for_all() -> None:

@@ -6,7 +6,8 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, mapping, text
-from pic.targets.pangolin_api.client.connection import KEY, Answer
+from pic.core.remedies import NewKey
+from pic.targets.pangolin_api.client.connection import Answer
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
     GoneError,
@@ -17,7 +18,6 @@ from pic.targets.pangolin_api.client.errors import (
 
 _LONGEST_QUOTE = 200  # characters of a message of Pangolin
 _LACKS_ACTION = "permission"  # a word of the message
-_WHERE = "in the dashboard of Pangolin under Organization > API Keys"
 
 # The actions that the dashboard does not label with their own words.
 _LABELS = {
@@ -105,8 +105,10 @@ def _error(answer: Answer, request: str, action: str) -> PangolinError:
     message = _message(answer)
     if answer.status == 401:
         return PangolinError(
-            f"Pangolin does not accept the key in {KEY} ({message}). Create a new key {_WHERE}",
+            f"Pangolin does not accept the key in {wording.api_key()} ({message})."
+            f" {wording.sentence(NewKey())}",
             kind=FailureClass.AUTH,
+            remedy=NewKey(),
         )
     if answer.status == 403:
         return _forbidden(message, action)
@@ -134,8 +136,8 @@ def label(action: str) -> str:
 def lacks(action: str) -> PangolinError:
     """Return the error for a key without an action."""
     remedy = (
-        f'the key in {KEY} lacks the permission {action}. Tick "{label(action)}" for the key'
-        f" {_WHERE}"
+        f'the key in {wording.api_key()} lacks the permission {action}. Tick "{label(action)}" for'
+        f" the key {wording.KEY_PAGE}"
     )
     return RejectedError(remedy, kind=FailureClass.AUTH)
 
@@ -145,7 +147,7 @@ def _forbidden(message: str, action: str) -> PangolinError:
         return lacks(action)
     if "organization" in message or "root access" in message:
         remedy = (
-            f"the key in {KEY} has no access to this organisation ({message}). Set"
+            f"the key in {wording.api_key()} has no access to this organisation ({message}). Set"
             f" {wording.setting('pangolinOrg')} to the organisation of the key, or use another key"
         )
         return PangolinError(remedy, kind=FailureClass.AUTH)

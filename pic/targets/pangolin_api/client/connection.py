@@ -18,6 +18,7 @@ from pic.core import http, wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
+from pic.core.remedies import Set
 from pic.targets.pangolin_api.client.errors import GivenUpError
 
 KEY = "PANGOLIN_API_KEY"
@@ -108,15 +109,15 @@ def api_key(environment: Mapping[str, str]) -> str:
     """
     # A file that a secret is read from often ends with a line break.
     key = environment.get(KEY, "").strip()
-    where = "in the dashboard of Pangolin under Organization > API Keys"
+    place, where = wording.api_key(), wording.KEY_PAGE
     if not key:
-        raise PangolinError(f"{KEY} is not set: create a key {where}", kind=FailureClass.AUTH)
+        raise PangolinError(f"{place} is not set: create a key {where}", kind=FailureClass.AUTH)
     name, dot, secret = key.partition(".")
     # Pangolin answers a key without a dot with 500, which looks like a fault of the server.
     if not (name and dot and secret) or not key.isascii() or not key.isprintable() or " " in key:
         raise PangolinError(
-            f"{KEY} does not have the form <id>.<secret> of a Pangolin API key. Copy the whole"
-            f" key, or create a new one {where}",
+            f"the key in {place} does not have the form <id>.<secret> of a Pangolin API key. Copy"
+            f" the whole key, or create a new one {where}",
             kind=FailureClass.AUTH,
         )
     return key
@@ -209,10 +210,12 @@ class Connection:
     def _unanswered(self, error: http.NoAnswerError) -> PangolinError:
         cause = error.root
         if isinstance(cause, ssl.SSLCertVerificationError):
+            remedy = Set("pangolinCa", "a file with the certificate of its issuer")
             return PangolinError(
                 f"pic does not accept the certificate of {self.url}: {cause.verify_message}. Give"
-                " the server a certificate from a public authority, or set"
-                f" {wording.setting('pangolinCa')} to a file with the certificate of its issuer",
+                " the server a certificate from a public authority, or"
+                f" {wording.step(remedy)}",
+                remedy=remedy,
                 kind=FailureClass.AUTH,
             )
         return PangolinError(

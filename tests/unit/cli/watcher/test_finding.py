@@ -197,7 +197,8 @@ def test_a_move_that_a_warning_offers_can_be_approved(cluster):
     cluster.publisher.ingresses(ingress("shop", SHOP, namespace="team"), rival)
     cluster.publish()
 
-    line = next(it for it in cluster.anywhere("status")[1].splitlines() if it.startswith("To move"))
+    lines = cluster.anywhere("status")[1].splitlines()
+    line = next(it for it in lines if it.startswith("To approve"))
 
     assert prints(cluster.anywhere(*line.split()[-2:]), 0, SHOP, "prod")
 

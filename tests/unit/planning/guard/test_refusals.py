@@ -45,7 +45,7 @@ def refusal(changes: Changes, settings: Settings = DEFAULT) -> str:
 
 
 def remedy(changes: Changes) -> str:
-    return f"PIC_ACKNOWLEDGE={changes.digest} pulumi up"
+    return f"pic up --acknowledge {changes.digest}"
 
 
 def test_a_first_run_may_create_any_number_of_hosts() -> None:
@@ -94,7 +94,7 @@ def test_the_next_step_uses_the_command_of_the_caller() -> None:
     changes = losing(6)
 
     with pytest.raises(RefusedError) as error:
-        guard.check(changes, DEFAULT, "pic up --acknowledge {}")
+        guard.check(changes, DEFAULT)
 
     assert says(error.value, f"pic up --acknowledge {changes.digest}")
 
@@ -179,7 +179,7 @@ def unplanned(count: int, total: int, settings: Settings) -> str:
     """Return how the guard refuses what the engine would remove beyond the plan; empty if not."""
     changes = replace(UNCHANGED, live_count=total, removed=lives(count))
     try:
-        guard.check_unplanned(changes, lives(count), settings, guard.BY_PULUMI)
+        guard.check_unplanned(changes, lives(count), settings)
     except RefusedError as error:
         return str(error)
     return ""

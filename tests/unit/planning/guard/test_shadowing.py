@@ -47,7 +47,7 @@ def test_a_new_host_waits_until_it_is_acknowledged(host):
 def test_the_report_names_the_server_and_who_asks():
     waiting = planned(cluster([ingress(DNS)], remembered=()))
 
-    assert says(render_held(waiting.held, "{}"), DNS, "prod/web", "Pi-hole", waiting.held[0].digest)
+    assert says(render_held(waiting.held, str), DNS, "prod/web", "Pi-hole", waiting.held[0].digest)
 
 
 @pytest.mark.parametrize("other", [ingress(DNS, namespace="team", sso="true"), ingress(DNS)])
