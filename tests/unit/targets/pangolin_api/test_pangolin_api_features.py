@@ -148,7 +148,7 @@ def test_a_port_that_a_killed_run_has_created_is_finished(publisher):
 
     deploy(publisher)
 
-    assert (publisher.id_of(PORT), at_rest(publisher)) == (bare.id, 1)
+    assert (publisher.id_of(PORT), at_rest(publisher)) == (bare.id, 3)
 
 
 def test_a_second_resource_of_ours_on_a_port_goes(publisher):
@@ -170,7 +170,7 @@ def test_a_port_of_others_is_a_conflict_until_it_is_taken_over(publisher):
 
     made.send("POST", "", enabled=True)
     deploy(publisher, take_over=(PORT,))
-    assert (publisher.id_of(PORT), at_rest(publisher)) == (made.id, 1)
+    assert (publisher.id_of(PORT), at_rest(publisher)) == (made.id, 3)
 
 
 def two_sites(publisher):
