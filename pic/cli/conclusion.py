@@ -120,8 +120,8 @@ def _end(
         raise FailedError(_failure_message(result.failures))
     if left:
         raise FailedError(
-            f"Pangolin still has {listed(left)}, although no Ingress asks for it. Run pic up"
-            " again, or delete it in the dashboard of Pangolin."
+            f"Pangolin still has {listed(left)}, although no Ingress asks for it. Run"
+            f" {wording.command('up')} again, or delete it in the dashboard of Pangolin."
         )
     done = counts_as_text(changed) or "nothing changed"
     print(f"Done: {', '.join([done, *deploying.left_open(warnings, len(result.changes.held))])}.")
@@ -135,7 +135,7 @@ def say_if_none_exposed(situation: Situation) -> None:
     # A deployment keeps no full trail, which costs time in a stack with hosts.
     sources = planning.plan_for(situation.config, situation.snapshot, FullTrail()).sources
     if line := accounts.none_exposed(sources):
-        logs.log(logs.WARN, f"{line}: pic status says why")
+        logs.log(logs.WARN, f"{line}: {wording.command('status')} says why")
 
 
 def _print_changes(output: Output, situation: Situation, result: DeployResult) -> Sequence[str]:

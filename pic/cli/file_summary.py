@@ -7,6 +7,7 @@ import shlex
 from collections.abc import Iterator, Mapping
 
 from pic.cli import common
+from pic.core import wording
 from pic.core.text import visible
 from pic.model.files import FilesRead
 from pic.model.names import HTTP_ROUTE
@@ -50,10 +51,12 @@ def say_unselected(
         f" {_many(files.ingresses, 'Ingress')}"
     )
     if settings.namespaces and not snapshot.ingresses and not snapshot.unreadable:
-        common.say(options, f"{read}; none is in a namespace of pic:namespaces")
+        common.say(options, f"{read}; none is in a namespace of {wording.setting('namespaces')}")
     elif not _any_ours(snapshot, files, settings):
         tally = visible(", ".join(_tally(files.classes)))
-        common.say(options, f"{read}; none has a class in pic:ingressClasses ({tally})")
+        common.say(
+            options, f"{read}; none has a class in {wording.setting('ingressClasses')} ({tally})"
+        )
         common.say(options, _THROUGH_CONTROLLER)
         # Whoever has opted some Ingresses in, or has a stack, does not mean all of a class.
         if not snapshot.cluster_id and not any(map(selection.opts_in, snapshot.ingresses)):

@@ -2,25 +2,13 @@
 
 from pathlib import Path
 
-from pic.core import yaml_text
+from pic.core import wording, yaml_text
 from pic.core.frozen import frozen
 from pic.core.yaml_text import YamlError
 from pic.settings.other_sources import FOLDER, PREFIX, PROJECT, PROJECT_FILES
 from pic.settings.project_file import OWN_FOLDER
 from pic.settings.stack_file import short_name, stacks
 
-# What takes the place of each verb that does not work for a `pic.Exposure`.
-INSTEAD = {
-    "up": "run pulumi up",
-    "watch": "run pulumi up after each change",
-    "destroy": "remove it from the program and run pulumi up, or run pulumi destroy",
-    "preview": "run pulumi preview",
-    "drift": "run pic diff",
-    "history": "run pulumi stack history",
-    "page": "run pic status, or pic diff --output html",
-    "admission": "run pic admission in a project of pic that has the same settings",
-    "doctor": "run pulumi preview and pic status",
-}
 LINES = """\
 import pic
 
@@ -78,10 +66,27 @@ def project(root: Path) -> Project | None:
     return Project(root, name, language == "python", Path(str(folder)) == Path(FOLDER))
 
 
+def _instead(verb: str) -> str:
+    """Return what takes the place of a verb that does not work for a `pic.Exposure`."""
+    pic = wording.current().program
+    return {
+        "up": "run pulumi up",
+        "watch": "run pulumi up after each change",
+        "destroy": "remove it from the program and run pulumi up, or run pulumi destroy",
+        "preview": "run pulumi preview",
+        "drift": f"run {pic} diff",
+        "history": "run pulumi stack history",
+        "page": f"run {pic} status, or {pic} diff --output html",
+        "admission": f"run {pic} admission in a project of pic that has the same settings",
+        "doctor": f"run pulumi preview and {pic} status",
+    }[verb]
+
+
 def unsupported(found: Project, verb: str) -> str:
     """Return why a verb does not work in a project, and what takes its place."""
-    instead = f"For a pic.Exposure in its program, {INSTEAD[verb]}. Or " if found.is_python else ""
+    instead = f"For a pic.Exposure in its program, {_instead(verb)}. Or " if found.is_python else ""
     return (
-        f"pic {verb} works only in a project that pic init wrote, and this is project {found.name}."
-        f" Nothing was changed. {instead or 'Instead, '}{OWN_FOLDER}."
+        f"{wording.command(verb)} works only in a project that {wording.command('init')} wrote,"
+        f" and this is project {found.name}. Nothing was changed."
+        f" {instead or 'Instead, '}{OWN_FOLDER}."
     )

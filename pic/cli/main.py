@@ -31,37 +31,10 @@ pic reads the Ingresses of a cluster and works out which hosts Pangolin should
 serve. It shows what would change, holds risky changes until you approve them,
 and deploys the rest with Pulumi. pic talks to Pangolin through the Integration
 API, or through a Pangolin operator in the cluster."""
-FIRST_STEPS = """\
-first steps:
-  pic init --stack prod      create a stack for the current cluster
-  pic doctor --stack prod    check that everything is in place
-  pic diff --stack prod      show what a deployment would change
-  pic up --stack prod        deploy the changes
-
-Run pic VERB --help for the flags and examples of a verb, and pic help for guides."""
-EPILOG = "\n".join(
-    [
-        FIRST_STEPS,
-        "",
-        "exit codes:",
-        *(f"  {code:<4} {meaning}" for code, meaning in EXIT_CODES.items()),
-    ]
-)
 # These start the engine, read its backend, or write the shell scripts of its plugins.
 UNIX_VERBS = ("init", "doctor", "preview", "up", "history", "drift", "watch", "destroy")
-# What these print is for other programs.
-_DATA_VERBS = ("admission", "completion", "page", "site", "snapshot")
 # As in kubectl and Pulumi. Every verb that has the long flag has the short one too.
 SHORT_FLAGS = {"--stack": "-s", "--namespace": "-n", "--output": "-o", "--yes": "-y"}
-# Verbs of other tools, and what to run instead.
-_HABITS = {
-    **dict.fromkeys(("apply", "deploy"), "To deploy, run pic up. To look first, run pic diff"),
-    **dict.fromkeys(("get", "list", "ls"), "To list the hosts, run pic status"),
-    "describe": "To see the details of a host, run pic explain HOST",
-    "delete": "To remove a host, delete its Ingress and run pic up",
-}
-_DRY_RUN = "To see what pic up would change, run pic diff"
-_DRY_DESTROY = "pic destroy lists what it would delete, and waits for your approval"
 
 
 class UsageError(Exception):
@@ -101,8 +74,7 @@ class Parser(argparse.ArgumentParser):
             return self._without_verb(verb[1])
         if self.verb and (flag := re.match(r"unrecognized arguments: .*?(--[\w-]+)", message)):
             if flag[1] == "--dry-run":
-                hint = _DRY_DESTROY if self.verb.prog.endswith(" destroy") else _DRY_RUN
-                return f"there is no flag --dry-run. {hint}"
+                return f"there is no flag --dry-run. {_dry_run(self.verb)}"
             known = re.findall(r"^  (?:-\w.*?, )?(--[\w-]+)", self.verb.format_help(), re.MULTILINE)
             return message + (_as_setting(flag[1], known) or _nearest(flag[1], known))
         return message
@@ -112,11 +84,57 @@ class Parser(argparse.ArgumentParser):
         if later and self.words[0].startswith("-"):
             rest = list(self.words)
             rest.remove(later[0])
-            return f"the verb comes before the flags. Run pic {shlex.join([later[0], *rest])}"
-        if word in _HABITS:
-            return f"there is no verb {word}. {_HABITS[word]}"
-        advice = _nearest(word, SUMMARIES) or ". Run pic --help for a list of the verbs"
+            return (
+                "the verb comes before the flags. Run"
+                f" {wording.command(later[0], shlex.join(rest))}"
+            )
+        if hint := _habit(word):
+            return f"there is no verb {word}. {hint}"
+        listing = f". Run {wording.command('--help')} for a list of the verbs"
+        advice = _nearest(word, SUMMARIES) or listing
         return f"there is no verb {word}{advice}"
+
+
+def epilog() -> str:
+    """Return the first steps and the exit codes, for `pic --help`."""
+    pic = wording.current().program
+    lines = [
+        "first steps:",
+        f"  {pic} init --stack prod      create a stack for the current cluster",
+        f"  {pic} doctor --stack prod    check that everything is in place",
+        f"  {pic} diff --stack prod      show what a deployment would change",
+        f"  {pic} up --stack prod        deploy the changes",
+        "",
+        f"Run {pic} VERB --help for the flags and examples of a verb, and {pic} help for guides.",
+        "",
+        "exit codes:",
+        *(f"  {code:<4} {meaning}" for code, meaning in EXIT_CODES.items()),
+    ]
+    return "\n".join(lines)
+
+
+def _habit(word: str) -> str:
+    """Return what to run in place of another tool's verb; empty if the word is none."""
+    pic = wording.current().program
+    match word:
+        case "apply" | "deploy":
+            return f"To deploy, run {pic} up. To look first, run {pic} diff"
+        case "get" | "list" | "ls":
+            return f"To list the hosts, run {pic} status"
+        case "describe":
+            return f"To see the details of a host, run {pic} explain HOST"
+        case "delete":
+            return f"To remove a host, delete its Ingress and run {pic} up"
+        case "approve" | "accept" | "ack":
+            # In a project without a watcher, that verb names the command that works there.
+            return f"To approve a held change, run {pic} acknowledge DIGEST"
+    return ""
+
+
+def _dry_run(verb: argparse.ArgumentParser) -> str:
+    if verb.prog.endswith(" destroy"):
+        return f"{verb.prog} lists what it would delete, and waits for your approval"
+    return f"To see what {wording.command('up')} would change, run {wording.command('diff')}"
 
 
 def _as_setting(flag: str, known: Sequence[str]) -> str:
@@ -161,7 +179,7 @@ def parser(words: Sequence[str]) -> Parser:
         prog=naming.invoked(),
         usage="%(prog)s [-h] [--version] VERB ...",
         description=None if alone else "\n\n".join([DESCRIPTION, *map(_group, GROUPS)]),
-        epilog=EPILOG,
+        epilog=epilog(),
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     # argparse cannot group verbs, so its own list is hidden. But shtab completes nothing hidden.
@@ -199,22 +217,19 @@ def main(
 
 
 def _parse_and_run(words: Sequence[str], environment: Mapping[str, str]) -> int:
-    with naming.in_hints():
-        try:
-            options = parser(words).parse_args(words)
-        except UsageError as error:
-            return _report_usage(error, words)
+    try:
+        options = parser(words).parse_args(words)
+    except UsageError as error:
+        return _report_usage(error, words)
     if isinstance(sys.stdout, io.TextIOWrapper):
         # The encoding of a terminal may lack the arrows in a report. That must not fail a run.
         codecs.register_error("pic-plain", _plain)
         sys.stdout.reconfigure(errors="pic-plain")
-    is_data = options.verb in _DATA_VERBS or getattr(options, "output", "text") != "text"
-    with naming.in_hints(stdout=not is_data, stderr=not options.log_format):
-        logs.configure(_log_format(options.log_format), logs.INFO)
-        code = _run(options, environment)
-        # The last line of a log for programs is the error itself (docs/monitoring.md).
-        if code and options.verbose and not options.log_format:
-            _explain(code)
+    logs.configure(_log_format(options.log_format), logs.INFO)
+    code = _run(options, environment)
+    # The last line of a log for programs is the error itself (docs/monitoring.md).
+    if code and options.verbose and not options.log_format:
+        _explain(code)
     return code
 
 
@@ -262,7 +277,7 @@ def _run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     try:
         renderers.choose(options, environment)
         if options.verb in UNIX_VERBS:
-            windows.refuse(f"pic {options.verb}")
+            windows.refuse(f"{naming.invoked()} {options.verb}")
         exit_code: int = options.run(options, environment)
         sys.stdout.flush()
     except PicError as error:

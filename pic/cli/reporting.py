@@ -9,7 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from pic.cli import common, exits, file_flags, file_summary, screen
-from pic.core import logs
+from pic.core import logs, wording
 from pic.core.errors import RefusedError, SettingsError, TargetError
 from pic.core.text import visible
 from pic.model.plan import Gap, require_read
@@ -101,11 +101,12 @@ def add_out(verb: argparse.ArgumentParser) -> None:
 
 def add_snapshot(verb: argparse.ArgumentParser) -> None:
     """Add the flag that names a snapshot file."""
+    pic = wording.current().program
     verb.add_argument(
         "--snapshot",
         default="",
         metavar="FILE",
-        help="use a file of pic snapshot instead of the cluster: this needs no credentials",
+        help=f"use a file of {pic} snapshot instead of the cluster: this needs no credentials",
     )
 
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 
 from pic.cluster.listing import CORE, StatusError, Transport
-from pic.core import logs
+from pic.core import logs, wording
 from pic.core.errors import ClusterError, RefusedError
 from pic.core.json_values import MalformedError, mapping, text
 from pic.core.logs import Log
@@ -47,7 +47,9 @@ class Presence:
             self._request("APPLY", f"?fieldManager={FIELD_MANAGER}&force=true", body)
         except (StatusError, ClusterError) as error:
             if not self._has_warned:
-                self.log(logs.WARN, f"pic destroy may not notice this watcher: {error}")
+                self.log(
+                    logs.WARN, f"{wording.command('destroy')} may not notice this watcher: {error}"
+                )
             self._has_warned = True
         else:
             self._has_warned = False
@@ -73,9 +75,9 @@ class Presence:
         if renewed and not expired(renewed, self.transport.now(), VALID):
             raise RefusedError(
                 f"A watcher deploys this stack ({text(data.get('watcher'))}, last seen at"
-                f" {renewed}), and would expose every host again. Nothing was deleted.\nStop the"
-                " watcher, and run pic destroy again. If the watcher was killed, wait until"
-                f" {VALID.seconds} s after it was last seen."
+                f" {renewed}), and would expose every host again. Nothing was deleted.\n"
+                f"Stop the watcher, and run {wording.command('destroy')} again. If the watcher was"
+                f" killed, wait until {VALID.seconds} s after it was last seen."
             )
 
     @property

@@ -31,7 +31,7 @@ GROUPS: Mapping[str, Mapping[str, str]] = {
     "automation": {
         "watch": "keep running, and deploy every change",
         "snapshot": "save the cluster to a file, for reviews without credentials",
-        "comment": "post the report of pic diff on a pull request",
+        "comment": "post the report of a review on a pull request",
     },
     "removing a stack": {
         "destroy": "delete everything that the stack owns, after your approval",

@@ -18,17 +18,18 @@ from pic.settings.stack_file import stacks
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "acknowledge",
         "Approve a change that the watcher in the cluster holds, or a run that its guard refuses."
-        " pic status shows the digest. The watcher deploys the change within seconds, and uses the"
-        " approval once. An approval that no watcher takes expires after an hour.\n\n"
+        f" {pic} status shows the digest. The watcher deploys the change within seconds, and uses"
+        " the approval once. An approval that no watcher takes expires after an hour.\n\n"
         "This command works from any folder, with only a kubeconfig. You need the permissions to"
         " list and create ConfigMaps in the watcher's namespace. Without a watcher, approve a"
-        " change with pic up --acknowledge.",
-        "  pic acknowledge 3f1c9a5d0e77b2a4\n"
-        "  pic acknowledge --watcher platform --config context=prod 3f1c9a5d0e77b2a4",
+        f" change with {pic} up --acknowledge.",
+        f"  {pic} acknowledge 3f1c9a5d0e77b2a4\n"
+        f"  {pic} acknowledge --watcher platform --config context=prod 3f1c9a5d0e77b2a4",
     )
     verb.add_argument(
         "digests", nargs="+", metavar="DIGEST", help="the digest of the change; repeatable"
@@ -79,9 +80,10 @@ def _holder(digest: str, found: Sequence[Found]) -> Found:
         found[0].end_if_stale()
     raise SettingsError(
         [
-            f"the watcher in namespace {found[0].mailbox.namespace} holds no change with the digest"
-            f" {visible(digest)!r}. The change was deployed or undone, or is now a different one,"
-            " or is only seconds old. To see what is held, run pic status"
+            f"the watcher in namespace {found[0].mailbox.namespace} holds no change with the"
+            f" digest {visible(digest)!r}. The change was deployed or undone, or is now a"
+            " different one, or is only seconds old. To see what is held, run"
+            f" {wording.command('status')}"
         ]
     )
 

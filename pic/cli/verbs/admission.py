@@ -6,6 +6,7 @@ from collections.abc import Mapping
 import yaml
 
 from pic.cli import common
+from pic.core import wording
 from pic.report.admission import Action, policies
 
 WIDTH = 100
@@ -13,6 +14,7 @@ WIDTH = 100
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "admission",
@@ -23,8 +25,8 @@ def add(verbs: common.Verbs) -> None:
         "The policy gives early feedback to the people who write Ingresses. pic checks every"
         " Ingress itself, with or without the policy. Apply the policy again after you change the"
         " settings. The cluster needs Kubernetes 1.30 or later.",
-        "  pic admission --stack prod --action warn | kubectl apply -f -   # at first\n"
-        "  pic admission --stack prod | kubectl apply -f -",
+        f"  {pic} admission --stack prod --action warn | kubectl apply -f -   # at first\n"
+        f"  {pic} admission --stack prod | kubectl apply -f -",
     )
     verb.add_argument(
         "--action",

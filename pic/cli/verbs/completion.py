@@ -45,9 +45,9 @@ def add(verbs: common.Verbs) -> None:
         "Print a script that lets your shell complete verbs, flags, stacks, pages of the manual and"
         " file names. Save the script where your shell looks for completions. Save it again after"
         " you upgrade pic.",
-        f"  pic completion bash > ~/.local/share/bash-completion/completions/{name}\n"
-        f'  pic completion zsh > "${{fpath[1]}}/_{name}"\n'
-        f"  pic completion fish > ~/.config/fish/completions/{name}.fish",
+        f"  {name} completion bash > ~/.local/share/bash-completion/completions/{name}\n"
+        f'  {name} completion zsh > "${{fpath[1]}}/_{name}"\n'
+        f"  {name} completion fish > ~/.config/fish/completions/{name}.fish",
     )
     verb.add_argument("shell", choices=("bash", "zsh", "fish"), help="your shell")
     verb.set_defaults(run=run, verbs=verbs.choices)

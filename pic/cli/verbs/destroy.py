@@ -8,6 +8,7 @@ from functools import partial
 
 from pic.cli import common, conclusion, deploying
 from pic.cluster.listing import StatusError
+from pic.core import wording
 from pic.core.errors import ClusterError, FailedError, RefusedError
 from pic.model.plan import Plan
 from pic.run.situation import Situation
@@ -20,19 +21,20 @@ _NOT_BY_YES = "--yes only skips the question. To approve the deletion, pass its 
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "destroy",
         "Delete every host and every DNS record of the stack. The Ingresses stay.\n\n"
         "At a terminal, pic shows what it would delete, and asks. Without a terminal, with --yes,"
-        " or with the variable CI set, pic deletes nothing, prints a digest, and exits with code 3."
-        " Run it again with --acknowledge and that digest to delete exactly what it listed.\n\n"
+        " or with the variable CI set, pic deletes nothing, prints a digest, and exits with code"
+        " 3. Run it again with --acknowledge and that digest to delete exactly what it listed.\n\n"
         "If a target does not answer, pic deletes nothing and exits with code 5. If a deletion"
-        " fails, run pic destroy again to finish the work.\n\n"
+        f" fails, run {pic} destroy again to finish the work.\n\n"
         "While a watcher of the stack runs, pic deletes nothing and exits with code 3. Stop the"
         " watcher first.",
-        "  pic destroy --stack old                              show everything, and ask\n"
-        "  pic destroy --stack old --acknowledge 3f1c9a5d0e77   delete without asking",
+        f"  {pic} destroy --stack old                              show everything, and ask\n"
+        f"  {pic} destroy --stack old --acknowledge 3f1c9a5d0e77   delete without asking",
     )
     deploying.add_acknowledge(verb)
     verb.add_argument(
@@ -82,7 +84,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
             output = conclusion.Output(options, environment, dialogue.has_shown)
             conclusion.conclude(output, removal, result, is_destroy=True)
         except FailedError as error:
-            raise FailedError(f"{error}\nCorrect that, and run pic destroy again.") from error
+            raise FailedError(
+                f"{error}\nCorrect that, and run {wording.command('destroy')} again."
+            ) from error
         # A watcher that was killed has left its note.
         presence.withdraw()
         _withdraw_status(situation)

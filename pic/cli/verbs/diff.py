@@ -4,22 +4,24 @@ import argparse
 from collections.abc import Mapping
 
 from pic.cli import common, reporting
+from pic.core import wording
 
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "diff",
-        "Show what pic up would do: first the held changes and the warnings, then each host that"
-        " changes. This changes nothing, and needs neither Pulumi nor its state.\n\n"
+        f"Show what {pic} up would do: first the held changes and the warnings, then each host"
+        " that changes. This changes nothing, and needs neither Pulumi nor its state.\n\n"
         "With --manifests, the report shows what a branch would change once it is applied to the"
-        " cluster. If pic up would refuse these changes, pic diff exits with code 3, so that a"
-        " pipeline can block the merge. With --snapshot, pic needs no access to the cluster.",
-        "  pic diff --stack prod\n"
-        "  pic diff --stack prod --expect-no-changes        exit with code 7 on changes\n"
-        "  pic diff --stack prod --namespace apps --manifests deploy/ --base ../main/deploy/\n"
-        "  pic diff --stack prod --snapshot prod.json --manifests deploy/ --out review.txt",
+        f" cluster. If {pic} up would refuse these changes, {pic} diff exits with code 3, so that"
+        " a pipeline can block the merge. With --snapshot, pic needs no access to the cluster.",
+        f"  {pic} diff --stack prod\n"
+        f"  {pic} diff --stack prod --expect-no-changes        exit with code 7 on changes\n"
+        f"  {pic} diff --stack prod --namespace apps --manifests deploy/ --base ../main/deploy/\n"
+        f"  {pic} diff --stack prod --snapshot prod.json --manifests deploy/ --out review.txt",
     )
     reporting.add(verb)
     verb.set_defaults(run=run)

@@ -11,11 +11,12 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from pic.cli import common, doctor
-from pic.core import resolver
+from pic.core import resolver, wording
 
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "doctor",
@@ -26,9 +27,9 @@ def add(verbs: common.Verbs) -> None:
         "pic exits with code 0 if no check failed, even if there are warnings. It exits with code 2"
         " if you have to change a setting or the environment, and with code 5 after any other"
         " failure.",
-        "  pic doctor --stack prod\n"
-        "  pic doctor --stack prod --self-test    after an update of Pangolin\n"
-        "  pic doctor --output json | jq '.checks[] | select(.verdict == \"fail\")'",
+        f"  {pic} doctor --stack prod\n"
+        f"  {pic} doctor --stack prod --self-test    after an update of Pangolin\n"
+        f"  {pic} doctor --output json | jq '.checks[] | select(.verdict == \"fail\")'",
     )
     common.add_output(verb)
     verb.add_argument(

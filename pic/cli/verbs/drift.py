@@ -5,6 +5,7 @@ import json
 from collections.abc import Mapping
 
 from pic.cli import common, deploying
+from pic.core import wording
 from pic.engine import drift
 from pic.planning.depths import Focus, Purpose
 
@@ -13,16 +14,18 @@ DIFFERENT = 7
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "drift",
         "Compare the live hosts and DNS records with the last deployment, and show what was"
         " changed, deleted or added by hand. This command changes nothing. To compare the live"
-        " hosts with your Ingresses instead, run pic diff.\n\nThe command exits with code 5 if a"
-        " target such as Pi-hole does not answer. It exits with code 7 if something that pic did"
-        " not set, such as a rule from the dashboard, opens a protected host to everyone.",
-        "  pic drift --stack prod\n  pic drift --stack prod --expect-no-changes   exit with code 7"
-        " if anything differs",
+        f" hosts with your Ingresses instead, run {pic} diff.\n\n"
+        "The command exits with code 5 if a target such as Pi-hole does not answer. It exits with"
+        " code 7 if something that pic did not set, such as a rule from the dashboard, opens a"
+        " protected host to everyone.",
+        f"  {pic} drift --stack prod\n"
+        f"  {pic} drift --stack prod --expect-no-changes   exit with code 7 if anything differs",
     )
     common.add_output(verb)
     verb.add_argument(

@@ -35,6 +35,7 @@ MOST_NEAR, LONGEST_SHOWN = 3, 100
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "explain",
@@ -43,12 +44,12 @@ def add(verbs: common.Verbs) -> None:
         " host. If the host is not exposed, the answer says what stopped it and how to fix that."
         " This command changes nothing.\n\nOutside a project, pic shows what the watcher has"
         " published in the cluster, and how old it is. That needs only a kubeconfig.",
-        "  pic explain --stack prod app.example.com\n"
-        "  pic explain --stack prod ingress apps/web\n"
-        "  pic explain --stack prod httproute apps/web\n"
-        "  pic explain --stack prod tcp:15432\n"
-        "  pic explain --stack prod --snapshot prod.json app.example.com --output json\n"
-        "  pic explain app.example.com --offline --manifests deploy/",
+        f"  {pic} explain --stack prod app.example.com\n"
+        f"  {pic} explain --stack prod ingress apps/web\n"
+        f"  {pic} explain --stack prod httproute apps/web\n"
+        f"  {pic} explain --stack prod tcp:15432\n"
+        f"  {pic} explain --stack prod --snapshot prod.json app.example.com --output json\n"
+        f"  {pic} explain app.example.com --offline --manifests deploy/",
     )
     verb.add_argument(
         "what",
@@ -166,12 +167,17 @@ def _named(words: Sequence[str]) -> Ref | None:
     kind = KINDS.get(words[0].lower())
     if kind is None:
         if len(words) > 1:
-            raise SettingsError(["pic explain takes either one host or ingress NAMESPACE/NAME"])
+            raise SettingsError(
+                [f"{wording.command('explain')} takes either one host or ingress NAMESPACE/NAME"]
+            )
         return None
     namespace, slash, name = words[1].partition("/") if len(words) == 2 else ("", "", "")
     if not (namespace and slash and name) or "/" in name:
         raise SettingsError(
-            [f"name the {kind} as NAMESPACE/NAME: pic explain {kind.lower()} apps/web"]
+            [
+                f"name the {kind} as NAMESPACE/NAME: {wording.command('explain')} {kind.lower()}"
+                " apps/web"
+            ]
         )
     return Ref(kind, namespace, name)
 
@@ -187,10 +193,15 @@ def _host(known: Collection[str], text: str, whose: str) -> str:
     shown = visible(text[:LONGEST_SHOWN])
     if "/" in text:
         kind, _, rest = shown.partition("/")
-        problem = f"{shown} is not a host. For an Ingress, run pic explain ingress {shown}"
+        problem = (
+            f"{shown} is not a host. For an Ingress, run {wording.command('explain')} ingress"
+            f" {shown}"
+        )
         if kind.lower() in KINDS:
             name = rest if "/" in rest else f"NAMESPACE/{rest}"
-            problem = f"{shown} is not a host. Run pic explain {kind.lower()} {name}"
+            problem = (
+                f"{shown} is not a host. Run {wording.command('explain')} {kind.lower()} {name}"
+            )
         raise SettingsError([problem])
     if text in known:
         return text
@@ -217,7 +228,10 @@ def _source(explainer: Explainer, about: Ref) -> Source:
     if about.kind != SERVICE and not explainer.settings.reads(about.kind):
         kind = about.kind.lower()
         raise SettingsError(
-            [f"this stack does not read any {about.kind}. Add {kind} to pic:sources"]
+            [
+                f"this stack does not read any {about.kind}. Add {kind} to"
+                f" {wording.setting('sources')}"
+            ]
         )
     return _listed(explainer.plan.sources, about)
 

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from pic.cli import common, help_tables, shipped
 from pic.cli.verbs import SUMMARIES
+from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.core.origin import REPOSITORY
 
@@ -42,12 +43,13 @@ _ALIASES: Mapping[str, str] = {
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add_plain(
         verbs,
         "help",
         "Show a page of the manual in your pager. The manual is installed with pic, so it"
         " describes this version. Without a topic, list the pages.",
-        "  pic help annotations\n  pic help safety#held-changes\n  pic help",
+        f"  {pic} help annotations\n  {pic} help safety#held-changes\n  {pic} help",
     )
     verb.add_argument(
         "topic", nargs="?", metavar="TOPIC", help="a page, or PAGE#SECTION to begin at a section"
@@ -106,7 +108,11 @@ def _reference(page: Path, link: re.Match[str]) -> str:
     folder = page.parent.relative_to(shipped.ROOT).as_posix()
     path = posixpath.normpath(f"{folder}/{link[2] or page.name}")
     topic = _topic(path)
-    place = f"pic help {topic}{link[3] or ''}" if topic else f"{path} in pic's repository"
+    place = (
+        f"{wording.command('help')} {topic}{link[3] or ''}"
+        if topic
+        else f"{path} in pic's repository"
+    )
     return f"{link[1]} ({place})"
 
 
@@ -122,6 +128,10 @@ def _title(page: Path) -> str:
 
 def _advice(topic: str, known: Mapping[str, Path]) -> str:
     if topic in SUMMARIES:
-        return f"Run pic {topic} --help"
+        return f"Run {wording.command(topic)} --help"
     near = get_close_matches(topic, known, n=1)
-    return f"Did you mean {near[0]}?" if near else "Run pic help for a list of the pages"
+    return (
+        f"Did you mean {near[0]}?"
+        if near
+        else f"Run {wording.command('help')} for a list of the pages"
+    )

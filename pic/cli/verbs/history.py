@@ -12,7 +12,7 @@ from pathlib import Path
 from pic.backend import location
 from pic.cli import common, screen
 from pic.cluster import listing
-from pic.core import windows
+from pic.core import windows, wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.text import visible
 from pic.model.register import Register
@@ -35,6 +35,7 @@ MOST_NEAR, LONGEST_SHOWN = 3, 100
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "history",
@@ -42,10 +43,10 @@ def add(verbs: common.Verbs) -> None:
         " says who deployed the change, from which commit and job, and which held changes they"
         " approved. pic reads this from the state backend and from its register in the cluster."
         " This command changes nothing.",
-        "  pic history --stack prod\n"
-        "  pic history --stack prod shop.example.com\n"
-        "  pic history --stack prod --since 2026-01-31\n"
-        "  pic history --stack prod --output csv > history.csv",
+        f"  {pic} history --stack prod\n"
+        f"  {pic} history --stack prod shop.example.com\n"
+        f"  {pic} history --stack prod --since 2026-01-31\n"
+        f"  {pic} history --stack prod --output csv > history.csv",
     )
     verb.add_argument("host", nargs="?", default="", metavar="HOST", help="show only this host")
     verb.add_argument(

@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from pic.cli import common, file_flags, file_summary, reporting
 from pic.cli.verbs import history
 from pic.cluster import status
+from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.core.version import installed_version
 from pic.model.plan import require_read
@@ -23,19 +24,20 @@ USUAL = 20
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "page",
         "Write an HTML page that lists every host, with who can open it, its backends, its Ingress"
         " and its state. Held changes and warnings come first. You can search, filter and sort the"
-        " table. Click a host to see what pic explain says about that host.\n\n"
+        f" table. Click a host to see what {pic} explain says about that host.\n\n"
         "The page is one file and loads nothing from the network, so you can attach it to a ticket"
         " or print it. The page names hosts, namespaces and backends, so share it only with people"
         " who may know them. This command changes nothing.",
-        "  pic page --stack prod --out exposure.html\n"
-        "  pic page --stack prod --all --out exposure.html   ignored and past hosts as well\n"
-        "  pic page --stack prod --snapshot prod.json --out exposure.html\n"
-        "  pic page --offline --manifests deploy/ --out exposure.html",
+        f"  {pic} page --stack prod --out exposure.html\n"
+        f"  {pic} page --stack prod --all --out exposure.html   ignored and past hosts as well\n"
+        f"  {pic} page --stack prod --snapshot prod.json --out exposure.html\n"
+        f"  {pic} page --offline --manifests deploy/ --out exposure.html",
     )
     file_flags.add_manifests(verb)
     reporting.add_offline(verb)

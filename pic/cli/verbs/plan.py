@@ -10,6 +10,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 
 from pic.cli import common, exits, file_flags, file_summary, reporting, screen
+from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.model import serialise
 from pic.model.plan import Plan, gaps_json, require_read
@@ -33,17 +34,18 @@ FORMATS: Mapping[str, Callable[[Plan, View], str]] = {
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "plan",
         "Print the desired state: each host with its backends and its access, the DNS records, and"
         " a notice for each problem in an Ingress. This changes nothing, and needs neither Pulumi"
-        " nor its state. To see what a deployment would change, run pic diff.",
-        "  pic plan --stack prod                         plan for the live cluster\n"
-        "  pic plan --stack prod --manifests deploy/     plan as if a branch were applied\n"
-        "  helm template . | pic plan --offline --namespace apps --manifests -\n"
-        "  pic plan --offline --manifests . --skip-broken --exclude 'charts/**'\n"
-        "  pic plan --offline --manifests deploy/ --from nginx   what a migration changes",
+        f" nor its state. To see what a deployment would change, run {pic} diff.",
+        f"  {pic} plan --stack prod                         plan for the live cluster\n"
+        f"  {pic} plan --stack prod --manifests deploy/     plan as if a branch were applied\n"
+        f"  helm template . | {pic} plan --offline --namespace apps --manifests -\n"
+        f"  {pic} plan --offline --manifests . --skip-broken --exclude 'charts/**'\n"
+        f"  {pic} plan --offline --manifests deploy/ --from nginx   what a migration changes",
     )
     file_flags.add_manifests(verb)
     reporting.add_offline(verb)

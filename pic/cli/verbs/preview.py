@@ -7,7 +7,7 @@ from dataclasses import replace
 from pic.cli import common, conclusion, counting, deploying, reporting
 from pic.cli.progress import Progress
 from pic.cluster import listing
-from pic.core import logs
+from pic.core import logs, wording
 from pic.core.errors import FailedError, RefusedError, SettingsError
 from pic.engine.outcome import agreement
 from pic.engine.outcome.agreement import Preview
@@ -19,13 +19,14 @@ from pic.model.plan import record_id
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "preview",
-        "Print the report of pic diff, and run a preview of Pulumi to confirm that Pulumi would"
+        f"Print the report of {pic} diff, and run a preview of Pulumi to confirm that Pulumi would"
         " make those changes. This changes nothing. It needs Pulumi, the state and its passphrase.",
-        "  pic preview --stack prod\n"
-        "  pic preview --stack prod --namespace apps --manifests deploy/ --base base/deploy/"
+        f"  {pic} preview --stack prod\n"
+        f"  {pic} preview --stack prod --namespace apps --manifests deploy/ --base base/deploy/"
         " --out comment.md",
     )
     reporting.add(verb)
@@ -37,8 +38,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if options.snapshot:
         raise SettingsError(
             [
-                "--snapshot does not work with pic preview, because the engine reads the cluster"
-                " itself: use pic diff"
+                f"--snapshot does not work with {wording.command('preview')}, because the engine"
+                f" reads the cluster itself: use {wording.command('diff')}"
             ]
         )
     # These need Unix, and Windows loads this verb too.
@@ -65,7 +66,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         code = reporting.deliver(comparison.review, options, environment)
         common.say(
             options,
-            f"the engine was not asked: the backend has no stack {stack} yet. pic up creates it",
+            f"the engine was not asked: the backend has no stack {stack} yet. {wording.deployer()}"
+            " creates it",
         )
         return code
     state.obstacles.refuse(stack)

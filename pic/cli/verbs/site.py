@@ -11,6 +11,7 @@ import yaml
 from pic.cli import common
 from pic.cli.setup import newt
 from pic.cluster import listing, newt_secrets
+from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.model.names import is_label_name
 from pic.planning.guard import refusals as guard
@@ -25,6 +26,7 @@ LONGEST_NAME = 40
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "site",
@@ -36,8 +38,8 @@ def add(verbs: common.Verbs) -> None:
         " site.\n\n"
         "pic reads the API key from PANGOLIN_API_KEY, and the key needs the permission Create"
         " Site. In a project, pic takes the URL of the API and the organisation from the stack.",
-        "  pic site home --endpoint https://pangolin.example.com | kubectl apply -f -\n"
-        "  pic site home --endpoint https://pangolin.example.com \\\n"
+        f"  {pic} site home --endpoint https://pangolin.example.com | kubectl apply -f -\n"
+        f"  {pic} site home --endpoint https://pangolin.example.com \\\n"
         "      --pangolin-url https://api.example.com --pangolin-org acme > newt.yaml",
     )
     verb.add_argument("name", metavar="NAME", help="the name of the site")
@@ -71,7 +73,10 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     done = f"created the site {name}" if is_new else f"the site {name} exists already"
     common.say(options, f"{done}. Back up the {secret}, which has the credentials of its newt")
     if settings.default_tunnel != name:
-        common.say(options, f"to expose hosts through the site, run pic init --site {name}")
+        common.say(
+            options,
+            f"to expose hosts through the site, run {wording.command('init')} --site {name}",
+        )
     manifest = newt.deployment(name, options.namespace, options.endpoint.rstrip("/"))
     yaml.safe_dump(manifest, sys.stdout, sort_keys=False)
     return 0

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from pic.cli import common
 from pic.cluster import listing
+from pic.core import wording
 from pic.model.plan import require_read
 from pic.planning import gaps
 from pic.planning.hosts import api_host
@@ -19,17 +20,18 @@ STDOUT = "-"
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "snapshot",
-        "Write everything that pic reads from the cluster to a file. pic plan and pic diff use"
-        " the file with --snapshot, for example for a pull request from a fork, whose job must not"
-        " have credentials of the cluster.\n\n"
-        "The file contains no Secrets, and only the annotations that pic reads. If pic cannot"
-        " read the whole cluster, it writes nothing. If pic cannot read a target, it notes that in"
-        " the file and exits with code 5. So does every run that uses the file.",
-        "  pic snapshot --stack prod --out prod.json\n"
-        "  pic diff --stack prod --snapshot prod.json --manifests deploy/",
+        f"Write everything that pic reads from the cluster to a file. {pic} plan and {pic} diff"
+        " use the file with --snapshot, for example for a pull request from a fork, whose job must"
+        " not have credentials of the cluster.\n\n"
+        "The file contains no Secrets, and only the annotations that pic reads. If pic cannot read"
+        " the whole cluster, it writes nothing. If pic cannot read a target, it notes that in the"
+        " file and exits with code 5. So does every run that uses the file.",
+        f"  {pic} snapshot --stack prod --out prod.json\n"
+        f"  {pic} diff --stack prod --snapshot prod.json --manifests deploy/",
     )
     verb.add_argument(
         "--out",

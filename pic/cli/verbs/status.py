@@ -25,6 +25,7 @@ from pic.settings.kinds import RESOURCE
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "status",
@@ -37,10 +38,11 @@ def add(verbs: common.Verbs) -> None:
         " read or the watcher's status is out of date. It exits with code 6 if a host is pending or"
         " has an error, if a change has failed, if a host exposes an Ingress that nobody has"
         " approved, or if Ingresses ask for hosts and none is exposed.",
-        "  pic status --stack prod\n  pic status --stack prod --wait 300    wait up to five"
-        " minutes for all hosts\n  pic status --stack prod --namespace shop --access public   "
-        " list its public hosts\n  pic status --stack prod --probe               send a request to"
-        " each host\n  pic status --stack prod --output json",
+        f"  {pic} status --stack prod\n"
+        f"  {pic} status --stack prod --wait 300    wait up to five minutes for all hosts\n"
+        f"  {pic} status --stack prod --namespace shop --access public    list its public hosts\n"
+        f"  {pic} status --stack prod --probe               send a request to each host\n"
+        f"  {pic} status --stack prod --output json",
     )
     common.add_output(verb)
     reporting.add_all(verb)

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from pic.cli import common, deploying
 from pic.cli.deploying import Record
-from pic.core import logs
+from pic.core import logs, wording
 from pic.core.errors import PicError, SettingsError
 from pic.model.notices import Level, Reason
 from pic.model.published import Depth
@@ -21,6 +21,7 @@ from pic.settings.stack_file import stacks
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "up",
@@ -28,15 +29,15 @@ def add(verbs: common.Verbs) -> None:
         " and delete what differs. If nothing differs, Pulumi does not start.\n\n"
         "pic holds a change that would drop a login, move a host to another namespace, or remove"
         " too many hosts. That host stays as it is, all other hosts are deployed, and pic exits"
-        " with code 8. To approve a held change, run pic up again with --acknowledge and its"
+        f" with code 8. To approve a held change, run {pic} up again with --acknowledge and its"
         " digest. If a run would remove every host, pic deploys only new blocks and first logins,"
         " and exits with code 3.\n\n"
         "At a terminal, pic shows the changes, offers to approve each held change, and asks before"
         " it deploys. It asks nothing with --yes, with the variable CI set, or without a terminal.",
-        "  pic up --stack prod\n"
-        "  pic up --stack prod --acknowledge 3f1c9a5d0e77b2a4   approve a held change\n"
-        "  pic up --stack prod --wait 300                       wait until hosts are ready\n"
-        "  pic up --stack prod --report run.json                write the result as JSON",
+        f"  {pic} up --stack prod\n"
+        f"  {pic} up --stack prod --acknowledge 3f1c9a5d0e77b2a4   approve a held change\n"
+        f"  {pic} up --stack prod --wait 300                       wait until hosts are ready\n"
+        f"  {pic} up --stack prod --report run.json                write the result as JSON",
     )
     deploying.add_acknowledge(verb)
     verb.add_argument(
@@ -58,8 +59,10 @@ def add(verbs: common.Verbs) -> None:
     verb.add_argument(
         "--full",
         action="store_true",
-        help="read and compare every resource, even if few or none seem to differ; this repairs"
-        " all that pic drift shows",
+        help=(
+            "read and compare every resource, even if few or none seem to differ; this repairs all"
+            f" that {pic} drift shows"
+        ),
     )
     verb.add_argument(
         "--allow-held",
@@ -81,8 +84,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         # A watcher of an earlier release names this command, also to users who have no project.
         raise SettingsError(
             [
-                "pic up needs the folder of a project. If a watcher in the cluster holds the"
-                f" change, run pic acknowledge {options.acknowledge}"
+                f"{wording.command('up')} needs the folder of a project. If a watcher in the"
+                f" cluster holds the change, run {wording.command('acknowledge')}"
+                f" {options.acknowledge}"
             ]
         )
     deploying.check_report(options.report)

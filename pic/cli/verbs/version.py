@@ -4,16 +4,18 @@ import argparse
 from collections.abc import Mapping
 
 from pic.cli import common
+from pic.core import wording
 from pic.core.version import installed_version
 
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add_plain(
         verbs,
         "version",
         "Print the release of pic. The part after the plus sign is a hash of pic's source code.",
-        "  pic version    prints the same as pic --version",
+        f"  {pic} version    prints the same as {pic} --version",
     )
     verb.set_defaults(run=run)
 

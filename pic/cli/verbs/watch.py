@@ -41,20 +41,21 @@ NAMESPACE_FILE = Path("/var/run/secrets/kubernetes.io/serviceaccount/namespace")
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "watch",
-        "Watch the cluster, and run pic up whenever there is something to deploy. pic checks 0.1 s"
-        " after a single change, 2 s after a burst of changes or a removal, and every"
+        f"Watch the cluster, and run {pic} up whenever there is something to deploy. pic checks"
+        " 0.1 s after a single change, 2 s after a burst of changes or a removal, and every"
         " pic:resyncPeriod. Only one run is active at a time.\n\n"
-        "pic retries a failed run after 30 s, and doubles the delay up to 5 min. If a target limits"
-        " its requests, pic waits at least 60 s. A run that was refused, or that had invalid"
-        " settings, is retried only after a change.\n\n"
+        "pic retries a failed run after 30 s, and doubles the delay up to 5 min. If a target"
+        " limits its requests, pic waits at least 60 s. A run that was refused, or that had"
+        " invalid settings, is retried only after a change.\n\n"
         "On SIGTERM, the watcher stops its run cleanly and exits with code 0. When the stack file"
         " changes, the watcher restarts with the new settings.",
-        "  pic watch --stack prod\n"
-        "  pic watch --stack prod --listen 127.0.0.1:9090 --log-format json\n"
-        "  pic watch --stack prod --no-leader-elect --listen ''     on a workstation",
+        f"  {pic} watch --stack prod\n"
+        f"  {pic} watch --stack prod --listen 127.0.0.1:9090 --log-format json\n"
+        f"  {pic} watch --stack prod --no-leader-elect --listen ''     on a workstation",
     )
     verb.add_argument(
         "--listen",
@@ -78,8 +79,10 @@ def add(verbs: common.Verbs) -> None:
     verb.add_argument(
         "--publish",
         action=argparse.BooleanOptionalAction,
-        help="publish the status in pic:registerNamespace, for pic status and pic explain, and"
-        " deploy what pic acknowledge approves there (default: only in a pod)",
+        help=(
+            f"publish the status in pic:registerNamespace, for {pic} status and {pic} explain, and"
+            f" deploy what {pic} acknowledge approves there (default: only in a pod)"
+        ),
     )
     _add_times(verb)
     _add_election(verb)

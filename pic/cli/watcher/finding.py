@@ -151,7 +151,7 @@ def candidates(options: argparse.Namespace, environment: Mapping[str, str]) -> l
     namespace = options.watcher or USUAL_NAMESPACE
     given = stack_config.overrides(options.config)
     if others := sorted(given.keys() - {"context", "kubeconfig"}):
-        raise SettingsError([f"--config cannot change pic:{others[0]} of a watcher"])
+        raise SettingsError([f"--config cannot change {wording.setting(others[0])} of a watcher"])
     found = read_all(listing.connect(parse(given, {})[0], environment), namespace)
     wanted = short_name(options.stack or "")
     if chosen := [it for it in found if wanted in ("", short_name(it.status.stack))]:

@@ -36,7 +36,9 @@ def publish(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     # Its readers approve through the watcher, whoever has started this process.
     stack, config = common.load(options, {**environment, wording.WATCHER_VARIABLE: "true"})
     if not register_namespace(config.settings):
-        raise SettingsError(["--publish stores the status in pic:registerNamespace, so set that"])
+        raise SettingsError(
+            [f"--publish stores the status in {wording.setting('registerNamespace')}, so set that"]
+        )
     world = explaining.read(config, Sources(environment))
     guard.check_cluster(world.situation.snapshot.cluster_id, config.settings)
     last_error = environment.get(ERROR_VARIABLE, "")

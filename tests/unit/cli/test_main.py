@@ -97,10 +97,10 @@ def test_the_help_names_every_verb_and_every_exit_code(capsys: Capture) -> None:
     code, text = help_text(capsys)
 
     assert code == 0
-    assert text.endswith(main.EPILOG + "\n")
+    assert text.endswith(main.epilog() + "\n")
     verbs = text.partition("\noptions:\n")[0]
     assert sorted(re.findall(r"^  (\w+) ", verbs, re.MULTILINE)) == sorted(VERBS)
-    codes = text[text.index(main.EPILOG) :]
+    codes = text[text.index(main.epilog()) :]
     assert re.findall(r"^  (\d+) +(.+)$", codes, re.MULTILINE) == [
         (str(code), meaning) for code, meaning in EXIT_CODES.items()
     ]

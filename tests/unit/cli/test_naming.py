@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from dev.workspace import ROOT
-from pic.cli import main, naming
+from pic.cli import main
 from pic.cli.verbs import SUMMARIES
 
 Capture = pytest.CaptureFixture[str]
@@ -40,16 +40,15 @@ def test_an_error_proposes_it(
     assert "picctl init" in capsys.readouterr().err
 
 
-def test_only_commands_are_renamed(capsys: Capture) -> None:
-    with naming.in_hints():
-        sys.stdout.writelines(["pic plans pic/up and pic:site in -n pic updates. ", "Run pic up."])
+@pytest.mark.parametrize("word", ["apply", "ls", "describe", "delete", "approve", "xyz"])
+def test_the_hint_for_an_unknown_verb_proposes_it(word: str, capsys: Capture) -> None:
+    assert main.main([word], {}) == 2
 
-    assert (
-        capsys.readouterr().out == "pic plans pic/up and pic:site in -n pic updates. Run picctl up."
-    )
+    hint = capsys.readouterr().err.splitlines()[-1]
+    assert ("un picctl " in hint, FIRST_NAME.findall(hint)) == (True, [])
 
 
-def test_output_for_programs_is_that_of_the_first_name(
+def test_a_text_of_the_user_is_not_renamed(
     monkeypatch: pytest.MonkeyPatch, capsys: Capture
 ) -> None:
     monkeypatch.chdir(ROOT / "tests/releases/5202fa0c")
