@@ -19,7 +19,6 @@ from pic.model.reasons import Reason as Reason  # noqa: PLC0414 - exported with 
 
 # How many hosts of an Ingress a line of text names. JSON names all of them.
 MOST_HOSTS = 5
-STILL_OPEN = "is still open to everyone"
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -65,6 +64,7 @@ class Notice:
         urgent: Whether it is a warning although its reason usually needs no action.
         hosts: For a notice about a whole Ingress: the hosts of its rules, as written.
         remedy: The step that the message advises, for code that must know it.
+        is_still_open: Whether it says that its host is public, although protection is asked for.
     """
 
     reason: Reason
@@ -76,6 +76,7 @@ class Notice:
     urgent: bool = False
     hosts: tuple[str, ...] = field(default=(), compare=False)
     remedy: Remedy | None = None
+    is_still_open: bool = False
 
     @property
     def text(self) -> str:
@@ -89,11 +90,6 @@ class Notice:
         shown = ", ".join(missing[:MOST_HOSTS])
         rest = f" and {len(missing) - MOST_HOSTS} more" if len(missing) > MOST_HOSTS else ""
         return f"{self.message} (its hosts: {shown}{rest})"
-
-    @property
-    def is_still_open(self) -> bool:
-        """Whether it says that its host is public, although an Ingress asks for protection."""
-        return self.message.startswith(f"{self.host} {STILL_OPEN}")
 
     @property
     def level(self) -> Level:

@@ -226,6 +226,15 @@ def is_exhaustive(rules: tuple[AccessRule, ...]) -> bool:
     return DENY_EVERY_ADDRESS.issubset(rules) or any(rule.is_total for rule in rules)
 
 
+def is_evadable(policy: AccessPolicy) -> bool:
+    """Say whether only `deny path /*` keeps strangers out. Pangolin gives up on very long paths."""
+    if not policy.rules or policy.level not in (AccessLevel.PUBLIC, AccessLevel.RULES_ONLY):
+        return False
+    last = reached(policy.rules)[-1]
+    is_relied_on = last.is_total and last.action == DENY and not policy.has_login
+    return is_relied_on and not DENY_EVERY_ADDRESS.issubset(policy.rules)
+
+
 def _by_rules(policy: AccessPolicy) -> AccessLevel:
     rules = reached(policy.rules)
     if not policy.has_login:

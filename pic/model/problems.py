@@ -1,9 +1,12 @@
 """Defines what can be wrong with a live host, and where on the way of a request. No I/O."""
 
 from collections.abc import Iterable
+from dataclasses import field, replace
 from enum import StrEnum
 
+from pic.core import wording
 from pic.core.frozen import frozen
+from pic.core.remedies import Remedy
 
 
 class ReadyState(StrEnum):
@@ -43,12 +46,28 @@ class Risk(StrEnum):
 
 @frozen
 class HostProblem:
-    """One thing that is wrong with a live host. With the readiness READY it is only a remark."""
+    """One thing that is wrong with a live host. With the readiness READY it is only a remark.
+
+    Attributes:
+        advice: What to do, as a sentence without its end; empty if the message says it.
+        remedy: The step that `advice` names, for code that must know it.
+    """
 
     link: Link
     readiness: ReadyState
     message: str
     risk: Risk = Risk.NONE
+    advice: str = ""
+    remedy: Remedy | None = field(default=None, compare=False, metadata={"restored": False})
+
+    def cured_by(self, remedy: Remedy) -> "HostProblem":
+        """Return the same problem with a remedy."""
+        return replace(self, advice=wording.sentence(remedy), remedy=remedy)
+
+    @property
+    def text(self) -> str:
+        """The message with the advice."""
+        return ". ".join(filter(None, (self.message, self.advice)))
 
     @property
     def order(self) -> tuple[int, int]:
@@ -56,14 +75,19 @@ class HostProblem:
         return list(ReadyState).index(self.readiness), list(Link).index(self.link)
 
 
-def not_in_force(message: str) -> HostProblem:
+def not_in_force(message: str, advice: str = "") -> HostProblem:
     """Return the error that a protection is asked for, and lets in more than it should."""
-    return HostProblem(Link.PROTECTION, ReadyState.ERROR, message, Risk.NOT_IN_FORCE)
+    return HostProblem(Link.PROTECTION, ReadyState.ERROR, message, Risk.NOT_IN_FORCE, advice)
 
 
 def unverified(message: str) -> HostProblem:
     """Return the error that pic cannot tell whether a protection is in force."""
     return HostProblem(Link.PROTECTION, ReadyState.ERROR, message, Risk.UNVERIFIED)
+
+
+def remark(message: str, advice: str = "") -> HostProblem:
+    """Return something about the protection of a host that leaves the host ready."""
+    return HostProblem(Link.PROTECTION, ReadyState.READY, message, advice=advice)
 
 
 def worst(states: Iterable[ReadyState]) -> ReadyState:

@@ -4,6 +4,7 @@ A proxy is an ingress controller, or a Gateway with `target: gateway`.
 """
 
 from collections.abc import Iterable
+from dataclasses import field
 from enum import StrEnum
 from ipaddress import ip_network
 
@@ -113,12 +114,17 @@ class PathMatch:
 
 @frozen
 class Reference:
-    """An object that a rule names. A namespace that the rule leaves out is filled in."""
+    """An object that a rule names. A namespace that the rule leaves out is filled in.
+
+    Attributes:
+        port: The port that a backend of an HTTPRoute names; else None.
+    """
 
     group: str
     kind: str
     namespace: str
     name: str
+    port: int | None = field(default=None, compare=False)
 
 
 @frozen

@@ -512,6 +512,12 @@ class Reason(StrEnum):
         'For a pattern, set the annotation path-regex to "true" and the path type to '
         "ImplementationSpecific.",
     )
+    PATH_RULE_EVADABLE = _warning(
+        "PathRuleEvadable",
+        "The host has no login, and only the rule `deny path /*` keeps strangers out. Pangolin"
+        " skips that rule for a path of more than 100 segments.",
+        "Add the rules `deny cidr 0.0.0.0/0` and `deny cidr ::/0` below it.",
+    )
     PATH_TOO_LONG = _warning(
         "PathTooLong",
         "Several paths are so long that they have the same priority, so their order is not "

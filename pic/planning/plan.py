@@ -13,7 +13,7 @@ from pic.model.plan import Plan
 from pic.planning import gaps
 from pic.planning.explain import accounting
 from pic.planning.guard import judge, register_room
-from pic.planning.hosts import api_host
+from pic.planning.hosts import abilities, api_host
 from pic.planning.ownership import registering
 from pic.planning.ownership.memory import Planner, PlanRequest
 from pic.planning.sources import files, secret_names, unreadable, unused
@@ -59,6 +59,8 @@ def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None
         registering.report(request, notices)
     for planner in planners:
         plan = planner.finish(request, plan, notices)
+    for notice in abilities.evadable(plan.resources, notices.trail):
+        notices.put(notice)
     kept, told = notices.trail, notices.sorted()
     return replace(
         plan,

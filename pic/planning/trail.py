@@ -13,6 +13,7 @@ from pic.core.remedies import Remedy
 from pic.model import names
 from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Notice, Reason, Ref, Stop
+from pic.model.policy import AccessPolicy
 
 Key = tuple[str, str]
 _Decision = TypeVar("_Decision")
@@ -47,6 +48,17 @@ class DnsName(NamedTuple):
     host: str
 
 
+class Wish(NamedTuple):
+    """The protection that the sources of a live host ask for, whatever the plan gives it.
+
+    Attributes:
+        obstacles: Why pic cannot give some of it, or cannot tell what is meant.
+    """
+
+    policy: AccessPolicy
+    obstacles: tuple[Stop, ...] = ()
+
+
 def join(reasons: Iterable[Why]) -> Why:
     """Return several reasons as one, each of them once."""
     unique = list(dict.fromkeys(reasons))
@@ -74,6 +86,7 @@ class Trail:
         perhaps_wanted: The live DNS records that an Ingress may want whose hosts pic cannot read.
         gateways: The Gateways through which a namespace claims a host, by namespace and host.
         behind_proxy: The sources that ask for each host that leads to a proxy.
+        wishes: Those for the live hosts that are claimed, by namespace and name.
     """
 
     def __init__(self) -> None:
@@ -90,6 +103,7 @@ class Trail:
         self.perhaps_wanted: set[str] = set()
         self.gateways: dict[tuple[str, str], set[str]] = defaultdict(set)
         self.behind_proxy: dict[str, Sequence[Ref]] = {}
+        self.wishes: dict[Key, Wish] = {}
         self._stops: dict[str, tuple[Stop, Collection[Key]]] = {}
 
     def refuse(self, ingress: Ingress, host: str, problem: "Problem") -> None:
@@ -159,6 +173,7 @@ class Problem:
         annotation: The annotation that cannot be used, if the notice is about one.
         urgent: Whether it is a warning although its reason usually needs no action.
         remedy: The step that the message advises, for code that must know it.
+        is_still_open: As in `Notice`.
     """
 
     reason: Reason
@@ -167,6 +182,7 @@ class Problem:
     annotation: str = ""
     urgent: bool = False
     remedy: Remedy | None = None
+    is_still_open: bool = False
 
     @property
     def stop(self) -> Stop:
@@ -216,6 +232,7 @@ class NoticeLog:
                 problem.urgent,
                 hosts=() if problem.host or names_none else ingress.hosts,
                 remedy=problem.remedy,
+                is_still_open=problem.is_still_open,
             )
         )
 

@@ -4,11 +4,12 @@ Each host gets one request. No redirect is followed, certificates are verified, 
 of hosts and the time have a limit.
 """
 
+import socket
 import ssl
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
-from dataclasses import replace
+from dataclasses import field, replace
 from enum import StrEnum
 from functools import partial
 from urllib.parse import urlsplit
@@ -18,7 +19,7 @@ from pic.cluster.status import StatusReport, StatusRow
 from pic.core import http
 from pic.core.frozen import frozen
 from pic.model.policy import AccessLevel
-from pic.model.problems import HostProblem, Link, ReadyState
+from pic.model.problems import HostProblem, Link, ReadyState, Risk
 
 MOST_HOSTS, AT_ONCE = 100, 8
 TIMEOUTS = http.Timeouts(connect=5.0, read=5.0, total=10.0)
@@ -65,10 +66,17 @@ _EXPECTED: Mapping[str, frozenset[Kind]] = {
 
 @frozen
 class Found:
-    """What a host answers, and how pic knows."""
+    """What a host answers, and how pic knows.
+
+    Attributes:
+        is_inconclusive: Whether the request has failed in a way that shows no refusal by Pangolin.
+        is_unreachable: Whether the name has no address, or nothing listens there.
+    """
 
     kind: Kind
     detail: str
+    is_inconclusive: bool = field(default=False, compare=False)
+    is_unreachable: bool = field(default=False, compare=False)
 
     def __str__(self) -> str:
         """Return both, for a reader."""
@@ -117,7 +125,13 @@ def _ask(pool: http.Pool, policy: http.Policy, host: str, path: str) -> Found:
                 return Found(Kind.NOTHING, "200, the placeholder of a private host")
             return judge(answer.status, answer.headers.get("Location", ""), start)
     except (http.NoAnswerError, ValueError) as error:
-        return Found(Kind.NOTHING, _reason(error, policy.timeouts))
+        root = error.root if isinstance(error, http.NoAnswerError) else error
+        return Found(
+            Kind.NOTHING,
+            _reason(error, policy.timeouts),
+            is_inconclusive=True,
+            is_unreachable=isinstance(root, socket.gaierror | ConnectionRefusedError),
+        )
 
 
 def _is_placeholder(answer: http.OpenAnswer, start: bytes) -> bool:
@@ -147,7 +161,7 @@ def judge(code: int, location: str, start: bytes) -> Found:
     if code == 404 and start == _NO_ROUTE:
         return Found(Kind.NOTHING, f"{code}, no route")
     if code in _GATEWAY:
-        return Found(Kind.NOTHING, f"{code}, no backend answers")
+        return Found(Kind.NOTHING, f"{code}, no backend answers", is_inconclusive=True)
     return Found(Kind.BACKEND, str(code))
 
 
@@ -165,6 +179,11 @@ def _judged(row: StatusRow, found: Found) -> StatusRow:
     # A login that has no page, such as a basic one, refuses too.
     may_refuse = row.ruled or row.access == AccessLevel.LOGIN
     is_expected = found.kind in _EXPECTED.get(row.access, frozenset(Kind))
+    # A private host need not exist on the internet at all.
+    is_hidden = row.access == AccessLevel.PRIVATE and found.is_unreachable
+    if is_expected and found.is_inconclusive and not is_hidden:
+        message = f"a request over HTTPS cannot verify its access ({found.detail})"
+        return row.having(HostProblem(Link.PROBE, ReadyState.ERROR, message, Risk.UNVERIFIED))
     if is_expected or (may_refuse and found.kind is Kind.REFUSED):
         return row
     return row.having(HostProblem(Link.PROBE, ReadyState.ERROR, _problem(row, found)))

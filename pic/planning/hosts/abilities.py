@@ -6,14 +6,16 @@ from typing import Any
 
 from pic.core.frozen import frozen
 from pic.model.access import DENY, AccessRule
-from pic.model.notices import Reason
+from pic.model.notices import Notice, Reason, Ref
 from pic.model.operators import Schema
 from pic.model.pass_through import Option
+from pic.model.plan import Resource
+from pic.model.policy import is_evadable
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import NAMES, PASSING, PREFIX
-from pic.planning.trail import NoticeLog, Problem
+from pic.planning.trail import NoticeLog, Problem, Trail
 
 # What an Ingress asks for each of its paths, and so never disagrees on.
 _PATHS = {
@@ -39,6 +41,19 @@ def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim
                 " be protected as you asked. Use the target pangolin-api, or remove the"
                 " annotation",
             )
+
+
+def evadable(resources: Sequence[Resource], trail: Trail) -> Iterator[Notice]:
+    """Yield a warning for each host that relies on a rule which Pangolin does not always apply."""
+    for it in resources:
+        if (it.spec.access.rules or it.unmanaged.rules) and is_evadable(it.policy):
+            message = (
+                f"only deny path /* keeps strangers from {it.host}. Pangolin skips that rule for"
+                " a very long path. Add the rules deny cidr 0.0.0.0/0 and deny cidr ::/0 below it"
+            )
+            sources = [*trail.behind_proxy.get(it.host, ()), *(own.about for own in it.owners)]
+            about = sources[0] if sources else Ref("Host", "", it.host)
+            yield Notice(Reason.PATH_RULE_EVADABLE, about, message, it.host)
 
 
 @frozen

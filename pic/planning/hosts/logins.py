@@ -3,13 +3,12 @@
 A lock gets the version of its Secret, and a host without a word on its login that of the settings.
 """
 
-import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
 from pic.core.frozen import frozen
-from pic.model.notices import STILL_OPEN, Reason
+from pic.model.notices import Reason
 from pic.model.plan import Resource, Spec
 from pic.model.policy import AccessLevel, declared
 from pic.model.secrets import Stamp
@@ -113,30 +112,36 @@ def report(
 ) -> None:
     """Report the flaws, and that a host is more open than its claims ask for."""
     host = contest.host
-    still = _still(contest, resource, inventory) if resource and resource.held else ""
+    is_open, still = False, ""
+    if resource and resource.held:
+        is_open, still = _still(contest, resource, inventory)
     fate = still or (_kept(contest, resource) if resource else "is not exposed")
     for claim, problem in flaws:
-        message = f"{problem.message}. Until then {host} {fate}"
-        if still == STILL_OPEN:
-            message = _open_because(host, problem.message)
-        notices.add(claim.ingress, replace(problem, message=message, host=host))
+        told = replace(problem, message=f"{problem.message}. Until then {host} {fate}", host=host)
+        notices.add(claim.ingress, _still_open(host, problem) if is_open else told)
     for claim in filter(_closes, contest.claims) if still and not flaws else ():
         message = (
             f"the protection is not in force yet. Until the other problems are fixed, {host}"
             f" {still}"
         )
-        if still == STILL_OPEN:
-            message = _open_because(host, "the protection waits until the other problems are fixed")
-        notices.add(claim.ingress, Problem(Reason.PROTECTION_UNSUPPORTED, message, host))
+        told = Problem(Reason.PROTECTION_UNSUPPORTED, message, host)
+        if is_open:
+            cause = "the protection waits until the other problems are fixed"
+            told = _still_open(host, replace(told, message=cause))
+        notices.add(claim.ingress, told)
     for problem in _assumed(resource) if resource and resource.spec.access.locks else ():
         notices.add(contest.claims[0].ingress, problem)
 
 
-def _open_because(host: str, cause: str) -> str:
-    """Return a message that begins with the risk, which a long cause would bury."""
-    # A cause may begin with an annotation, which keeps its case.
-    cause = re.sub(r"^the ", "The ", cause)
-    return f"{host} {STILL_OPEN}. {cause}. To block the host at once, set {PREFIX}block-access"
+def _still_open(host: str, cause: Problem) -> Problem:
+    """Return a problem that begins with the risk, which a long cause would bury."""
+    # A cause that begins with an annotation is a sentence of its own.
+    joint = ". " if cause.annotation else ", because "
+    message = (
+        f"{host} is still open to everyone{joint}{cause.message}. To block the host at once, set"
+        f" {PREFIX}block-access"
+    )
+    return replace(cause, message=message, host=host, is_still_open=True)
 
 
 def _assumed(resource: Resource) -> Iterator[Problem]:
@@ -163,15 +168,16 @@ def _has_other(spec: Spec) -> bool:
     return bool(spec.access.emails or spec.access.locks)
 
 
-def _still(contest: Contest, resource: Resource, inventory: Inventory) -> str:
-    """Say how a held host is open although it asks for a lock or privacy; empty if it is not."""
+def _still(contest: Contest, resource: Resource, inventory: Inventory) -> tuple[bool, str]:
+    """Say whether a held host that asks for a lock or privacy stays public, and how it is open."""
     spec = resource.spec
     if spec.http.block_access or not any(map(_closes, contest.claims)):
-        return ""
+        return False, ""
     if weakening.after(resource, contest.live).level is AccessLevel.PUBLIC:
         entry = inventory.remembered(resource.host, resource.namespace)
         if entry and entry.declared.has_login:
-            return "is still without the login that it had"  # the guard may block it
-        return STILL_OPEN
-    is_asked = any(claim.options.access.private for claim in contest.claims)
-    return "is still on the internet, with a login" if is_asked and not spec.access.private else ""
+            return False, "is still without the login that it had"  # the guard may block it
+        return True, "is still open to everyone"
+    if any(claim.options.access.private for claim in contest.claims) and not spec.access.private:
+        return False, "is still on the internet, with a login"
+    return False, ""

@@ -31,7 +31,7 @@ from pic.planning.ownership.inventory import Inventory, held_spec
 from pic.planning.ownership.memory import OwnerKind
 from pic.planning.sources import deletions, locks
 from pic.planning.sources.foreign import reading
-from pic.planning.trail import NoticeLog, Problem
+from pic.planning.trail import NoticeLog, Problem, Wish
 from pic.settings.parse import ForeignProtection, PathRouting, Settings
 
 if TYPE_CHECKING:
@@ -96,6 +96,7 @@ class Merger:
         if self.settings.default_login:
             contest = logins.with_default(contest, self.inventory)
         if is_plain:
+            self._note_wish(contest, NO_ACCESS, ())
             resource = self._exposed(contest, NO_ACCESS)
             # What is held may have a lock from before.
             if resource and resource.held:
@@ -106,7 +107,9 @@ class Merger:
             checker = logins.Logins(self.rules.secrets, self.inventory, self.settings)
             contest, flaws = checker.checked(contest)
             self._warn_of_values(contest)
-        resource = self._exposed(contest, self._access(contest))
+        access = self._access(contest)
+        self._note_wish(contest, access, flaws)
+        resource = self._exposed(contest, access)
         logins.report(contest, flaws, resource, self.inventory, self.notices)
         return resource and self._without_unguarded(contest, resource)
 
@@ -114,6 +117,24 @@ class Merger:
         for claim in contest.claims:
             for problem in locks.warnings(claim.options.access, self.rules.secrets, contest.host):
                 self.notices.add(claim.ingress, problem)
+
+    def _note_wish(self, contest: Contest, access: Access, flaws: Sequence[logins.Flaw]) -> None:
+        """Record what is asked of a live host. The plan of a kept or held one does not say it."""
+        if contest.live is None or contest.port:
+            return
+        options = [claim.options for claim in contest.claims]
+        obstacles = [problem.stop for _, problem in flaws]
+        obstacles += [it.unusable.stop for it in options if it.unclear and it.unusable]
+        if access is not NO_ACCESS:
+            for _, message in abilities.unsupported(contest.claims, self.schema):
+                obstacles.append(Problem(Reason.PROTECTION_UNSUPPORTED, message).stop)
+        # Whitelists without an address in common fall back on the login for administrators.
+        sso = access_merge.has_sso(options) or (access.emails == () and not access.locks)
+        # An annotation that seems to be gone may be the one that cannot be read.
+        if not any(claim.blocked for claim in contest.claims):
+            access = access.ending(self._before(contest, access))
+        policy = declared(access, sso=sso, blocked=any(map(_BLOCKS, options)))
+        self.notices.trail.wishes[contest.live.key] = Wish(policy, tuple(obstacles))
 
     def _exposed(self, contest: Contest, access: Access) -> Resource | None:
         resource = self._wanted(contest, access)

@@ -1,6 +1,6 @@
 """Parses a rule of an HTTPRoute as its Gateway serves it. No I/O."""
 
-from pic.core.json_values import MalformedError, Raw, maps, text
+from pic.core.json_values import MalformedError, Raw, integer, maps, text
 from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch, ProxyRule, Reference
 from pic.settings.kinds import SERVICE
 from pic.snapshot.loose import maps_at, part, word
@@ -76,4 +76,5 @@ def _backend(body: Raw, namespace: str) -> Reference:
         word(body, "kind") or SERVICE,
         word(body, "namespace") or namespace,
         word(body, "name"),
+        integer(body.get("port")),
     )

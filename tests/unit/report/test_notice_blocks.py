@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.model.notices import STILL_OPEN, Held, Notice, Reason, Ref, Verdict
+from pic.model.notices import Held, Notice, Reason, Ref, Verdict
 from pic.report import notice_blocks
 
 WEB = Ref("Ingress", "prod", "web")
@@ -11,7 +11,13 @@ WEB = Ref("Ingress", "prod", "web")
 @pytest.mark.parametrize("each", [True, False], ids=["few", "grouped"])
 def test_a_host_that_is_still_open_says_so_in_the_first_headline(*, each: bool) -> None:
     others = [Notice(Reason.SECRET_UNUSABLE, WEB, "no Secret", f"{it}.example.com") for it in "ab"]
-    risk = Notice(Reason.SECRET_UNUSABLE, WEB, f"z.example.com {STILL_OPEN}.", "z.example.com")
+    risk = Notice(
+        Reason.SECRET_UNUSABLE,
+        WEB,
+        "z.example.com is still open to everyone.",
+        "z.example.com",
+        is_still_open=True,
+    )
 
     first, *rest = notice_blocks.of_notices([*others, risk], (), each=each)
 

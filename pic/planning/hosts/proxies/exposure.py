@@ -14,7 +14,7 @@ from pic.model.policy import AccessPolicy
 from pic.model.proxies import ELSEWHERE, FilterKind
 from pic.planning.hosts import weakening
 from pic.planning.hosts.claims import Contest
-from pic.planning.hosts.proxies import filters, placement, strangers
+from pic.planning.hosts.proxies import filters, placement
 from pic.planning.hosts.proxies.serving import Check, Reach, Serving
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.trail import NoticeLog
@@ -124,12 +124,6 @@ def _of_filters(reach: Reach, policy: AccessPolicy, about: Ref) -> Iterator[Noti
     host, lists = reach.host, reach.of_kind(FilterKind.ADDRESS_LIST)
     if unlisted := reach.open_to_strangers(FilterKind.UNLISTED, policy):
         yield Notice(Reason.UNKNOWN_FILTER, about, unknown_in_words(reach, unlisted), host)
-    if lists and strangers.can_evade(policy):
-        message = (
-            f"{lists[0]}, and only deny path /* keeps strangers from it. Pangolin skips that rule"
-            f" for a very long path. Add the rules {_TIGHT_RULES}"
-        )
-        yield Notice(Reason.TARGET_CANNOT, about, message, host)
     for check in () if policy.blocked else lists:
         is_closed = set(check.filter.ranges) - {"::/0", "::1/128"} == {ELSEWHERE}
         message = f"{check}, which must admit the address of the tunnel's pod"

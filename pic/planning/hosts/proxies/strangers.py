@@ -18,12 +18,6 @@ def enter(policy: AccessPolicy) -> bool:
     return AccessPolicy(rules=policy.rules).level is not AccessLevel.RULES_ONLY
 
 
-def can_evade(policy: AccessPolicy) -> bool:
-    """Say whether only `deny path /*` closes a host. Pangolin gives up on very long paths."""
-    by_address = tuple(it for it in policy.rules if (it.action, it.match) != (DENY, "path"))
-    return not enter(policy) and enter(replace(policy, rules=by_address))
-
-
 def reach(paths: Iterable[PathMatch], policy: AccessPolicy) -> bool:
     """Say whether a stranger gets to any of some paths."""
     for match in paths:

@@ -146,10 +146,10 @@ def test_a_list_behind_a_login_must_admit_the_tunnel(stack, admitted, level):
 
 def test_a_list_should_not_rely_on_a_rule_for_paths(stack):
     stack.exposed(theirs=LISTED, rules="- deny path /*")
-    assert says(stack.notices()["TargetCannot"], "deny cidr ::/0")
+    assert says(stack.notices()["PathRuleEvadable"], "deny cidr ::/0")
 
     stack.exposed(theirs=LISTED, rules="- deny path /*\n- deny cidr 0.0.0.0/0\n- deny cidr ::/0")
-    assert "TargetCannot" not in stack.notices()
+    assert "PathRuleEvadable" not in stack.notices()
 
 
 def test_a_host_that_a_list_blocks_is_not_called_open(stack):
