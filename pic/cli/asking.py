@@ -10,8 +10,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from pic.cli import deploying, screen
-from pic.core import logs
+from pic.core import logs, wording
 from pic.core.errors import InterruptedRunError, RefusedError
+from pic.core.remedies import Deploy
 from pic.core.text import visible
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.notices import Held, acknowledging
@@ -65,7 +66,8 @@ class Dialogue:
         if final.changes and not self._agrees(question):
             final.raise_refusal()
             raise InterruptedRunError(
-                "Nothing was deployed. To deploy without this question, run pic up --yes"
+                "Nothing was deployed. To deploy without this question,"
+                f" {wording.step(Deploy('--yes'))}"
             )
 
     def before_destroy(self, situation: Situation, removal: Changes) -> Situation:

@@ -9,7 +9,7 @@ from pic.backend import components, location
 from pic.backend.components import Component, Record
 from pic.cli.foreign import Project
 from pic.cluster import listing
-from pic.core import logs, windows
+from pic.core import logs, windows, wording
 from pic.core.errors import ClusterError, EngineError, RefusedError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
@@ -110,7 +110,7 @@ def _selected(root: Path, environment: Mapping[str, str]) -> str:
     if len(names) > 1:
         raise AbsentError([f"name the stack with --stack: {', '.join(names)}"])
     if not names:
-        raise AbsentError([f"this Pulumi project has no stack yet. {_FIRST}"])
+        raise AbsentError([f"this Pulumi project has no stack yet. {_first_steps()}"])
     return names[0]
 
 
@@ -134,7 +134,7 @@ def _exported(project: Project, stack: str, environment: Mapping[str, str]) -> R
 
 def _named(found: Sequence[Component], name: str, stack: str) -> Component:
     if not found:
-        raise AbsentError([f"the state of stack {stack} has no pic.Exposure yet. {_FIRST}"])
+        raise AbsentError([f"the state of stack {stack} has no pic.Exposure yet. {_first_steps()}"])
     matching = [it for it in found if name in ("", it.name, it.urn)]
     if len(matching) == 1:
         return matching[0]
@@ -156,4 +156,8 @@ def _record(component: Component, stack: str) -> Record:
     return component.record
 
 
-_FIRST = "pic init shows how to add pic.Exposure to the program, and pulumi up deploys it"
+def _first_steps() -> str:
+    return (
+        f"{wording.command('init')} shows how to add pic.Exposure to the program, and pulumi up"
+        " deploys it"
+    )

@@ -28,7 +28,6 @@ from pic.settings.targets import CAPABILITIES
 
 STILL_SERVED = text_report.STILL_SERVED
 
-_REPORT_IT = "set pic:fullHours to 0, and report this as a defect of pic"
 _MOST_NAMES = 5  # of what failed for one cause
 
 
@@ -98,7 +97,8 @@ def conclude(
         raise FailedError("\n".join([f"{UNREGISTERED}:", *causes(result.outcome.failures)]))
     if result.unexpected:
         names = listed(result.unexpected)
-        logs.log(logs.ERROR, f"only a full pass found that {names} differed: {_REPORT_IT}")
+        step = f"set {wording.setting('fullHours')} to 0, and report this as a defect of pic"
+        logs.log(logs.ERROR, f"only a full pass found that {names} differed: {step}")
     left = _print_changes(output, situation, result)
     _end(output, result, left, warnings, is_destroy=is_destroy)
 

@@ -16,10 +16,6 @@ from pic.planning.sources import selection
 from pic.settings.parse import Settings
 
 MOST_CLASSES = 10
-_THROUGH_CONTROLLER = (
-    "to expose those that opt in, add their controller to pic:controllers"
-    " (pic help keep-your-ingress-controller)"
-)
 _ODD, _LONGEST = re.compile(r"[^A-Za-z0-9._/-]"), 253
 
 
@@ -57,7 +53,12 @@ def say_unselected(
         common.say(
             options, f"{read}; none has a class in {wording.setting('ingressClasses')} ({tally})"
         )
-        common.say(options, _THROUGH_CONTROLLER)
+        common.say(
+            options,
+            "to expose those that opt in, add their controller to"
+            f" {wording.setting('controllers')} ({wording.command('help')}"
+            " keep-your-ingress-controller)",
+        )
         # Whoever has opted some Ingresses in, or has a stack, does not mean all of a class.
         if not snapshot.cluster_id and not any(map(selection.opts_in, snapshot.ingresses)):
             trial = "only to see a plan in which all of them bypass their controller"

@@ -66,8 +66,8 @@ def project(root: Path) -> Project | None:
     return Project(root, name, language == "python", Path(str(folder)) == Path(FOLDER))
 
 
-def _instead(verb: str) -> str:
-    """Return what takes the place of a verb that does not work for a `pic.Exposure`."""
+def alternatives() -> dict[str, str]:
+    """Return what takes the place of each verb that does not work for a `pic.Exposure`."""
     pic = wording.current().program
     return {
         "up": "run pulumi up",
@@ -79,12 +79,14 @@ def _instead(verb: str) -> str:
         "page": f"run {pic} status, or {pic} diff --output html",
         "admission": f"run {pic} admission in a project of pic that has the same settings",
         "doctor": f"run pulumi preview and {pic} status",
-    }[verb]
+    }
 
 
 def unsupported(found: Project, verb: str) -> str:
     """Return why a verb does not work in a project, and what takes its place."""
-    instead = f"For a pic.Exposure in its program, {_instead(verb)}. Or " if found.is_python else ""
+    instead = (
+        f"For a pic.Exposure in its program, {alternatives()[verb]}. Or " if found.is_python else ""
+    )
     return (
         f"{wording.command(verb)} works only in a project that {wording.command('init')} wrote,"
         f" and this is project {found.name}. Nothing was changed."

@@ -13,6 +13,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import BinaryIO, NoReturn
 
+from pic.core import wording
 from pic.core.errors import ManifestError, PiholeError, SettingsError
 from pic.core.json_values import MalformedError, Raw, text
 from pic.model.operators import Schema
@@ -34,7 +35,7 @@ KIND = "pic snapshot"
 STDIN = "-"
 # The file of a cluster with 100,000 hosts has a quarter of it.
 LARGEST = 256 * MIB
-NEXT_STEP = "run pic snapshot --out FILE to write a new one"
+
 
 _SCHEMA = {
     "singleTarget": "single_target",
@@ -201,17 +202,17 @@ def _bytes(path: str, stdin: BinaryIO) -> str | bytes:
     try:
         return read_stream(stdin, LARGEST) if path == STDIN else read_file(path, LARGEST)
     except OSError as error:
-        raise ManifestError(path, f"cannot be read: {error.strerror}; {NEXT_STEP}") from error
+        raise ManifestError(path, f"cannot be read: {error.strerror}; {next_step()}") from error
 
 
 def _decoded(where: str, data: str | bytes) -> Raw:
     try:
         content = json.loads(data)
     except json.JSONDecodeError as error:
-        problem = f"the file is not JSON, or it was cut off; {NEXT_STEP}"
+        problem = f"the file is not JSON, or it was cut off; {next_step()}"
         raise ManifestError(f"{where}:{error.lineno}", problem) from error
     except (ValueError, RecursionError) as error:
-        raise ManifestError(where, f"the file is not JSON; {NEXT_STEP}") from error
+        raise ManifestError(where, f"the file is not JSON; {next_step()}") from error
     if not isinstance(content, dict) or content.get("kind") != KIND:
         _refuse(where, "the file is not a snapshot of pic")
     version = content.get("version")
@@ -323,5 +324,10 @@ def _objects(where: str, value: object) -> Mapping[str, Sequence[Raw]]:
     return kinds
 
 
+def next_step() -> str:
+    """Return what to do about a file that cannot be used."""
+    return f"run {wording.command('snapshot')} --out FILE to write a new one"
+
+
 def _refuse(where: str, problem: str) -> NoReturn:
-    raise ManifestError(where, f"{problem}; {NEXT_STEP}")
+    raise ManifestError(where, f"{problem}; {next_step()}")

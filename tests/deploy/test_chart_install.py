@@ -6,6 +6,8 @@ import pytest
 
 from pic.cli import main
 from pic.cli.setup import newt
+from pic.core import pod_wording
+from pic.core.pod_wording import Chart, Pod
 from pic.settings.field import fields_of
 from pic.settings.parse import Settings, parse
 from pic.settings.permissions import watch_permissions
@@ -37,6 +39,26 @@ def rules_in(objects, namespace):
 def ports_of(objects, name):
     (rule,) = objects[f"NetworkPolicy/pic/pic-{name}"]["spec"]["egress"]
     return [it["port"] for it in rule["ports"]]
+
+
+def advice_in(workload):
+    variables = {it["name"]: it.get("value") for it in pod_of(workload)["containers"][0]["env"]}
+    return pod_wording.inherited(variables)
+
+
+def test_the_pod_knows_the_objects_that_its_advice_names():
+    objects = install(site={"count": 2}, pangolinApi={"secret": "key"})
+
+    chart = Chart("pic", "key", ("pic", "pic-2"), "deployment/pic-watch")
+    assert advice_in(objects[WATCHER]) == Pod(watcher="pic", chart=chart)
+    assert advice_in(render({})[WATCHER]) == Pod(watcher="pic")
+
+
+def test_a_pod_that_takes_no_approvals_does_not_advise_them():
+    silent = install(pod={"extraArgs": ["--no-publish"]})[WATCHER]
+    cronjob = install(mode="cronjob")["CronJob/pic/pic-up"]
+
+    assert [advice_in(it).watcher for it in (silent, cronjob)] == ["", ""]
 
 
 def test_three_values_add_volume_site_newt_class_and_status():

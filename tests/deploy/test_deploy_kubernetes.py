@@ -202,6 +202,7 @@ def test_no_manifest_contains_a_secret() -> None:
     assert {it["name"]: it["value"] for it in variables if "value" in it} == {
         "GOGC": "100",
         "GOMEMLIMIT": "300MiB",
+        "PIC_WATCHER": "true",
     }
 
 

@@ -7,6 +7,7 @@ of a kind that was not read at all, unless the user says that the files hold eve
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from pic.core import wording
 from pic.model.files import Change, FilesRead, Unrendered, kustomize_command
 from pic.model.notices import Notice, Reason, Ref
 from pic.planning.trail import Problem
@@ -24,7 +25,7 @@ DEFAULT_CLASS = "(default)"
 _NAMED = 3
 _MOST_NAMED = 10
 _LONGEST = 120
-_RECIPE = "see pic help reviewing#argo-cd-flux-and-other-tools"
+_RECIPE = "reviewing#argo-cd-flux-and-other-tools"
 _DEEDS = {Change.ADDED: "adds", Change.CHANGED: "changes", Change.REMOVED: "removes"}
 
 
@@ -121,12 +122,16 @@ def _of_variables(files: FilesRead) -> Iterator[Notice]:
 def _unrendered(found: Sequence[Unrendered]) -> Iterator[Notice]:
     for it in found:
         if it.change is not Change.UNCHANGED:
-            yield Notice(Reason.NOT_RENDERED, it.about, f"{_what(it)}: {_RECIPE}")
+            yield Notice(
+                Reason.NOT_RENDERED,
+                it.about,
+                f"{_what(it)}: see {wording.command('help', _RECIPE)}",
+            )
     # One notice for these, or those that a branch changes would be lost among them.
     if names := [it.about.title for it in found if it.change is Change.UNCHANGED]:
         message = (
             f"these are not rendered, and the branch does not change them: {_listed(names)};"
-            f" {_RECIPE}"
+            f" see {wording.command('help', _RECIPE)}"
         )
         yield Notice(Reason.NOT_RENDERED, Ref("Flag", "", "--base"), message)
 

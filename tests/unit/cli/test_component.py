@@ -243,13 +243,13 @@ def test_the_flag_is_refused_in_a_project_of_pic(pic, checkout):
     assert pic("diff", "--exposure=public")[:2] == (2, "")
 
 
-@pytest.mark.parametrize("verb", sorted(set(foreign.INSTEAD) - {"doctor"}))
+@pytest.mark.parametrize("verb", sorted(set(foreign.alternatives()) - {"doctor"}))
 def test_another_verb_says_what_takes_its_place(pic, checkout, verb):
     before = files(checkout.root)
 
     code = 2 if verb in ("history", "page", "admission") else 3
 
-    assert complains(pic(verb, "--stack=dev"), code, f"pic {verb}", foreign.INSTEAD[verb])
+    assert complains(pic(verb, "--stack=dev"), code, f"pic {verb}", foreign.alternatives()[verb])
     assert files(checkout.root) == before
 
 

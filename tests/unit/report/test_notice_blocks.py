@@ -37,6 +37,6 @@ def test_a_host_that_is_still_open_says_so_in_the_first_headline(*, each: bool) 
 def test_a_held_change_names_only_what_the_host_has(old: str, reason: str, outcome: str) -> None:
     held = Held("a.example.com", Verdict.WEAKENED, "a", old, "public", reason, "00000000000000a1")
 
-    [block] = notice_blocks.of_held([held], "")
+    [block] = notice_blocks.of_held([held])
 
     assert outcome in block.details[-1]

@@ -22,6 +22,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from threading import Lock
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw
@@ -44,9 +45,6 @@ from pic.targets.pangolin_api.client.model import ENABLED, Live, Wanted
 from pic.targets.pangolin_api.client.openapi import Dialect
 from pic.targets.pangolin_api.client.reading import Reader
 from pic.targets.pangolin_api.client.updating import ATTEMPTS, Update, backoff
-
-# Only the plan knows whose the resource is. To delete that of an operator ends a live route.
-_WAYS_OUT = "pic leaves that resource unchanged. Run pic diff to see who owns it and what to do"
 
 
 @frozen
@@ -340,8 +338,10 @@ def _is_udp(port: Port | None) -> bool:
 def _refuse_others(others: Sequence[PublicResource], wanted: Wanted) -> None:
     if others:
         names = ", ".join(sorted(f"{row.nice_id} ({row.name})" for row in others))
+        # Only the plan knows whose the resource is. Deleting an operator's ends a live route.
         raise ConflictError(
-            f"another resource in Pangolin already uses {wanted.host}: {names}. {_WAYS_OUT}",
+            f"another resource in Pangolin already uses {wanted.host}: {names}. pic leaves that"
+            f" resource unchanged. Run {wording.command('diff')} to see who owns it and what to do",
             kind=FailureClass.INVALID,
         )
 

@@ -2,6 +2,7 @@
 
 import json
 import lzma
+import re
 import time
 
 import pytest
@@ -201,6 +202,64 @@ def test_a_move_that_a_warning_offers_can_be_approved(cluster):
     line = next(it for it in lines if it.startswith("To approve"))
 
     assert prints(cluster.anywhere(*line.split()[-2:]), 0, SHOP, "prod")
+
+
+def offer_and_hold(cluster):
+    shop = ingress("shop", SHOP, namespace="team")
+    cluster.publisher.ingresses(ingress("web", HOST), shop, ingress("copy", SHOP))
+    cluster.publish()
+
+
+@pytest.mark.parametrize("command", ["status", "status -o json", f"explain {SHOP}"])
+def test_each_place_shows_only_the_way_to_approve_that_works_there(cluster, command):
+    offer_and_hold(cluster)
+
+    def ways(result):
+        return set(re.findall(r"\S*acknowledge(?=\s)", result[1]))
+
+    assert ways(cluster.anywhere(*command.split())) == {"acknowledge"}
+    assert ways(cluster.in_project(*command.split(), PIC_WATCHER="true")) == {"acknowledge"}
+    assert ways(cluster.in_project(*command.split())) == {"--acknowledge"}
+
+
+def test_a_status_of_an_earlier_release_shows_its_offers(cluster):
+    def earlier(content):
+        stored = json.loads(lzma.decompress(content))
+        del stored["status"]["shown"]["offers"]
+        return lzma.compress(json.dumps(stored).encode())
+
+    offer_and_hold(cluster)
+    [offer] = document.load(cluster.content).shown.offers
+    cluster.rewrite(earlier)
+
+    assert f"{offer.what}: pic acknowledge {offer.digest}" in cluster.anywhere("status")[1]
+
+
+def test_only_the_remedy_of_the_last_run_is_an_offer_and_not_its_text(cluster):
+    first, second, quoted = "a" * 12, "b" * 12, "c" * 12
+    cluster.publish(PIC_LAST_ERROR=f"--acknowledge {quoted}", PIC_LAST_DIGEST=f"{first},{second}")
+
+    assert cluster.anywhere("acknowledge", quoted)[0] == 2
+    assert cluster.anywhere("acknowledge", f"{first},{second}")[0] == 0
+    assert cluster.approvals == [first, second]
+
+
+@pytest.mark.parametrize("forbidden", [set(), {"GET"}], ids=["no watcher", "no permission"])
+def test_a_project_without_a_watcher_is_pointed_to_its_own_command(cluster, forbidden):
+    cluster.stored.forbidden = forbidden
+
+    assert "pic up --acknowledge 0a" in cluster.in_project("acknowledge", "0a")[2]
+    assert "pic up" not in cluster.in_project("acknowledge", "0a", PIC_WATCHER="true")[2]
+    assert "pic up" not in cluster.anywhere("acknowledge", "0a")[2]
+
+
+def test_a_missing_site_of_the_chart_is_not_to_be_made_in_the_dashboard(cluster):
+    chart = json.dumps({"namespace": "pic", "secret": "key", "sites": ["gone"]})
+    cluster.publish("--config", "defaultTunnel=gone", PIC_CHART=chart)
+
+    for words in (["status"], ["explain", HOST]):
+        out = cluster.anywhere(*words)[1]
+        assert ("pods of pic and of newt" in out, "dashboard" in out) == (True, False)
 
 
 def test_the_error_of_the_last_run_fails_the_status_and_controls_no_terminal(cluster):

@@ -1,0 +1,31 @@
+"""Tests which renderer a command line gets."""
+
+from argparse import Namespace
+
+from pic.cli import renderers
+from pic.core import wording
+from pic.core.remedies import Approve, Set
+from tests.support.wording import says
+
+
+def test_a_proposed_command_keeps_the_id_of_a_stack_that_a_flag_gave():
+    renderers.choose(Namespace(stack="old", config=["maxRemovals=9", "stackId=0a0a0a0a"]), {})
+
+    assert wording.command("destroy", "--acknowledge 12") == (
+        "pic destroy --stack old --config stackId=0a0a0a0a --acknowledge 12"
+    )
+
+
+def test_a_run_of_a_watcher_names_its_program_and_the_namespace_of_its_register():
+    variables = {"PIC_WATCHER": "true", "PIC_PROGRAM": "picctl"}
+
+    renderers.choose(Namespace(stack="prod"), variables, "edge")
+
+    assert wording.approval("12") == "picctl acknowledge --watcher edge 12"
+
+
+def test_a_warning_on_a_pull_request_names_no_second_way_to_approve():
+    renderers.choose(Namespace(stack="prod"), {"PIC_INPUT_VERB": "diff"})
+
+    assert says(wording.step(Approve("12")), "digest 12")
+    assert wording.step(Set("maxMoves")) == "set pic:maxMoves"
