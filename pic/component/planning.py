@@ -13,7 +13,7 @@ from pic.component import past as pasts
 from pic.component import previewing
 from pic.component.given import Cluster, Object
 from pic.component.past import Past
-from pic.core import wording
+from pic.core import component_wording, wording
 from pic.core.clock import Clock
 from pic.core.errors import ClusterError, RefusedError, SettingsError, TargetError
 from pic.core.frozen import frozen
@@ -101,7 +101,7 @@ class Reader:
         if problems := [*problems, *route_problems(request.objects, config.settings)]:
             raise SettingsError(problems)
         if dropped := unread.unlisted(config.settings, past.state):
-            raise SettingsError([unread.NOT_IN_TARGETS.format(name) for name in dropped])
+            raise SettingsError([unread.not_in_targets(name) for name in dropped])
         final = finalize(self._gathered(config, transport, request), past.state, Way.COMPONENT)
         # Not earlier, since only the state may know why Pangolin does not answer.
         _refuse_unread(final.unread_targets)
@@ -139,7 +139,8 @@ class Reader:
             ):
                 self.info(
                     f"pic cannot use the Secret {name} yet, and this preview assumes that it will."
-                    " If the program makes the Secret, pic waits for it only if it is in depends_on"
+                    " If the program makes the Secret, pic waits for it only if it is in"
+                    f" {component_wording.argument('dependsOn')}"
                 )
         else:
             situation = situations.gather(config, reading.Cluster(transport, closer))

@@ -11,11 +11,6 @@ from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.targets import registry as targets
 
-NOT_IN_TARGETS = (
-    "pic:targets no longer lists {0}. Add it again. To stop using that target, first deploy once"
-    " while it is listed and no Ingress asks for it"
-)
-
 
 def probed(config: StackConfig, environment: Mapping[str, str]) -> dict[str, TargetError]:
     """Return the active targets that do not answer, without reading the cluster."""
@@ -30,7 +25,7 @@ def probed(config: StackConfig, environment: Mapping[str, str]) -> dict[str, Tar
 def reasons(settings: Settings, errors: Mapping[str, TargetError]) -> dict[str, str]:
     """Return why this run does not know what a target holds, by target, as the hooks report it."""
     inactive = {
-        name: envelope.of_error(SettingsError([NOT_IN_TARGETS.format(name)]))
+        name: envelope.of_error(SettingsError([not_in_targets(name)]))
         for name in targets.inactive(settings)
     }
     return {**inactive, **{name: envelope.of_error(error) for name, error in errors.items()}}
@@ -60,7 +55,9 @@ def refuse_private(situation: Situation) -> None:
 
 def unlisted(settings: Settings, state: StackState) -> dict[str, TargetError]:
     """Return the targets of which the state has resources, and that `pic:targets` lacks."""
-    message = "the state has resources of this target, but pic:targets does not list it"
+    message = (
+        f"the state has resources of this target, but {wording.setting('targets')} does not list it"
+    )
     error = TargetError(message, kind=FailureClass.INVALID)
     return {name: error for name in targets.inactive(settings) if urns(state, [name])}
 
@@ -118,3 +115,11 @@ def destroy_command(given_up: Collection[str], digest: str = "") -> str:
     if digest:
         flags.append(f"--acknowledge {digest}")
     return wording.command("destroy", " ".join(flags))
+
+
+def not_in_targets(target: str) -> str:
+    """Return the problem of a target that has resources in the state, and is not listed."""
+    return (
+        f"{wording.setting('targets')} no longer lists {target}. Add it again. To stop using that"
+        " target, first deploy once while it is listed and no Ingress asks for it"
+    )

@@ -22,7 +22,7 @@ from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
 from pic.planning.changes import Changes
 from pic.planning.hosts.claims import Basis, Claim, Contest
-from pic.planning.hosts.routes import BY_SETTING, Routes
+from pic.planning.hosts.routes import Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.keys import SECRET_REFS
@@ -444,7 +444,10 @@ class Explainer:
             return
         for route in routing.routes:
             target, origin = route.target, route.scheme_origin
-            if origin == BY_SETTING and self.settings.backend_scheme == _DEFAULTS.backend_scheme:
+            if (
+                origin == wording.setting("backendScheme")
+                and self.settings.backend_scheme == _DEFAULTS.backend_scheme
+            ):
                 origin = DEFAULT
             address = f"{target.ip}:{target.port}"
             backend = f"{target.method}://{address}" if target.method else address
@@ -507,6 +510,8 @@ def _rank(fate: HostFate) -> int:
 
 
 def _basis(basis: Basis) -> str:
+    if basis is Basis.SETTING:
+        return wording.setting("domains")
     is_annotation = basis is Basis.ANNOTATION
     return f"annotation {annotations.PREFIX}domain-name" if is_annotation else basis.value
 

@@ -34,7 +34,7 @@ class Basis(StrEnum):
 
     ANNOTATION = "annotation"
     VERIFIED = "verified domain of the organisation"
-    SETTING = "pic:domains"
+    SETTING = "setting"
     PUBLIC_SUFFIX = "Public Suffix List"
 
 

@@ -58,7 +58,7 @@ _H2C = frozenset({"grpc", "http2", "h2c", "kubernetes.io/h2c"})
 
 # What decides the scheme of a backend.
 BY_ANNOTATION = "annotation pangolin.ingress.k8s.io/backend-scheme"
-BY_PORT, BY_SETTING = "appProtocol of the port", "pic:backendScheme"
+BY_PORT = "appProtocol of the port"
 
 
 class BackendError(ProblemError):
@@ -185,7 +185,7 @@ class Resolver:
         method = by_port or self.settings.backend_scheme
         if by_port is None and remark is None and method == "http":
             remark = _guess(service, port)
-        origin = BY_PORT if by_port else BY_SETTING
+        origin = BY_PORT if by_port else wording.setting("backendScheme")
         return Resolved(Backend(address, number, method), remark, origin)
 
     def _scheme_of(self, service: str, port: ServicePort) -> tuple[str | None, Problem | None]:
