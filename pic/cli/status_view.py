@@ -2,23 +2,32 @@
 
 import argparse
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import field
+from dataclasses import field, replace
 
-from pic.cli import reporting
+from pic.cli import record_view, reporting
 from pic.cluster import status
 from pic.cluster.status import StatusReport
 from pic.core import wording
+from pic.core.errors import RefusedError
 from pic.core.frozen import frozen
 from pic.core.text import table, visible
 from pic.model.notices import Ending, Held, Level, Notice, Reason, Source
 from pic.model.plan import Gap, Plan, gaps_json, hosts_unread
 from pic.model.policy import AccessLevel
+from pic.model.problems import ReadyState
+from pic.model.register import RegisterStatus
 from pic.model.serialise import Json, held_json
+from pic.planning.guard import refusals as guard
 from pic.report import accounts, text
 from pic.report.offers import Offer, offers_of
 from pic.report.review import WITHOUT_LOGIN
 from pic.report.text import View
 from pic.run.situation import Situation
+from pic.run.status_checks import records
+from pic.run.status_checks.backends import NO_BACKEND
+from pic.run.status_checks.records import RecordRow
+
+_UNSEEN = (accounts.PLANNED, accounts.UNKNOWN)
 
 
 @frozen
@@ -31,6 +40,8 @@ class Shown:
         is_direct: Whether the rows are of Pangolin itself, and not of the operator.
         warnings: About hosts that may be ready all the same.
         offers: What a user may approve besides the held changes.
+        dns_only: The hosts that have a planned DNS record, and that pic does not expose.
+        doubts: The warnings about the register, on which all the rest depends.
     """
 
     report: StatusReport
@@ -42,6 +53,9 @@ class Shown:
     is_direct: bool = False
     warnings: Sequence[Json] = ()
     offers: Sequence[Offer] = ()
+    records: Sequence[RecordRow] = ()
+    dns_only: Sequence[str] = ()
+    doubts: Sequence[str] = ()
 
     @classmethod
     def of(cls, situation: Situation, report: StatusReport) -> "Shown":
@@ -57,6 +71,9 @@ class Shown:
             situation.settings.capabilities.direct,
             [_warning(it) for it in plan.notices if _concerns_the_status(it, plan)],
             offers_of(plan.notices),
+            records.rows(situation),
+            _dns_only(situation),
+            _doubts(situation),
         )
 
     @property
@@ -68,7 +85,16 @@ class Shown:
     def is_well(self) -> bool:
         """Whether a pipeline may go on."""
         has_failed = any(it["state"] in (accounts.FAILED, accounts.SHARED) for it in self.asked)
-        return self.report.is_ready and not has_failed and not self.none_exposed
+        lacks_backend = any(it["reason"] in NO_BACKEND for it in self.asked)
+        has_broken_record = any(it.state == ReadyState.ERROR for it in self.records)
+        if has_failed or lacks_backend or has_broken_record or self.none_exposed:
+            return False
+        return self.report.is_ready
+
+    def later(self, seconds: int) -> "Shown":
+        """Return the same for a later reader, to whom each earlier reading is older still."""
+        rows = (replace(it, age=it.age + seconds) if it.age else it for it in self.report.rows)
+        return replace(self, report=StatusReport(tuple(rows)))
 
     def only(self, namespace: str, access: str) -> "Shown":
         """Return what a user wants to see; an empty text wants all.
@@ -80,15 +106,16 @@ class Shown:
         """
         kinds = WITHOUT_LOGIN if access == AccessLevel.PUBLIC else (access,)
         rows = tuple(
-            row
-            for row in self.report.rows
-            if namespace in ("", row.namespace) and row.access.startswith(kinds)
+            row for row in self.report.rows if row.is_in(namespace) and row.access.startswith(kinds)
         )
         if access:
-            return Shown(StatusReport(rows), unread=self.unread, is_direct=self.is_direct)
+            return Shown(
+                StatusReport(rows), unread=self.unread, is_direct=self.is_direct, doubts=self.doubts
+            )
+        hosts = {row.host for row in rows}
         return Shown(
             StatusReport(rows),
-            [it for it in self.held if namespace in ("", it.namespace)],
+            [it for it in self.held if namespace in ("", it.namespace) or it.host in hosts],
             [it for it in self.sources if namespace in ("", it.about.namespace)],
             [it for it in self.asked if namespace in ("", it["namespace"])],
             self.absent,
@@ -96,6 +123,9 @@ class Shown:
             self.is_direct,
             [it for it in self.warnings if namespace in ("", it["namespace"])],
             [it for it in self.offers if namespace in ("", it.namespace)],
+            [it for it in self.records if namespace in ("", *it.namespaces)],
+            self.dns_only,
+            self.doubts,
         )
 
     def as_text(self, none: str, view: View) -> str:
@@ -109,15 +139,22 @@ class Shown:
         holds = {(Ending.HELD, it.host, it.verdict) for it in self.held}
         asked = [it for it in self.asked if (it["state"], it["host"], it["reason"]) not in holds]
         kept = {fate.host for it in self.sources for fate in it.hosts if fate.is_kept}
+        words = {**dict.fromkeys(self.dns_only, accounts.DNS_ONLY), **self.absent}
+        # The rows of their records say that already.
+        asked = [
+            it for it in asked if it["host"] not in self.dns_only or it["state"] not in _UNSEEN
+        ]
         parts = (
             text.unread(self.unread),
+            *(f"Warning: {visible(it)}" for it in self.doubts),
             status.as_text(
                 self.report,
                 view.width,
-                none="" if self.unread else none,
+                none="" if self.unread or self.records else none,
                 whole=self.is_direct,
                 kept=kept,
             ),
+            record_view.as_text(self.records, view.width),
             _asked(asked, kept, view.width),
             _offers(self.offers),
             *(
@@ -127,7 +164,7 @@ class Shown:
             text.sources(self.sources, view),
             text.render_held(self.held),
             self.none_exposed and f"{self.none_exposed}.",
-            accounts.line(self.sources, self.absent),
+            accounts.line(self.sources, words),
         )
         return "\n\n".join(filter(None, parts))
 
@@ -149,6 +186,10 @@ def print_status(
             **gaps_json(shown.unread),
             **(more or {}),
         }
+        if shown.records:
+            extra["records"] = record_view.as_json(shown.records, shown.dns_only)
+        if shown.doubts:
+            extra["registerWarnings"] = shown.doubts
         if shown.warnings:
             extra["warnings"] = shown.warnings
         if shown.unread and not shown.report.rows:
@@ -160,12 +201,37 @@ def print_status(
         print(shown.as_text(none, reporting.view(options)))
 
 
+def refusal_of(situation: Situation) -> RefusedError | None:
+    """Return why the guard refuses the next run; None if it does not."""
+    if situation.lacks_hosts:
+        return None
+    try:
+        guard.check(situation.changes, situation.settings)
+    except RefusedError as error:
+        return error
+    return None
+
+
+def _dns_only(situation: Situation) -> list[str]:
+    if situation.lacks_hosts:
+        return []
+    plan = situation.plan
+    return sorted({it.host for it in plan.records} - {it.host for it in plan.resources})
+
+
+def _doubts(situation: Situation) -> list[str]:
+    if situation.memory.stored.status is RegisterStatus.UNSET:
+        return []
+    reasons = (Reason.REGISTER_MISSING, Reason.REGISTER_STALE)
+    return [it.message for it in situation.plan.notices if it.reason in reasons]
+
+
 def _concerns_the_status(notice: Notice, plan: Plan) -> bool:
     if notice.reason in (Reason.ALLOW_LIST_BYPASSED, Reason.UNKNOWN_FILTER, Reason.TUNNEL_FILTERED):
         # A refused host has a row with its reason already.
         is_planned = any(it.host == notice.host for it in plan.resources)
         return is_planned and notice.level is Level.WARNING
-    return notice.reason is Reason.STALE_ADDRESS
+    return notice.reason in (Reason.STALE_ADDRESS, Reason.PATH_RULE_EVADABLE)
 
 
 def _warning(notice: Notice) -> Json:

@@ -1,4 +1,4 @@
-"""Reports the state of our PangolinResources as their operator sees it, errors first. No I/O."""
+"""Holds the rows of a status, makes those of an operator's objects, and renders them. No I/O."""
 
 import json
 from collections import Counter
@@ -6,15 +6,13 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import field, replace
 
 from pic.cluster import readiness
-from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, string_map, text
-from pic.core.remedies import Deploy
 from pic.core.text import blanked, shortened, table
-from pic.model.plan import LiveResource, Plan
-from pic.model.policy import AccessLevel
+from pic.model.knowledge import Basis, Knowledge
+from pic.model.plan import LiveResource
 from pic.model.ports import HostOrPort
-from pic.model.problems import HostProblem, Link, ReadyState, Risk, not_in_force, worst
+from pic.model.problems import HostProblem, Link, ReadyState, Risk, worst
 from pic.planning.ownership.memory import OwnerKind, Ownership
 from pic.planning.sources.paths import served_path
 from pic.snapshot import pangolin
@@ -49,6 +47,9 @@ class StatusRow(HostOrPort):
         is_direct: Whether the host is in Pangolin itself, so that no object has `name`.
         problems: What `readiness` and `message` sum up, in the order of `HostProblem.order`. A
             status that an earlier release has published has only those two.
+        owners: The namespaces that own the host. Behind a Gateway, `namespace` is the Gateway's.
+        knowledge: How pic knows its `access` and its `paths`, each by its least certain part.
+        age: The seconds since the oldest part was read; 0 for just now, or if pic cannot say.
     """
 
     host: str
@@ -66,19 +67,41 @@ class StatusRow(HostOrPort):
     sites: tuple[tuple[str, str], ...] = ()
     is_direct: bool = False
     problems: tuple[HostProblem, ...] = field(default=(), compare=False)
+    owners: tuple[str, ...] = field(default=(), compare=False)
+    knowledge: Mapping[str, Knowledge] = field(default_factory=dict, compare=False)
+    age: int = field(default=0, compare=False)
+
+    def is_in(self, namespace: str) -> bool:
+        """Say whether a namespace owns the host or has its object. An empty name stands for all."""
+        return namespace in ("", self.namespace, *self.owners)
+
+    @property
+    def is_remembered(self) -> bool:
+        """Whether pic takes a part of the host from the register."""
+        return any(it.basis is Basis.REMEMBERED for it in self.knowledge.values())
+
+    @property
+    def caveat(self) -> str:
+        """What limits its state and its access; empty if pic has read all of it just now."""
+        if self.is_remembered:
+            return f"remembered from {duration(self.age)} ago" if self.age else "remembered"
+        caveats = [f"read {duration(self.age)} ago"] if self.age else []
+        if any(it.basis is Basis.UNKNOWN for it in self.knowledge.values()):
+            caveats.append("partly unreadable")
+        return ", ".join(caveats)
 
     def having(self, *more: HostProblem) -> "StatusRow":
         """Return the same row with further problems."""
         if not more:
             return self
         known = self.problems
-        if not known and (self.message or self.readiness is not ReadyState.READY):
+        if not known and self.readiness is not ReadyState.READY:
             known = (HostProblem(Link.RESOURCE, self.readiness, self.message),)
         problems = sorted(dict.fromkeys((*known, *more)), key=lambda it: it.order)
         return replace(
             self,
             readiness=worst(it.readiness for it in problems),
-            message="; ".join(it.message for it in problems if it.message),
+            message="; ".join(it.text for it in problems if it.text),
             problems=tuple(problems),
         )
 
@@ -127,34 +150,6 @@ def sort_rows(rows: Iterable[StatusRow]) -> StatusReport:
     return StatusReport(tuple(sorted(rows, key=lambda row: row.order)))
 
 
-def with_failures(report: StatusReport, failed: Mapping[str, str]) -> StatusReport:
-    """Return a report in which a host is in error if its last change failed, for these reasons."""
-    return sort_rows(
-        row.having(HostProblem(Link.RESOURCE, ReadyState.ERROR, f"its last change failed: {why}"))
-        if (why := failed.get(row.host))
-        else row
-        for row in report.rows
-    )
-
-
-def with_missing_protection(report: StatusReport, plan: Plan) -> StatusReport:
-    """Return a report in which a host is in error if its object lacks a planned block or login."""
-    planned = {resource.host: resource.spec.policy.label for resource in plan.resources}
-    return sort_rows(_compared(row, planned.get(row.host)) for row in report.rows)
-
-
-def _compared(row: StatusRow, planned: str | None) -> StatusRow:
-    if planned == AccessLevel.BLOCKED and row.access in (AccessLevel.PUBLIC, AccessLevel.LOGIN):
-        missing = "block"
-    elif planned == AccessLevel.LOGIN and row.access == AccessLevel.PUBLIC:
-        missing = "login"
-    else:
-        return row
-    return row.having(
-        not_in_force(f"it lacks the {missing} that it should have. {wording.sentence(Deploy())}")
-    )
-
-
 def select_rows(report: StatusReport, keys: Iterable[tuple[str, str]]) -> StatusReport:
     """Return the rows of some objects, by namespace and name; a missing object is pending."""
     rows = {row.key: row for row in report.rows}
@@ -193,7 +188,8 @@ def object_row(live: LiveResource, raw: Raw) -> StatusRow:
     """Return what the operator says of an object. With an empty `raw`, that is only its phase."""
     status = mapping(raw.get("status"), "status")
     ready_state, message = readiness.judge(live, status)
-    problem = HostProblem(Link.RESOURCE, ready_state, message)
+    advice = "" if live.status or live.going else "Check that the Pangolin operator is running"
+    problem = HostProblem(Link.RESOURCE, ready_state, message, advice=advice)
     return StatusRow(
         *(live.host, *live.key, ready_state, live.status, message),
         url=text(status.get("url")),
@@ -226,13 +222,16 @@ def as_text(
     has_probes = any(row.probe for row in report.rows)
     has_sites = any(row.sites for row in report.rows)
     is_direct = any(row.is_direct for row in report.rows)
-    absent = ("OBJECT", "BINDING") if is_direct else ("NAMESPACE",)
+    absent = ["OBJECT", "BINDING"] if is_direct else []
+    if not is_direct and all(row.owners in ((), (row.namespace,)) for row in report.rows):
+        absent.append("NAMESPACE")
     every = (
         _cells(row, has_probes=has_probes, has_sites=has_sites, whole=whole) for row in report.rows
     )
     cells = [{title: it for title, it in row.items() if title not in absent} for row in every]
     for row, line in zip(report.rows, cells, strict=True):
-        line["STATE"] += " (kept)" if row.host in kept else ""
+        if notes := ", ".join(filter(None, ("kept" if row.host in kept else "", row.caveat))):
+            line["STATE"] += f" ({notes})"
     urls = ""
     if width and any(len(line) > width for line in table(cells).splitlines()):
         # A wrapped URL cannot be copied, and most URLs only repeat their host.
@@ -246,7 +245,6 @@ def as_text(
 
 
 def _cells(row: StatusRow, *, has_probes: bool, has_sites: bool, whole: bool) -> dict[str, str]:
-    line = one_line if whole else short_line
     sites = short_line(", ".join(map(" ".join, row.sites))) or "-"
     probe = {"PROBE": short_line(row.probe) or "-"} if has_probes else {}
     return {
@@ -255,14 +253,29 @@ def _cells(row: StatusRow, *, has_probes: bool, has_sites: bool, whole: bool) ->
         "ACCESS": row.access or "-",
         **probe,
         **({"SITES": sites} if has_sites else {}),
-        "NAMESPACE": row.namespace,
+        "NAMESPACE": ", ".join(row.owners) or row.namespace,
         "OBJECT": "/".join(row.key),
         "PHASE": row.phase or "-",
         "BINDING": short_line(row.binding) or "-",
         "URL": short_line(row.url) or "-",
-        # The state `ready` says it all.
-        "MESSAGE": "" if row.readiness is ReadyState.READY else line(row.message),
+        "MESSAGE": _message(row, whole=whole),
     }
+
+
+def _message(row: StatusRow, *, whole: bool) -> str:
+    if row.readiness is ReadyState.READY:
+        # What an operator says of a ready object adds nothing.
+        return one_line("; ".join(it.message for it in row.problems))
+    is_own = whole or any(it.link is not Link.RESOURCE or it.advice for it in row.problems)
+    return one_line(row.message) if is_own else short_line(row.message)
+
+
+def duration(seconds: int) -> str:
+    """Return a length of time in the largest unit of which it has two."""
+    for size, unit in ((86_400, "days"), (3_600, "hours"), (60, "minutes")):
+        if seconds >= 2 * size:
+            return f"{seconds // size} {unit}"
+    return f"{seconds} s"
 
 
 def one_line(message: str) -> str:
@@ -287,7 +300,40 @@ def counts_line(report: StatusReport) -> str:
     return (
         f"{counts[ReadyState.READY]} of {len(report.rows)} ready,"
         f" {counts[ReadyState.PENDING]} pending, {counts[ReadyState.ERROR]} in error"
+        f"{_caveats(report.rows)}"
     )
+
+
+def _caveats(rows: Sequence[StatusRow]) -> str:
+    parts = []
+    if ages := [row.age for row in rows if row.age and not row.is_remembered]:
+        parts.append(f"{len(ages)} read up to {duration(max(ages))} ago")
+    if remembered := sum(row.is_remembered for row in rows):
+        parts.append(f"{remembered} partly remembered, not read")
+    return f" ({'; '.join(parts)})" if parts else ""
+
+
+def _findings_json(row: StatusRow) -> dict[str, object]:
+    problems = [
+        {
+            "link": it.link.value,
+            "state": it.readiness.value,
+            "message": it.message,
+            "advice": it.advice or None,
+            "protection": it.risk.value or None,
+        }
+        for it in row.problems
+    ]
+    knowledge = {
+        part: {"basis": it.basis.value, "at": it.at or None, "why": it.why or None}
+        for part, it in row.knowledge.items()
+    }
+    return {
+        "namespaces": list(row.owners or [row.namespace]),
+        "problems": problems,
+        "knowledge": knowledge,
+        "ageSeconds": None if row.is_remembered and not row.age else row.age,
+    }
 
 
 def as_json(
@@ -313,6 +359,7 @@ def as_json(
             "access": row.access or None,
             **({"probe": row.probe} if row.probe else {}),
             **({"sites": dict(row.sites)} if row.sites else {}),
+            **_findings_json(row),
         }
         for row in report.rows
     ]

@@ -26,6 +26,8 @@ ALL_LIVE: Mapping[str, str] = MappingProxyType({})
 KEPT = "kept"
 # A live host that exposes more than its Ingress asks for.
 SHARED = "shared"
+# A host that has a DNS record, and that pic does not expose.
+DNS_ONLY = "DNS only"
 _STATES = (
     FAILED,
     Ending.REFUSED,
@@ -33,6 +35,7 @@ _STATES = (
     KEPT,
     UNKNOWN,
     PLANNED,
+    DNS_ONLY,
     Ending.EXPOSED,
     Ending.IGNORED,
 )

@@ -92,7 +92,7 @@ def probed(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
         namespace: Only the hosts of this namespace; all if it is empty.
     """
     report = read()
-    wanted = [row for row in report.rows if row.host and namespace in ("", row.namespace)]
+    wanted = [row for row in report.rows if row.host and row.is_in(namespace)]
     rows = {it.key: replace(it, probe=NO_TRAFFIC if it.port else NOT_ASKED) for it in wanted}
     chosen = to_ask(report, namespace)
     with ThreadPoolExecutor(AT_ONCE) as pool:
@@ -104,7 +104,7 @@ def probed(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
 def to_ask(report: StatusReport, namespace: str = "") -> list[StatusRow]:
     """Return the rows whose hosts get a request."""
     rows = (it for it in report.rows if it.host and it.path and not it.port)
-    return [row for row in rows if namespace in ("", row.namespace)][:MOST_HOSTS]
+    return [row for row in rows if row.is_in(namespace)][:MOST_HOSTS]
 
 
 def asking(pool: http.Pool | None = None, timeouts: http.Timeouts = TIMEOUTS) -> Ask:

@@ -4,7 +4,7 @@ from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from pic.cluster import listing, status
+from pic.cluster import listing
 from pic.cluster.status import StatusReport
 from pic.core.json_values import MalformedError, Raw
 from pic.model.plan import LiveResource, Plan, Snapshot
@@ -12,6 +12,7 @@ from pic.planning.depths import Focus, Purpose
 from pic.run import planning
 from pic.run.reading import Reading
 from pic.run.situation import Situation, gather, listed_now
+from pic.run.status_checks.rows import completed
 from pic.snapshot import pangolin
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
@@ -54,7 +55,7 @@ def report(
     closed = frozenset(situation.trail.closed_ports if by_plan else ())
     request = StatusRequest(situation.snapshot, plan, situation.memory, objects, closed)
     rows = targets.of_hosts(situation.settings).status(request)
-    return status.with_failures(status.sort_rows(rows), situation.changes.failed)
+    return completed(situation, rows, by_plan=by_plan)
 
 
 def still_published(situation: Situation, lives: Collection[LiveResource]) -> tuple[str, ...]:

@@ -1,4 +1,4 @@
-"""Implements `pic status`: shows what the Pangolin operator reports on each host."""
+"""Implements `pic status`: shows the state of each host and DNS record."""
 
 import argparse
 from collections.abc import Mapping
@@ -6,7 +6,7 @@ from dataclasses import replace
 from functools import partial
 
 from pic.cli import common, reporting
-from pic.cli.status_view import Shown, print_status
+from pic.cli.status_view import Shown, print_status, refusal_of
 from pic.cli.watcher import finding
 from pic.cluster import listing, wait
 from pic.cluster.status import StatusReport
@@ -17,6 +17,7 @@ from pic.model.policy import AccessLevel
 from pic.planning.depths import Focus, Purpose
 from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
+from pic.report.explanation import visible_lines
 from pic.run import probing, published_status, reading
 from pic.run.reading import Closer, Reading
 from pic.run.situation import Situation, as_a_run_plans, gather
@@ -30,14 +31,16 @@ def add(verbs: common.Verbs) -> None:
         verbs,
         "status",
         "Show each live host of the stack, whether it is ready, and who can open it. Hosts with"
-        " errors come first. Below them are the hosts that are not exposed as their Ingress asks,"
-        " and the held changes that need your approval. This command changes nothing.\n\n"
-        "Outside a project, pic shows the status that the watcher has published in the cluster,"
-        " and how old it is. That needs only a kubeconfig.\n\nThe"
-        " command exits with code 0 if all hosts are ready, and with code 5 if a target cannot be"
-        " read or the watcher's status is out of date. It exits with code 6 if a host is pending or"
-        " has an error, if a change has failed, if a host exposes an Ingress that nobody has"
-        " approved, or if Ingresses ask for hosts and none is exposed.",
+        " errors come first. Below them are the DNS records, the hosts that are not exposed as"
+        " their Ingress asks, and the held changes that need your approval. This command changes"
+        " nothing.\n\nOutside a project, pic shows the status that the watcher has published in"
+        " the cluster, and how old it is. That needs only a kubeconfig. A host that the watcher"
+        " has read earlier shows its own age.\n\nThe command exits with code 0 if all hosts are"
+        " ready, and with code 5 if a target cannot be read or the watcher's status is out of date."
+        " It exits with code 6 if a host is pending or has an error, such as a missing Service or a"
+        " protection that is not in force. It also does so if a DNS record has an error, if a"
+        " change has failed, if a host exposes an Ingress that nobody has approved, or if Ingresses"
+        " ask for hosts and none is exposed.",
         f"  {pic} status --stack prod\n"
         f"  {pic} status --stack prod --wait 300    wait up to five minutes for all hosts\n"
         f"  {pic} status --stack prod --namespace shop --access public    list its public hosts\n"
@@ -110,8 +113,15 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         keys = [row.key for row in report.rows]
         clock = Clock(lambda line: common.say(options, line))
         report = wait.wait_for(read, keys, options.wait, clock)
+    return _show(options, situation, report)
+
+
+def _show(options: argparse.Namespace, situation: Situation, report: StatusReport) -> int:
     shown = Shown.of(situation, report).only(options.namespace, options.access)
-    print_status(options, shown)
+    refusal = refusal_of(situation)
+    if refusal and options.output != "json":
+        print(visible_lines(f"The guard refuses the next run: {refusal}\n".split("\n")))
+    print_status(options, shown, {"refusal": str(refusal)} if refusal else None)
     reporting.end_if_unread(shown.unread, is_shown=options.output != "json")
     return 0 if shown.is_well else FailedError.exit_code
 
@@ -133,7 +143,8 @@ def _of_watcher(options: argparse.Namespace, found: finding.Found) -> int:
     if options.wait and not report.is_ready:
         keys = [row.key for row in report.rows]
         report = wait.wait_for(ask, keys, options.wait, Clock(partial(common.say, options)))
-    shown = replace(found.status.shown, report=report).only(options.namespace, options.access)
+    shown = replace(found.status.shown, report=report).later(found.age)
+    shown = shown.only(options.namespace, options.access)
     if options.output != "json":
         print(f"{found.heading}\n")
     print_status(options, shown, found.as_json)

@@ -74,8 +74,7 @@ class Pangolin(Target):
             report = status.sort_rows(status.object_row(live, {}) for live in ours)
         else:
             report = status.build_report(request.objects, request.memory.ownership)
-        # The operator reports on an object as it is, and knows nothing of its Ingress.
-        return iter(status.with_missing_protection(report, request.plan).rows)
+        return iter(report.rows)
 
     def examine(self, context: "DoctorContext", settings: Settings) -> Iterator["Finding"]:
         """Find the operator, and name its limits."""

@@ -17,6 +17,7 @@ from dev.pangolin_api.messages import Answer, Request
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow, as_json, as_text
 from pic.core import http
+from pic.model.problems import HostProblem, Link
 from pic.run import probing
 from pic.run.probing import Found, Kind
 from tests.support.wording import says
@@ -203,7 +204,9 @@ def test_a_port_gets_no_traffic() -> None:
 
 
 def test_what_was_wrong_before_is_still_said() -> None:
-    read = StatusReport((row("public", message="site home is offline"),))
+    read = StatusReport(
+        (row("public").having(HostProblem(Link.SITE, ReadyState.ERROR, "site home is offline")),)
+    )
 
     [probed] = probing.probed(lambda: read, lambda *_: ANSWERS[Kind.NOTHING]).rows
 

@@ -1,0 +1,57 @@
+"""Shows the DNS records of `pic status` as text or JSON."""
+
+from collections import Counter
+from collections.abc import Iterable, Sequence
+
+from pic.cluster.status import one_line
+from pic.core.text import table
+from pic.model.problems import ReadyState
+from pic.model.serialise import Json
+from pic.run.status_checks.records import UNKNOWN, RecordRow
+
+
+def as_text(rows: Sequence[RecordRow], width: int) -> str:
+    """Return the records as a table, followed by their counts; empty without records."""
+    if not rows:
+        return ""
+    cells = [
+        {
+            "STATE": it.state,
+            "HOST": one_line(it.host),
+            "TYPE": it.family,
+            "OBSERVED": "?" if it.state == UNKNOWN else ", ".join(it.observed) or "-",
+            "PLANNED": it.planned or "-",
+            "NAMESPACE": ", ".join(it.namespaces) or "-",
+            "MESSAGE": one_line(it.message),
+        }
+        for it in rows
+    ]
+    return f"DNS records in Pi-hole:\n{table(cells, width)}\n\n{_counts(rows)}"
+
+
+def _counts(rows: Sequence[RecordRow]) -> str:
+    counts = Counter(it.state for it in rows)
+    if counts[UNKNOWN]:
+        return f"{counts[UNKNOWN]} of {len(rows)} DNS records not read"
+    return (
+        f"{counts[ReadyState.READY]} of {len(rows)} DNS records ready,"
+        f" {counts[ReadyState.PENDING]} pending, {counts[ReadyState.ERROR]} in error"
+    )
+
+
+def as_json(rows: Sequence[RecordRow], dns_only: Iterable[str]) -> list[Json]:
+    """Return the records as JSON. `observed` is null if Pi-hole was not read."""
+    unexposed = set(dns_only)
+    return [
+        {
+            "host": it.host,
+            "type": it.family,
+            "namespaces": it.namespaces,
+            "state": it.state,
+            "observed": None if it.state == UNKNOWN else it.observed,
+            "planned": it.planned or None,
+            "dnsOnly": it.host in unexposed,
+            "message": it.message,
+        }
+        for it in rows
+    ]

@@ -1,0 +1,39 @@
+"""Says how pic knows what a row claims about a host, and since when."""
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from pic.cluster.status import StatusRow
+from pic.model.knowledge import Basis, Knowledge
+from pic.model.policy import Part
+from pic.model.register import moment
+from pic.run.status_checks.host import Host
+
+# A reading of this many seconds ago still counts as made just now, because reading takes time.
+JUST_NOW = 60
+
+
+def dated(row: StatusRow, host: Host, now: str) -> StatusRow:
+    """Return a row with how pic knows the access and the paths of its host."""
+    live = host.live
+    # A row claims nothing about the members or the share links that no annotation names.
+    parts = sorted({Part.BLOCKED, Part.RULES, *host.wish.policy.managed})
+    access = [_at(live.knowledge(part), now) for part in parts]
+    # A port has no paths, and the list of resources shows its backend.
+    paths = _at(Knowledge() if live.port else live.routing, now)
+    row = replace(row, knowledge={"access": _weakest(access), "paths": paths})
+    times = [it.at for it in (*access, paths) if it.basis is not Basis.UNKNOWN]
+    if not (now and times and all(times)):
+        return row
+    age = int((moment(now) - moment(min(times))).total_seconds())
+    return replace(row, age=age) if age > JUST_NOW else row
+
+
+def _at(knowledge: Knowledge, now: str) -> Knowledge:
+    if knowledge.basis is Basis.READ and not knowledge.at:
+        return replace(knowledge, at=now)
+    return knowledge
+
+
+def _weakest(parts: Iterable[Knowledge]) -> Knowledge:
+    return min(parts, key=lambda it: (-list(Basis).index(it.basis), it.at))

@@ -1,0 +1,87 @@
+"""Finds the Services and ports that a live host lacks. What pic has not read is not missing."""
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from pic.model import names
+from pic.model.ingress import services_at
+from pic.model.notices import Reason
+from pic.model.plan import Snapshot
+from pic.model.problems import HostProblem, Link, ReadyState
+from pic.run.status_checks.host import Host
+from pic.settings.parse import Settings
+
+if TYPE_CHECKING:
+    from pic.planning.hosts.proxies.serving import Reach
+
+NO_BACKEND = (Reason.BACKEND_NOT_FOUND, Reason.BACKEND_INVALID)
+_CREATE = "Create it, or correct the backend"
+
+
+class Backends:
+    """Looks up the backends of hosts among the Services of a snapshot."""
+
+    def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
+        self._snapshot, self._settings = snapshot, settings
+        self._services = {(it.namespace, it.name): it for it in snapshot.services or ()}
+        self._unreadable = {
+            (it.namespace, it.name) for it in snapshot.all_unreadable if it.kind == names.SERVICE
+        }
+        self._serving = None
+        if settings.has_proxies:
+            from pic.planning.hosts.proxies.serving import Serving  # noqa: PLC0415 - few need it
+
+            self._serving = Serving(snapshot, settings)
+
+    def problems(self, host: Host) -> Iterator[HostProblem]:
+        """Yield an error for each backend that is asked for or in use, and does not exist."""
+        reach = self._serving.at(host.live) if self._serving else None
+        link = Link.PROXY if reach or host.entry.proxy else Link.SERVICE
+        told = host.told(*NO_BACKEND)
+        for notice in told:
+            advice = (
+                "" if link is Link.PROXY else "Correct the Service, or the backend that names it"
+            )
+            yield HostProblem(link, ReadyState.ERROR, notice.message, advice=advice)
+        # Planning does not look at the backends of a host that it keeps for another reason.
+        if not told:
+            for message in self._of_targets(host):
+                yield HostProblem(link, ReadyState.ERROR, message, advice=_CREATE)
+        if reach:
+            for message in self._of_routes(host, reach):
+                yield HostProblem(Link.SERVICE, ReadyState.ERROR, message, advice=_CREATE)
+
+    def _of_targets(self, host: Host) -> Iterator[str]:
+        for target in host.live.spec.targets:
+            if not target.ip.endswith(f".svc.{self._settings.cluster_domain}"):
+                continue
+            for backend in services_at([target.ip]):
+                yield from self._lack(backend.namespace, backend.service, target.port)
+
+    def _of_routes(self, host: Host, reach: "Reach") -> Iterator[str]:
+        for served in reach.served:
+            if served.about.namespace not in host.owners:
+                continue
+            for route in served.routes:
+                for it in route.rule.backends:
+                    if it.kind == names.SERVICE:
+                        lacks = self._lack(it.namespace, it.name, route.port or it.port)
+                        yield from (f"{lack}, but {served.about.title} needs it" for lack in lacks)
+
+    def _lack(self, namespace: str, name: str, port: int | str | None) -> Iterator[str]:
+        service = self._services.get((namespace, name))
+        if service is None:
+            if self._would_have_seen(namespace, name):
+                yield f"Service {name} does not exist in namespace {namespace}"
+            return
+        known = {it for own in service.ports for it in (own.name, own.port)}
+        if service.headless:
+            known.update(own.target for own in service.ports if own.target)
+        # A Service of the type ExternalName need not list its ports.
+        if port and port not in known and not service.external:
+            yield f"Service {name} in namespace {namespace} has no port {port}"
+
+    def _would_have_seen(self, namespace: str, name: str) -> bool:
+        if self._snapshot.services is None or (namespace, name) in self._unreadable:
+            return False
+        return not self._settings.namespaces or namespace in self._settings.namespaces

@@ -1,0 +1,78 @@
+"""Collects what a run knows about each live host, for the checks."""
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+
+from pic.core.frozen import frozen
+from pic.core.remedies import Deploy
+from pic.model import serialise
+from pic.model.notices import NO_STOP, Notice, Reason, Stop
+from pic.model.plan import LiveResource, Resource
+from pic.model.register import HostEntry
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.trail import Wish
+from pic.run.situation import Situation
+
+
+@frozen
+class Host:
+    """A live host of the stack.
+
+    Attributes:
+        entry: What pic has deployed; an empty entry if the register lacks the host.
+        planned: None if the next run removes or moves the host.
+        wish: The protection that its sources ask for.
+        owners: The namespaces that own it. Behind a Gateway, those are the routes'.
+        notices: Those about the host at the objects of its owners.
+        differing: The path of each field that the next run changes, such as `spec.tunnelRef`.
+        stop: Why planning keeps it as it is.
+    """
+
+    live: LiveResource
+    entry: HostEntry
+    planned: Resource | None
+    wish: Wish
+    owners: tuple[str, ...]
+    notices: Sequence[Notice]
+    differing: Sequence[str]
+    stop: Stop = NO_STOP
+
+    @property
+    def was_deployed(self) -> bool:
+        """Whether pic has set the planned paths and lists, so that a difference is an edit."""
+        return self.planned is not None and self.entry.form == serialise.form(self.planned.spec)
+
+    @property
+    def repair(self) -> Deploy:
+        """The run that ends a difference in its paths or lists. Only a full one finds an edit."""
+        return Deploy("--full" if self.was_deployed else "")
+
+    def told(self, *reasons: Reason) -> list[Notice]:
+        """Return its notices with one of some reasons."""
+        return [it for it in self.notices if it.reason in reasons]
+
+
+def hosts(situation: Situation, *, by_plan: bool) -> Iterator[Host]:
+    """Yield our live hosts. Without `by_plan`, only what pic has deployed is asked of them."""
+    memory, plan = situation.memory, situation.plan
+    resources = {it.key: it for it in plan.resources}
+    updates = {it.live.key: it.fields for it in situation.changes.updated}
+    notices = defaultdict(list)
+    for notice in plan.notices:
+        notices[notice.host].append(notice)
+    for live in Inventory(situation.snapshot.live, memory).ours:
+        entry = memory.entry(live.host) or HostEntry(live.host, *live.key)
+        planned = resources.get(live.key)
+        owners = entry.tenants or (planned.tenants if planned else ()) or (live.namespace,)
+        deployed = Wish(entry.declared)
+        if not by_plan:
+            yield Host(live, entry, None, deployed, owners, (), ())
+            continue
+        wish = situation.trail.wishes.get(live.key, deployed)
+        # Another namespace must not be able to put a host in error by asking for it.
+        own = [it for it in notices[live.host] if it.about.namespace in (*owners, live.namespace)]
+        # A switch that is absent is off.
+        differing = [it.path for it in updates.get(live.key, ()) if it.old or it.new]
+        yield Host(
+            live, entry, planned, wish, owners, own, differing, situation.trail.stop_of(live.host)
+        )

@@ -1,0 +1,83 @@
+"""Compares the DNS records that Pi-hole has with the planned ones."""
+
+from collections import defaultdict
+from dataclasses import replace
+
+from pic.core import wording
+from pic.core.frozen import frozen
+from pic.core.remedies import Deploy
+from pic.model.plan import Family, Record
+from pic.model.problems import ReadyState
+from pic.model.register import RecordEntry
+from pic.run.situation import Situation
+
+UNKNOWN = "unknown"
+STATES = (ReadyState.ERROR.value, ReadyState.PENDING.value, UNKNOWN, ReadyState.READY.value)
+
+
+@frozen
+class RecordRow:
+    """One DNS record that is planned, or ours in Pi-hole.
+
+    Attributes:
+        family: `A` or `AAAA`.
+        observed: The addresses that Pi-hole has for it, whoever has set them.
+        planned: The address that it should have; empty if the next run removes it.
+        state: One of `STATES`. It is unknown if Pi-hole was not read.
+    """
+
+    host: str
+    family: str
+    namespaces: tuple[str, ...]
+    observed: tuple[str, ...]
+    planned: str
+    state: str = ReadyState.READY.value
+    message: str = ""
+
+
+def rows(situation: Situation) -> list[RecordRow]:
+    """Return the records of a stack, errors first."""
+    observed = defaultdict(set)
+    for live in situation.snapshot.records or ():
+        observed[live.key].add(live.ip)
+    records: dict[tuple[str, Family], Record | None] = {
+        it.key: None for it in situation.changes.records.removed
+    }
+    records.update((it.key, it) for it in situation.plan.records)
+    entries, found = situation.memory.register.records, []
+    for (host, family), record in records.items():
+        namespaces = {it.namespace for it in record.owners} if record else set()
+        entry = entries.get(f"{host}/{family}")
+        if entry and not namespaces:
+            namespaces.add(entry.namespace)
+        addresses, planned = tuple(sorted(observed[host, family])), record.ip if record else ""
+        row = RecordRow(host, family.value, tuple(sorted(namespaces)), addresses, planned)
+        state, message = _verdict(row, entry, situation)
+        if record and record.held and not message:
+            message = "pic keeps it as it is for now"
+        found.append(replace(row, state=str(state), message=message))
+    return sorted(found, key=lambda it: (STATES.index(it.state), it.host, it.family))
+
+
+def _verdict(row: RecordRow, entry: RecordEntry | None, situation: Situation) -> tuple[str, str]:
+    if situation.snapshot.records is None:
+        return UNKNOWN, "Pi-hole was not read"
+    if why := situation.changes.failed.get(f"{row.host}/{row.family}"):
+        return ReadyState.ERROR, f"its last change failed: {why}"
+    if not row.planned:
+        return ReadyState.PENDING, f"nothing asks for it any more. {wording.sentence(Deploy())}"
+    if shadow := situation.snapshot.shadows.get(row.host):
+        return ReadyState.ERROR, f"Pi-hole answers with {shadow} instead"
+    return _compared(row, entry)
+
+
+def _compared(row: RecordRow, entry: RecordEntry | None) -> tuple[str, str]:
+    if row.planned not in row.observed:
+        # A record that pic has deployed like this is broken. Any other one is yet to come.
+        was_deployed = entry is not None and not entry.gone and entry.ip == row.planned
+        state = ReadyState.ERROR if was_deployed else ReadyState.PENDING
+        found = "has another address" if row.observed else "does not have it"
+        return state, f"Pi-hole {found}. {wording.sentence(Deploy())}"
+    if len(row.observed) > 1:
+        return ReadyState.ERROR, "Pi-hole has a further address for the name. Delete it there"
+    return ReadyState.READY, ""

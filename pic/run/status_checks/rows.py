@@ -1,0 +1,66 @@
+"""Completes what a target says of its hosts by the checks that all targets share."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+
+from pic.cluster.status import StatusReport, StatusRow, sort_rows
+from pic.model.notices import Reason
+from pic.model.plan import Snapshot
+from pic.model.problems import HostProblem, Link, ReadyState
+from pic.run.situation import Situation
+from pic.run.status_checks import age, protection
+from pic.run.status_checks.backends import Backends
+from pic.run.status_checks.host import Host, hosts
+
+_ROUTING = ("spec.target", "spec.tunnel")
+_ACCESS = ("spec.access", "spec.httpConfig.sso", "spec.httpConfig.blockAccess")
+
+
+def completed(situation: Situation, rows: Iterable[StatusRow], *, by_plan: bool) -> StatusReport:
+    """Return the final report; `by_plan` is as in `hosts`."""
+    snapshot, by_key = situation.snapshot, {row.key: row for row in rows}
+    backends = Backends(snapshot, situation.settings)
+    for host in hosts(situation, by_plan=by_plan):
+        if row := by_key.get(host.live.key):
+            # The target itself judges a port, and a host that it could not list.
+            if not row.risks:
+                row = row.having(*protection.problems(host))
+            row = row.having(*backends.problems(host))
+            row = row.having(*_tunnel(host, row, snapshot), *_differences(host, row))
+            by_key[row.key] = age.dated(replace(row, owners=host.owners), host, snapshot.now)
+    for key, row in by_key.items():
+        if why := situation.changes.failed.get(row.host):
+            message = f"its last change failed: {why}"
+            by_key[key] = row.having(HostProblem(Link.RESOURCE, ReadyState.ERROR, message))
+    return sort_rows(by_key.values())
+
+
+def _differences(host: Host, row: StatusRow) -> Iterator[HostProblem]:
+    if host.planned is None:
+        return
+    if any(path.startswith(_ROUTING) for path in host.differing):
+        state, message = ReadyState.PENDING, "its paths or backends differ from the plan"
+        if host.was_deployed and not _changes_site(host):
+            state, message = ReadyState.ERROR, "its paths or backends are not as pic set them"
+        yield HostProblem(Link.RESOURCE, state, message).cured_by(host.repair)
+    elif any(path.startswith(_ACCESS) for path in host.differing) and not row.risks:
+        message = "its access or its settings differ from its annotations"
+        yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message).cured_by(host.repair)
+
+
+def _changes_site(host: Host) -> bool:
+    return any(path.startswith("spec.tunnel") for path in host.differing)
+
+
+def _tunnel(host: Host, row: StatusRow, snapshot: Snapshot) -> Iterator[HostProblem]:
+    """Yield that the host has lost its site or tunnel. A typo in a new name leaves it working."""
+    live, tunnel = host.live, host.live.spec.tunnel
+    if host.stop.reason != Reason.TUNNEL_NOT_FOUND:
+        return
+    # Pangolin deletes the targets of a site together with the site.
+    is_lost = live.is_bare or any(it.link is Link.SITE for it in row.problems)
+    if tunnel and not live.published:
+        key = tunnel.namespace or live.namespace, tunnel.name
+        is_lost = all((it.namespace, it.name) != key for it in snapshot.tunnels or ())
+    if is_lost:
+        yield HostProblem(Link.SITE, ReadyState.ERROR, host.stop.message)
