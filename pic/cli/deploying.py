@@ -218,7 +218,7 @@ def write_report(
                 "host": failure.host,
                 "class": failure.kind.value,
                 "retryAfter": failure.retry_after,
-                "message": failure.plain_message,
+                "message": failure.message,
             }
             for failure in (result.all_failures if result else ())
         ],

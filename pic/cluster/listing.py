@@ -120,7 +120,15 @@ class Listing:
 
 
 class ForbiddenError(ClusterError):
-    """The account may not list a collection."""
+    """The account may not list a collection.
+
+    Attributes:
+        denied: What pic cannot do, without the cause and the remedy.
+    """
+
+    def __init__(self, denied: str, why: str) -> None:
+        self.denied = denied
+        super().__init__(f"{denied}: {why}")
 
 
 def listings(settings: Settings) -> list[Listing]:
@@ -582,5 +590,5 @@ def _refused(what: str, verb: str, error: StatusError, alternative: str) -> Clus
             remedy = INSTALL_HINT
         case _:
             remedy = "try again when the API server is healthy"
-    kind = ForbiddenError if error.status == 403 else ClusterError
-    return kind(f"cannot {verb} {what}: {error} (HTTP {error.status}); {remedy}")
+    denied, why = f"cannot {verb} {what}", f"{error} (HTTP {error.status}); {remedy}"
+    return ForbiddenError(denied, why) if error.status == 403 else ClusterError(f"{denied}: {why}")

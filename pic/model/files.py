@@ -31,12 +31,14 @@ class Misspelt:
 
     Attributes:
         problem: The file, the line, and what to write.
+        where: The file and the line.
     """
 
     kind: str
     namespace: str
     name: str
     problem: str
+    where: str
 
 
 class Output(StrEnum):

@@ -12,7 +12,7 @@ from typing import NamedTuple
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import Access, Rewrite
-from pic.model.notices import Reason, Ref
+from pic.model.notices import Misplaced, Reason, Ref
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.ports import HostOrPort
 from pic.model.proxies import Filter, ProxyRule
@@ -178,7 +178,7 @@ class Slips:
 
     not_text: tuple[str, ...] = ()
     repeated: tuple[str, ...] = ()
-    stray: tuple[str, ...] = ()
+    stray: tuple[Misplaced, ...] = ()
 
 
 @frozen
@@ -199,12 +199,11 @@ class Ingress:
             nothing, so it does not make two Ingresses differ.
         route: What only an HTTPRoute has. Its rules have only its hostnames.
         gateway: The Gateway that owns its hosts in its place, with `target: gateway`.
-        misplaced: Protecting annotations of ours on its Services, class, namespace or ListenerSets,
-            each as `KEY on OBJECT`.
+        misplaced: Protecting annotations of ours on its Services, class, namespace or ListenerSets.
         filters: What policies, and the fields of a Gateway, put in front of a route or a listener.
             Of the harmless ones it has only a SecurityPolicy that replaces that of the Gateway.
         guards: What limits its visitors under other tools, besides its own annotations: a field,
-            or an annotation of a backend as `KEY on OBJECT`.
+            or an annotation of a backend.
         has_tls: Whether it has `spec.tls`.
         controller: The class of the ingress controller that its hosts lead to; empty for none.
         has_own_address: Whether pic has written `addresses`, and no other controller has.
@@ -226,9 +225,9 @@ class Ingress:
     kind: str = names.INGRESS
     route: "HttpRoute | None" = None
     gateway: Owner | None = None
-    misplaced: tuple[str, ...] = ()
+    misplaced: tuple[Misplaced, ...] = ()
     filters: tuple[Filter, ...] = ()
-    guards: tuple[str, ...] = ()
+    guards: tuple[Misplaced, ...] = ()
     has_tls: bool = False
     controller: str = ""
     has_own_address: bool = False

@@ -54,6 +54,24 @@ class Ref:
 
 
 @frozen
+class Misplaced:
+    """An annotation or a field that asks for protection, but has no effect where it is.
+
+    Attributes:
+        on: The object that has it; None for the source itself.
+        within: The part of the object that has it, unless that is its annotations.
+    """
+
+    key: str
+    on: Ref | None = None
+    within: str = ""
+
+    def __str__(self) -> str:
+        text = f"{self.key} in {self.within}" if self.within else self.key
+        return f"{text} on {self.on.title}" if self.on else text
+
+
+@frozen
 class Notice:
     """One thing that users should know about an object.
 
@@ -63,6 +81,8 @@ class Notice:
         annotation: The annotation that cannot be used; empty where none is to blame.
         urgent: Whether it is a warning although its reason usually needs no action.
         hosts: For a notice about a whole Ingress: the hosts of its rules, as written.
+        unread: Why pic could not read a list of Pangolin, if that is the cause.
+        misplaced: The annotations of other objects that it reports.
         remedy: The step that the message advises, for code that must know it.
         is_still_open: Whether it says that its host is public, although protection is asked for.
     """
@@ -77,6 +97,8 @@ class Notice:
     hosts: tuple[str, ...] = field(default=(), compare=False)
     remedy: Remedy | None = None
     is_still_open: bool = False
+    unread: str = field(default="", compare=False)
+    misplaced: tuple[Misplaced, ...] = field(default=(), compare=False)
 
     @property
     def text(self) -> str:
@@ -232,6 +254,8 @@ class Held:
         new: What would come in its place; empty for nothing.
         reason: Why it is held, as a sentence without its end.
         digest: Acknowledges exactly this change.
+        meanwhile: The `outcome`, where the verdict and `old` are too coarse for it.
+        is_withheld: Whether the host is blocked or unpublished meanwhile, as the reason says.
     """
 
     host: str
@@ -241,17 +265,20 @@ class Held:
     new: str
     reason: str
     digest: str
+    meanwhile: str = field(default="", compare=False)
+    is_withheld: bool = field(default=False, compare=False)
 
     @property
     def outcome(self) -> str:
         """What happens to the host meanwhile, as the end of a sentence about it."""
+        if self.meanwhile:
+            return self.meanwhile
         match self.verdict:
             case Verdict.WEAKENED:
                 return f"keeps its {self.old}"
             case Verdict.MOVED:
                 # Its namespace may give the host up: then it goes, but to no other namespace.
-                to_namespace = self.old.startswith(f"{self.namespace} (")
-                return f"{'belongs to' if to_namespace else 'stays with'} {self.old}"
+                return f"belongs to {self.old}"
             case Verdict.SHADOWING | Verdict.SHARED:
                 return f"stays {self.old}"
             case Verdict.RETARGETED:

@@ -466,7 +466,8 @@ class Reason(StrEnum):
         "ObjectIgnored",
         "An object has pic's class or annotations, or is attached to a Gateway of pic:gateways,"
         " but pic does not use it. The notice is a warning if pic takes no hosts from that kind,"
-        " such as an IngressRoute or a TLSRoute. It is only a remark if the object may be meant"
+        " such as an IngressRoute or a TLSRoute, or if the class looks misspelt."
+        " It is only a remark if the object may be meant"
         " for another stack, such as an Ingress of another class.",
         "Write an Ingress or an HTTPRoute for the hosts, and move the annotations there. For a"
         " TCP or UDP port, annotate the Service. If the object is not meant for pic, remove pic's"

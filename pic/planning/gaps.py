@@ -15,10 +15,8 @@ def of(snapshot: Snapshot, notices: Sequence[Notice] = ()) -> tuple[Gap, ...]:
 
 def _gaps(snapshot: Snapshot, notices: Sequence[Notice]) -> Iterator[Gap]:
     if not snapshot.silent and (published := snapshot.published):
-        lists = [*published.members.unread.values()] if published.members else []
-        lists += filter(None, [published.private_unread])
         # A list that no host of this stack needs is not missed.
-        needed = (why for why in lists if any(why in it.message for it in notices))
+        needed = (it.unread for it in notices if it.unread)
         problems = (it.problem for it in published.readings.values() if it.problem)
         if why := next(iter((*problems, *needed)), ""):
             error = PangolinError(f"pic has not read all of Pangolin: {why}")

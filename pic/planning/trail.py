@@ -12,7 +12,7 @@ from pic.core.frozen import frozen
 from pic.core.remedies import Remedy
 from pic.model import names
 from pic.model.ingress import Ingress
-from pic.model.notices import NO_STOP, Notice, Reason, Ref, Stop
+from pic.model.notices import NO_STOP, Misplaced, Notice, Reason, Ref, Stop
 from pic.model.policy import AccessPolicy
 
 Key = tuple[str, str]
@@ -172,6 +172,8 @@ class Problem:
         host: None if the notice is about the whole Ingress.
         annotation: The annotation that cannot be used, if the notice is about one.
         urgent: Whether it is a warning although its reason usually needs no action.
+        unread: As in `Notice`.
+        misplaced: As in `Notice`.
         remedy: The step that the message advises, for code that must know it.
         is_still_open: As in `Notice`.
     """
@@ -183,6 +185,8 @@ class Problem:
     urgent: bool = False
     remedy: Remedy | None = None
     is_still_open: bool = False
+    unread: str = ""
+    misplaced: tuple[Misplaced, ...] = ()
 
     @property
     def stop(self) -> Stop:
@@ -232,6 +236,8 @@ class NoticeLog:
                 problem.urgent,
                 hosts=() if problem.host or names_none else ingress.hosts,
                 remedy=problem.remedy,
+                unread=problem.unread,
+                misplaced=problem.misplaced,
                 is_still_open=problem.is_still_open,
             )
         )

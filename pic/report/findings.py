@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from enum import StrEnum
 
+from pic.core import wording
 from pic.core.errors import EngineError, PicError, SettingsError
 from pic.core.frozen import frozen
 
@@ -14,8 +15,6 @@ VERSION = 1
 USAGE = SettingsError.exit_code
 UNREACHABLE = EngineError.exit_code
 WARN = "warn"
-# Why the checks of an operator are skipped for a stack without one.
-NOT_NEEDED = "needed only with pangolin in pic:targets"
 # Readers of the JSON rely on the names. In the text, a lock is only what guards the state.
 _TITLES = {"pangolin locks": "pangolin logins"}
 # A narrower column of messages is harder to read than lines that the terminal breaks.
@@ -39,6 +38,8 @@ class Finding:
         exit_code: The exit code of a run that fails for this reason; 0 if the check did not fail.
         is_warning: The check passed, but found a risk. Its verdict stays `pass`, on which readers
             of the JSON rely.
+        is_needed: False for a check of an operator that the stack does not use.
+        ends_checks: The checks that follow make no sense after this failure.
     """
 
     name: str
@@ -47,6 +48,8 @@ class Finding:
     remedy: str = ""
     exit_code: int = 0
     is_warning: bool = False
+    is_needed: bool = True
+    ends_checks: bool = False
 
     @property
     def title(self) -> str:
@@ -84,6 +87,12 @@ def skipped(name: str, message: str) -> Finding:
     return Finding(name, CheckStatus.SKIPPED, message)
 
 
+def not_needed(name: str) -> Finding:
+    """Return the finding of a check of the operator, for a stack without one."""
+    message = f"needed only with pangolin in {wording.setting('targets')}"
+    return Finding(name, CheckStatus.SKIPPED, message, is_needed=False)
+
+
 def run_check(name: str, check: Callable[[], Iterable[Finding]]) -> list[Finding]:
     """Run one check. An error in it becomes a finding, so that the other checks still run."""
     # A check yields its findings one by one, so those before an error are not lost.
@@ -112,7 +121,7 @@ def as_text(findings: Sequence[Finding], columns: int = 0) -> str:
         columns: The width of the terminal. With 0, each finding is one line, as grep needs it.
     """
     # These checks are of an operator, which the stack does not use. The JSON keeps them.
-    findings = [it for it in findings if it.message != NOT_NEEDED]
+    findings = [it for it in findings if it.is_needed]
     width = max((len(finding.title) for finding in findings), default=0)
     return "\n".join([*(_entry(it, width, columns) for it in findings), "", _counts(findings)])
 

@@ -2,7 +2,6 @@
 
 import csv
 import io
-import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import groupby
@@ -33,7 +32,8 @@ def render(past: Past, width: int = 0) -> str:
 
 def without_object(happening: Happening) -> Happening:
     """Return a happening of the Integration API, where a host has a namespace but no object."""
-    return replace(happening, place=re.sub(r"([\w-]+)/[\w.-]+", r"namespace \1", happening.place))
+    place = " → ".join(f"namespace {it}" for it in happening.namespaces if it)
+    return replace(happening, place=place or happening.place)
 
 
 def visible_lines(block: str) -> str:

@@ -158,7 +158,7 @@ def _new_source(update: Update) -> str:
 
 def named(change: FieldChange) -> str:
     """Return a field that changed, by the name that the author of an Ingress knows."""
-    return field(change).replace(change.path, name_of(change.path), 1)
+    return field(change, name_of(change.path))
 
 
 def _backends(update: Update, fields: Sequence[FieldChange]) -> Iterator[str]:
@@ -207,11 +207,13 @@ def _rerouted(host: Resource, old: Backend, new: Backend) -> Iterator[str]:
         yield f"backend{_of(host, new)}: {old.ip} → {new.ip}"
 
 
-def field(field: FieldChange) -> str:
-    """Return a field that changed with both of its values."""
+def field(field: FieldChange, title: str = "") -> str:
+    """Return a field that changed with both of its values. A title stands for its path."""
     if field == tables.UNREAD:
         return "pic could not read who may open this host, so it cannot tell whether that changes"
     name, old, new = tables.worded(field)
+    if title and name == field.path:
+        name = title
     return f"{name}: {shown_value(old)} → {shown_value(new)}"
 
 

@@ -1,13 +1,9 @@
 """Makes the blocks of held changes and of notices."""
 
-import re
 from collections.abc import Callable, Collection, Iterator, Sequence
 
-from pic.model.access import LOCKS
 from pic.model.notices import Held, Level, Notice, Reason, Verdict
 from pic.model.policy import AccessLevel
-from pic.model.widening import LOGIN
-from pic.planning.sources.keys import SECRET_REFS
 from pic.report import blocks, groups
 from pic.report.blocks import Block, sentence
 
@@ -23,13 +19,13 @@ WOULD = {
 # The reason of these says what would come instead.
 _UNNAMED = (Verdict.WEAKENED, Verdict.SHARED)
 OPENS = "would become PUBLIC"
-# A reason may name its cause after a colon, which reads better as a sentence of its own.
-_CAUSE = re.compile(r": (?=(?:Ingress|HTTPRoute|Service) )")
-_FIX = "To fix: "
 # Another first word may be a name, such as an annotation or a host, which keeps its case.
-_ENGLISH = re.compile(
-    r"(?:an?|another|class|host|its?|namespace|no|only|organisation|path|port|several|shared|sites?"
-    r"|stack|the|these|this|tunnel|variable) "
+_ENGLISH = frozenset(
+    {
+        *("a", "an", "another", "class", "host", "it", "its", "namespace", "no", "only"),
+        *("organisation", "path", "port", "several", "shared", "site", "sites", "stack", "the"),
+        *("these", "this", "tunnel", "variable"),
+    }
 )
 
 
@@ -54,28 +50,16 @@ def of_held(changes: Sequence[Held], approval: Callable[[str], str] | None = Non
 
 
 def _held_details(held: Held, approval: Callable[[str], str] | None) -> Iterator[str]:
-    yield sentence(_CAUSE.sub(". ", held.reason))
+    yield sentence(held.reason)
     noun = "DNS record" if "/" in held.host else "host"
     # A host that loses its login may keep its block, so what comes instead says too little.
     instead = f", not {held.new}" if held.new and held.verdict not in _UNNAMED else ""
     if held.verdict is Verdict.SHADOWING:
         instead = f", not in {held.new}"
-    yield f"For now, the {noun} {_outcome(held)}{instead}."
+    if not held.is_withheld:
+        yield f"For now, the {noun} {held.outcome}{instead}."
     if approval:
         yield f"To approve: {approval(held.digest)}"
-
-
-def _outcome(held: Held) -> str:
-    """Return what stays. `Held.old` is a value of the JSON, and is too coarse for a sentence."""
-    if held.verdict is not Verdict.WEAKENED:
-        return held.outcome
-    if held.old in ("roles", "users", "roles and users"):
-        # A login for administrators has no roles or users that it could keep.
-        return f"lets in no further {held.old.replace(' and ', ' or ')}"
-    methods = [word for lock, word in LOCKS.items() if SECRET_REFS[lock] in held.reason]
-    if held.old == LOGIN and methods and not re.search(r"\bsso\b", held.reason):
-        return f"keeps its {' and '.join(methods)}"
-    return held.outcome
 
 
 def of_notices(notices: Sequence[Notice], opened: Collection[str], *, each: bool) -> list[Block]:
@@ -107,25 +91,23 @@ def _sign(level: Level) -> str:
 def _notice(notice: Notice, opened: Collection[str]) -> Block:
     sign, subject, reason = _sign(notice.level), groups.subject(notice), notice.reason.value
     if not notice.host:
-        return Block(sign, subject, reason, details=_message(notice.text))
+        return Block(sign, subject, reason, details=(_capitalised(notice.text),))
     if notice.reason is Reason.FOREIGN_PROTECTION and notice.host in opened:
         reason, subject = "will be PUBLIC", f"{subject} ({reason})"
     if notice.is_still_open:
         reason, subject = "is still PUBLIC", f"{subject} ({reason})"
-    return Block(sign, notice.host, reason, subject, _message(notice.message), remedy=notice.remedy)
+    return Block(
+        sign, notice.host, reason, subject, (_capitalised(notice.message),), remedy=notice.remedy
+    )
 
 
 def _group(group: groups.Group) -> Block:
-    first, *fix = _message(group.notices[0].text)
-    details = (group.objects, f"The first one says: {first}", *fix)
+    first = _capitalised(group.notices[0].text)
+    details = (group.objects, f"The first one says: {first}")
     return Block(
         _sign(group.level), f"{len(group.notices):,} notices", group.reason.value, "", details
     )
 
 
-def _message(text: str) -> tuple[str, ...]:
-    """Return a message with its remedy on a line of its own. It may end with a command."""
-    if _ENGLISH.match(text):
-        text = text[0].upper() + text[1:]
-    what, fix, how = text.partition(f" {_FIX}")
-    return (what, _FIX + how) if fix else (text,)
+def _capitalised(text: str) -> str:
+    return text[0].upper() + text[1:] if text.partition(" ")[0] in _ENGLISH else text

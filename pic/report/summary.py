@@ -37,7 +37,7 @@ def totals(review: Review) -> str:
         _many(len(review.outside), "change outside pic", "changes outside pic"),
     ]
     if not any(work):
-        work = [no_changes(review).replace("changes", "changes to deploy", bool(changes.held))]
+        work = [no_changes(review)]
     parts = [
         *work,
         _many(len(changes.held), "held"),
@@ -66,7 +66,8 @@ def no_changes(review: Review) -> str:
     """Return the words for a review without changes, which claim no more than was read."""
     if review.unrendered:
         return "the effect of what is not rendered is unknown"
-    return "no changes in what was read" if review.partial else "no changes"
+    nothing = "no changes to deploy" if review.changes.held else "no changes"
+    return f"{nothing} in what was read" if review.partial else nothing
 
 
 def _unrendered(review: Review) -> Iterator[str]:

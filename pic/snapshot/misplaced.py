@@ -8,6 +8,7 @@ from dataclasses import replace
 
 from pic.core.json_values import Raw, text
 from pic.model.ingress import Ingress, ServiceBackend
+from pic.model.notices import Misplaced, Ref
 from pic.planning.sources import annotations
 from pic.planning.sources.selection import class_of
 from pic.settings.kinds import BY_NAME, GATEWAY, INGRESS_CLASS, LISTENER_SET, NAMESPACE, SERVICE
@@ -47,20 +48,20 @@ def with_stray(source: Ingress, body: Raw) -> Ingress:
     return replace(source, slips=replace(source.slips, stray=stray)) if stray else source
 
 
-def _stray(body: Raw) -> Iterator[str]:
+def _stray(body: Raw) -> Iterator[Misplaced]:
     """Yield the protecting keys below a misspelt `annotations`, or at a wrong indentation."""
     for name, proper in _PROPER.items():
         part = _part(body, name) if name else body
         if _is_usual(part, proper):
             continue
         for key in _guards(part):
-            yield f"{key[: annotations.MOST_SHOWN]} in {name or 'the top level'}"
+            yield Misplaced(key[: annotations.MOST_SHOWN], within=name or "the top level")
         for field, value in part.items():
             if field not in proper and isinstance(value, _NESTED):
                 place = f"{name}{name and '.'}{field}"[: annotations.MOST_SHOWN]
                 for item in value if isinstance(value, list) else [value]:
                     for key in _guards(item if isinstance(item, dict) else {}):
-                        yield f"{key[: annotations.MOST_SHOWN]} in {place}"
+                        yield Misplaced(key[: annotations.MOST_SHOWN], within=place)
 
 
 def _is_usual(part: Raw, proper: Collection[str]) -> bool:
@@ -82,23 +83,22 @@ def _guards(values: Raw) -> Iterator[str]:
 def marked(sources: Sequence[Ingress], objects: Mapping[str, Sequence[Raw]]) -> Sequence[Ingress]:
     """Return the sources, each with what is misplaced on the objects that it uses."""
     found = {
-        _key(kind, body): next(iter(guards))[: annotations.MOST_SHOWN]
+        _key(kind, body): Misplaced(next(iter(guards))[: annotations.MOST_SHOWN])
         for kind in (SERVICE, INGRESS_CLASS, NAMESPACE, LISTENER_SET)
         for body in objects.get(kind, ())
         if (guards := keys(body))
     }
     for body in objects.get(GATEWAY, ()):
-        if stray := next(_stray(body), ""):
+        if stray := next(_stray(body), None):
             found[_key(GATEWAY, body)] = stray
     if not found:
         return sources
     return [replace(it, misplaced=tuple(_said(it, found))) for it in sources]
 
 
-def _said(source: Ingress, found: Mapping[_Key, str]) -> Iterator[str]:
+def _said(source: Ingress, found: Mapping[_Key, Misplaced]) -> Iterator[Misplaced]:
     for key in sorted(it for it in set(_used(source)) if it in found):
-        kind, namespace, name = key
-        yield f"{found[key]} on {kind} {namespace}{namespace and '/'}{name}"
+        yield replace(found[key], on=Ref(*key))
 
 
 def _used(source: Ingress) -> Iterator[_Key]:

@@ -37,6 +37,7 @@ from pic.model.ingress import (
     ServicePort,
     Slips,
 )
+from pic.model.notices import Misplaced
 from pic.model.operators import Organization, Tunnel
 from pic.planning.sources.foreign import reading as foreign
 from pic.planning.sources.foreign.balancers import SOURCE_RANGES
@@ -328,7 +329,7 @@ def port_source(body: Raw) -> Ingress:
     allowed = ",".join(map(text, sequence(ranges, SOURCE_RANGES)))
     return head(
         rules=PortRules(" ".join(entry.host for entry in entries if entry.host)),
-        guards=(SOURCE_RANGES,) if foreign.kept(SOURCE_RANGES, allowed) else (),
+        guards=(Misplaced(SOURCE_RANGES),) if foreign.kept(SOURCE_RANGES, allowed) else (),
     )
 
 

@@ -13,4 +13,13 @@ manifests: |
         - path: /
           pathType: Prefix
           backend: {service: {name: web, port: {number: 80}}}
-plan: {version: 1, resources: [], records: [], notices: []}
+plan:
+  version: 1
+  resources: []
+  records: []
+  notices:
+  - level: Warning
+    reason: ObjectIgnored
+    object: {kind: Ingress, namespace: shop, name: web}
+    host: null
+    mentions: [pangolin-]

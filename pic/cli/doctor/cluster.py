@@ -13,11 +13,11 @@ from pic.cluster.listing import StatusError, Timeouts, Transport
 from pic.core.errors import ClusterError
 from pic.core.json_values import mapping, text
 from pic.report.findings import (
-    NOT_NEEDED,
     USAGE,
     CheckStatus,
     Finding,
     failed,
+    not_needed,
     passed,
     run_check,
     skipped,
@@ -32,7 +32,6 @@ from pic.targets.base.doctor_context import DoctorContext
 from pic.targets.registry import load, permissions_for_up
 
 # Shorter than for a run: a user waits for the answer.
-WRONG = "this is cluster"
 TIMEOUTS = Timeouts(connect=5.0)
 OF_TARGETS = {
     target.cluster_check: target
@@ -67,7 +66,7 @@ def examine(
         return
     findings = run_check("cluster id", lambda: _cluster_id(transport, stack, access.pinned.place))
     yield from findings
-    if any(finding.message.startswith(WRONG) for finding in findings):
+    if any(finding.ends_checks for finding in findings):
         # On a wrong cluster, each remedy would be wrong as well.
         yield from (skipped(name, "this is not the cluster of the stack") for name in CHECKS[1:])
         return
@@ -133,8 +132,11 @@ def _cluster_id(transport: Transport, stack: Stack, place: str) -> Iterator[Find
         message = f"pic:clusterId is not set, and this is cluster {live_id}"
         yield failed(name, message, f"pic init --stack {stack.name or ''}", USAGE)
     elif settings.cluster_id != live_id:
-        message = f"{WRONG} {live_id}, but the stack belongs to {settings.cluster_id}; {place}"
-        yield failed(name, message, "check pic:context and KUBECONFIG", USAGE)
+        message = (
+            f"this is cluster {live_id}, but the stack belongs to {settings.cluster_id}; {place}"
+        )
+        finding = failed(name, message, "check pic:context and KUBECONFIG", USAGE)
+        yield replace(finding, ends_checks=True)
     else:
         yield passed(name, live_id)
 
@@ -142,7 +144,7 @@ def _cluster_id(transport: Transport, stack: Stack, place: str) -> Iterator[Find
 def _crds(transport: Transport, settings: Settings) -> Iterator[Finding]:
     name = "CRDs"
     if not settings.capabilities.objects:
-        yield skipped(name, NOT_NEEDED)
+        yield not_needed(name)
         return
     served = review_access.served_kinds(transport)
     missing = [plural for plural in review_access.CRDS if plural not in served]

@@ -17,7 +17,7 @@ from pic.model.operators import Organization, Tunnel
 from pic.model.plan import Plan, Snapshot
 from pic.planning.trail import FullTrail
 from pic.report import groups
-from pic.report.findings import NOT_NEEDED, Finding, failed, passed, run_check, skipped, warned
+from pic.report.findings import Finding, failed, not_needed, passed, run_check, skipped, warned
 from pic.run.reading import Reading, assembled
 from pic.run.situation import gather
 from pic.run.stack_config import StackConfig
@@ -70,7 +70,7 @@ def _examine(
     if config.settings.capabilities.hosts and config.settings.reads(HTTP_ROUTE):
         yield from _gateways(snapshot, plan, config.settings)
     if not config.settings.capabilities.objects:
-        yield from (skipped(name, NOT_NEEDED) for name in (TUNNELS, DOMAINS))
+        yield from (not_needed(name) for name in (TUNNELS, DOMAINS))
         return
     yield from _tunnels(snapshot, plan)
     yield from _domains(snapshot, plan)

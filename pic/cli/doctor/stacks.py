@@ -63,7 +63,7 @@ def examine(
         yield from _gaps(transport, stacks)
     except ForbiddenError as error:
         # Its remedy is for a run, which needs no more than it has.
-        yield skipped(NAME, f"{CANNOT_TELL}: {str(error).partition(':')[0]}")
+        yield skipped(NAME, f"{CANNOT_TELL}: {error.denied}")
 
 
 def _do_the_same(first: Settings, second: Settings) -> bool:

@@ -205,7 +205,9 @@ def _earlier(after: StackState) -> Iterator[Happening]:
     """Yield what is older than every deployment that the backend has."""
     for host, resource in sorted(after.resources.items()):
         level = _spec(resource).policy.level
-        yield Happening("", host, What.EXPOSED, "/".join(resource.key), level)
+        yield Happening(
+            "", host, What.EXPOSED, "/".join(resource.key), level, namespaces=resource.key[:1]
+        )
     for _, record in sorted(after.records.items()):
         yield Happening("", record.host, What.EXPOSED, record.ip, is_record=True)
 
@@ -216,7 +218,9 @@ def _between(before: StackState, after: StackState, deployment: Deployment) -> I
         happening = _of_host(host, before, after, deployment)
         if happening and happening.what is What.EXPOSED and after.resources[host].imported:
             # Another run exposed it: one with another backend, or one that was killed.
-            yield Happening("", host, What.EXPOSED, happening.place)
+            yield Happening(
+                "", host, What.EXPOSED, happening.place, namespaces=happening.namespaces
+            )
             yield replace(happening, what=What.CHANGED, remark=ADOPTED)
         elif happening:
             yield happening
@@ -240,14 +244,23 @@ def _of_host(
     """Return what a deployment did to a host; None for nothing."""
     old, new = before.resources.get(host), after.resources.get(host)
     if new is None:
-        place = "/".join(old.key) if old else ""
-        return Happening(deployment.time, host, What.REMOVED, place, deployment=deployment)
+        key = old.key if old else ()
+        return Happening(
+            deployment.time,
+            host,
+            What.REMOVED,
+            "/".join(key),
+            deployment=deployment,
+            namespaces=key[:1],
+        )
     if old and old.key == new.key and _content(old) == _content(new):
         return None
     spec, place = _spec(new), "/".join(new.key)
     fields = tuple(changes.spec_changes(spec, _spec(old))) if old else ()
     what = What.CHANGED if old else What.EXPOSED
+    namespaces = [new.key[0]]
     if old and old.key[0] != new.key[0]:
+        namespaces.insert(0, old.key[0])
         what, place = What.MOVED, f"{'/'.join(old.key)} → {place}"
     shown = None
     if old:
@@ -257,6 +270,7 @@ def _of_host(
         *(deployment.time, host, what, place, spec.policy.level, fields),
         deployment=deployment,
         shown=shown,
+        namespaces=tuple(namespaces),
     )
 
 

@@ -6,7 +6,6 @@ record goes to the oldest Ingress. A record that another client made stays untou
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from typing import NamedTuple, assert_never
 
 from pic.core import wording
@@ -58,13 +57,14 @@ def may_take_over(mode: TakeOver, maker: Maker, *, alone: bool) -> bool:
             assert_never(mode)
 
 
-def foreign_problem(
+def foreign_problem(  # noqa: PLR0913 - the last two are optional
     record: Record,
     others: Sequence[LiveRecord],
     settings: Settings,
     *,
     ours: bool,
     shadowed: bool = False,
+    stack: str = "",
 ) -> Problem:
     """Return what to report where other owners have a record of the same host and family.
 
@@ -74,12 +74,16 @@ def foreign_problem(
         settings: Say what pic may take over.
         ours: Whether we have a record too.
         shadowed: Whether Pi-hole answers with neither of them.
+        stack: The other stack whose register has the record; empty if none has.
     """
     addresses = ", ".join(other.ip for other in others)
     # A record of another pic is the one to look after: with it, two programs want one host.
     makers = [Maker.OTHER_STACK if other.legacy else other.maker for other in others]
     maker = max(makers)
-    message = f"Pi-hole has {record.host} with {addresses}, {_MADE[maker]}"
+    made = _MADE[maker]
+    if stack and maker is Maker.OTHER_STACK:
+        made = f"which pic created for stack {stack}"
+    message = f"Pi-hole has {record.host} with {addresses}, {made}"
     if any(other.ip == record.ip for other in others):
         return Problem(Reason.RECORD_EXISTS, f"{message} and leaves unchanged", record.host)
     message = f"{message}, but the Ingress requests {record.ip}"
@@ -313,10 +317,11 @@ def _may_declare(record: Record, ingress: Ingress, context: _Context) -> bool:
     if record.held or not others:
         return True
     shadowed = record.host in context.shadows
-    problem = foreign_problem(record, others, context.settings, ours=ours, shadowed=shadowed)
-    if memory and (holder := conflicts.holder(memory.other_records(record_id(record)))):
-        named = problem.message.replace("another stack of this cluster", f"stack {holder.stack}")
-        problem = replace(problem, message=named)
+    holder = conflicts.holder(memory.other_records(record_id(record))) if memory else None
+    stack = holder.stack if holder else ""
+    problem = foreign_problem(
+        record, others, context.settings, ours=ours, shadowed=shadowed, stack=stack
+    )
     may = ours or problem.reason is Reason.RECORD_TAKEN_OVER
     context.notices.add(ingress, problem)
     if not may:

@@ -131,7 +131,7 @@ def _belongs(source: Ingress, controller: Controller) -> bool:
         return False
     name = selection.class_of(source)
     has_class = any(fnmatchcase(name, pattern) for pattern in controller.classes)
-    keys = (*source.annotations, *(it.partition(" ")[0] for it in source.guards))
+    keys = (*source.annotations, *(it.key for it in source.guards))
     return (has_class and source.kind in controller.kinds) or _has_words(keys, controller)
 
 
@@ -230,7 +230,7 @@ class _Mover:
 
 def _beyond(options: IngressOptions, found: Iterable[Found]) -> list[str]:
     known = {it.key for it in found}
-    return [key for key in options.unguarded if key not in known]
+    return [key for key in map(str, options.unguarded) if key not in known]
 
 
 def _of_gateway(key: str) -> Found:

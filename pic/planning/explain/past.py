@@ -68,6 +68,7 @@ class Happening:
         is_record: Whether it is about a DNS record.
         shown: What changed, for a reader: also what was removed, and roles by their names. None
             if `fields` has to do.
+        namespaces: The namespaces of `place`: two for a move, and none for a record.
     """
 
     time: str
@@ -80,6 +81,7 @@ class Happening:
     remark: str = ""
     is_record: bool = False
     shown: tuple[FieldChange, ...] | None = field(default=None, compare=False)
+    namespaces: tuple[str, ...] = field(default=(), compare=False)
 
     @property
     def subject(self) -> tuple[str, bool]:
@@ -172,7 +174,15 @@ def _remembered(register: Register) -> Iterator[Happening]:
     """Yield what the register knows: since when something is exposed, and when it went."""
     for _, entry in sorted(register.hosts.items()):
         place, access = "/".join(entry.key), _access(entry)
-        began = Happening(entry.since, entry.host, What.EXPOSED, place, access, remark=REGISTER)
+        began = Happening(
+            entry.since,
+            entry.host,
+            What.EXPOSED,
+            place,
+            access,
+            remark=REGISTER,
+            namespaces=entry.key[:1],
+        )
         yield from _with_end(began, entry)
     for _, record in sorted(register.records.items()):
         began = Happening(

@@ -185,7 +185,16 @@ def _sharing(request: PlanRequest, hosts: Hosts, notices: NoticeLog) -> "Sharing
 
 def _held(change: Change, digest: str) -> Held:
     name, namespace = change.subject.id, change.subject.entry.namespace
-    return Held(name, change.verdict, namespace, *change.difference, change.reason, digest)
+    return Held(
+        name,
+        change.verdict,
+        namespace,
+        *change.difference,
+        change.reason,
+        digest,
+        change.meanwhile,
+        change.is_withheld,
+    )
 
 
 def _with_fate(change: Change, withheld: Collection[str], declared: Collection[str]) -> Change:
@@ -193,7 +202,7 @@ def _with_fate(change: Change, withheld: Collection[str], declared: Collection[s
     if change.subject.id not in withheld or change.verdict is Verdict.SHARED:
         return change
     fate = "blocked" if change.subject.id in declared else "not published"
-    return replace(change, reason=change.reason + _WITHHELD.format(fate))
+    return replace(change, reason=change.reason + _WITHHELD.format(fate), is_withheld=True)
 
 
 def _with_unmanaged(resource: Resource, hosts: Hosts) -> Resource:
@@ -265,6 +274,8 @@ def _notice(change: Change) -> Notice:
     message = (
         f"{name} {_kept(change)} {old}: {change.reason}. The change is held until you approve it"
     )
+    if change.is_withheld:
+        message = f"the change to {name} is held: {change.reason}"
     reason = Reason.LEFT_OUTSIDE if change.verdict is Verdict.OUTSIDE else Reason.HELD
     return Notice(reason, change.subject.about, message, name)
 

@@ -142,16 +142,27 @@ class _Judged:
             names += [*locks, *([departures.SSO] if host.entry.sso or not locks else [])]
         why = departures.unasked(self.resource, self.ingresses, names).text
         reason = departures.dropped(self.resource, self.ingresses, names, host.entry) or (
-            f"no Ingress asks for the {what}{why and ': '}{why}"
+            f"no Ingress asks for the {what}{why and '. '}{why}"
         )
         reason = departures.of_login(reason, host.entry, host.live) if LOGIN in lost else reason
+        meanwhile = ""
+        if lost == [LOGIN] and departures.SSO not in names:
+            methods = (word for lock, word in LOCKS.items() if lock in host.entry.access.locks)
+            meanwhile = f"keeps its {' and '.join(methods)}"
         if self.resource.held and lost == [LOGIN] and host.live and host.live.published:
             # A kept host is planned as it is, so its Ingress may well ask for the login.
             reason = "the login was removed in Pangolin, and the host would be public without it"
         difference = what, protections.shown(self.wanted)
         token = what, protections.token(self.resource.spec.policy)
         return Change(
-            Verdict.WEAKENED, host, difference, reason, named=token, parts=parts, is_loss=True
+            Verdict.WEAKENED,
+            host,
+            difference,
+            reason,
+            named=token,
+            parts=parts,
+            is_loss=True,
+            meanwhile=meanwhile,
         )
 
     def _replacement(self, found: Sequence[Widening], lost: Collection[str]) -> Change:
@@ -176,7 +187,12 @@ class _Judged:
     ) -> Change:
         remarks = dict.fromkeys(it.remark for it in found if it.remark)
         reason = "; ".join((f"more visitors would get in: {difference[1]}", *remarks))
-        return Change(Verdict.WEAKENED, self.host, difference, reason, named=token, parts=parts)
+        change = Change(Verdict.WEAKENED, self.host, difference, reason, named=token, parts=parts)
+        if all(it.part in (Part.ROLES, Part.USERS) for it in found):
+            # A login for administrators has no roles or users that it could keep.
+            members = " or ".join(dict.fromkeys(_STAYS[it.part] for it in found))
+            return replace(change, meanwhile=f"lets in no further {members}")
+        return change
 
 
 def _difference(found: Sequence[Widening]) -> Difference:

@@ -264,6 +264,8 @@ class Change:
         foreign_locks: The locks that would come from the Secret of another namespace.
         passes_in_time: Whether it only waits until earlier removals leave `pic:removalWindow`.
         tokens: For a change of the way through a proxy, what the register notes of its approval.
+        meanwhile: As in `Held`.
+        is_withheld: As in `Held`.
     """
 
     verdict: Verdict
@@ -279,6 +281,8 @@ class Change:
     foreign_locks: frozenset[Part] = frozenset()
     passes_in_time: bool = False
     tokens: tuple[str, ...] = ()
+    meanwhile: str = ""
+    is_withheld: bool = False
 
     @property
     def is_about_access(self) -> bool:

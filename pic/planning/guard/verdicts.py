@@ -100,7 +100,9 @@ class Verdicts:
                     yield Change(Verdict.MOVED, subject, places, reason, vacates, named)
             elif tunnels := subject.other_tunnel():
                 reason = "the new tunnel is in another namespace"
-                yield Change(Verdict.MOVED, subject, tunnels, reason)
+                yield Change(
+                    Verdict.MOVED, subject, tunnels, reason, meanwhile=f"stays with {tunnels[0]}"
+                )
             if isinstance(subject, Host) and (secrets := subject.foreign_secrets()):
                 yield _by_secrets(subject, secrets)
 

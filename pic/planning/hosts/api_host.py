@@ -20,6 +20,10 @@ _SETTING = Ref("Setting", "", "pangolinUrl")
 _OURS = (OwnerKind.OURS, OwnerKind.STRIPPED)
 
 
+class _PublishedError(PangolinError):
+    """Pangolin does not answer, probably because a run has published the host of its API."""
+
+
 def of(settings: Settings) -> str:
     """Return the host of Pangolin's API; empty if the settings name none."""
     return servers.name_in(settings.pangolin_url)
@@ -69,10 +73,10 @@ def blamed(error: TargetError, snapshot: Snapshot, settings: Settings) -> Target
     host = of(settings)
     entries = [it.hosts.get(host) for it in (snapshot.registers or {}).values()]
     entries += [it for it in snapshot.state.hosts if it.host == host] if snapshot.state else []
-    # A run may plan several times, and a snapshot file may have the cause already.
-    if not any(it and not it.gone for it in entries) or _published(host) in str(error):
+    # A run may plan several times.
+    if not any(it and not it.gone for it in entries) or isinstance(error, _PublishedError):
         return error
-    return PangolinError(
+    return _PublishedError(
         f"{_published(host)}. Delete the resource {host} in the dashboard of Pangolin. Then replace"
         f" the key, and run pic again. The request failed with: {error}",
         kind=error.kind,

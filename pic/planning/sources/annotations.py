@@ -18,7 +18,7 @@ from pic.model import names
 from pic.model.access import NO_ACCESS, Access, Rewrite
 from pic.model.backends import HealthCheck
 from pic.model.ingress import Ingress
-from pic.model.notices import Reason
+from pic.model.notices import Misplaced, Reason
 from pic.model.pass_through import BOOLEAN, OPTIONS, Option, OptionValues, Value
 from pic.model.policy import AccessLevel, declared
 from pic.planning.sources import access_values
@@ -115,7 +115,7 @@ class IngressOptions:
     scheme: str | None = None
     holds: bool = False
     hosts_unknown: bool = False
-    unguarded: tuple[str, ...] = ()
+    unguarded: tuple[Misplaced, ...] = ()
     access: Access = NO_ACCESS
     health: HealthCheck | None = None
     rewrite: Rewrite | None = None
@@ -191,14 +191,17 @@ def is_guard(key: str, value: str | None) -> bool:
     return _holds(alike) or (name in _PROTECTING and _asks(alike))
 
 
-def with_misplaced(options: IngressOptions, keys: Sequence[str], place: str) -> IngressOptions:
+def with_misplaced(
+    options: IngressOptions, keys: Sequence[Misplaced], place: str
+) -> IngressOptions:
     """Hold the hosts of a source whose protection is not written in its right place."""
+    shown = tuple(keys[:MOST_KEYS])
     message = (
-        f"pic does not read {', '.join(keys[:MOST_KEYS])}. Write it {place}. Until then {HOLDS}"
+        f"pic does not read {', '.join(map(str, shown))}. Write it {place}. Until then {HOLDS}"
     )
-    problem = Problem(Reason.UNKNOWN_ANNOTATION, message)
+    problem = Problem(Reason.UNKNOWN_ANNOTATION, message, misplaced=shown)
     problems = (*options.problems, problem)
-    meant = {LOOK_ALIKES.labelled(it.split()[0]) for it in keys}
+    meant = {LOOK_ALIKES.labelled(it.key) for it in keys}
     return replace(
         options,
         holds=True,

@@ -237,7 +237,7 @@ def options_of(
     others = reading.read(ingress.annotations)
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
     unguarded = () if ignoring else reading.unguarded(ingress, options, others)
-    problem = reading.without_effect(others, unguarded)
+    problem = reading.without_effect(others, [it.key for it in unguarded if not it.on])
     problems = (*options.problems, *([problem] if problem else []), *_stray_ports(ingress))
     return replace(options, unguarded=unguarded, problems=problems)
 
@@ -359,6 +359,7 @@ def policy_refusal(host: str, namespace: str, settings: Settings) -> Problem | N
         return None
     message = (
         f"{host} is not allowed in namespace {namespace}, where {wording.setting('hostPolicy')}"
-        f" allows {', '.join(patterns) or 'no hosts'}"
+        f" allows {', '.join(patterns) or 'no hosts'}."
+        " The platform team can extend the policy"
     )
     return Problem(Reason.HOST_NOT_ALLOWED, message, host)

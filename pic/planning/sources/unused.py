@@ -22,7 +22,6 @@ _ENABLED = f"{PREFIX}enabled"
 _OTHER_STACK = (
     Ignored.OTHER_CLASS,
     Ignored.NO_CLASS,
-    Ignored.MISSPELT_CLASS,
     Ignored.OTHER_GATEWAY,
 )
 
@@ -43,10 +42,11 @@ def notices(
     explained = {it.about for it in (*told, *unclassed)}
     # Protection at a Service or a Namespace is reported at the sources that it was meant for.
     unknown = [it for it in told if it.reason is Reason.UNKNOWN_ANNOTATION]
-    misplaced, named = "\n".join(it.message for it in unknown), {it.about for it in unknown}
+    named = {it.about for it in unknown}
+    misplaced = {(it.key, it.on) for notice in unknown for it in notice.misplaced}
     for it in _objects(snapshot, settings):
         is_told = (it.about in named and it.about.kind != SERVICE) or any(
-            f"{key} on {it.about.title}{end} " in misplaced for key in it.keys for end in ".,"
+            (key, it.about) in misplaced for key in it.keys
         )
         if (asked := _asked(it, settings)) and not is_told:
             # A stack with other settings may read it.
@@ -60,8 +60,13 @@ def notices(
     ]
     for source in sources if trail.ignored else ():
         stop = trail.ignored.get(source.key)
-        if stop and stop.reason in _OTHER_STACK and source.about not in explained and _asks(source):
-            way = way_to_expose(source, settings, is_misspelt=stop.reason is Ignored.MISSPELT_CLASS)
+        if not stop or source.about in explained:
+            continue
+        if stop.reason is Ignored.MISSPELT_CLASS:
+            message = f"pic ignores this Ingress because of its {stop.message}"
+            yield Notice(Reason.OBJECT_IGNORED, source.about, message, urgent=True)
+        elif stop.reason in _OTHER_STACK and _asks(source):
+            way = way_to_expose(source, settings)
             message = (
                 f"this object has pic's annotations, but this stack ignores it. To expose it, {way}"
             )
@@ -77,14 +82,14 @@ def notices(
         yield Notice(Reason.OBJECT_IGNORED, Ref("Setting", "", "gateways"), message, urgent=True)
 
 
-def way_to_expose(source: Ingress, settings: Settings, *, is_misspelt: bool = False) -> str:
+def way_to_expose(source: Ingress, settings: Settings) -> str:
     """Say how to expose one source. A new entry in `pic:ingressClasses` would expose others too."""
     if source.route:
         return f"attach it to a Gateway of {wording.setting('gateways')}"
     ours = ", ".join(filter(None, settings.ingress_classes)) or selection.OWN_CLASS
     directly = f"give it a class of pic ({ours})"
     name = selection.class_of(source)
-    if is_misspelt or name.startswith(selection.OWN_CLASS):
+    if name.startswith(selection.OWN_CLASS):
         return directly
     through = (
         f"add the controller of the class {name[:MOST_SHOWN]} to {wording.setting('controllers')}"

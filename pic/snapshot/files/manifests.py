@@ -209,7 +209,7 @@ def _substituted(found: Sequence[Document], options: FileOptions) -> Iterator[tu
 def _unused(
     found: Sequence[Document], misspelt: Sequence[Misspelt], options: FileOptions
 ) -> Iterator[Unused]:
-    told = {it.problem.partition(": ")[0] for it in misspelt}
+    told = {it.where for it in misspelt}
     for document in found:
         kind = _kind(document.body)
         is_source = kind and kind.name in (INGRESS, HTTP_ROUTE) and _has_source(kind, options)

@@ -8,7 +8,7 @@ from pic.core import wording
 from pic.core.json_values import Raw, mapping, sequence, text
 from pic.model import operators
 from pic.model.operators import Schema
-from pic.report.findings import NOT_NEEDED, Finding, failed, passed, skipped, warned
+from pic.report.findings import Finding, failed, not_needed, passed, warned
 from pic.settings.parse import Settings, Unpublish
 
 NAME = "operator"
@@ -21,7 +21,7 @@ def examine(transport: Transport, settings: Settings) -> Iterator[Finding]:
         ClusterError: The API server did not return the CRD or the Deployments.
     """
     if not settings.capabilities.objects:
-        yield skipped(NAME, NOT_NEEDED)
+        yield not_needed(NAME)
         return
     schema = listing.read_schema(transport, settings)
     by_crd = operators.of_crd(single_target=schema.single_target)

@@ -5,7 +5,8 @@ from collections.abc import Awaitable, Callable
 from functools import partial
 
 from pic.cluster.listing import PANGOLIN, StatusError, Transport
-from pic.core import wording
+from pic.core import envelope, wording
+from pic.core.errors import PicError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer, mapping, text
 from pic.model.ingress import Owner
@@ -189,10 +190,11 @@ def _check(context: RunContext, namespace: str, name: str) -> Raw | None:
             return None
         raise
     if owner not in (OwnerKind.OURS, OwnerKind.STRIPPED):
-        raise RuntimeError(
+        message = (
             f"PangolinResource {namespace}/{name} is no longer ours ({owner}), so pic did not"
             " delete it. To remove it from the state, run `pulumi state delete` on its URN"
         )
+        raise RuntimeError(envelope.of_error(PicError(message)))
     return live
 
 

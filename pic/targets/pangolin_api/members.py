@@ -20,7 +20,7 @@ def problem(access: Access, published: Published | None, host: str) -> Problem |
     for part, why in published.members.unread.items():
         if getattr(access, part):
             message = f"sso-{part} cannot be set, since pic cannot list the {part}: {why}"
-            return Problem(Reason.ACCESS_NOT_MANAGED, message, host)
+            return Problem(Reason.ACCESS_NOT_MANAGED, message, host, unread=why)
     text = next(_problems(access, published.members, published.org), None)
     return Problem(Reason.INVALID_ANNOTATION, text, host) if text else None
 

@@ -141,7 +141,7 @@ class ApiRules(HostRules):
             f"{host} is not published yet, because a private resource may have that name. pic"
             f" cannot list the private resources: {why}"
         )
-        return Problem(Reason.ACCESS_NOT_MANAGED, message, host)
+        return Problem(Reason.ACCESS_NOT_MANAGED, message, host, unread=why)
 
     def taken(
         self, applicant: Applicant, other: LiveResource, kind: OwnerKind, way_out: str
@@ -207,7 +207,7 @@ class ApiRules(HostRules):
             message = (
                 f"{host} cannot be private, since pic cannot list the private resources: {why}"
             )
-            return Problem(Reason.ACCESS_NOT_MANAGED, message, host)
+            return Problem(Reason.ACCESS_NOT_MANAGED, message, host, unread=why)
         return members.problem(access, self._published, host)
 
     def canonical(self, access: Access) -> Access:

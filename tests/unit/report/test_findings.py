@@ -7,12 +7,12 @@ import pytest
 
 from pic.core.errors import ClusterError, SettingsError
 from pic.report.findings import (
-    NOT_NEEDED,
     Finding,
     as_json,
     as_text,
     exit_code,
     failed,
+    not_needed,
     passed,
     run_check,
     skipped,
@@ -55,7 +55,7 @@ def test_at_a_terminal_a_finding_wraps_between_words_below_its_message() -> None
 
 
 def test_only_the_json_has_the_checks_of_an_operator_that_the_stack_does_not_use() -> None:
-    findings = [*FINDINGS, skipped("operator", NOT_NEEDED)]
+    findings = [*FINDINGS, not_needed("operator")]
 
     assert as_text(findings) == as_text(FINDINGS)
     assert json.loads(as_json(findings))["checks"][-1]["name"] == "operator"

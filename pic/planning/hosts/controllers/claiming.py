@@ -103,7 +103,7 @@ class _Leader:
         ours = replace(
             source,
             annotations={k: v for k, v in source.annotations.items() if not is_applied(k, tables)},
-            guards=tuple(it for it in source.guards if not is_applied(it.split()[0], tables)),
+            guards=tuple(it for it in source.guards if not is_applied(it.key, tables)),
         )
         options = selection.options_of(ours, self._settings)
         tunnel = entry.tunnel or self._settings.default_tunnel

@@ -14,7 +14,7 @@ from pic.core import wording
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.ingress import HttpRoute, Ingress, Owner, Rule, is_granted
-from pic.model.notices import Ignored, Notice, Reason, Stop
+from pic.model.notices import Ignored, Misplaced, Notice, Reason, Stop
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.plan import LiveResource, Snapshot
 from pic.model.proxies import FilterKind
@@ -88,14 +88,14 @@ def passing_by(
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
     if ignoring or reading.is_decided(own, route.annotations):
         return own
-    filters, lost = list(route.filters), set[str]()
+    filters, lost = list(route.filters), set[Misplaced]()
     for door in doors:
         for head in (door.gateway.head, door.parent):
             filters += (it for it in head.filters if it.section in ("", door.listener.name))
             keys = reading.protecting(reading.read(head.annotations), own, {})
-            lost |= {f"{key} on {head.about.title}" for key in keys if not key.startswith(PREFIX)}
-    lost |= {it.name for it in filters if it.kind is not FilterKind.HARMLESS}
-    return replace(own, unguarded=(*own.unguarded, *sorted(lost))) if lost else own
+            lost |= {replace(it, on=head.about) for it in keys if not it.key.startswith(PREFIX)}
+    lost |= {Misplaced(it.name) for it in filters if it.kind is not FilterKind.HARMLESS}
+    return replace(own, unguarded=(*own.unguarded, *sorted(lost, key=str))) if lost else own
 
 
 _REDIRECTS = Stop(

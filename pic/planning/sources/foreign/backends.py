@@ -4,6 +4,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.model.ingress import Ingress, ServiceBackend
+from pic.model.names import SERVICE
+from pic.model.notices import Misplaced, Ref
 from pic.model.plan import Snapshot
 from pic.planning.sources.foreign import reading
 from pic.planning.sources.foreign.words import Effect
@@ -21,7 +23,7 @@ def guarded(snapshot: Snapshot) -> Snapshot:
     if not guards:
         return snapshot
     sources = (
-        replace(it, guards=(*it.guards, *sorted(set(_at_backends(it, guards)))))
+        replace(it, guards=(*it.guards, *sorted(set(_at_backends(it, guards)), key=str)))
         for it in snapshot.ingresses
     )
     return replace(snapshot, ingresses=tuple(sources))
@@ -31,11 +33,11 @@ def _protecting(annotations: Mapping[str, str]) -> list[str]:
     return [it.key for it in reading.read(annotations) if it.effect is Effect.PROTECTS]
 
 
-def _at_backends(source: Ingress, guards: _Guards) -> Iterator[str]:
+def _at_backends(source: Ingress, guards: _Guards) -> Iterator[Misplaced]:
     paths = [path for rule in (source.route or source).rules for path in rule.paths]
     backends = (it for path in paths for it in (path.backend, *path.others))
     for backend in (source.default_backend, *backends):
         if isinstance(backend, ServiceBackend):
             namespace, name = backend.namespace or source.namespace, backend.service
             keys = guards.get((namespace, name), ())
-            yield from (f"{key} on Service {namespace}/{name}" for key in keys)
+            yield from (Misplaced(key, Ref(SERVICE, namespace, name)) for key in keys)

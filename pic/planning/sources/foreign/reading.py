@@ -14,7 +14,7 @@ from pic.core.frozen import frozen
 from pic.model.access import DENY
 from pic.model.ingress import Ingress
 from pic.model.names import SERVICE
-from pic.model.notices import Reason
+from pic.model.notices import Misplaced, Reason
 from pic.model.ports import Port
 from pic.planning.sources.annotations import FALSE, LOOK_ALIKES, PREFIX, IngressOptions
 from pic.planning.sources.foreign import balancers, clouds, nginx, peers, proxies
@@ -97,11 +97,13 @@ class Found:
     Attributes:
         word: Its row in the table, or one that is guessed from its name.
         effect: What is lost, with its present value.
+        guard: Its key and its place, if it is not an annotation of the source itself.
     """
 
     controller: Controller
     word: Word
     effect: Effect
+    guard: Misplaced | None = None
 
     @property
     def key(self) -> str:
@@ -326,8 +328,9 @@ def implied(
         origin: The controller that it comes from, if the user has said so.
     """
     for guard in source.guards:
-        if match := find(guard.partition(" ")[0]):
-            yield Found(match[0], Word(guard, match[1].topic, match[1].there), Effect.PROTECTS)
+        if match := find(guard.key):
+            word = Word(str(guard), match[1].topic, match[1].there)
+            yield Found(match[0], word, Effect.PROTECTS, guard)
     # Whoever misspells an annotation of ours does not come from elsewhere for that.
     signs = (
         it.controller
@@ -351,7 +354,9 @@ def implied(
             yield Found(peer, word, Effect.PROTECTS)
 
 
-def unguarded(source: Ingress, options: IngressOptions, others: Sequence[Found]) -> tuple[str, ...]:
+def unguarded(
+    source: Ingress, options: IngressOptions, others: Sequence[Found]
+) -> tuple[Misplaced, ...]:
     """Return all that protects a source elsewhere, and that no annotation of ours replaces."""
     found = (*others, *implied(source, others))
     # A Service that lists a port has opted in.
@@ -361,7 +366,7 @@ def unguarded(source: Ingress, options: IngressOptions, others: Sequence[Found])
 
 def protecting(
     others: Sequence[Found], options: IngressOptions, annotations: Mapping[str, str | None]
-) -> tuple[str, ...]:
+) -> tuple[Misplaced, ...]:
     """Return the annotations that limit who may open the hosts, and that none of ours replaces."""
     if options.restricts:
         return ()
@@ -370,7 +375,11 @@ def protecting(
         # A controller with our prefix reads sso too: there, false stands beside a password.
         found = [it for it in found if it.key.startswith(PREFIX)]
     denies = any(rule.action == DENY for rule in options.access.rules or ())
-    return tuple(it.key for it in found if not (denies and it.word.topic is Topic.DENIED))
+    return tuple(
+        it.guard or Misplaced(it.key)
+        for it in found
+        if not (denies and it.word.topic is Topic.DENIED)
+    )
 
 
 def unprotected(
@@ -384,7 +393,7 @@ def unprotected(
         hold: The host is not exposed for this reason.
         is_live: The host exists already, so `hold` keeps only new paths out.
     """
-    keys = options.unguarded
+    keys = list(map(str, options.unguarded))
     lost = f"{_listed(keys)} {'has' if len(keys) == 1 else 'have'} no effect here"
     shared = [key for key in keys if key.startswith(PREFIX)]
     if Port.named(host):
@@ -401,7 +410,7 @@ def unprotected(
         f"{lost}, so the host {effect}. Set {_SSO} to true to"
         f" require a login, or {public} if it should be public"
     )
-    words = filter(None, (find(key.partition(" ")[0]) for key in keys))
+    words = filter(None, (find(it.key) for it in options.unguarded))
     for closest in filter(None, dict.fromkeys(word.closest for _, word in words)):
         message += f". Alternatively, {closest}"
     if options.access.rules:

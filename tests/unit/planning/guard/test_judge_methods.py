@@ -8,6 +8,7 @@ import pytest
 
 from pic.model.notices import Reason
 from pic.planning.sources.annotations import PREFIX
+from pic.report import notice_blocks
 from pic.snapshot import failures
 from pic.targets.pangolin_api.client import private_writing
 from pic.targets.pangolin_api.client.model import Credentials
@@ -435,3 +436,32 @@ def test_a_public_host_that_gets_sso_beside_a_missing_secret_is_told_so(world):
 
     assert world.methods() == {"sso"}
     assert says(said(situation, Reason.SECRET_UNUSABLE), HOST, "sso")
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "outcome"),
+    [
+        ({"sso": "true"}, {"sso_roles": "Devs"}, "lets in no further roles"),
+        (LOCK, {}, "keeps its password"),
+        ({**LOCK, "sso": "true"}, {}, "keeps its login"),
+    ],
+)
+def test_a_held_change_names_only_what_the_host_has(world, before, after, outcome):
+    world.ask(before)
+
+    [held] = world.ask(after).plan.held
+
+    assert held.outcome == outcome
+
+
+def test_a_held_host_that_is_not_published_is_not_said_to_keep_anything(world):
+    world.ask(LOCK)
+    world.ask()
+
+    plan = world.ask({}).plan
+
+    [block] = notice_blocks.of_held(plan.held, "")
+    [notice] = (it for it in plan.notices if it.reason is Reason.HELD)
+    for text in (" ".join(block.details), notice.message):
+        assert "not published" in text
+        assert "keeps" not in text
