@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeAlias
 
-from pic.cli import exits, renderers
+from pic.cli import renderers
 from pic.cli.verbs import SUMMARIES
 from pic.core import logs
 from pic.core.errors import RefusedError, SettingsError
@@ -132,7 +132,7 @@ def progress(options: argparse.Namespace, action: str) -> None:
 def say(options: argparse.Namespace, line: str) -> None:
     """Print a line on standard error, also without a terminal; `--quiet` turns it off."""
     if not options.quiet:
-        logs.log(logs.INFO, exits.worded(line, options))
+        logs.log(logs.INFO, line)
 
 
 def load(

@@ -9,11 +9,10 @@ from pic.backend import components, location
 from pic.backend.components import Component, Record
 from pic.cli.foreign import Project
 from pic.cluster import listing
-from pic.core import logs, windows, wording
+from pic.core import component_wording, logs, windows, wording
 from pic.core.errors import ClusterError, EngineError, RefusedError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
-from pic.report.component_words import reworded
 from pic.run import stack_config
 from pic.run.stack_config import StackConfig
 
@@ -29,7 +28,6 @@ class Chosen:
     stack: str
     name: str
     config: StackConfig
-    reworded = staticmethod(reworded)
 
     def check_cluster(self, cluster_id: str, remedy: str) -> None:
         """Refuse another cluster, where each host would seem to be gone.
@@ -58,7 +56,7 @@ class Chosen:
 
 
 def choose(project: Project, options: argparse.Namespace, environment: Mapping[str, str]) -> Chosen:
-    """Return the component that the flags name.
+    """Return the component that the flags name. All further advice is worded for its user.
 
     Raises:
         SettingsError: There is none, or several, or it has no finished deployment.
@@ -75,6 +73,8 @@ def choose(project: Project, options: argparse.Namespace, environment: Mapping[s
         ) from error
     component = _named(list(found.values()), options.exposure, stack)
     config = stack_config.of_component(_record(component, stack), options.config)
+    # Not earlier, because a mistake in --config must be named as that flag spells it.
+    wording.choose(component_wording.Component(program=wording.current().program))
     return Chosen(stack, component.name, config)
 
 

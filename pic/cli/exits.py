@@ -18,10 +18,4 @@ def fail(options: argparse.Namespace, message: str, exit_code: int, digest: str 
         "exit_code": exit_code,
         **({"digest": digest} if digest else {}),
     }
-    logs.log(logs.ERROR, worded(message, options), **(fields if options.log_format else {}))
-
-
-def worded(text: str, options: argparse.Namespace) -> str:
-    """Return a text with the advice that fits a `pic.Exposure`, if the verb is about one."""
-    component = getattr(options, "component", None)
-    return component.reworded(text) if component else text
+    logs.log(logs.ERROR, message, **(fields if options.log_format else {}))

@@ -6,7 +6,7 @@ from pic.core import wording, yaml_text
 from pic.core.frozen import frozen
 from pic.core.yaml_text import YamlError
 from pic.settings.other_sources import FOLDER, PREFIX, PROJECT, PROJECT_FILES
-from pic.settings.project_file import OWN_FOLDER
+from pic.settings.project_file import own_folder
 from pic.settings.stack_file import short_name, stacks
 
 LINES = """\
@@ -90,5 +90,5 @@ def unsupported(found: Project, verb: str) -> str:
     return (
         f"{wording.command(verb)} works only in a project that {wording.command('init')} wrote,"
         f" and this is project {found.name}. Nothing was changed."
-        f" {instead or 'Instead, '}{OWN_FOLDER}."
+        f" {instead or 'Instead, '}{own_folder()}."
     )

@@ -2,7 +2,6 @@
 
 import argparse
 import json
-import re
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
@@ -179,18 +178,13 @@ def deliver(review: Review, options: argparse.Namespace, environment: Mapping[st
     is_shown = options.out == STDOUT
     shown = view(options) if is_shown else View(options.all, options.verbose)
     text = FORMATS[options.output](review, replace(shown, direct=review.direct))
-    if options.output == "html" and options.component:
-        # Only between tags: the new words have quotes, which would end an attribute.
-        text = re.sub(r"(?<=>)[^<]+", lambda it: exits.worded(it[0], options), text)
-    elif options.output != "json":
-        text = exits.worded(text, options)
     if is_shown and options.output == "text":
         text = screen.fitted(text, sys.stdout, environment)
     write(text, options.out)
     if not is_shown and screen.is_terminal(sys.stderr):
         common.say(options, f"wrote the report to {options.out}")
     if path := environment.get(SUMMARY):
-        _write(exits.worded(markdown.render_review(review), options), path, "a")
+        _write(markdown.render_review(review), path, "a")
     end_if_unread(review.changes.unread, is_shown=is_shown and options.output == "text")
     return _conclude(review, options)
 

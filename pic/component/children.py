@@ -54,8 +54,7 @@ class Children:
         loop, context = asyncio.get_running_loop(), copy_context()
 
         def tell(message: str) -> None:
-            worded = self._program.worded(message)
-            loop.call_soon_threadsafe(log, worded, self._component, context=context)
+            loop.call_soon_threadsafe(log, message, self._component, context=context)
 
         return tell
 
@@ -156,7 +155,8 @@ class Children:
     def _report(self, changes: Changes) -> None:
         # The engine shows only the name of an input that changes.
         for it in changes.weakened:
-            what = f"loses {it.field}" if " " not in it.field else f"is opened wider: {it.field}"
+            is_lost = it.field in ("sso", "blockAccess")
+            what = f"loses {it.field}" if is_lost else f"is opened wider: {it.field}"
             self.warn(f"with this run, {it.host} {what}")
         if changes.held:
             self.warn(text_report.render_held(changes.held))

@@ -23,7 +23,6 @@ from pic.core.json_values import Raw, mapping
 from pic.engine.drive import selection
 from pic.model.names import BUCKET_TYPE, SERVICE
 from pic.model.notices import Ref
-from pic.report.component_words import reworded
 from pic.report.hosts_output import NAME as HOSTS
 
 
@@ -93,7 +92,7 @@ class _Deployment:
                 Children(self.program, self.component, self.name, protect=protect)
             )
         except PicError as error:
-            raise pulumi.RunError(f"pic.Exposure({self.name!r}): {reworded(str(error))}") from error
+            raise pulumi.RunError(f"pic.Exposure({self.name!r}): {error}") from error
 
     async def _run(self, children: Children) -> Raw:
         # The URN comes only after all of `depends_on`.

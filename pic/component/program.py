@@ -21,7 +21,6 @@ from pic.core.json_values import Raw
 from pic.engine.declare.hooks import Hooks
 from pic.engine.drive import selection
 from pic.engine.drive.engine import Engine
-from pic.report.component_words import reworded
 from pic.settings import project_file
 
 
@@ -65,13 +64,11 @@ class Program:
     Attributes:
         names: Those of its components, each with the names in its aliases.
         turn: One component reads only after another has written, so that an overlap is a conflict.
-        worded: Puts a message into the terms of the program's language.
     """
 
     outside: Outside = field(default_factory=Outside)
     names: dict[str, list[str]] = field(default_factory=dict)
     turn: asyncio.Lock = field(default_factory=asyncio.Lock)
-    worded: Callable[[str], str] = reworded
 
     @cached_property
     def hooks(self) -> Hooks:

@@ -36,6 +36,10 @@ class Component(wording.Renderer):
         """Return the argument that approves a digest."""
         return self.assignment("acknowledge", f'"{digest}"')
 
+    def how_to_approve(self, digest: str) -> str:
+        """Return a whole clause, since the argument alone would look like a line for a shell."""
+        return self.step(Approve(digest))
+
     def passing_check(self, digest: str, quote: wording.Quote = str) -> str:
         """Return the flag, since a component takes no setting from the environment."""
         return f"add {quote(f'--config acknowledge={digest}')} to this check"

@@ -80,6 +80,10 @@ class Renderer:
         """Return the text that the user copies to approve a digest."""
         return self.command("up", f"--acknowledge {digest}")
 
+    def how_to_approve(self, digest: str) -> str:
+        """Return what follows a lead such as `To approve:`. A command needs no more words."""
+        return self.approval(digest)
+
     def passing_check(self, digest: str, quote: Quote = str) -> str:
         """Return the clause that says how a refused review passes; empty if none has to."""
         return f"set {quote(f'PIC_ACKNOWLEDGE={digest}')} in the environment of this check"
@@ -175,7 +179,7 @@ def deployer() -> str:
 
 def approval(digest: str) -> str:
     """Return the text that approves a digest, such as `pic up --acknowledge DIGEST`."""
-    return _renderer.approval(digest)
+    return _renderer.how_to_approve(digest)
 
 
 def step(remedy: Remedy) -> str:

@@ -16,7 +16,6 @@ from pic.component.exposure import Exposure
 from pic.component.program import Program
 from pic.core import component_wording, wording
 from pic.package.schema import schema
-from pic.report.component_words import for_package
 from pic.settings.fields import FIELDS
 
 _INGRESSES = "ingresses"
@@ -42,13 +41,13 @@ class Servicer(ProviderServicer):
 
     async def Construct(self, request: Any, context: Any) -> Any:  # noqa: D102, N802
         wording.choose(component_wording.Package())
-        program = self._programs.setdefault(request.monitorEndpoint, Program(worded=for_package))
+        program = self._programs.setdefault(request.monitorEndpoint, Program())
         programs.CALLER.set(program)
         call = ProviderServicer(_Construction(_taken(request.inputs)), [], self.engine_address)
         try:
             return await call.Construct(request, context)
         except pulumi.RunError as error:
-            message = for_package(str(error))
+            message = str(error)
         except Exception as error:
             # The engine takes the name of each hook once, so a second process of pic fails there.
             if "hook already registered" not in str(error):

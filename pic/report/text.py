@@ -262,7 +262,7 @@ def render_review(review: Review, view: View = USUAL) -> str:
     return _joined(
         unread(review.changes.unread),
         _refusal(review) if review.refusals else "",
-        render_held(review.changes.held, review.approval),
+        render_held(review.changes.held, wording.current().for_stack(review.stack).how_to_approve),
         _warnings_and_changes(review, view),
         _kept(review.held_records),
         _notes(review.notices, view),

@@ -4,7 +4,7 @@ import json
 from pathlib import Path
 from typing import Any
 
-from pic.core import yaml_text
+from pic.core import wording, yaml_text
 from pic.core.errors import RefusedError, SettingsError
 from pic.core.yaml_text import YamlError
 from pic.settings import pulumi_yaml
@@ -12,7 +12,6 @@ from pic.settings.other_sources import PROJECT, PROJECT_FILES
 from pic.settings.readers import describe
 
 NAME = "Pulumi.yaml"
-OWN_FOLDER = "run pic init in an empty folder, which makes a project for pic"
 
 
 def refuse_foreign(root: Path) -> None:
@@ -34,7 +33,7 @@ def refuse_foreign(root: Path) -> None:
             raise RefusedError(
                 f"This Pulumi project is not pic's: {name} has {reason}. pic runs its own program"
                 " in place of the project's, so the engine would delete the project's resources."
-                f" Nothing was changed. Deploy this project with pulumi up, and {OWN_FOLDER}."
+                f" Nothing was changed. Deploy this project with pulumi up, and {own_folder()}."
             )
 
 
@@ -85,3 +84,8 @@ def set_backend(root: Path, url: str) -> None:
     else:
         text = f"{text.rstrip()}\nbackend:\n  url: {json.dumps(url)}\n"
     file.write_text(text, encoding="utf-8")
+
+
+def own_folder() -> str:
+    """Return the advice to give pic a project of its own."""
+    return f"run {wording.command('init')} in an empty folder, which makes a project for pic"

@@ -68,7 +68,7 @@ def _project(context: DoctorContext) -> Iterator[Finding]:
         return
     project = mapping(content, PROJECT_FILE)
     if reason := project_file.foreign(project):
-        remedy, other = project_file.OWN_FOLDER, foreign.project(context.root)
+        remedy, other = project_file.own_folder(), foreign.project(context.root)
         if other and other.is_python:
             remedy = f"for a pic.Exposure in its program, {foreign.INSTEAD['doctor']}. Or {remedy}"
         yield failed(name, f"{PROJECT_FILE} has {reason}", remedy, USAGE)

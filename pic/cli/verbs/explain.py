@@ -6,7 +6,7 @@ import sys
 from collections.abc import Collection, Mapping, Sequence
 from difflib import get_close_matches
 
-from pic.cli import common, exits, file_flags, file_summary, reporting
+from pic.cli import common, file_flags, file_summary, reporting
 from pic.cli.watcher import finding
 from pic.core import wording
 from pic.core.errors import SettingsError
@@ -90,7 +90,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     explanations = [explainer.explain(it.host) for it in explanations]
     as_json = options.output == "json"
     text = _text(explanations, source, world, explainer, as_json=as_json)
-    sys.stdout.write(text if as_json else exits.worded(text, options))
+    sys.stdout.write(text)
     if options.verbose and not as_json:
         sys.stdout.writelines(f"{line}\n" for line in _pages(explanations))
     reporting.end_if_unread(explainer.plan.unread, is_shown=not as_json)

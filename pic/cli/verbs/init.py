@@ -207,7 +207,7 @@ def _offer_component(root: Path) -> None:
             " use pic here, install it in the project's environment, and add the lines above to"
             " your program. Replace shop with your Ingress and cluster with your Kubernetes"
             " provider. Then run pulumi up (pic help component)."
-            f" Or {project_file.OWN_FOLDER}."
+            f" Or {project_file.own_folder()}."
         )
 
 

@@ -9,7 +9,7 @@ import sys
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 
-from pic.cli import common, exits, file_flags, file_summary, reporting, screen
+from pic.cli import common, file_flags, file_summary, reporting, screen
 from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.model import serialise
@@ -81,8 +81,6 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     plan = stack_config.with_remarks(plan, config.remarks)
     view = replace(reporting.view(options), direct=config.settings.capabilities.direct)
     text = FORMATS[options.output](plan, view)
-    if options.output != "json":
-        text = exits.worded(text, options)
     is_text = options.output == "text"
     sys.stdout.write(screen.fitted(text, sys.stdout, environment) if is_text else text)
     reporting.end_if_unread(plan.unread, is_shown=is_text)

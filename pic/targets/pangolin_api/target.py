@@ -9,6 +9,7 @@ from pic.backend.state import StateResource
 from pic.core import wording
 from pic.core.errors import PangolinError
 from pic.core.json_values import Raw
+from pic.core.remedies import Init
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan, Resource, Snapshot, Unanswered
 from pic.model.published import Known, PublicResource, Published
@@ -190,7 +191,7 @@ class PangolinApi(Target):
             ),
             (
                 settings.stack_id,
-                f"{wording.setting('stackId')} is not set: run {wording.command('init')}",
+                f"{wording.setting('stackId')} is not set: {wording.step(Init('stackId'))}",
             ),
             (
                 register_namespace(settings),

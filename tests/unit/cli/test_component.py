@@ -98,8 +98,8 @@ def test_a_held_change_names_the_argument_that_lets_it_through(pic, api, words):
     assert "pic up" not in out
 
 
-def test_json_and_the_marker_of_a_review_stay_as_they_are(pic):
-    assert "pic up" in json.loads(pic("status", "--output=json")[1])["asked"][0]["message"]
+def test_json_has_the_same_advice_and_a_review_keeps_its_marker(pic):
+    assert "pulumi up" in json.loads(pic("status", "--output=json")[1])["asked"][0]["message"]
     assert pic("diff", "--output=markdown")[1].startswith("<!-- pic:review:pic.dev -->")
 
 
