@@ -314,7 +314,7 @@ class LiveResource(HostOrPort):
         """Return how pic knows a part of `policy`."""
         if why := self.policy.unread(part):
             return Knowledge(Basis.UNKNOWN, why=why)
-        if part in self.policy.unknown:
+        if part in self.policy.remembered:
             return Knowledge(Basis.REMEMBERED, self.remembered_at)
         return Knowledge(Basis.READ, self.read_at)
 

@@ -14,8 +14,6 @@ from typing import Any
 from pic.core.frozen import frozen
 from pic.model.access import ALLOW, DENY, LOCKS, Access, AccessRule
 
-# The reason of an unknown part that pic has not asked for. Its value is then the remembered one.
-NOT_READ = "pic has not read it"
 # In place of a `AccessLevel`, where something that pic could not read may let anyone in.
 UNKNOWN = "unknown"
 # Together these refuse every request. `deny path /*` misses a path of a hundred segments.
@@ -95,7 +93,8 @@ class AccessPolicy:
         certificate: Whether visitors need a client certificate.
         shared: The id of the shared policy that login and rules come from; 0 for none.
         managed: The parts that pic sets.
-        unknown: Why pic does not know a part. The part then has what pic remembers, or nothing.
+        remembered: The parts that pic has not asked for. They are as the register has them.
+        unknown: Why pic failed to read a part. The part then has what pic remembers, or nothing.
     """
 
     enabled: bool = True
@@ -115,6 +114,7 @@ class AccessPolicy:
     shared: int = 0
     managed: frozenset[Part] = frozenset()
     unknown: Mapping[Part, str] = field(default_factory=dict)
+    remembered: frozenset[Part] = frozenset()
 
     @property
     def locks(self) -> dict[Part, str]:
@@ -148,8 +148,16 @@ class AccessPolicy:
 
     def unread(self, part: Part) -> str:
         """Return why pic failed to read a part; empty if it has read it, or has not tried."""
-        why = self.unknown.get(part, "")
-        return "" if why == NOT_READ else why
+        return self.unknown.get(part, "")
+
+    def is_read(self, part: Part) -> bool:
+        """Say whether a part is neither remembered nor unknown."""
+        return part not in self.remembered and part not in self.unknown
+
+    def failing(self, reasons: Mapping[Part, str]) -> "AccessPolicy":
+        """Return the same with some parts as unknown."""
+        remembered = self.remembered.difference(reasons)
+        return replace(self, unknown={**self.unknown, **reasons}, remembered=remembered)
 
     def taking(self, other: "AccessPolicy", parts: Iterable[Part]) -> "AccessPolicy":
         """Return the same with some parts as another policy has, manages and knows them."""
@@ -158,7 +166,8 @@ class AccessPolicy:
         unknown = {part: why for part, why in self.unknown.items() if part not in taken}
         unknown |= {part: why for part, why in other.unknown.items() if part in taken}
         managed = (self.managed - taken) | (other.managed & taken)
-        return replace(self, **values, managed=managed, unknown=unknown)
+        remembered = (self.remembered - taken) | (other.remembered & taken)
+        return replace(self, **values, managed=managed, unknown=unknown, remembered=remembered)
 
     def setting(self, part: Part, value: object) -> "AccessPolicy":
         """Return the same with a part that pic sets to a value."""

@@ -144,7 +144,7 @@ class Ways:
             yield from self._members()
         yield from self._named("whoever reads the mail of", "emails")
         if policy.emails == ():
-            which = "whitelist" if Part.EMAILS in policy.unknown else "empty whitelist"
+            which = "whitelist" if not policy.is_read(Part.EMAILS) else "empty whitelist"
             yield f"whoever is on its {which}{self._mark(is_own=False)}"
         for lock in policy.locks:
             yield f"whoever has the {LOCKS[lock]}{self._mark(is_own=lock in self.own.locks)}"
@@ -176,7 +176,7 @@ class Ways:
         def listed(part: Part) -> list[str] | None:
             counts = policy.sso or part not in MEMBERS
             values = [*map(str, getattr(policy, part) or ())] if counts else []
-            return None if counts and part in policy.unknown and not values else values
+            return None if counts and not policy.is_read(part) and not values else values
 
         return {
             "sentence": self.sentence,
@@ -188,7 +188,7 @@ class Ways:
             **{part.value: listed(part) for part in (Part.RULES, *MEMBERS, Part.EMAILS)},
             "locks": [LOCKS[lock] for lock in policy.locks],
             "clientCertificate": policy.certificate,
-            "shareLinks": None if Part.LINKS in policy.unknown else policy.links,
+            "shareLinks": None if not policy.is_read(Part.LINKS) else policy.links,
             "unread": self._unread,
         }
 

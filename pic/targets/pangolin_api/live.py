@@ -298,9 +298,7 @@ def _twins(rows: Sequence[PublicResource]) -> Mapping[str, list[PublicResource]]
 def _with_twin(live: LiveResource, twin: PublicResource) -> LiveResource:
     """Note that the proxy looks access up by the host, and may find that of another resource."""
     why = f"the resource {twin.name!r} ({twin.nice_id}) has the same host, and may decide instead"
-    policy = live.policy
-    unknown = {**policy.unknown, Part.RULES: why, Part.BLOCKED: why}
-    return replace(live, twin=why, found=replace(policy, unknown=unknown))
+    return replace(live, twin=why, found=live.policy.failing({Part.RULES: why, Part.BLOCKED: why}))
 
 
 def _may_rename(source: Ingress) -> bool:

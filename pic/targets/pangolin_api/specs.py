@@ -9,7 +9,7 @@ from typing import Any
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.plan import HttpConfig, Spec
-from pic.model.policy import NOT_READ, AccessPolicy, Part
+from pic.model.policy import AccessPolicy, Part
 from pic.model.published import Detail, Members, PublicResource, Published
 from pic.model.register import HostEntry
 from pic.targets.pangolin_api import sites
@@ -70,20 +70,22 @@ def policy(published: Published, row: PublicResource, entry: HostEntry, has: Spe
     read = _read_policy(published, row)
     found = read or policies.listed(row)
     own, remembered = has.policy, entry.policy
+    # Pangolin shows that there is a lock, and only pic knows from which Secret it was set.
     values: dict[str, Any] = {
         lock: stamp for lock, stamp in own.locks.items() if lock in found.locks
     }
-    for part in found.unknown.keys() & policies.LISTS:
-        source = own if part in own.managed else remembered
-        values[part.value] = getattr(found, part) or getattr(source, part) or ()
-    unknown = dict(found.unknown)
-    if unknown.get(Part.RULES) == NOT_READ and (why := remembered.unread(Part.RULES)):
-        unknown[Part.RULES] = why
-    # Without the lists of the organisation, its roles and users are only ids.
-    for name in (published.members.unread if published.members else {}).keys() & own.managed:
-        values[name] = getattr(own, name)
+    for part in policies.LISTS:
+        if not found.is_read(part) and not getattr(found, part):
+            source = own if part in own.managed else remembered
+            values[part.value] = getattr(source, part) or ()
+    if Part.RULES in found.remembered and remembered.unread(Part.RULES):
+        found = found.failing({Part.RULES: remembered.unread(Part.RULES)})
+    if published.members:
+        # Without the lists of the organisation, its roles and users are only ids.
+        for name in published.members.unread.keys() & own.managed:
+            values[name] = getattr(own, name)
     shared = found.shared if read else remembered.shared
-    return replace(found, **values, shared=shared, managed=entry.declared.managed, unknown=unknown)
+    return replace(found, **values, shared=shared, managed=entry.declared.managed)
 
 
 def unlisted(row: PublicResource) -> str:
@@ -112,7 +114,7 @@ def _access(published: Published, detail: Detail, entry: HostEntry) -> Access:
 
 def _remembered(row: PublicResource, entry: HostEntry, read: AccessPolicy | None) -> Access:
     access = entry.access
-    if access.rules and read and Part.RULES not in read.unknown:
+    if access.rules and read and read.is_read(Part.RULES):
         access = replace(access, rules=read.rules)
     if row.whitelist is not False:
         return access
@@ -157,7 +159,7 @@ def _has_sso(row: PublicResource, detail: Detail | None, entry: HostEntry) -> bo
 
 
 def _is_blocked(row: PublicResource, read: AccessPolicy | None, entry: HostEntry) -> bool:
-    if read and Part.BLOCKED not in read.unknown:
+    if read and read.is_read(Part.BLOCKED):
         return read.blocked
     if row.blocked is not None:
         return row.blocked

@@ -158,4 +158,4 @@ def _staying(resource: Resource, live: LiveResource) -> Iterator[str]:
 
 def _unknown(policy: AccessPolicy) -> set[Part]:
     """Return the unknown parts that count: members do not without `sso`."""
-    return policy.unknown.keys() - (() if policy.sso else MEMBERS)
+    return {*policy.remembered, *policy.unknown}.difference(() if policy.sso else MEMBERS)

@@ -7,7 +7,7 @@ from itertools import permutations, product
 import pytest
 
 from pic.model.access import OPENNESS
-from pic.model.policy import NOT_READ, OPEN, AccessLevel, AccessPolicy, Part
+from pic.model.policy import OPEN, AccessLevel, AccessPolicy, Part
 from pic.model.widening import restrict, widenings
 from tests.support.policies import CREDENTIALS, REQUESTS, admitted, rules
 
@@ -196,7 +196,7 @@ def test_unread_rules_widen_only_if_a_change_discards_them():
     [found] = widenings(before, before.setting(Part.RULES, rules("deny path /x")))
     assert "listResourceRules" in str(found)
     assert restrict(before, LOGIN) == before
-    assert widenings(replace(LOGIN, unknown={Part.RULES: NOT_READ}), LOGIN) == []
+    assert widenings(replace(LOGIN, remembered=frozenset({Part.RULES})), LOGIN) == []
 
 
 def test_a_shared_policy_and_a_client_certificate_cannot_go_unsaid():

@@ -8,7 +8,7 @@ from pic.model.access import Access, rule
 from pic.model.backends import Backend
 from pic.model.notices import Ending, Stop
 from pic.model.plan import HttpConfig, LiveResource, Spec
-from pic.model.policy import NOT_READ, OPEN, AccessPolicy
+from pic.model.policy import OPEN, AccessPolicy
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
 from pic.planning.explain.explanation import Explanation
@@ -116,7 +116,7 @@ def test_what_was_not_read_is_null_and_not_empty() -> None:
 
 
 def test_without_a_reading_the_sentence_says_what_it_rests_on() -> None:
-    listed = AccessPolicy(password="", unknown={"rules": NOT_READ})
+    listed = AccessPolicy(password="", remembered=frozenset({"rules"}))
 
     assert says(sentence(listed, is_read=False), FOREIGN)
     assert says(sentence(OPEN, replace(LIVE, unread="403"), is_read=False), 403)

@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 from pic.core.errors import PangolinError
 from pic.core.json_values import MalformedError, Raw, mapping, sequence
 from pic.model.access import Access, Asked
-from pic.model.policy import MEMBERS, NOT_READ, AccessPolicy, Part
+from pic.model.policy import MEMBERS, AccessPolicy, Part
 from pic.model.published import Members, PublicResource
 from pic.targets.pangolin_api import access
 from pic.targets.pangolin_api.client import answers, parse, private, reading
@@ -38,7 +38,12 @@ def listed(row: PublicResource) -> AccessPolicy:
         return AccessPolicy(enabled=row.enabled)
     locks: dict[str, Any] = dict.fromkeys(row.locks, "")
     unlisted = [*MEMBERS, Part.CLIENTS if row.private else Part.LINKS]
-    unlisted += [Part.RULES] * (not row.private) + [Part.EMAILS] * bool(row.whitelist)
+    if not row.private:
+        unlisted.append(Part.RULES)
+    if row.whitelist:
+        unlisted.append(Part.EMAILS)
+    if row.blocked is None:
+        unlisted.append(Part.BLOCKED)
     return AccessPolicy(
         enabled=row.enabled,
         blocked=bool(row.blocked),
@@ -46,7 +51,7 @@ def listed(row: PublicResource) -> AccessPolicy:
         sso=bool(row.sso),
         emails=() if row.whitelist else None,
         certificate=row.certificate,
-        unknown=dict.fromkeys([*unlisted, *[Part.BLOCKED] * (row.blocked is None)], NOT_READ),
+        remembered=frozenset(unlisted),
         **locks,
     )
 
@@ -156,7 +161,7 @@ def _of(
         shared=shared or 0,
     )
     sure = {*known, *[Part.BLOCKED] * (live.flag(BLOCK) is not None)}
-    policy = replace(policy, unknown={k: v for k, v in policy.unknown.items() if k not in sure})
+    policy = replace(policy, remembered=policy.remembered - sure)
     errors = {Part(name): error for name, error in live.unread.items()}
     if live.hides_users:
         errors[Part.USERS] = answers.lacks(POLICY_ACTION)
@@ -164,7 +169,7 @@ def _of(
 
 
 def _failed(policy: AccessPolicy, errors: dict[Part, Any]) -> AccessPolicy:
-    return replace(policy, unknown={**policy.unknown, **{k: str(v) for k, v in errors.items()}})
+    return policy.failing({part: str(error) for part, error in errors.items()})
 
 
 def _asking(parts: Collection[Part]) -> Access:

@@ -7,7 +7,7 @@ import pytest
 
 from dev.pangolin_api import V1_22, Pangolin
 from pic.model.access import Access, AccessRule
-from pic.model.policy import NOT_READ, OPEN, AccessPolicy, Part
+from pic.model.policy import OPEN, AccessPolicy, Part
 from pic.model.published import Members
 from pic.targets.pangolin_api.client import policies, private, private_writing
 from pic.targets.pangolin_api.client.errors import GoneError
@@ -94,7 +94,7 @@ def test_lists_that_are_switched_off_are_not_asked_for():
         client.create(wanted(sso=False))
         server.forbid("listResourceRoles", "listResourceRules", "getResourceWhitelist")
 
-        assert read(client) == AccessPolicy(unknown=dict.fromkeys(("roles", "users"), NOT_READ))
+        assert read(client) == AccessPolicy(remembered=frozenset(("roles", "users")))
 
 
 @pytest.mark.parametrize(
