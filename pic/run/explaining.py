@@ -59,10 +59,11 @@ def read(config: StackConfig, sources: Sources) -> World:
     after, _, live = sources.proposed(config.settings)
     # A host lacks nothing that only a branch asks for.
     objects = live.objects.get(RESOURCE, ())
-    return _world(gather(config, after, FullTrail), objects, by_plan=not sources.branch)
+    return world_of(gather(config, after, FullTrail), objects, by_plan=not sources.branch)
 
 
-def _world(situation: Situation, objects: Sequence[Raw], *, by_plan: bool) -> World:
+def world_of(situation: Situation, objects: Sequence[Raw], *, by_plan: bool = True) -> World:
+    """Return a situation with the state of its hosts."""
     report = published_status.report(situation, objects, by_plan=by_plan)
     return World(situation, {row.key: row for row in report.rows}, objects, by_plan)
 
@@ -72,7 +73,7 @@ def with_ways_in(world: World, explained: Iterable[Explanation]) -> World:
     ids = frozenset(it.live.published for it in explained if it.live and it.live.published)
     if not ids:
         return world
-    return _world(
+    return world_of(
         read_deeper(world.situation, ids, Depth.WHOLE), world.objects, by_plan=world.by_plan
     )
 

@@ -28,7 +28,7 @@ class ChildProcess:
         environment: The environment of the child.
         log: Logs the standard output of the child.
         wake: Called once the child has ended.
-        listens: Whether its standard input stays open for `tell`.
+        stdin: Its standard input. `subprocess.PIPE` stays open for `tell`.
     """
 
     def __init__(
@@ -38,14 +38,14 @@ class ChildProcess:
         log: Log,
         wake: Callable[[], None],
         *,
-        listens: bool = False,
+        stdin: int | IO[bytes] = subprocess.DEVNULL,
     ) -> None:
         self._log, self._wake = log, wake
         self._process = subprocess.Popen(
             # The supervisor needs no packages, so Python starts without them.
             [sys.executable, "-I", "-S", process_group.SUPERVISOR, str(os.getpid()), *command],
             env=dict(environment),
-            stdin=subprocess.PIPE if listens else subprocess.DEVNULL,
+            stdin=stdin,
             stdout=subprocess.PIPE,
             encoding="utf-8",
             errors="replace",
@@ -88,7 +88,8 @@ class ChildProcess:
     def _log_output(self, output: IO[str]) -> None:
         with output:
             for line in output:
-                self._log(logs.INFO, line.rstrip("\n"))
+                if line.strip():
+                    self._log(logs.INFO, line.rstrip("\n"))
         # Only now, so that all output of a run is in the log before its end.
         self._exit_code = self._process.wait()
         self._wake()

@@ -18,22 +18,23 @@ from pic.core.json_values import Raw
 from pic.model.access import LOCKS
 from pic.model.operators import Schema
 from pic.model.plan import LiveRecord, Plan, Unanswered
-from pic.model.published import HostReading, Published
+from pic.model.published import Published
 from pic.model.register import moment
-from pic.model.resource_id import ResourceId
 from pic.model.secrets import Secret
 from pic.planning.changes import Changes, FieldChange, RecordChanges
 from pic.planning.depths import Focus, Purpose
 from pic.planning.guard import refusals as guard
-from pic.run import fingerprint, reading
+from pic.run import audited, fingerprint, reading
 from pic.run.reading import Closer, Reading
 from pic.run.situation import Situation, gather, only_closings
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP, NAMESPACE
 from pic.snapshot import neighbours
 from pic.snapshot.assemble import RawSnapshot
-from pic.targets.base.interface import ReadTimeouts
+from pic.targets import registry as targets
+from pic.targets.base.interface import HostReader, ReadTimeouts
 from pic.watch import findings, sites
+from pic.watch.audit import Audit
 from pic.watch.findings import Findings
 from pic.watch.rivals import Rivals, contested
 from pic.watch.schedule import Verdict
@@ -113,6 +114,7 @@ class Evaluator:
     plan_count: int = 0
     full_at: str = ""
     found: Findings = field(default=findings.UNKNOWN, init=False)
+    audit: Audit = field(init=False)
     _cluster: tuple[str, Schema] | None = field(default=None, init=False)
     _of_operator: Mapping[str, list[Raw]] = field(default_factory=dict, init=False)
     _register: Mapping[str, list[Raw]] = field(default_factory=dict, init=False)
@@ -122,19 +124,30 @@ class Evaluator:
     _next_change: str = field(default="", init=False)
     # Those of the last plan, the one that pic has asked for longest ago first.
     _secrets: dict[tuple[str, str], Secret] = field(default_factory=dict, init=False)
-    # What the last plan has read of single resources; None for one that the next plan reads again.
-    _details: Mapping[ResourceId, HostReading | None] = field(default_factory=dict, init=False)
     _rivals: Rivals = field(init=False)
     _sites: frozenset[str] = field(default=frozenset(), init=False)
 
     def __post_init__(self) -> None:
         """Begin without a host that waits for another stack."""
         self._rivals = Rivals(self.config, self.transport)
+        self.audit = Audit(self._host_reader)
+
+    def _host_reader(self, published: Published) -> HostReader:
+        settings = self.config.settings
+        target = targets.of_hosts(settings)
+        return target.host_reader(published, settings, self.environment, self.timeouts)
+
+    def audit_step(self) -> None:
+        """Let the audit read a few hosts. The next evaluation then makes a plan.
+
+        Raises:
+            TargetError: Pangolin does not answer.
+        """
+        self._evaluation = None
+        self.audit.step(self.transport.now())
 
     def refresh(self) -> None:
         """Read the id of the cluster, the CRD's schema and the Secrets, which no follower watches.
-
-        The next plan also reads single resources again.
 
         Raises:
             ClusterError: They cannot be read.
@@ -151,9 +164,6 @@ class Evaluator:
         has_neighbours = neighbours.are_possible(settings)
         if has_neighbours and listing.read_register(self.transport, settings) != self._register:
             self._evaluation = None
-        # No list shows a block or a rule that someone has removed.
-        if self._details:
-            self._details, self._evaluation = {}, None
         self._read_again(list(self._secrets))
 
     def acknowledge(self, digests: str) -> None:
@@ -218,13 +228,16 @@ class Evaluator:
         objects = {**raw.objects, **self._register, **self._of_operator}
         raw = replace(raw, objects=objects, now=self.transport.now())
         raw = neighbours.marked(raw, self.config.settings)
-        recent = {number: it for number, it in self._details.items() if it}
-        closer = Closer(self.environment, self.timeouts, Focus(Purpose.WATCH), recent, deploys=True)
+        focus, recent = Focus(Purpose.WATCH), self.audit.recent
+        closer = Closer(self.environment, self.timeouts, focus, recent, deploys=True)
         situation = gather(self.config, Reading(reading.assembled(raw), self.transport, closer))
+        compared = audited.compare(situation, self.audit.readings)
+        situation = compared.planned
         self._evaluation, self._version = _evaluation(situation), version
         self._next_change, self._sites = situation.plan.next_change, sites.used(situation)
-        self.found = findings.of(situation)
-        self._secrets, self._details = dict(situation.snapshot.secrets), _details(situation)
+        self.found = findings.of(compared.observed)
+        self.audit.planned(compared, self.found.errors)
+        self._secrets = dict(situation.snapshot.secrets)
         self._rivals.wait_for(contested(situation), self._register.get(CONFIG_MAP, ()))
         self.plan_count += 1
         return self._compare(self._evaluation), situation.plan
@@ -277,18 +290,6 @@ class Evaluator:
         in_sync = evaluation.verdict.in_sync and evaluation.deployment == self.deployed
         in_sync &= not self.full_at or moment(self.transport.now()) < moment(self.full_at)
         return replace(evaluation, verdict=replace(evaluation.verdict, in_sync=in_sync))
-
-
-def _details(situation: Situation) -> dict[ResourceId, HostReading | None]:
-    """Return what a plan has read of single resources, as far as no run is about to change it."""
-    published, memory = situation.snapshot.published or Published(), situation.memory
-    unsettled = {*situation.changes.names, *(it.host for it in situation.plan.resources if it.held)}
-    unsettled |= {it.host for it in situation.plan.held}
-    details: dict[ResourceId, HostReading | None] = {}
-    for number, it in published.readings.items():
-        host = it.question.row.host
-        details[number] = it if host not in unsettled and memory.is_confirmed(host) else None
-    return details
 
 
 def _evaluation(situation: Situation) -> Evaluation:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from enum import Enum
 
 from pic.core import logs
-from pic.core.errors import ClusterError
+from pic.core.errors import ClusterError, TargetError
 from pic.core.json_values import text
 from pic.core.logs import Log
 from pic.model.plan import Plan
@@ -50,6 +50,13 @@ class StopReason(Enum):
     SETTINGS = "settings"
 
 
+class _News(Enum):
+    """What has ended since the last evaluation, and calls for another one."""
+
+    RUN = "a run that may have changed Pangolin"
+    AUDIT = "a turn of the audit"
+
+
 @dataclass
 class Loop:
     """The main thread of a watcher.
@@ -86,6 +93,8 @@ class Loop:
     _has_planned: bool = field(default=False, init=False)
     _last_problem: str = field(default="", init=False)
     _reported_held: frozenset[str] = field(default=frozenset(), init=False)
+    _news: set[_News] = field(default_factory=set, init=False)
+    _awaits_audit: bool = field(default=False, init=False)
     _due_at: dict[str, float] = field(default_factory=dict, init=False)
 
     def __post_init__(self) -> None:
@@ -140,7 +149,10 @@ class Loop:
         self._take_updates()
         self._check_unwatched()
         self._check_approvals()
+        self._audit()
         until = min(self._act(), self._publish(), self._post_events())
+        if self._may_audit:
+            until = self.clock()
         # Only now: the plan is gone, and a run has not waited for this.
         if self._has_planned:
             self._has_planned = False
@@ -189,8 +201,9 @@ class Loop:
         self.evaluator.full_at = text(report.raw.get("fullAt"))
         self.state = schedule.after_run_end(self.state, now, report, self.intervals)
         self.health.run_ended(now, report.raw)
-        self._check_repairs(report, now)
+        self._check_repairs(report)
         if self.publisher:
+            self.publisher.handover = self.evaluator.audit.handover(is_current=False)
             self.publisher.run_ended(text(report.raw.get("error")))
         if not report.temporary:
             self._spend_approvals()
@@ -198,12 +211,14 @@ class Loop:
             wait = self.state.retry_at - now
             self.log(logs.WARN, f"the run failed: trying again in {wait:.0f} s at the latest")
 
-    def _check_repairs(self, report: RunReport, now: float) -> None:
+    def _check_repairs(self, report: RunReport) -> None:
         self._alarms.run_ended(report)
         self.health.hosts_checked(self._alarms.values)
-        if self.evaluator.found.changing and not report.temporary:
-            # Nothing in the cluster shows whether the run has mended these hosts in Pangolin.
-            self.state = schedule.after_changes(self.state, now, now)
+        if report.exit_code == 0:
+            self.evaluator.audit.deployed()
+        if self.evaluator.config.settings.capabilities.direct:
+            # Nothing in the cluster shows what the run has done in Pangolin.
+            self._news.add(_News.RUN)
 
     def _post_events(self) -> float:
         """Post the Events of alarms that are due, and return when to look again."""
@@ -264,7 +279,37 @@ class Loop:
             # The run must not wait for Pangolin behind it, and is about to outdate it.
             self.publisher.stop()
             return schedule.NEVER
+        if self._may_read and (self._news or self._awaits_audit):
+            return schedule.NEVER  # an evaluation follows, and may know better
         return self.publisher.check(self.clock())
+
+    @property
+    def _may_read(self) -> bool:
+        # A target that limits requests is not read before the next run may start.
+        return self.clock() >= self.state.earliest_run
+
+    @property
+    def _may_audit(self) -> bool:
+        """Whether the audit has its turn. It gives way to deployments until it is a resync late."""
+        audit = self.evaluator.audit
+        if not (audit.is_busy and self.state.ready and self._may_read):
+            return False
+        return audit.is_late or schedule.is_idle(self.state)
+
+    def _audit(self) -> None:
+        """Read the next few hosts, and evaluate once a turn or a run has ended."""
+        if self._may_audit:
+            try:
+                self.evaluator.audit_step()
+            except TargetError as error:
+                self._log_problem(f"the audit goes on at the next resync: {error}")
+            if not self.evaluator.audit.is_busy:
+                self._news.add(_News.AUDIT)
+        is_paused = self.clock() < self.state.paused_until
+        if self._news and self._may_read and schedule.is_idle(self.state) and not is_paused:
+            with memory.uncollected():
+                # The turn began with the lists of this resync, so they are not read twice.
+                self._evaluate(has_lists=_News.RUN not in self._news)
 
     def _act(self) -> float:
         """Do what the schedule decides, and return when to decide again."""
@@ -284,15 +329,15 @@ class Loop:
                 with memory.uncollected():
                     self._evaluate()
 
-    def _evaluate(self) -> None:
+    def _evaluate(self, *, has_lists: bool = False) -> None:
         now = self.clock()
         self._lookout.mark()
         is_resync = schedule.is_resync(self.state, now, self.intervals)
         try:
             if is_resync:
                 self.evaluator.refresh()
-            # A target that limits requests is not read before the next run may start.
-            read_targets = now >= self.state.earliest_run
+            is_current = self._may_read
+            read_targets = is_current and (is_resync or not has_lists)
             evaluation, plan = self.evaluator.evaluate(read_targets=read_targets)
         except ClusterError as error:
             self._log_problem(str(error))
@@ -306,15 +351,28 @@ class Loop:
         self._last_problem = ""
         verdict = evaluation.verdict
         if self.publisher:
-            self.publisher.evaluated(verdict, plan, is_resync=is_resync)
+            is_due = is_resync or _News.AUDIT in self._news
+            self.publisher.evaluated(verdict, plan, is_resync=is_due)
+        self._continue_audit(is_resync=is_resync, is_current=is_current)
         self.state = schedule.after_evaluation(self.state, now, verdict, self.intervals)
-        self._report_targets(were_read=read_targets)
+        self._report_targets(were_read=is_current)
         if (seconds := self.evaluator.next_change) is not None:
             self.state = schedule.with_wake(self.state, now + seconds)
         # For metrics and health, a check that finds nothing to do is a run without changes.
         if verdict.in_sync and not self.state.running:
             self.health.run_ended(now, {"version": 1, "exitCode": 0})
             self._spend_approvals()
+
+    def _continue_audit(self, *, is_resync: bool, is_current: bool) -> None:
+        audit = self.evaluator.audit
+        if is_resync:
+            audit.resync()
+        # If one turn follows the other at once, the status is still published in between.
+        self._awaits_audit = audit.is_busy and _News.AUDIT not in self._news
+        if self.publisher:
+            self.publisher.handover = audit.handover(is_current=is_current)
+        if is_current:
+            self._news.clear()
 
     def _report_targets(self, *, were_read: bool) -> None:
         if were_read:
@@ -341,7 +399,7 @@ class Loop:
         self.log(logs.INFO, STARTING)
         self.state = schedule.after_run_start(self.state)
         self.health.run_started(now)
-        self.runs.start(now)
+        self.runs.start(now, self.evaluator.audit.doubted)
 
     def _log_problem(self, message: str) -> None:
         """Log a problem, unless it is still the last one."""

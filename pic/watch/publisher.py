@@ -1,6 +1,7 @@
 """Decides when the watcher publishes its status, and starts the process that does it.
 
-That process reads the cluster and the targets itself, so the watcher stays small.
+That process reads the cluster itself and makes the reports, so the watcher stays small. It gets
+what the watcher has read of Pangolin, and repeats none of those requests.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -9,6 +10,7 @@ from dataclasses import dataclass, field
 from pic.core.logs import Log
 from pic.model.plan import Plan
 from pic.watch.child_process import ChildProcess
+from pic.watch.handover import HANDOVER_VARIABLE, Handover, as_file
 from pic.watch.schedule import NEVER, Verdict
 
 # Gives the process the error of the last run, which no object in the cluster shows.
@@ -33,6 +35,7 @@ class Publisher:
     environment: Mapping[str, str]
     log: Log
     wake: Callable[[], None]
+    handover: Handover = field(default_factory=Handover, init=False)
     _child: ChildProcess | None = field(default=None, init=False)
     _due_at: float = field(default=NEVER, init=False)
     _retry: float = field(default=FIRST_RETRY, init=False)
@@ -67,9 +70,16 @@ class Publisher:
                 **self.environment,
                 ERROR_VARIABLE: self._error,
                 DIGEST_VARIABLE: self._digest,
+                HANDOVER_VARIABLE: "1",
             }
-            self._child = ChildProcess(self.command, environment, self.log, self.wake)
+            with as_file(self.handover) as file:
+                self._child = ChildProcess(
+                    self.command, environment, self.log, self.wake, stdin=file
+                )
             self._due_at = NEVER
+        if self._due_at > now:
+            # A retry is to see whether a site has come online, so it needs new lists.
+            self.handover = Handover(self.handover.readings)
         return NEVER if self._child else self._due_at
 
     def stop(self) -> None:

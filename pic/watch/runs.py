@@ -1,6 +1,7 @@
 """Starts runs, one at a time, limits their duration, stops them, and reads their reports."""
 
 import math
+import subprocess
 import tempfile
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -94,7 +95,9 @@ class Runs:
         folder = tempfile.TemporaryDirectory(prefix="pic-run-")
         command = self.command(Path(folder.name) / REPORT_FILE)
         environment = {**self.environment, standby.VARIABLE: "1"}
-        return _Run(ChildProcess(command, environment, self.log, self.wake, listens=True), folder)
+        return _Run(
+            ChildProcess(command, environment, self.log, self.wake, stdin=subprocess.PIPE), folder
+        )
 
     def stop(self, now: float, reason: str) -> None:
         """Ask the run to stop, unless it was asked before."""

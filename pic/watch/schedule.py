@@ -217,6 +217,13 @@ def _is_surely_due(state: ScheduleState, now: float, intervals: Intervals) -> bo
     )
 
 
+def is_idle(state: ScheduleState) -> bool:
+    """Say whether the watcher is ready, and neither a change nor a run waits or goes on."""
+    if not state.ready or state.running or state.run_wanted:
+        return False
+    return state.first_change is None
+
+
 def wants_standby(state: ScheduleState, now: float) -> bool:
     """Say whether a run is near enough for its process to stand by."""
     if state.running or not state.ready or now < max(state.earliest_run, state.paused_until):

@@ -100,7 +100,9 @@ class Publisher:
 
     def deploy(self, **others: Any) -> Situation:
         """Do in Pangolin what the engine would have done, and write the register."""
-        situation = self.situation(**others)
+        return self.carry_out(self.situation(**others))
+
+    def carry_out(self, situation: Situation) -> Situation:
         live = {it.host: it.published for it in situation.snapshot.live if it.labels}
         for declaration in self.declarations(situation):
             self.apply(declaration, live.get(declaration.name, 0))

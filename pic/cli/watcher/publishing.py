@@ -1,13 +1,16 @@
 """Reads what `pic status` and `pic explain` would show, and stores it in the cluster."""
 
 import argparse
+import sys
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from datetime import timedelta
 
 from pic.cli import common
 from pic.cli.status_view import Shown
 from pic.cli.watcher import document
 from pic.cli.watcher.document import Explained, Status
+from pic.cluster import listing
 from pic.cluster.listing import StatusError
 from pic.cluster.status import sort_rows
 from pic.core import wording
@@ -15,18 +18,20 @@ from pic.core.errors import ClusterError, FailedError, RefusedError, SettingsErr
 from pic.core.remedies import offered
 from pic.model.notices import acknowledging
 from pic.model.register import moment, timestamp
+from pic.planning.depths import Focus, Purpose
 from pic.planning.guard import refusals as guard
+from pic.planning.trail import FullTrail
 from pic.report import explanation as report
-from pic.run import explaining
+from pic.run import audited, explaining, reading
 from pic.run.explaining import World
-from pic.run.situation import Situation
-from pic.run.sources import Sources
-from pic.settings.kinds import register_namespace
+from pic.run.reading import Closer, Reading
+from pic.run.situation import Situation, as_a_run_plans, gather
+from pic.run.stack_config import StackConfig
+from pic.settings.kinds import RESOURCE, register_namespace
 from pic.watch.approvals import mailbox_of
+from pic.watch.handover import HANDOVER_VARIABLE, receive
 from pic.watch.publisher import DIGEST_VARIABLE, ERROR_VARIABLE
 
-# Every way into a host takes about five requests, and Pangolin answers one request at a time.
-MOST_READ_WHOLE = 50
 # A watcher may miss one resync, and a run may delay the next.
 _RESYNCS, _LEAST_VALID = 3, timedelta(minutes=2)
 
@@ -39,10 +44,10 @@ def publish(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise SettingsError(
             [f"--publish stores the status in {wording.setting('registerNamespace')}, so set that"]
         )
-    world = explaining.read(config, Sources(environment))
+    planned, world = _read(config, environment)
     guard.check_cluster(world.situation.snapshot.cluster_id, config.settings)
     last_error = environment.get(ERROR_VARIABLE, "")
-    status = status_of(stack, world, last_error, environment.get(DIGEST_VARIABLE, ""))
+    status = status_of(stack, planned, world, last_error, environment.get(DIGEST_VARIABLE, ""))
     mailbox = mailbox_of(world.situation.transport, config)
     try:
         mailbox.publish(document.dump(status))
@@ -51,15 +56,28 @@ def publish(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     return 0 if status.shown.is_well and not status.shown.unread else FailedError.exit_code
 
 
-def status_of(stack: str, world: World, last_error: str = "", last_digest: str = "") -> Status:
-    """Return the status of a stack that was read. This reads each host of a small stack whole."""
-    # A run plans from the first reading, so only that has the digests that a run accepts.
-    planned = world.situation
-    explainer = explaining.explainer(planned)
-    is_quick = planned.settings.capabilities.direct and len(world.rows) > MOST_READ_WHOLE
-    if not is_quick:
-        world = explaining.with_ways_in(world, map(explainer.explain, explainer.hosts))
-        explainer = explaining.explainer(world.situation)
+def _read(config: StackConfig, environment: Mapping[str, str]) -> tuple[Situation, World]:
+    """Return the situation as the next run plans it, and all that is known of the hosts."""
+    handed = receive(sys.stdin.buffer) if environment.get(HANDOVER_VARIABLE) else None
+    transport = listing.connect(config.settings, environment)
+    raw = listing.read_snapshot(transport, config.settings)
+    if handed:
+        raw = replace(raw, published=handed.published)
+    raw = reading.read_targets(raw, config.settings, environment)
+    closer = Closer(environment, focus=Focus(Purpose.WATCH if handed else Purpose.REPORT))
+    situation = gather(config, Reading(reading.assembled(raw), transport, closer), FullTrail)
+    if handed:
+        views = audited.compare(situation, handed.readings)
+    else:
+        views = audited.Audited(as_a_run_plans(situation), situation)
+    return views.planned, explaining.world_of(views.observed, raw.objects.get(RESOURCE, ()))
+
+
+def status_of(
+    stack: str, planned: Situation, world: World, last_error: str = "", last_digest: str = ""
+) -> Status:
+    """Return the status of a stack. Holds come from `planned`, whose digests a run accepts."""
+    explainer = explaining.explainer(world.situation)
     explanations = {
         it.host: Explained(
             report.render(it, world.state_lines(it)), report.as_json(it, world.state_json(it))
@@ -81,7 +99,6 @@ def status_of(stack: str, world: World, last_error: str = "", last_digest: str =
         {it.about.title: explainer.hosts_of(it) for it in shown.sources},
         dict(_offers(shown, refused)),
         trouble,
-        is_quick,
     )
 
 

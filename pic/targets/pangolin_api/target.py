@@ -69,8 +69,8 @@ class PangolinApi(Target):
         environment: Mapping[str, str],
         timeouts: ReadTimeouts | None = None,
     ) -> RawSnapshot:
-        """Add what the organisation has, or the reason why it could not be read."""
-        if not settings.pangolin_url:
+        """Add what the organisation has, or why it could not be read, unless `raw` has it."""
+        if not settings.pangolin_url or raw.published is not None:
             return raw
         remembered = _remembered(raw, settings)
         is_due = remembered is not None and known.is_due(remembered, raw.now, _age(settings))

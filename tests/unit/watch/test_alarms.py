@@ -12,7 +12,6 @@ from pic.watch import run_report
 from pic.watch.alarms import BEGUN, ENDED, Alarms
 from pic.watch.findings import UNKNOWN, Finding, Findings
 from pic.watch.metrics import HostValues
-from tests.unit.watch.test_loop import DIFFERS, IN_SYNC, Stage
 
 HOST = "web.example.com"
 OPEN = Finding(Risk.NOT_IN_FORCE, "open", (Owner("prod", "web", "1"),))
@@ -85,16 +84,3 @@ def test_a_change_is_an_alarm_if_its_run_fails_or_has_no_effect(code, report, is
 
     alarms.evaluated(DUE, run_follows=True)
     assert (alarms.raised, len(lines)) == ({HOST: OPEN}, 1)
-
-
-def test_the_loop_reads_again_after_a_run_that_should_mend_a_host():
-    stage = Stage([DIFFERS, IN_SYNC])
-    stage.evaluator.found = DUE
-
-    def mend():
-        assert stage.loop.health.values.live.errors == 1
-        stage.evaluator.found = Findings()
-
-    stage.play(stage.fill, stage.end, mend)
-
-    assert stage.loop.health.values.live == HostValues({"not-in-force": 0, "unverified": 0}, 0)

@@ -177,5 +177,6 @@ def test_a_blocked_host_is_read_again_for_a_resync_and_not_for_each_change(publi
     publisher.ingresses(blocked)
     refill(evaluator)
     assert evaluator.evaluate()[0].verdict.in_sync
-    evaluator.refresh()
+    evaluator.audit.resync()
+    evaluator.audit_step()
     assert not evaluator.evaluate()[0].verdict.in_sync

@@ -70,8 +70,8 @@ class ScriptedRuns(Runs):
     def dismiss(self) -> None:
         self.stands_by = False
 
-    def start(self, now: float) -> None:
-        self.stands_by = False
+    def start(self, now: float, doubted=()) -> None:
+        self.stands_by, self.doubted = False, doubted
         self.events.append(("start", now))
         self.is_running = True
 

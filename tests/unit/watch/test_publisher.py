@@ -12,7 +12,11 @@ from pic.watch.run_report import RunReport
 from pic.watch.schedule import NEVER
 from tests.unit.watch.test_loop import DIFFERS, IN_SYNC, Stage, do_nothing
 
-SCRIPT = "import os, sys; print(os.environ['PIC_LAST_ERROR']); sys.exit(int(os.environ['CODE']))"
+SCRIPT = """
+import os, sys
+print(os.environ["PIC_LAST_ERROR"] or "-")
+sys.exit(int(os.environ["CODE"]))
+"""
 
 
 class Press:
@@ -64,7 +68,7 @@ def test_the_error_of_a_run_is_published_until_all_is_in_sync(press):
     press.publisher.evaluated(IN_SYNC, None, is_resync=False)
     press.publish(0)
 
-    assert press.lines == ["locked", "locked", ""]
+    assert press.lines == ["locked", "locked", "-"]
 
 
 def test_a_host_that_is_not_ready_is_looked_at_again_ever_more_rarely(press):
@@ -87,7 +91,7 @@ def test_a_status_that_was_stopped_is_still_due(press):
     assert press.ended.acquire(timeout=60)
     press.publisher.command = [sys.executable, "-I", "-S", "-c", SCRIPT]
 
-    assert (press.publish(0), press.lines) == (NEVER, [""])
+    assert (press.publish(0), press.lines) == (NEVER, ["-"])
 
 
 def test_the_loop_publishes_between_runs_with_the_error_of_the_last():

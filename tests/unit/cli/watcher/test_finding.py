@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from pic.cli.watcher import document, publishing
+from pic.cli.watcher import document
 from pic.cluster import listing, mailbox
 from pic.run import stack_config
 from pic.settings.parse import Settings
@@ -135,20 +135,11 @@ def test_the_status_has_no_key_and_no_address_of_the_api(cluster):
     assert (HOST in text, server.key in text, server.url in text) == (True, False, False)
 
 
-def test_a_block_from_the_dashboard_is_shown_in_a_small_stack_and_disclaimed_in_a_large_one(
-    cluster, monkeypatch
-):
+def test_without_a_watcher_each_host_is_read_for_the_status(cluster):
     server = cluster.publisher.server
     server.ask("POST", f"/resource/{cluster.publisher.id_of(SHOP)}", {"blockAccess": True})
     cluster.publish()
     assert "blocked" in cluster.anywhere("status", "-n", "team")[1]
-
-    monkeypatch.setattr(publishing, "MOST_READ_WHOLE", 1)
-    server.log.clear()
-    cluster.publish()
-
-    assert [str(it) for it in server.log if "/resource/" in str(it)] == []
-    assert says(cluster.anywhere("status")[1].partition("\n\n")[0], "by hand")
 
 
 def test_a_held_change_is_approved_by_its_digest(cluster):

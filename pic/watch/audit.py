@@ -1,0 +1,169 @@
+"""Reads the hosts in Pangolin whole and in turn, with a fixed budget of requests for each resync.
+
+Only this finds what someone has changed in the dashboard, or what a restored backup has brought
+back. It reads a few hosts at a time, so that the loop can renew the Lease and deploy in between.
+"""
+
+from collections.abc import Callable, Collection, Iterable
+from dataclasses import dataclass, field
+
+from pic.core.errors import TargetError
+from pic.model.published import Depth, HostReading, Published, Question
+from pic.model.resource_id import ResourceId
+from pic.planning.depths import Focus, Purpose, what_to_read
+from pic.run.audited import Audited
+from pic.run.situation import Situation
+from pic.targets.base.interface import HostReader
+from pic.watch.handover import Handover
+
+BUDGET = 300
+# So many hosts with a fault or a change may jump the queue. More would keep the others waiting.
+MOST_URGENT = 5
+
+
+@dataclass
+class Audit:
+    """What the watcher has read of single resources, and which ones it reads next.
+
+    Attributes:
+        connect: Returns a new reader for an organisation.
+        published: What the last plan was made from; None if Pangolin did not answer.
+        readings: The best reading of each resource, however old.
+        recent: The readings that the next plan need not repeat.
+        doubted: What the next run has to read although the list shows no difference.
+        is_late: Whether a resync has come before the turn of the last one had ended.
+    """
+
+    connect: Callable[[Published], HostReader]
+    budget: int = BUDGET
+    published: Published | None = field(default=None, init=False)
+    readings: dict[ResourceId, HostReading] = field(default_factory=dict, init=False)
+    recent: dict[ResourceId, HostReading] = field(default_factory=dict, init=False)
+    doubted: frozenset[ResourceId] = field(default=frozenset(), init=False)
+    is_late: bool = field(default=False, init=False)
+    _questions: dict[ResourceId, Question] = field(default_factory=dict, init=False)
+    _faulty: Collection[str] = field(default=(), init=False)
+    _changing: Collection[str] = field(default=(), init=False)
+    _queue: list[ResourceId] = field(default_factory=list, init=False)
+    _reader: HostReader | None = field(default=None, init=False)
+    _requests_left: int = field(default=0, init=False)
+    # Turns are counted, and each resource has the number of the last one that has asked for it.
+    _turn: int = field(default=0, init=False)
+    _asked_in: dict[ResourceId, int] = field(default_factory=dict, init=False)
+    _was_deployed: bool = field(default=False, init=False)
+
+    @property
+    def is_busy(self) -> bool:
+        """Whether `step` has hosts to read."""
+        return bool(self._queue)
+
+    def resync(self) -> None:
+        """Begin a turn with a new budget, unless the last one goes on."""
+        self.recent = {}
+        self.is_late = self.is_busy
+        if not self.is_late:
+            self._turn += 1
+            self._requests_left = self.budget
+            self._queue = self._in_order(self._questions)
+
+    def step(self, now: str) -> None:
+        """Read the next few hosts.
+
+        Raises:
+            TargetError: Pangolin does not answer. That ends the turn.
+        """
+        try:
+            self._read_batch(now)
+        except TargetError:
+            self._queue, self._requests_left = [], 0
+            raise
+        finally:
+            if not self._queue:
+                self._reader, self.is_late = None, False
+
+    def planned(self, audited: Audited, faulty: Collection[str]) -> None:
+        """Take in a new plan, and the hosts that it shows in error."""
+        planned, observed = audited.planned, audited.observed.snapshot.published
+        self.published = planned.snapshot.published
+        if self.published is None or observed is None:
+            # What was read stays: a Pangolin that is down has not mended any host.
+            self._questions, self._queue, self._reader, self.recent = {}, [], None, {}
+            return
+        whole = what_to_read(planned.snapshot, planned.plan, planned.memory, Focus(Purpose.REPORT))
+        self._questions = {it.row.id: it for it in whole}
+        self._asked_in = {it: self._asked_in.get(it, 0) for it in self._questions}
+        self._queue = [it for it in self._queue if it in self._questions]
+        self.readings, self.doubted = dict(observed.readings), audited.doubted
+        self._faulty, self._changing = faulty, planned.changes.names
+
+        of_this_turn = self.recent if self.is_busy else {}
+        self.recent = _settled({**self.published.readings, **of_this_turn}.values(), planned)
+        if not self.is_busy:
+            self._reader = None
+            self._spend_the_rest()
+
+    def deployed(self) -> None:
+        """Forget what was read of the hosts that a run has changed."""
+        self._was_deployed = True
+        for resource, question in self._questions.items():
+            if question.row.host in self._changing:
+                self.readings.pop(resource, None)
+                self.recent.pop(resource, None)
+
+    def handover(self, *, is_current: bool) -> Handover:
+        """Return what the status is made from; the lists only if they have just been read."""
+        return Handover(self.readings, self.published if is_current else None)
+
+    def _spend_the_rest(self) -> None:
+        """Read new and changed hosts at once, as far as the budget of this resync lasts."""
+        if self._was_deployed and self._requests_left > 0:
+            self._queue = self._in_order(it for it in self._questions if not self._is_whole(it))
+        self._was_deployed = False
+
+    def _read_batch(self, now: str) -> None:
+        if self._reader is None:
+            self._reader = self.connect(self.published or Published())
+        size = self._reader.batch_size(self._requests_left)
+        if size == 0:
+            self._queue, self._requests_left = [], 0
+            return
+        batch, self._queue = self._queue[:size], self._queue[size:]
+        # Before the answer, so that a host that never gets one does not stay first.
+        self._asked_in.update(dict.fromkeys(batch, self._turn))
+        sent = self._reader.requests
+        answers = self._reader.read([self._questions[it] for it in batch], now)
+        self._requests_left -= self._reader.requests - sent
+        self.readings.update(answers)
+        self.recent.update(answers)
+
+    def _in_order(self, resources: Iterable[ResourceId]) -> list[ResourceId]:
+        waiting = sorted(resources, key=self._place)
+        urgent = [it for it in waiting if self._is_urgent(it)][:MOST_URGENT]
+        return urgent + [it for it in waiting if it not in urgent]
+
+    def _place(self, resource: ResourceId) -> tuple[int, bool, int]:
+        """Sort by the time since the last reading, and then put hosts with a login first."""
+        row = self._questions[resource].row
+        has_login = bool(row.sso or row.whitelist or row.locks or row.private)
+        # The hash differs in each process, so a watcher that often restarts still reads all hosts.
+        return self._asked_in[resource], not has_login, hash(row.host)
+
+    def _is_urgent(self, resource: ResourceId) -> bool:
+        return self._questions[resource].row.host in self._faulty or not self._is_whole(resource)
+
+    def _is_whole(self, resource: ResourceId) -> bool:
+        reading = self.readings.get(resource)
+        return reading is not None and reading.question.depth is Depth.WHOLE
+
+
+def _settled(readings: Iterable[HostReading], planned: Situation) -> dict[ResourceId, HostReading]:
+    """Return the readings of the hosts that no run is about to change."""
+    plan, memory = planned.plan, planned.memory
+    unsettled = {*planned.changes.names, *(it.host for it in plan.held)}
+    unsettled.update(it.host for it in plan.resources if it.held)
+    settled = {}
+    for reading in readings:
+        row = reading.question.row
+        if row.host not in unsettled and memory.is_confirmed(row.host):
+            settled[row.id] = reading
+    return settled

@@ -1,0 +1,46 @@
+"""Hands what the watcher has read of Pangolin to the process that publishes its status.
+
+It travels as that process's standard input, in a file without a name. Both ends are the same
+installation of pic and nobody else can write to it, so it needs no format of its own.
+"""
+
+import pickle
+import tempfile
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import field
+from typing import IO, cast
+
+from pic.core.frozen import frozen
+from pic.model.published import HostReading, Published
+from pic.model.resource_id import ResourceId
+
+# It is set for a process that gets a handover.
+HANDOVER_VARIABLE = "PIC_HANDOVER"
+
+
+@frozen
+class Handover:
+    """What the publishing process need not read.
+
+    Attributes:
+        readings: Those of the audit.
+        published: What the watcher has just planned from; None if that may be out of date.
+    """
+
+    readings: Mapping[ResourceId, HostReading] = field(default_factory=dict)
+    published: Published | None = None
+
+
+@contextmanager
+def as_file(handover: Handover) -> Iterator[IO[bytes]]:
+    """Yield a file to start the process with. A pipe would block until that has loaded."""
+    with tempfile.TemporaryFile() as file:
+        pickle.dump(handover, file)
+        file.seek(0)
+        yield file
+
+
+def receive(file: IO[bytes]) -> Handover:
+    """Return what the parent process has handed over."""
+    return cast("Handover", pickle.load(file))  # noqa: S301 - see the top of this module

@@ -1,0 +1,207 @@
+"""Tests that the watcher reads all hosts in turn, and repairs or reports what it finds."""
+
+import copy
+import io
+import json
+import sys
+from dataclasses import replace
+
+import pytest
+
+from pic.model.published import Depth
+from pic.watch import handover
+from tests.support.api import ingress
+from tests.support.auditing import Watching
+from tests.support.evaluators import refill
+from tests.support.publishing import HOST, LISTS, publishing
+from tests.unit.cli.watcher.test_finding import Cluster
+
+ALLOW_ALL = {"action": "ACCEPT", "match": "PATH", "value": "/*", "priority": 1}
+KINDS = (
+    {},
+    {"sso": "true"},
+    {"sso": "true", "sso_roles": "Devs"},
+    {"block_access": "true"},
+    {"rules": "deny cidr 10.0.0.0/8"},
+)
+SMALL_BUDGET = 40
+
+
+@pytest.fixture
+def stack(tmp_path):
+    with publishing(tmp_path) as stack:
+        stack.server.store.role("home", "Devs")
+        stack.server.store.role("home", "Ops")
+        yield stack
+
+
+def many(count, kinds=KINDS):
+    return [ingress(f"h{n}", f"h{n}.example.com", **kinds[n % len(kinds)]) for n in range(count)]
+
+
+def watching(stack, *ingresses, budget=None):
+    stack.ingresses(*ingresses)
+    stack.deploy()
+    watcher = Watching(stack, budget)
+    watcher.resync()
+    return watcher
+
+
+def skip_login(stack, host=HOST):
+    path = f"/resource/{stack.id_of(host)}"
+    stack.server.ask("PUT", f"{path}/rule", ALLOW_ALL)
+    stack.server.ask("POST", path, {"applyRules": True})
+    assert stack.server.reach(host) == "open"
+
+
+@pytest.mark.parametrize("lacking", [(), ("getResourcePolicy", "listAccessTokens")])
+def test_an_idle_resync_sends_no_request_twice_and_starts_no_run(stack, lacking):
+    stack.server.forbid(*lacking)
+    watcher = watching(stack, *many(10))
+    runs, published = watcher.runs.count, len(watcher.publications.handed)
+
+    requests = watcher.resync()
+
+    assert sorted(requests) == sorted(set(requests))
+    assert sum("/targets" in it for it in requests) == 10
+    assert (watcher.runs.count, len(watcher.publications.handed)) == (runs, published + 1)
+
+
+def test_hosts_with_a_login_come_first_and_the_others_follow_within_the_budget(stack):
+    watcher = watching(stack, *many(24, KINDS[:2]), budget=SMALL_BUDGET)
+    first = watcher.read_whole()
+
+    sent = [len(watcher.resync()) for _ in range(3)]
+
+    assert {stack.server.reach(host) for host in first} == {"login"}
+    assert max(sent) <= len(LISTS) + SMALL_BUDGET
+    assert len(watcher.read_whole()) == 24
+
+
+def test_the_first_status_waits_for_the_first_audit(stack):
+    first, *_ = watching(stack, *many(10)).publications.handed
+
+    assert [it.question.depth for it in first.readings.values()] == [Depth.WHOLE] * 10
+
+
+def test_a_status_is_published_although_each_turn_outlasts_its_resync(stack):
+    watcher = watching(stack, *many(10))
+    watcher.loop.intervals = replace(watcher.loop.intervals, resync=0.015)
+    watcher.publications.handed.clear()
+
+    for _ in range(6):
+        watcher.resync()
+
+    assert watcher.publications.handed
+
+
+def test_a_new_host_is_read_without_waiting_for_a_resync(stack):
+    watcher = watching(stack, *many(1))
+    stack.ingresses(*many(2))
+    refill(watcher.evaluator)
+
+    watcher.resync()
+
+    assert watcher.read_whole() == {"h0.example.com", "h1.example.com"}
+
+
+def test_a_rule_that_skips_a_login_is_an_alarm_until_it_is_gone(stack):
+    watcher = watching(stack, ingress("web", HOST, sso="true"))
+    skip_login(stack)
+
+    watcher.resync()
+    runs = watcher.runs.count
+    watcher.resync()
+    assert (watcher.alarms, watcher.runs.count) == (1, runs)
+    # The register has it too, for reviews and for the next watcher.
+    assert stack.situation().memory.register.hosts[HOST].unmanaged.rules
+
+    stack.server.ask("POST", f"/resource/{stack.id_of()}", {"applyRules": False})
+    watcher.resync()
+    assert watcher.alarms == 0
+
+
+def test_many_hosts_with_a_fault_do_not_keep_the_others_from_their_turn(stack):
+    watcher = watching(stack, *many(14, KINDS[1:2]), budget=SMALL_BUDGET)
+    for number in range(14):
+        skip_login(stack, f"h{number}.example.com")
+
+    for _ in range(5):
+        watcher.resync()
+
+    assert watcher.alarms == 14
+
+
+def test_paths_and_roles_of_a_restored_backup_are_repaired(stack):
+    shop = "shop.example.com"
+    web = ingress("web", HOST)
+    watcher = watching(stack, web, ingress("shop", shop, sso="true", sso_roles="Devs,Ops"))
+    backup = copy.deepcopy(vars(stack.server.store))
+    web["spec"]["rules"][0]["http"]["paths"][0]["path"] = "/public"
+    stack.ingresses(web, ingress("shop", shop, sso="true", sso_roles="Ops"))
+    refill(watcher.evaluator)
+    watcher.resync()
+    vars(stack.server.store).update(backup)
+    assert stack.situation(everything=True).changes.names == {HOST, shop}
+
+    watcher.resync()
+
+    assert stack.server.reach(HOST, "/private") != "open"
+    assert not stack.situation(everything=True).changes
+    assert (watcher.alarms, watcher.loop.health.values.live.errors) == (0, 0)
+
+
+def test_a_block_from_the_dashboard_stays_and_starts_no_further_runs(stack):
+    watcher = watching(stack, ingress("web", HOST))
+    stack.server.ask("POST", f"/resource/{stack.id_of()}", {"blockAccess": True})
+    watcher.resync()
+    runs = watcher.runs.count
+
+    requests = watcher.resync()
+
+    assert (stack.server.reach(HOST), watcher.runs.count) == ("blocked", runs)
+    assert sorted(requests) == sorted(set(requests))
+
+
+def test_an_old_reading_does_not_undo_what_another_run_has_deployed(stack):
+    watcher = watching(stack, ingress("web", HOST, sso="true", sso_roles="Devs,Ops"))
+    stack.ingresses(ingress("web", HOST, sso="true", sso_roles="Ops"))
+    stack.deploy()
+    refill(watcher.evaluator)
+
+    watcher.evaluator.evaluate()
+
+    assert not watcher.evaluator.found.errors
+
+
+def test_an_alarm_outlasts_a_key_that_is_revoked_during_a_turn(stack):
+    watcher = watching(stack, ingress("web", HOST, sso="true"))
+    skip_login(stack)
+    watcher.resync()
+    watcher.audit.resync()
+    stack.server.store.keys.clear()
+
+    watcher.resync()
+
+    assert (watcher.alarms, watcher.audit.is_busy, watcher.read_whole()) == (1, False, {HOST})
+
+
+def test_the_status_has_what_the_audit_has_found_and_asks_pangolin_nothing(
+    stack, monkeypatch, capsys
+):
+    cluster = Cluster(stack, monkeypatch, capsys)
+    watcher = watching(stack, ingress("web", HOST, sso="true", sticky_session="true"), *many(5))
+    skip_login(stack)
+    watcher.resync()
+    stack.server.log.clear()
+
+    with handover.as_file(watcher.publications.handed[-1]) as file:
+        monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(file.read())))
+    cluster.publish(**{handover.HANDOVER_VARIABLE: "1"})
+
+    code, out, _ = cluster.anywhere("status", "--output", "json")
+    rows = json.loads(out)["resources"]
+    assert (code, stack.server.log) == (6, [])
+    assert [(it["host"], it["access"]) for it in rows if it["state"] != "ready"] == [
+        (HOST, "public")
+    ]
