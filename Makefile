@@ -192,6 +192,9 @@ bench-pangolin: setup ## Times Pangolin itself as a target against the server al
 bench-watch: setup ## Times the watcher from Ingress to object, and measures it when idle; BENCH_HOSTS=1000 BENCH_ROUNDS=30
 	@BENCH_ROWS=watcher BENCH_HOSTS=$${BENCH_HOSTS:-1000} BENCH_WATCH_ROUNDS=$${BENCH_ROUNDS:-30} BENCH_ROUNDS=3 $(PY) -m bench
 
+bench-audit: toolchain ## Counts the resyncs and requests until the watcher finds edits among 1,000 hosts
+	@$(PY) -m bench.audit
+
 bench-controller: toolchain ## Measures the idle watcher with 1,000 Ingresses of an ingress controller, of which 50 opt in
 	@$(PY) -m bench.controller
 

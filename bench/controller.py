@@ -25,7 +25,7 @@ def main() -> None:
         stage.apply_all([service(NAMESPACE, "traefik"), *map(of_controller, range(INGRESSES))])
         controller = {"class": "traefik", "service": f"{NAMESPACE}/traefik:80"}
         stage.configure(controllers=[controller], tenants="one")
-        with watch.watching(stage) as watcher:
+        with watch.watching(stage.project) as watcher:
             stage.expect(OPTED_IN)
             idle = sum(map(resident_mb, watcher.processes()))
     print(f"idle watcher: {idle:.0f} MB")

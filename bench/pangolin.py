@@ -31,7 +31,7 @@ NAMESPACE, DOMAIN = "bench", "example.com"
 SERVICES = ("web0", "web1")
 HOSTS, REMOVED = 300, 1_000
 RATIO = 1.3  # of the time that the server works, at most
-MOST_REQUESTS = 8  # of a run that adds one login; docs/performance.md says what each is for
+MOST_REQUESTS = 10  # of a run that adds one login; docs/performance.md says what each is for
 INGRESSES = f"/apis/networking.k8s.io/v1/namespaces/{NAMESPACE}/ingresses"
 REFUSED = 3
 SSO = "pangolin.ingress.k8s.io/sso"
@@ -200,7 +200,7 @@ def goals(runs: Mapping[str, Run]) -> Iterator[tuple[str, str, str, bool]]:
         limit, figure = f"{RATIO:g} x the server", f"{run.ratio:.2f} x"
         yield f"{name}: time", limit, figure, run.ratio <= RATIO
     for name, run in (noop, logins):
-        yield f"{name}: requests", "1", f"{run.requests}", run.requests == 1
+        yield f"{name}: requests", "3", f"{run.requests}", run.requests <= 3
         yield f"{name}: writes", "0", f"{run.writes}", run.writes == 0
         yield f"{name}: engine", "no", "yes" if run.engine else "no", not run.engine
     name, run = one

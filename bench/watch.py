@@ -20,6 +20,7 @@ from bench.stage import NAMESPACE, RESOURCES, Stage, ingress, service
 from bench.table import Sample
 from dev import watchers
 from dev.controlplane.processes import Deadline
+from dev.workspace import Workspace
 from pic.cluster.listing import NETWORKING, ApiTransport
 from pic.core.errors import ClusterError
 from pic.core.json_values import mapping
@@ -97,10 +98,9 @@ def arrivals(transport: ApiTransport) -> Iterator[dict[str, float]]:
 
 
 @contextmanager
-def watching(stage: Stage) -> Iterator[Watcher]:
+def watching(project: Workspace, *flags: str) -> Iterator[Watcher]:
     """Yield a watcher that rests after its first run; it must end with exit code 0."""
-    project = stage.project
-    words = (str(project.python), "-m", "pic", "watch", "--stack", commands.STACK)
+    words = (str(project.python), "-m", "pic", "watch", "--stack", commands.STACK, *flags)
     with project.start(*words, "--listen", "127.0.0.1:0", "--log-format", "text") as process:
         watcher = Watcher(process)
         reader = threading.Thread(target=watcher.read)
@@ -141,7 +141,7 @@ def measure(rounds: Rounds, ingresses: int) -> None:
     numbers = range(stage.hosts, stage.hosts + ingresses)
     groups = min(rounds.options.rounds, ingresses)
     for group in range(groups):
-        with watching(stage) as watcher:
+        with watching(stage.project) as watcher:
             for number in numbers[group::groups]:
                 rounds.record(table.WATCHER, add_ingress(stage, watcher, number))
         rounds.record(table.FULL, stage.one_change(commands.pic_up(stage.project, "--full")))

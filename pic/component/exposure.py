@@ -234,8 +234,8 @@ class Exposure(pulumi.ComponentResource):
             pangolin_ca: A PEM file with certificates that pic trusts when it connects to Pangolin's
                 Integration API. Allowed: a path.
             deep_read_hours: After this many hours, the next run reads every resource in Pangolin
-                individually, and reads the sites and base domains again. This finds changed paths
-                and blocks, which Pangolin's list does not show. 0 reads everything in every run.
+                individually. This finds changed paths and blocks, which Pangolin's list does not
+                show. 0 reads everything in every run.
             read_secrets: Read passwords, PINs and credentials for basic authentication from the
                 labelled Secrets that annotations name, for the target pangolin-api. pic then needs
                 the permission to get Secrets. See access.md.

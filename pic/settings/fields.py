@@ -652,8 +652,8 @@ class Settings:
     deep_read_hours: int = setting(
         24,
         _WHOLE_NUMBER,
-        "After this many hours, the next run reads every resource in Pangolin individually, and"
-        " reads the sites and base domains again. This finds changed paths and blocks, which"
+        "After this many hours, the next run reads every resource in Pangolin individually."
+        " This finds changed paths and blocks, which"
         " Pangolin's list does not show. 0 reads everything in every run.",
     )
     read_secrets: bool = setting(
