@@ -364,3 +364,15 @@ def ineffective(case, sight):
     is_asked = asks and all(not it.is_flawed and not admitted(it.door) & STRANGERS for it in asks)
     if is_asked and sight.visits >= ANONYMOUS:
         yield "a protection has no effect", f"{sight}"
+
+
+def wider(case, sight):
+    """Yield whom a host lets in although none of its sources does, for a row that says ready."""
+    live = case.live(sight)
+    if live is None or case.record.lost or case.is_moving(live) or not (asks := case.own(live)):
+        return
+    if strangers := (sight.visits & ANONYMOUS).difference(*(admitted(it.door) for it in asks)):
+        yield "anonymous visitors get in unasked", f"{in_words(strangers)} at {sight}"
+    roles = live.door.roles.difference(*(it.door.roles for it in asks))
+    if roles and sight.visits and live.door.sso and all("roles" in it.named for it in asks):
+        yield "a role gets in unasked", f"{sight}"

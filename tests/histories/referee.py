@@ -330,6 +330,8 @@ class Referee:
                 if code == 0 and not self.forbidden:
                     found = invariants.ineffective(case, sight)
                     self.report(4, host, found, "status ends with 0, but ")
+                if row["state"] == "ready":
+                    self.report(4, host, invariants.wider(case, sight), "status says ready, but ")
 
     def has_lasting_cause(self, failed):
         """Say whether each of some failed hosts has a cause that only a user can remove."""

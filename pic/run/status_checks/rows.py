@@ -26,7 +26,7 @@ def completed(situation: Situation, rows: Iterable[StatusRow], *, by_plan: bool)
             if not row.risks:
                 row = row.having(*protection.problems(host))
             row = row.having(*backends.problems(host))
-            row = row.having(*_tunnel(host, row, snapshot), *_differences(host, row))
+            row = row.having(*_tunnel(host, snapshot), *_differences(host, row))
             by_key[row.key] = age.dated(replace(row, owners=host.owners), host, snapshot.now)
     for key, row in by_key.items():
         if why := situation.changes.failed.get(row.host):
@@ -52,13 +52,13 @@ def _changes_site(host: Host) -> bool:
     return any(path.startswith("spec.tunnel") for path in host.differing)
 
 
-def _tunnel(host: Host, row: StatusRow, snapshot: Snapshot) -> Iterator[HostProblem]:
+def _tunnel(host: Host, snapshot: Snapshot) -> Iterator[HostProblem]:
     """Yield that the host has lost its site or tunnel. A typo in a new name leaves it working."""
     live, tunnel = host.live, host.live.spec.tunnel
     if host.stop.reason != Reason.TUNNEL_NOT_FOUND:
         return
     # Pangolin deletes the targets of a site together with the site.
-    is_lost = live.is_bare or any(it.link is Link.SITE for it in row.problems)
+    is_lost = live.is_bare
     if tunnel and not live.published:
         key = tunnel.namespace or live.namespace, tunnel.name
         is_lost = all((it.namespace, it.name) != key for it in snapshot.tunnels or ())

@@ -1,7 +1,6 @@
 """Reports what Pangolin itself says of our hosts. No I/O."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 
 from pic.cluster.status import StatusRow
 from pic.core.remedies import Deploy
@@ -17,7 +16,7 @@ from pic.targets.pangolin_api.live import UNLISTED
 from pic.targets.pangolin_api.sites import site_name
 
 DISABLED, BLOCKED, PUBLISHED = "disabled", "blocked", "published"
-_ONLINE, _UNHEALTHY, _DELETED = "online", "unhealthy", "deleted"
+_ONLINE, _UNHEALTHY = "online", "unhealthy"
 
 
 def rows(request: StatusRequest) -> Iterator[StatusRow]:
@@ -97,9 +96,9 @@ def _of_targets(row: PublicResource) -> Iterator[HostProblem]:
 
 def _sites(row: PublicResource, published: Published) -> Mapping[str, str]:
     """Return the state of each site of a resource, by its niceId."""
-    known = {it.id: _ONLINE if it.online else rules.OFFLINE for it in published.sites}
+    offline = {it.id for it in published.sites if not it.online}
     targets = [target for target in row.targets if target.enabled]
-    states = {it.site: known.get(it.site, _DELETED) for it in targets}
+    states = {it.site: rules.OFFLINE if it.site in offline else _ONLINE for it in targets}
     for target in targets:
         if target.health == _UNHEALTHY and states[target.site] == _ONLINE:
             states[target.site] = _UNHEALTHY
@@ -107,12 +106,8 @@ def _sites(row: PublicResource, published: Published) -> Mapping[str, str]:
 
 
 def _of_sites(sites: Mapping[str, str]) -> Iterator[HostProblem]:
-    down = {name: state for name, state in sites.items() if state in (rules.OFFLINE, _DELETED)}
-    readiness = ReadyState.ERROR if len(down) == len(sites) else ReadyState.PENDING
-    for name, state in down.items():
-        problem = HostProblem(Link.SITE, readiness, f"site {name} is {state}")
-        if state == _DELETED:
-            # Only planning knows the name that the site had, and so what to do.
-            yield problem
-        else:
-            yield replace(problem, advice="Check that its newt runs, and read newt's log")
+    offline = [name for name, state in sites.items() if state == rules.OFFLINE]
+    readiness = ReadyState.ERROR if len(offline) == len(sites) else ReadyState.PENDING
+    advice = "Check that its newt runs, and read newt's log"
+    for name in offline:
+        yield HostProblem(Link.SITE, readiness, f"site {name} is offline", advice=advice)

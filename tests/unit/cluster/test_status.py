@@ -238,6 +238,18 @@ def test_the_json_has_complete_messages() -> None:
                 "url": "",
                 "binding": "Bound",
                 "access": "public",
+                "namespaces": ["prod"],
+                "problems": [
+                    {
+                        "link": "resource",
+                        "state": "error",
+                        "message": "no\n" * 100,
+                        "advice": None,
+                        "protection": None,
+                    }
+                ],
+                "knowledge": {},
+                "ageSeconds": 0,
             }
         ],
     }

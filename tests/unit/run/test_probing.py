@@ -257,3 +257,20 @@ def test_a_public_host_with_rules_may_refuse_this_machine() -> None:
     report = StatusReport((row("public", ruled=True),))
 
     assert probing.probed(lambda: report, lambda *_: ANSWERS[Kind.REFUSED]).is_ready
+
+
+@pytest.mark.parametrize(
+    ("access", "is_unreachable", "is_ready"),
+    [
+        ("blocked", False, False),
+        ("blocked", True, False),
+        ("private", False, False),
+        ("private", True, True),
+    ],
+)
+def test_a_request_that_fails_does_not_prove_a_host_closed(access, is_unreachable, is_ready):
+    found = probing.Found(Kind.NOTHING, "x", is_inconclusive=True, is_unreachable=is_unreachable)
+
+    report = probing.probed(lambda: StatusReport((row(access),)), lambda *_: found)
+
+    assert report.is_ready == is_ready

@@ -67,7 +67,7 @@ def test_a_probe_checks_the_rules_that_others_have_set(
 
     is_open = access == "public"
     assert (row.access, row.readiness is ReadyState.ERROR) == (access, is_open)
-    assert says(row.message, f"pic explain {HOST}") if is_open else row.message == ""
+    assert says(row.message, "allow path *" if is_open else "deny cidr ::/0")
 
 
 def test_a_report_after_a_run_knows_the_hosts_that_the_run_has_added(publisher: Publisher) -> None:
@@ -116,7 +116,11 @@ def test_a_host_with_one_healthy_target_or_none_is_pending(publisher: Publisher)
     for target in publisher.server.store.targets_of(publisher.id_of(OTHER)):
         del publisher.server.store.targets[target["targetId"]]
 
-    assert [row[:2] for row in status(publisher)] == [(OTHER, "pending"), (HOST, "pending")]
+    rows = published_status.read_again(publisher.situation()).rows
+    pending = [
+        (row.host, it.link) for row in rows for it in row.problems if it.readiness == "pending"
+    ]
+    assert set(pending) == {(OTHER, "resource"), (HOST, "endpoints")}
 
 
 def test_a_blocked_host_is_ready_and_says_so(publisher: Publisher) -> None:

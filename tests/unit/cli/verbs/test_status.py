@@ -83,6 +83,8 @@ def weakening(api: Api, tmp_path: Path) -> None:
     StackFile(tmp_path, "prod").merge(REMEMBERING)
     live = {**live_object(HOST), "status": {"status": "Ready"}}
     live["spec"]["httpConfig"]["sso"] = True
+    live["spec"]["tunnelRef"] = {"name": "default"}
+    live["spec"]["targets"] = [{"ip": "web.prod.svc.cluster.local", "port": 80, "method": "http"}]
     fill_cluster(api, [ingress("web", HOST)], live)
 
 

@@ -142,7 +142,7 @@ def test_all_countries_are_not_everyone(publisher: Publisher) -> None:
     assert reasons(deployed(publisher, rules="- deny country ALL")) == [Reason.TARGET_CANNOT]
     assert publisher.server.reach(HOST, visitor=Visitor("172.18.0.1")) == "open"
 
-    assert reasons(deployed(publisher, rules="- deny country ALL\n- deny path /*")) == []
+    assert reasons(deployed(publisher, rules="- deny country ALL\n- deny cidr 0.0.0.0/0")) == []
     assert publisher.server.reach(HOST, visitor=Visitor("172.18.0.1")) == "denied"
 
 

@@ -1,0 +1,66 @@
+"""A missing Service or port fails the status, for each source and target."""
+
+import pytest
+
+from tests.histories.steps import Apply, Backend, Ports, Up, UseOperator
+from tests.support.wording import says
+
+WAYS = {
+    "ingress": {},
+    "route": {"route": "routes"},
+    "controller": {"through": True},
+    "gateway": {"route": "hosted"},
+}
+TARGETS = pytest.mark.parametrize("target", [[], [UseOperator()]], ids=["api", "operator"])
+
+
+def broken(stack, host="a"):
+    code, row = stack.row(host)
+    return code, [it["link"] for it in row["problems"] if it["state"] == "error"]
+
+
+@TARGETS
+@pytest.mark.parametrize("way", WAYS)
+def test_a_missing_port_or_service_is_an_error(stack, target, way):
+    stack.do(*target, Apply("red/a", **WAYS[way]), Up())
+    assert broken(stack) == (0, [])
+
+    stack.site.put("Service", "red", "web", {"spec": {"ports": [{"port": 9}]}})
+    assert broken(stack) == (6, ["service"])
+
+    stack.do(Backend("red", exists=False))
+    assert broken(stack) == (6, ["service"])
+
+
+@TARGETS
+@pytest.mark.parametrize("way", ["controller", "gateway"])
+def test_a_missing_service_of_a_proxy_is_an_error(stack, target, way):
+    stack.do(*target, Apply("red/a", **WAYS[way]), Up())
+    for kind, namespace, name in list(stack.site.cluster.objects):
+        if kind == "Service" and name != "web":
+            stack.site.cluster.delete(kind, namespace, name)
+
+    assert broken(stack) == (6, ["proxy"])
+
+
+def test_a_host_that_is_kept_for_another_reason_lacks_its_service_too(stack):
+    stack.do(Apply("red/a"), Up(), Apply("red/a", {"backend-scheme": "?"}))
+    assert broken(stack) == (0, [])
+
+    stack.do(Backend("red", exists=False))
+
+    assert broken(stack) == (6, ["service"])
+    assert says(stack.row()[1]["message"], "web", "red")
+
+
+def test_a_new_host_without_its_service_fails_the_status_of_its_namespace(stack):
+    stack.do(Apply("red/a"), Backend("blue", exists=False), Apply("blue/b"), Up())
+
+    assert (stack.status()[0], stack.status("--namespace", "red")[0]) == (6, 0)
+
+
+@pytest.mark.parametrize("later", [None, {"tcp-ports": "15432:9"}])
+def test_a_public_port_needs_its_service_and_port(stack, later):
+    stack.do(Ports("red", {"tcp-ports": "15432:5432"}), Up(), Ports("red", later))
+
+    assert broken(stack, "tcp:15432") == (6, ["service"])

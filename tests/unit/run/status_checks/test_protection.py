@@ -1,0 +1,121 @@
+"""A protection that is asked for and not in force fails the status, and nothing else does."""
+
+import pytest
+
+from tests.histories.asks import UNREADABLE
+from tests.histories.steps import (
+    Apply,
+    Backend,
+    Create,
+    Edit,
+    Filter,
+    Forbid,
+    Secret,
+    Up,
+    UseOperator,
+)
+from tests.support.wording import says
+
+SSO, LOCK = {"sso": "true"}, {"password-secret-ref": "door"}
+OPS, EVE = {"sso-roles": "Ops"}, {"whitelist-emails": "eve@example.org"}
+DENY = {"rules": "- deny path /admin/*"}
+HEALTH = "allow path /health"
+
+
+def live(annotations):
+    return Apply("red/a", annotations), Up()
+
+
+NOT_IN_FORCE = {
+    "a password with an operator": [UseOperator(), *live({}), *live(LOCK)],
+    "roles with an operator": [UseOperator(), *live(SSO), *live(OPS)],
+    "a missing Secret": [*live({}), Secret("red", "gone"), *live(LOCK)],
+    "a Secret that was deleted": [*live(LOCK), Secret("red", "gone"), Up()],
+    "a new value in the Secret": [*live(LOCK), Secret("red", "second")],
+    "a password replaced by hand": [*live(LOCK), Edit("a", "password", value=True)],
+    "unreadable rules": [*live(SSO), *live(SSO | {"rules": UNREADABLE})],
+    "privacy that is not deployed": [*live(OPS), Apply("red/a", OPS | {"visibility": "private"})],
+    "a rule for one path": [*live(SSO), Edit("a", "rule", HEALTH), Up(full=True)],
+    "a rule for one range": [*live(LOCK), Edit("a", "rule", "allow cidr 10.0.0.0/8")],
+    "a rule among those of pic": [*live(SSO | DENY), Edit("a", "rule", HEALTH)],
+    "a rule on a kept host": [*live(SSO), Backend("red", exists=False), Edit("a", "rule", HEALTH)],
+    "a rule from before a take-over": [
+        Create("a", {"sso": True, "rule": HEALTH}),
+        Apply("red/a", SSO),
+        Up(take_over="a"),
+    ],
+    "rules switched off": [*live(DENY), Edit("a", "applyRules", value=False)],
+    "a further role": [*live(OPS), Edit("a", "roles", ("Devs", "Ops"))],
+    "a further address": [*live(EVE), Edit("a", "whitelist", ("eve@example.org", "j@example.org"))],
+    "a method whose replacement is held": [*live(SSO), *live(LOCK)],
+    "an open shared policy": [*live(SSO), Edit("a", "policy", "open")],
+}
+IN_FORCE = {
+    "a held opening": [*live(SSO), *live({})],
+    "a held further role": [*live(OPS), *live({"sso-roles": "Ops, Devs"})],
+    "a held further method": [*live(SSO), *live(SSO | LOCK)],
+    "a held end of a block": [*live({"block-access": "true"}), *live({})],
+    "a rule that the annotation has adopted": [
+        *live(SSO),
+        Edit("a", "rule", HEALTH),
+        *live(SSO | {"rules": f"- {HEALTH}"}),
+    ],
+    "a rule that denies": [*live(SSO), Edit("a", "rule", "deny cidr 10.0.0.0/8")],
+    "a rule behind a block": [*live(SSO | {"block-access": "true"}), Edit("a", "rule", HEALTH)],
+    "roles that no annotation names": [*live(SSO), Edit("a", "roles", ("Devs",))],
+    "a shared policy with the login": [*live(SSO), Edit("a", "policy", "login")],
+    "the wish of another namespace": [*live({}), Apply("blue/a", LOCK), Secret("blue", "gone")],
+    "no rules that the key may not read": [*live(SSO), Forbid("listResourceRules")],
+    "a private host": live(OPS | {"visibility": "private"}),
+}
+
+
+@pytest.mark.parametrize("case", NOT_IN_FORCE)
+def test_a_protection_that_is_not_in_force_is_an_error(stack, case):
+    stack.do(*NOT_IN_FORCE[case])
+
+    code, row = stack.row()
+
+    risks = [it["protection"] for it in row["problems"] if it["protection"]]
+    assert (code, row["state"], risks) == (6, "error", ["not-in-force"])
+    assert says(row["message"])
+
+
+@pytest.mark.parametrize("case", IN_FORCE)
+def test_a_host_that_is_as_closed_as_asked_is_ready(stack, case):
+    stack.do(*IN_FORCE[case])
+
+    code, row = stack.row()
+
+    assert (code, row["state"], row["ageSeconds"]) == (0, "ready", 0), row
+
+
+@pytest.mark.parametrize(("asked", "state"), [(SSO, "error"), ({}, "ready")])
+def test_rules_that_the_key_may_not_read_may_defeat_a_login(stack, asked, state):
+    stack.do(*live(asked), Edit("a", "rule", HEALTH), Forbid("listResourceRules"))
+
+    _, row = stack.row()
+
+    assert (row["state"], row["knowledge"]["access"]["basis"]) == (state, "unknown")
+    assert "partly unreadable" in stack.text()
+
+
+def test_a_host_that_is_blocked_for_an_address_list_is_in_error(stack):
+    stack.do(Apply("red/a", through=True), Up(), Filter("red/a", "list"), Up())
+
+    code, row = stack.row()
+
+    assert (code, row["access"], row["problems"][0]["link"]) == (6, "blocked", "proxy")
+
+
+def test_a_rule_for_every_path_gets_a_warning_until_addresses_are_denied_too(stack):
+    rules = "- allow cidr 10.0.0.0/8\n- deny path /*"
+    stack.do(*live({"rules": rules}))
+    code, document = stack.status()
+    assert (code, [it["reason"] for it in document["warnings"]]) == (0, ["PathRuleEvadable"])
+    assert says(stack.text(), "rules-only", "deny cidr ::/0")
+
+    stack.do(*live({"rules": f"{rules}\n- deny cidr 0.0.0.0/0\n- deny cidr ::/0"}))
+
+    code, document = stack.status()
+    assert (code, document["held"], "warnings" in document) == (0, [], False)

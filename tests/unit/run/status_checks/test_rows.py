@@ -1,0 +1,77 @@
+"""Tests what a status says of paths, sites, namespaces, the guard and the register."""
+
+import pytest
+
+from tests.histories.steps import Apply, Delete, HideRegister, Up, UseOperator
+from tests.support.wording import says
+
+
+@pytest.mark.parametrize("target", [[], [UseOperator()]], ids=["api", "operator"])
+def test_a_backend_that_is_not_deployed_is_pending(stack, target):
+    stack.do(*target, Apply("red/a"), Up(), Apply("red/a", port=81))
+
+    code, row = stack.row()
+
+    assert (code, row["state"]) == (6, "pending")
+
+
+def test_a_withdrawn_path_that_has_returned_is_an_error_until_its_remedy(stack):
+    stack.do(Apply("red/a2"), Up())
+    for target in stack.site.server.store.targets.values():
+        target.update(path=None, pathMatchType=None)
+
+    code, row = stack.row()
+    assert (code, row["state"]) == (6, "error")
+    assert says(row["message"], "--full")
+
+    stack.do(Up(full=True))
+    assert stack.row()[0] == 0
+
+
+def test_a_deleted_site_is_an_error(stack):
+    stack.do(Apply("red/a"), Up())
+    stack.site.server.store.sites.clear()
+    stack.site.server.store.targets.clear()
+
+    _, row = stack.row()
+
+    assert (row["state"], row["problems"][0]["link"]) == ("error", "site")
+    assert says(row["message"], "home")
+
+
+def test_a_deleted_tunnel_is_an_error(stack):
+    stack.do(UseOperator(), Apply("red/a"), Up())
+    for key in [it for it in stack.site.cluster.objects if it[0] == "PangolinTunnel"]:
+        stack.site.cluster.delete(*key)
+
+    _, row = stack.row()
+
+    assert (row["state"], row["problems"][0]["link"]) == ("error", "site")
+
+
+@pytest.mark.parametrize("target", [[], [UseOperator()]], ids=["api", "operator"])
+def test_a_host_behind_a_gateway_is_in_the_namespace_of_its_routes(stack, target):
+    stack.do(*target, Apply("red/a", route="hosted"), Up())
+
+    [row] = stack.status("--namespace", "red")[1]["resources"]
+
+    assert (row["namespace"], row["namespaces"]) == ("gates", ["red"])
+    assert stack.status("--namespace", "blue")[1]["resources"] == []
+    assert "red" in stack.text().splitlines()[1].split()
+
+
+def test_a_refusal_of_the_next_run_is_shown(stack):
+    stack.do(Apply("red/a"), Up(), Delete("red/a"))
+
+    refusal = stack.status()[1]["refusal"]
+
+    assert "a.example.com" in refusal
+    assert refusal in stack.text()
+
+
+def test_a_register_that_was_not_read_is_shown_under_every_filter(stack):
+    stack.do(Apply("red/a"), Up(), HideRegister())
+
+    [warning] = stack.status("--access", "login")[1]["registerWarnings"]
+
+    assert warning in stack.text("--namespace", "red")
