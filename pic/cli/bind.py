@@ -16,13 +16,14 @@ from pic.cli.setup import controllers, gateways, register, target, tenants, tunn
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.cluster.review_access import CRDS, is_allowed, served_kinds
+from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.frozen import frozen
 from pic.settings.kinds import PANGOLIN, register_namespace
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import StackFile
 from pic.targets import registry
-from pic.targets.base.setup import Ask, Review, setting
+from pic.targets.base.setup import Ask, Line, Rerun, Review, setting
 from pic.targets.registry import permissions_for_up
 
 _SITE = "defaultTunnel"
@@ -79,7 +80,7 @@ def bind_stack(  # noqa: PLR0913 - the last two are optional
     examine = partial(_review, file, environment, ask, has_site=_SITE in given)
     review = examine(settings)
     while review.is_unread and "pangolinUrl" not in given:
-        if not (answers := target.corrected(settings, review.problems, ask)):
+        if not (answers := target.corrected(settings, list(map(str, review.problems)), ask)):
             break
         overrides = {**overrides, **answers}
         settings, _ = parse({**stored, **overrides}, environment)
@@ -87,7 +88,7 @@ def bind_stack(  # noqa: PLR0913 - the last two are optional
     if review.site:
         overrides = {**overrides, _SITE: review.site}
         settings, _ = parse({**stored, **overrides}, environment)
-    proxies, offered = _proxies(given, transport, settings, ask, stack)
+    proxies, offered = _proxies(given, transport, settings, ask)
     overrides = {**overrides, **proxies}
     settings, _ = parse({**stored, **overrides}, environment)
     result = write_stack_file(
@@ -96,7 +97,7 @@ def bind_stack(  # noqa: PLR0913 - the last two are optional
     advice = [
         *target.advice(settings),
         *controllers.advice(settings),
-        *tenants.advice(settings, stack),
+        *tenants.advice(settings),
     ]
     return replace(
         result, text="\n".join([result.text, *advice, *([""] if offered else []), *offered])
@@ -104,17 +105,17 @@ def bind_stack(  # noqa: PLR0913 - the last two are optional
 
 
 def _proxies(
-    given: Mapping[str, object], transport: Transport, settings: Settings, ask: Ask, stack: str
+    given: Mapping[str, object], transport: Transport, settings: Settings, ask: Ask
 ) -> tuple[dict[str, object], list[str]]:
     """Return the settings for the proxies that the user wants, and lines about the others."""
     values: dict[str, object] = {}
     lines: list[str] = []
     if "controllers" not in given and settings.capabilities.hosts:
-        chosen, lines = controllers.offer(transport, settings, ask, stack)
+        chosen, lines = controllers.offer(transport, settings, ask)
         if chosen:
             values["controllers"] = chosen
     if "gateways" not in given and settings.capabilities.hosts:
-        of_gateways, others = gateways.offer(transport, settings, ask, stack)
+        of_gateways, others = gateways.offer(transport, settings, ask)
         values.update(of_gateways)
         lines += others
     return values, lines
@@ -161,21 +162,22 @@ def write_stack_file(  # noqa: PLR0913 - the last three are optional
         raise SettingsError(
             [
                 f"stack {file.stack} belongs to cluster {settings.cluster_id}, but this is cluster"
-                f" {cluster_id}. Check pic:context and KUBECONFIG, or use another stack"
+                f" {cluster_id}. Check {wording.setting('context')} and KUBECONFIG, or use another"
+                " stack"
             ]
         )
     found = tunnels.read(transport, settings)
     chosen, review = tunnels.choose(found or {}, settings, ask), review or Review()
     crds = [] if settings.capabilities.direct else list(_missing_crds(transport))
     with_tunnels = _with_chosen(settings, chosen)
-    needed = () if found is None else tunnels.still_needed(found, with_tunnels, file.stack)
+    needed = () if found is None else tunnels.still_needed(found, with_tunnels)
     # A stack for Pi-hole alone needs no operator.
     lacks_target = bool(crds) and settings.capabilities.objects
     is_asked = is_asked and not file.path.exists()
     if is_asked and (lacks_target or needed or review.is_open):
         of_target = review.problems or review.unchecked
-        why = _no_target(file.stack) if lacks_target else needed or of_target
-        return _unwritten(file.stack, {**overrides, **chosen}, why)
+        why = _no_target() if lacks_target else needed or of_target
+        return _unwritten({**overrides, **chosen}, why)
     chosen.update(_register(transport, with_tunnels, ask, is_asked=is_asked))
     values: dict[str, object] = {**overrides, "clusterId": cluster_id}
     if not settings.stack_id:
@@ -184,28 +186,31 @@ def write_stack_file(  # noqa: PLR0913 - the last three are optional
     settings = _with_chosen(settings, chosen)
     if crds:
         crds.append(
-            f"To use the Integration API instead, run pic init --stack {file.stack} {target.FLAGS}"
+            f"To use the Integration API instead, run {wording.for_stack('init')} {target.FLAGS}"
         )
     missing = [
         *crds,
-        *_missing_permissions(transport, settings, file.stack),
-        *_missing_register(transport, settings, file.stack),
+        *_missing_permissions(transport, settings),
+        *_missing_register(transport, settings),
     ]
     # Last, so that an error of the cluster leaves no file behind.
     file.merge(values)
-    lines = [f"wrote {file.display_path}", *(f"  pic:{key}: {it}" for key, it in values.items())]
-    lines += register.advice(chosen.get("registerNamespace", ""), file.stack)
+    lines = [
+        f"wrote {file.display_path}",
+        *(f"  {wording.setting(key)}: {it}" for key, it in values.items()),
+    ]
+    lines += register.advice(chosen.get("registerNamespace", ""))
     if needed and not settings.cluster_id:
         # A stack that was bound before may have hosts, and moving those is a migration.
-        needed = [*needed, *_other_target(file.stack)]
-    awaited = () if found is None else tunnels.awaited(found, settings, file.stack)
-    return _result(file.stack, lines, missing, needed or awaited, review)
+        needed = [*needed, *_other_target()]
+    awaited = () if found is None else tunnels.awaited(found, settings)
+    return _result(lines, missing, needed or awaited, review)
 
 
-def _other_target(stack: str) -> Sequence[str]:
+def _other_target() -> Sequence[str]:
     return (
         "To use the Integration API instead, which is recommended:",
-        f"  pic init --stack {stack} --config targets=pangolin-api {target.FLAGS}",
+        f"  {wording.for_stack('init')} --config targets=pangolin-api {target.FLAGS}",
     )
 
 
@@ -219,21 +224,22 @@ def _register(
     return {"registerNamespace": namespace} if namespace else {}
 
 
-def _no_target(stack: str) -> Sequence[str]:
+def _no_target() -> Sequence[Line]:
     return (
         "pic needs the URL of Pangolin's Integration API, or an operator in the cluster.",
-        "To turn the API on, see pic help pangolin-api. Then run:",
-        f"  pic init --stack {stack} {target.FLAGS}",
+        f"To turn the API on, see {wording.command('help')} pangolin-api. Then run:",
+        Rerun("  ", target.FLAGS),
     )
 
 
-def _unwritten(stack: str, answers: Mapping[str, object], why: Sequence[str]) -> BindResult:
+def _unwritten(answers: Mapping[str, object], why: Sequence[Line]) -> BindResult:
     """Say why there is no stack. Each command in the text carries the answers so far."""
-    init = f"pic init --stack {stack}"
-    values = {key: _as_flag(it) for key, it in answers.items()}
-    flags = "".join(f" --config {shlex.quote(f'{key}={it}')}" for key, it in values.items())
+    renderer = wording.current()
+    values = (shlex.quote(f"{key}={_as_flag(it)}") for key, it in answers.items())
+    flags = " ".join([renderer.stack_flags, *(f"--config {it}" for it in values)]).strip()
     lines = ["", "pic wrote no stack, because the stack would not expose your hosts.", *why]
-    return BindResult("\n".join(lines).replace(init, init + flags), ClusterError.exit_code)
+    with wording.using(replace(renderer, stack_flags=flags)):
+        return BindResult("\n".join(map(str, lines)), ClusterError.exit_code)
 
 
 def _as_flag(value: object) -> object:
@@ -259,26 +265,29 @@ def _missing_crds(transport: Transport) -> Iterator[str]:
             yield f"CRD {plural}.{PANGOLIN} is missing: {listing.INSTALL_HINT}"
 
 
-def _missing_permissions(transport: Transport, settings: Settings, stack: str) -> Iterator[str]:
+def _missing_permissions(transport: Transport, settings: Settings) -> Iterator[str]:
     required = (it for it in permissions_for_up(settings) if not it.optional)
     if denied := [it for it in required if not is_allowed(transport, it)]:
         yield from (f"the permission to {it} ({it.why})" for it in denied)
-        yield f"Grant the permissions (pic help permissions), and run pic init --stack {stack}"
+        yield (
+            f"Grant the permissions ({wording.command('help')} permissions), and run"
+            f" {wording.for_stack('init')}"
+        )
 
 
-def _missing_register(transport: Transport, settings: Settings, stack: str) -> Iterator[str]:
+def _missing_register(transport: Transport, settings: Settings) -> Iterator[str]:
     if not (namespace := register_namespace(settings)):
         yield (
             "a namespace for the register, which records who owns which host. Choose one in"
-            f" which only the platform team can write: pic init --stack {stack}"
+            f" which only the platform team can write: {wording.for_stack('init')}"
             f" --register-namespace {register.DEFAULT}"
         )
-    elif (finding := register.examine(transport, namespace, stack)).is_failure:
+    elif (finding := register.examine(transport, namespace)).is_failure:
         yield f"{finding.message}: {finding.remedy}"
 
 
 def _result(
-    stack: str, done: Sequence[str], missing: Sequence[str], needed: Sequence[str], review: Review
+    done: Sequence[str], missing: Sequence[str], needed: Sequence[Line], review: Review
 ) -> BindResult:
     lines = list(done)
     if review.notes:
@@ -289,13 +298,13 @@ def _result(
     ]
     if reasons := [*problems, *review.unchecked, *needed]:
         # Last, and in place of the next steps, which would deploy nothing.
-        lines += ["", "The stack is not ready.", *reasons]
+        lines += ["", "The stack is not ready.", *map(str, reasons)]
     else:
         lines += ["", "The cluster has everything that pic needs. Next:"]
-        lines += [f"  pic diff --stack {stack}", f"  pic up --stack {stack}"]
+        lines += [f"  {wording.for_stack(verb)}" for verb in ("diff", "up")]
     code = ClusterError.exit_code if problems else 0
     return BindResult("\n".join(lines), code, is_ready=not reasons)
 
 
-def _section(title: str, lines: Sequence[str]) -> Sequence[str]:
+def _section(title: str, lines: Sequence[Line]) -> Sequence[str]:
     return [title, *(f"  {it}" for it in lines)] if lines else []

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from pic.cli import shipped
-from pic.core import origin
+from pic.core import origin, wording
 from pic.core.errors import SettingsError
 
 _WORKFLOWS, _PIPELINE, _MAIN = ".github/workflows", "pic.gitlab-ci.yml", ".gitlab-ci.yml"
@@ -36,7 +36,10 @@ def write(root: Path, stack: str, forge: str) -> Iterator[str]:
     try:
         yield from _write(root, stack, forge)
     except OSError as error:
-        problem = f"{error.filename}: {error.strerror}. Correct that, and run pic init again"
+        problem = (
+            f"{error.filename}: {error.strerror}. Correct that, and run {wording.for_stack('init')}"
+            " again"
+        )
         raise SettingsError([problem]) from error
 
 
@@ -56,7 +59,10 @@ def _write(root: Path, stack: str, forge: str) -> Iterator[str]:
     if is_new:
         yield from _source(root, forge, pin)
     yield _secrets(forge, name if is_second else "")
-    yield "For the next steps, see pic help pipelines and pic help pipelines#secrets"
+    yield (
+        f"For the next steps, see {wording.command('help')} pipelines and"
+        f" {wording.command('help')} pipelines#secrets"
+    )
 
 
 def _secrets(forge: str, second: str) -> str:
@@ -144,9 +150,9 @@ def _include(root: Path, file: str) -> Iterator[str]:
         yield f"Add `- local: {file}` to the list `include` of {_MAIN}"
         if not _ONLY_PIC.fullmatch(_text(root / _MAIN)):
             yield (
-                "First give your own jobs there the rules of pic help pipelines. Without rules, a"
-                " merge request that pic reviews can be merged although they fail, and each"
-                " schedule of pic runs them too"
+                f"First give your own jobs there the rules of {wording.command('help')} pipelines."
+                " Without rules, a merge request that pic reviews can be merged although they"
+                " fail, and each schedule of pic runs them too"
             )
 
 

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from pic.cli import shipped, wheel
+from pic.core import wording
 from pic.core.origin import DISTRIBUTION, Origin
 from pic.core.version import installed_version
 
@@ -63,7 +64,7 @@ def text(root: Path, source: Source) -> str:
 
 def problem(written: str, source: Source, commit: str) -> str:
     """Say why an existing file does not give a clone the running pic; empty if it does."""
-    remedy = f"To use this pic, delete {FILE} and .venv, and run pic init again"
+    remedy = f"To use this pic, delete {FILE} and .venv, and run {wording.for_stack('init')} again"
     if not NAMES_PIC.search(written):
         return f"{FILE} does not list pic, so a plain pulumi up fails in a clone. {remedy}"
     # By the commit alone, because one colleague uses ssh and another https.

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from pic.cli import environment_folder, requirements, shipped, wheel
+from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.core.origin import origin
 
@@ -32,7 +33,10 @@ def write(root: Path) -> Iterator[str]:
             yield from _requirements(root)
             yield from _environment(root)
     except OSError as error:
-        problem = f"{error.filename}: {error.strerror}. Correct that, and run pic init again"
+        problem = (
+            f"{error.filename}: {error.strerror}. Correct that, and run {wording.for_stack('init')}"
+            " again"
+        )
         raise SettingsError([problem]) from error
 
 
@@ -52,7 +56,7 @@ def _environment(root: Path) -> Iterator[str]:
         return
     name = environment_folder.NAME
     if other := environment_folder.other_pic(root / name):
-        yield f"{other}. To update it, remove {name} and run pic init again"
+        yield f"{other}. To update it, remove {name} and run {wording.for_stack('init')} again"
     yield from environment_folder.create(root)
 
 

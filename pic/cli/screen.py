@@ -28,6 +28,12 @@ def is_terminal(stream: TextIO) -> bool:
         return False
 
 
+def wrapped(text: str, stream: TextIO) -> str:
+    """Return a text that the terminal of a stream need not break within a word."""
+    columns = width(stream)
+    return "\n".join(row for line in text.split("\n") for row in wrapping.wrapped(line, columns))
+
+
 def fitted(text: str, stream: TextIO, environment: Mapping[str, str]) -> str:
     """Return a report wrapped and coloured for a terminal, and unchanged for any other stream.
 

@@ -172,6 +172,11 @@ def command(verb: str, arguments: str = "") -> str:
     return _renderer.command(verb, arguments)
 
 
+def for_stack(verb: str, arguments: str = "") -> str:
+    """Return a command line that names the stack if the user must, such as `pic init --stack a`."""
+    return " ".join(filter(None, (command(verb), _renderer.stack_flags, arguments)))
+
+
 def deployer() -> str:
     """Return what deploys the stack, such as `pic up`."""
     return _renderer.deployer()

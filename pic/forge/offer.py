@@ -11,7 +11,6 @@ from itertools import islice
 
 from pic.forge import inert
 from pic.model.notices import Held
-from pic.report.markdown import HOW_TO_APPROVE
 from pic.settings.stack_file import PROJECT
 
 COMMAND = "/pic acknowledge"
@@ -24,11 +23,7 @@ _HELD = re.compile(
     rf"(\| {_CELL} \| [a-z]{{1,20}} \| {_CELL} \| (?:{_CELL}|—) \|) [^|]* \|( `[0-9a-f]{{16}}` \|)"
 )
 _TITLE = "#### Held: needs your approval"
-_REPORTED = re.compile(
-    rf"^{_TITLE} \(\d+\)\n\n\| Host \|.*\n\| --- \|.*\n((?:\|.*\n)+)", re.MULTILINE
-)
-_COMMAND_BLOCK = re.compile(rf"\n{re.escape(HOW_TO_APPROVE)}\n> ```sh\n.*\n> ```\n")
-_BY_HAND = "\nFor a change that the first table lacks, see `pic help pipelines#approve-by-hand`.\n"
+_TABLE = re.compile(r"^#### .*\n\n\|.*\n\| --- \|.*\n((?:\|.*\n)+)", re.MULTILINE)
 
 
 def marker(stack: str) -> str:
@@ -64,14 +59,14 @@ def _with_reasons(report: str, offered: Collection[str]) -> str:
     """
     if not offered:
         return report
-    table = _REPORTED.search(report)
-    rows = table[1].split("\n")[:-1] if table else []
-    if not table or not all(row in offered for row in rows):
-        return _COMMAND_BLOCK.sub(_BY_HAND, report)
-    report = _COMMAND_BLOCK.sub("", report)
-    cells = (row.split("|") for row in rows)
-    reasons = "".join(f"- {it[1].strip()} — {it[5].strip()}\n" for it in cells)
-    return report.replace(table[0], f"#### Why these changes are held\n\n{reasons}", 1)
+    for table in _TABLE.finditer(report):
+        rows = table[1].split("\n")[:-1]
+        if all(row in offered for row in rows):
+            cells = (row.split("|") for row in rows)
+            reasons = "".join(f"- {it[1].strip()} — {it[5].strip()}\n" for it in cells)
+            before, after = report[: table.start()], report[table.end() :]
+            return f"{before}#### Why these changes are held\n\n{reasons}{after}"
+    return report
 
 
 def failure(stack: str, commit: str, run: str) -> str:
@@ -92,7 +87,7 @@ def outdated(stack: str, commit: str) -> str:
 
 def is_about(text: str, stack: str, commit: str) -> bool:
     """Say whether a comment is about this commit. Its first sentence is never the author's."""
-    return f" for commit {commit}" in text.removeprefix(marker(stack)).partition("\n")[0]
+    return commit in text.removeprefix(marker(stack)).partition("\n")[0]
 
 
 def _table(rows: list[str], instead_of_label: str) -> list[str]:

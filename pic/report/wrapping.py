@@ -3,11 +3,12 @@
 import re
 
 # A command is copied, so it stays whole even if it is wider than the screen.
-_FLAG = r" --[\w-]+(?: (?!--)[^ ]+)?"
+_FLAG = r" --[\w-]+(?: (?:'[^']*'|(?!--)[^ ]+))?"
 _COMMAND = (
-    rf"(?:PIC_\w+=[^ ]+ )?\b(?:pic|pulumi) [a-z]+(?:{_FLAG})+"
-    r"|(?:PIC_\w+=[^ ]+ )?\b(?:pic|pulumi) (?:up|destroy|init|diff|plan|status|doctor|drift)\b"
-    r"|\bpic (?:help|explain) [^ ]+"
+    rf"(?:PIC_\w+=[^ ]+ )?\b(?:pic|picctl|pulumi) [a-z]+(?:{_FLAG})+"
+    r"|(?:PIC_\w+=[^ ]+ )?\b(?:pic|picctl|pulumi)"
+    r" (?:up|destroy|init|diff|plan|status|doctor|drift)\b"
+    r"|\b(?:pic|picctl) (?:help|explain) [^ ]+"
     r"|\bkubectl (?:'[^']*'|[^ ]*[^ .,;] )*[^ ]*"
 )
 _WORD = re.compile(rf"( *)((?:{_COMMAND}|[^ ])+)")

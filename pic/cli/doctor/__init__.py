@@ -6,6 +6,7 @@ from dataclasses import replace
 from pic.backend import installation, passphrase
 from pic.cli.doctor import backend, cluster, project, toolchain
 from pic.cli.setup import remedies
+from pic.core import wording
 from pic.report.findings import USAGE, Finding, as_json, as_text, exit_code, failed
 from pic.targets import registry as targets
 from pic.targets.base.doctor_context import DoctorContext
@@ -18,9 +19,8 @@ def examine(context: DoctorContext) -> Iterator[Finding]:
 
     A failed check does not stop the others, unless they depend on it: then they are skipped.
     """
-    for finding in _examine(context):
-        remedy = remedies.for_stack(finding.remedy, context.root, context.stack)
-        yield replace(finding, remedy=remedy)
+    with remedies.naming_stack(context.root, context.stack):
+        yield from _examine(context)
 
 
 def _examine(context: DoctorContext) -> Iterator[Finding]:
@@ -39,7 +39,9 @@ def _examine(context: DoctorContext) -> Iterator[Finding]:
             if not target.cluster_check:
                 yield from target.examine(context, stack.settings)
     if context.self_test and not (stack.settings and stack.settings.capabilities.self_test):
-        remedy = "run the self-test for a stack that has pangolin-api in pic:targets"
+        remedy = (
+            f"run the self-test for a stack that has pangolin-api in {wording.setting('targets')}"
+        )
         yield failed("self-test", "the self-test needs Pangolin's Integration API", remedy, USAGE)
     has_project = not any(it.is_failure for it in of_project if it.name == project.NAME)
     yield from backend.examine(context, stack, has_project=has_project)

@@ -14,7 +14,7 @@ from pic.backend.command import CommandResult
 from pic.backend.locks import Judge, Lock, Owner
 from pic.backend.stores import FolderStore
 from pic.cli.doctor.project import PROJECT_FILE, Stack
-from pic.core import private_folder
+from pic.core import private_folder, wording
 from pic.core.json_values import mapping, sequence, text
 from pic.report.findings import USAGE, Finding, failed, passed, run_check, skipped, warned
 from pic.run import stack_config
@@ -69,7 +69,7 @@ def _backend(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
     # The URL of a PostgreSQL backend may contain a password.
     url = _USER_INFO.sub("//…@", _url(context))
     if stack.name and short_name(stack.name) not in names:
-        advice = f"pic up creates the stack, or run pulumi stack init {stack.name}"
+        advice = f"{wording.deployer()} creates the stack, or run pulumi stack init {stack.name}"
         yield passed("backend", f"{url} has no stack {stack.name} yet", advice)
     else:
         yield passed("backend", url)
@@ -107,11 +107,12 @@ def _state(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
     elif foreign := found.foreign:
         more = f" and {len(foreign) - 1} more" if foreign[1:] else ""
         advice = (
-            "deploy this stack with pulumi up, because pic up, preview, watch and destroy refuse it"
+            f"deploy this stack with pulumi up, because {wording.command('up')}, preview, watch"
+            " and destroy refuse it"
         )
         yield warned(name, f"the state has more than pic declares: {foreign[0]}{more}", advice)
     elif stored.pending:
-        advice = f"run pic up --full --stack {stack.name} to adopt what that run made"
+        advice = f"run {wording.for_stack('up', '--full')} to adopt what that run made"
         yield warned(name, "the state has pending operations of a run that was killed", advice)
     else:
         yield passed(name, "the state has only what pic declares")
@@ -209,7 +210,7 @@ def _lock(file: Path, context: DoctorContext, judge: Judge, stack: Stack) -> Fin
             return passed(name, message, "wait until that run ends")
         case Owner.ENDED:
             message = f"{lock} has the lock, but that process has ended"
-            return failed(name, message, f"pic up removes the lock, or run {remedy}")
+            return failed(name, message, f"{wording.deployer()} removes the lock, or run {remedy}")
         case Owner.UNKNOWN:
             return _lock_of_unknown_run(lock, context, stack.settings or Settings(), remedy)
         case owner:
@@ -222,6 +223,9 @@ def _lock_of_unknown_run(
     """Judge a lock by its age, since this machine has no record of its run."""
     message = f"{lock} has the lock. pic cannot see from this machine whether that process runs"
     if context.now - lock.since > settings.lock_timeout:
-        way_out = f"if no run is active on {lock.host}, run pic up --steal-locks or {remedy}"
+        way_out = (
+            f"if no run is active on {lock.host}, run {wording.command('up', '--steal-locks')} or"
+            f" {remedy}"
+        )
         return failed("locks", message, way_out)
     return warned("locks", message, f"check on {lock.host} whether that run is active")

@@ -10,6 +10,7 @@ from pic.cli.setup import register
 from pic.cluster import listing, review_access
 from pic.cluster.discovery import Discovery
 from pic.cluster.listing import StatusError, Timeouts, Transport
+from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.core.json_values import mapping, text
 from pic.report.findings import (
@@ -90,7 +91,7 @@ def _depending(
     yield from permissions
     if not reason and any(it.is_failure for it in permissions):
         reason = "the check of the permissions failed"
-    yield from run_check(register.NAME, lambda: _register(transport, stack, settings))
+    yield from run_check(register.NAME, lambda: _register(transport, settings))
     yield from contents.examine(
         transport, stack_config.of(stack, settings), reason, context.resolve
     )
@@ -100,9 +101,9 @@ def _depending(
         )
 
 
-def _register(transport: Transport, stack: str | None, settings: Settings) -> Iterator[Finding]:
+def _register(transport: Transport, settings: Settings) -> Iterator[Finding]:
     if namespace := register_namespace(settings):
-        finding = register.examine(transport, namespace, stack)
+        finding = register.examine(transport, namespace)
         if finding.verdict is not CheckStatus.PASS:
             yield finding
 
@@ -129,13 +130,13 @@ def _cluster_id(transport: Transport, stack: Stack, place: str) -> Iterator[Find
     settings = stack.settings or Settings()
     name, live_id = "cluster id", listing.read_cluster_id(transport, settings)
     if not settings.cluster_id:
-        message = f"pic:clusterId is not set, and this is cluster {live_id}"
-        yield failed(name, message, f"pic init --stack {stack.name or ''}", USAGE)
+        message = f"{wording.setting('clusterId')} is not set, and this is cluster {live_id}"
+        yield failed(name, message, wording.for_stack("init"), USAGE)
     elif settings.cluster_id != live_id:
         message = (
             f"this is cluster {live_id}, but the stack belongs to {settings.cluster_id}; {place}"
         )
-        finding = failed(name, message, "check pic:context and KUBECONFIG", USAGE)
+        finding = failed(name, message, f"check {wording.setting('context')} and KUBECONFIG", USAGE)
         yield replace(finding, ends_checks=True)
     else:
         yield passed(name, live_id)
@@ -168,7 +169,8 @@ def _generation(transport: Transport, settings: Settings) -> str:
     lacking = ", ".join(feature for feature, supported in features.items() if not supported)
     without = f"; no support for {lacking}" if lacking else ""
     is_set = settings.resource_schema is not ResourceSchema.AUTO
-    return f"{generation}{without}{' (set in pic:resourceSchema)' if is_set else ''}"
+    origin = f" (set in {wording.setting('resourceSchema')})" if is_set else ""
+    return f"{generation}{without}{origin}"
 
 
 def _permissions(transport: Transport, settings: Settings) -> Iterator[Finding]:
@@ -189,7 +191,7 @@ def _permissions(transport: Transport, settings: Settings) -> Iterator[Finding]:
         for permission in permissions
         if not review_access.is_allowed(transport, permission)
     ]
-    advice = "grant the permission (pic help permissions)"
+    advice = f"grant the permission ({wording.command('help')} permissions)"
     for permission in denied:
         message = f"pic is not allowed to {permission} ({permission.why})"
         if permission in of_proxies:

@@ -10,6 +10,7 @@ from functools import partial
 from pic.cli.doctor import public_dns
 from pic.cluster import listing
 from pic.cluster.listing import Transport
+from pic.core import wording
 from pic.core.resolver import Resolver
 from pic.model.names import HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ending, Reason
@@ -25,13 +26,6 @@ from pic.settings.parse import Settings
 
 INGRESSES, TUNNELS, DOMAINS = CHECKS = ("ingresses", "tunnels", "domains")
 GATEWAYS = "gateways"
-NO_GATEWAY = (
-    "to expose the routes of a Gateway from kubectl get gateways -A, add it to pic:gateways. Leave"
-    " out internal Gateways (pic help gateway-api)"
-)
-NO_TUNNEL = (
-    "create a PangolinTunnel, or set pic:tunnelNamespace to its namespace (pic help operator)"
-)
 NO_DOMAIN = "add and verify a base domain in the dashboard of Pangolin under Domains"
 _TUNNEL_REASONS = (Reason.TUNNEL_NOT_FOUND, Reason.TUNNEL_NOT_READY, Reason.ORGANIZATION_NOT_FOUND)
 _ROUTE_REASONS = (Reason.ROUTE_NOT_ATTACHED, Reason.ROUTE_UNSUPPORTED, Reason.REF_NOT_PERMITTED)
@@ -82,8 +76,8 @@ def _ingresses(plan: Plan) -> Finding:
     count = f"{len(sources)} in the cluster, {ours} of them for this stack"
     if sources and not ours:
         advice = (
-            "run pic plan --all to see why. To expose some Ingresses of another controller, see"
-            " pic help keep-your-ingress-controller"
+            f"run {wording.command('plan')} --all to see why. To expose some Ingresses of another"
+            f" controller, see {wording.command('help')} keep-your-ingress-controller"
         )
         return warned(INGRESSES, count, advice)
     return passed(INGRESSES, count)
@@ -93,14 +87,20 @@ def _gateways(snapshot: Snapshot, plan: Plan, settings: Settings) -> Iterator[Fi
     names = [str(it.head.about) for it in snapshot.gateways if it.parent is None]
     entries = settings.gateways
     if not entries and settings.capabilities.records:
-        yield passed(GATEWAYS, "pic:gateways is empty, so HTTPRoutes get only DNS records")
+        yield passed(
+            GATEWAYS, f"{wording.setting('gateways')} is empty, so HTTPRoutes get only DNS records"
+        )
     elif not entries:
-        yield failed(GATEWAYS, "pic:gateways is empty, so pic ignores every HTTPRoute", NO_GATEWAY)
+        yield failed(
+            GATEWAYS,
+            f"{wording.setting('gateways')} is empty, so pic ignores every HTTPRoute",
+            no_gateway(),
+        )
     for entry in entries:
         if matching := [name for name in names if fnmatchcase(name, entry.gateway)]:
             yield passed(GATEWAYS, f"{groups.listed(matching)} (target: {entry.target})")
         else:
-            yield failed(GATEWAYS, f"the cluster has no Gateway {entry.gateway}", NO_GATEWAY)
+            yield failed(GATEWAYS, f"the cluster has no Gateway {entry.gateway}", no_gateway())
     yield from _problems(GATEWAYS, plan, _ROUTE_REASONS)
 
 
@@ -108,7 +108,7 @@ def _tunnels(snapshot: Snapshot, plan: Plan) -> Iterator[Finding]:
     tunnels: Sequence[Tunnel] = snapshot.tunnels or ()
     problems = list(_problems(TUNNELS, plan, _TUNNEL_REASONS))
     if not tunnels:
-        yield failed(TUNNELS, "the namespaces that pic reads have no PangolinTunnel", NO_TUNNEL)
+        yield failed(TUNNELS, "the namespaces that pic reads have no PangolinTunnel", no_tunnel())
     elif problems:
         yield from problems
     else:
@@ -139,3 +139,20 @@ def _problems(name: str, plan: Plan, reasons: Sequence[Reason]) -> Iterator[Find
         rest = f" (and {more} more like this)" if more else ""
         message = f"{first.about.kind} {first.about}: {first.text}{rest}"
         yield failed(name, message, group.reason.advice.remedy)
+
+
+def no_gateway() -> str:
+    """Return the remedy for a stack without a Gateway."""
+    return (
+        "to expose the routes of a Gateway from kubectl get gateways -A, add it to"
+        f" {wording.setting('gateways')}. Leave out internal Gateways ({wording.command('help')}"
+        " gateway-api)"
+    )
+
+
+def no_tunnel() -> str:
+    """Return the remedy for a stack without a tunnel."""
+    return (
+        f"create a PangolinTunnel, or set {wording.setting('tunnelNamespace')} to its namespace"
+        f" ({wording.command('help')} operator)"
+    )

@@ -9,7 +9,7 @@ from pathlib import Path
 from pic.cli import environment_folder, foreign
 from pic.cli.requirements import NAMES_PIC
 from pic.cli.setup import tenants
-from pic.core import yaml_text
+from pic.core import wording, yaml_text
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.core.yaml_text import YamlError
@@ -142,7 +142,7 @@ def examine_plain_pulumi(context: DoctorContext, project: Raw) -> Iterator[Findi
     if not (name := options.get("virtualenv")):
         return
     folder, brings_pic = context.root / str(name), _brings_pic(context.root)
-    anew = f"delete {REQUIREMENTS}, and run pic init to write a new one"
+    anew = f"delete {REQUIREMENTS}, and run {wording.for_stack('init')} to write a new one"
     if not os.path.lexists(folder):
         # The CLI makes a missing environment from the requirements.
         if not brings_pic:
@@ -157,7 +157,10 @@ def examine_plain_pulumi(context: DoctorContext, project: Raw) -> Iterator[Findi
         message = f"{REQUIREMENTS} does not list pic, so pulumi up fails in a clone"
         yield warned(PLAIN_PULUMI, message, anew)
     elif not _is_checkout(context.root) and (other := environment_folder.other_pic(folder)):
-        remedy = f"to use this pic there, delete {name} and {REQUIREMENTS}, and run pic init"
+        remedy = (
+            f"to use this pic there, delete {name} and {REQUIREMENTS}, and run"
+            f" {wording.for_stack('init')}"
+        )
         yield warned(PLAIN_PULUMI, other, remedy)
 
 

@@ -10,6 +10,7 @@ from itertools import combinations, product
 
 from pic.cluster import listing
 from pic.cluster.listing import ForbiddenError, Transport
+from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.model.names import HTTP_ROUTE, INGRESS
 from pic.model.notices import Ending, Ref
@@ -57,7 +58,10 @@ def examine(
     yield from _registers(stacks)
     if unreadable:
         reason = f"the settings of {groups.listed(unreadable)} are invalid"
-        yield skipped(NAME, f"{CANNOT_TELL}: {reason}; run pic doctor --stack {unreadable[0]}")
+        yield skipped(
+            NAME,
+            f"{CANNOT_TELL}: {reason}; run {wording.command('doctor')} --stack {unreadable[0]}",
+        )
         return
     try:
         yield from _gaps(transport, stacks)

@@ -7,6 +7,7 @@ from importlib import metadata
 from pathlib import Path
 
 from pic.backend.installation import PLUGIN_SDK, cached_plugins, home, parse_version
+from pic.core import wording
 from pic.report.findings import Finding, failed, passed, run_check, skipped, warned
 from pic.targets.base.doctor_context import DoctorContext
 
@@ -34,7 +35,9 @@ def _as_text(version: Sequence[int]) -> str:
 def _cli(context: DoctorContext) -> Iterator[Finding]:
     name, remedy = "pulumi", f"install Pulumi {_as_text(CLI_MINIMUM)} or newer"
     if not context.pulumi:
-        remedy = f"{remedy} with pic init --install-pulumi, or add its folder to PATH"
+        remedy = (
+            f"{remedy} with {wording.for_stack('init')} --install-pulumi, or add its folder to PATH"
+        )
         yield failed(name, "there is no pulumi on PATH", remedy)
         return
     result = context.run_pulumi("version")

@@ -6,15 +6,15 @@ from pathlib import Path
 
 from pic.backend import location, stores
 from pic.cli.setup.questions import is_yes, not_yes_or_no
+from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.settings import project_file
 from pic.targets.base.setup import Ask, checked
 
 IN_FOLDER = "file://state"
 SCHEMES = ("file", "s3", "gs", "azblob", "postgres", "https", "http")
-TEAM = "a shared backend, such as a bucket (pic help state)."
-QUESTION = f"""Pulumi needs a place for its state. This folder is enough for one person.
-A team needs {TEAM}
+QUESTION = """Pulumi needs a place for its state. This folder is enough for one person.
+A team needs {}
 Keep the state in this folder? """
 URL_QUESTION = "URL of the state backend, such as s3://my-states/pic (Enter to decide later): "
 IGNORED = """\
@@ -46,7 +46,10 @@ def choose(root: Path, named: str | None, environment: Mapping[str, str], ask: A
     if (recorded := project_file.backend(root)) not in ("", url):
         problem = "Pulumi.yaml names another state backend, which may have the state"
         raise SettingsError(
-            [f"{problem}. Change backend.url there (pic help state#moving-a-stack)"]
+            [
+                f"{problem}. Change backend.url there ({wording.command('help')}"
+                " state#moving-a-stack)"
+            ]
         )
     return "" if recorded else url
 
@@ -58,7 +61,9 @@ def _url_problem(url: str) -> str:
         return f"the URL of a state backend needs a path, and starts with one of {schemes}"
     if _CREDENTIAL.search(url):
         problem = "the URL has a credential, which would be committed with Pulumi.yaml"
-        return f"{problem}. Put the credential into the environment (pic help state)"
+        return (
+            f"{problem}. Put the credential into the environment ({wording.command('help')} state)"
+        )
     return ""
 
 
@@ -70,7 +75,7 @@ def _is_configured(root: Path, environment: Mapping[str, str]) -> bool:
 def _offer(root: Path, ask: Ask) -> str:
     # An existing project may have a state that only the variables of its pipeline name.
     is_new = not (root / project_file.NAME).exists()
-    question = QUESTION + ("[Y/n] " if is_new else "[y/N] ")
+    question = QUESTION.format(_shared()) + ("[Y/n] " if is_new else "[y/N] ")
     answer = checked(ask, question, lambda it: (_url_problem if "://" in it else not_yes_or_no)(it))
     if is_yes(answer) or (is_new and not answer):
         return IN_FOLDER
@@ -98,15 +103,15 @@ def record(root: Path, url: str) -> Iterator[str]:
     yield f"recorded the state backend {url} in {project_file.NAME}"
     if url == IN_FOLDER:
         yield "  The state is in this folder, and has no secrets. Commit it with the project."
-        yield f"  A team needs {TEAM}"
+        yield f"  A team needs {_shared()}"
 
 
 def advice(root: Path, environment: Mapping[str, str], *, has_pipeline: bool) -> Iterator[str]:
     """Yield what the user must know about the backend that is now in force."""
     if not _is_configured(root, environment):
         yield (
-            f"pic up needs a state backend. Set PULUMI_BACKEND_URL, or run pic init"
-            f" --backend {IN_FOLDER} to keep the state in this folder"
+            f"{wording.deployer()} needs a state backend. Set PULUMI_BACKEND_URL, or run"
+            f" {wording.for_stack('init')} --backend {IN_FOLDER} to keep the state in this folder"
         )
     recorded = project_file.backend(root)
     if recorded and environment.get("PULUMI_BACKEND_URL", "") not in ("", recorded):
@@ -114,5 +119,9 @@ def advice(root: Path, environment: Mapping[str, str], *, has_pipeline: bool) ->
     if has_pipeline and location.backend_url(root, environment).startswith(stores.FILE):
         yield (
             "A pipeline cannot use a state in a folder, because each job would lose its changes."
-            f" For the jobs and for yourself, set PULUMI_BACKEND_URL to {TEAM}"
+            f" For the jobs and for yourself, set PULUMI_BACKEND_URL to {_shared()}"
         )
+
+
+def _shared() -> str:
+    return f"a shared backend, such as a bucket ({wording.command('help')} state)."

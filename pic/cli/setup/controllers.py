@@ -7,6 +7,7 @@ from contextlib import suppress
 from pic.cli.setup.questions import confirm
 from pic.cluster import listing
 from pic.cluster.listing import Listing, Transport
+from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.core.json_values import Raw
 from pic.planning.sources import selection
@@ -27,9 +28,7 @@ WARNING = (
 Entry = Mapping[str, str]
 
 
-def offer(
-    transport: Transport, settings: Settings, ask: Ask, stack: str
-) -> tuple[list[Entry], list[str]]:
+def offer(transport: Transport, settings: Settings, ask: Ask) -> tuple[list[Entry], list[str]]:
     """Return the entries for `pic:controllers` that the user wants, and lines about the others."""
     chosen, lines = [], []
     for at, entry in enumerate(found(transport, settings)):
@@ -41,8 +40,9 @@ def offer(
             continue
         lines += [
             f"{has} To expose",
-            "some of its Ingresses, read pic help keep-your-ingress-controller, and run:",
-            f"  pic init --stack {stack} --config 'controllers={json.dumps([entry])}'",
+            f"some of its Ingresses, read {wording.command('help')} keep-your-ingress-controller,"
+            " and run:",
+            f"  {wording.for_stack('init')} --config 'controllers={json.dumps([entry])}'",
         ]
     return chosen, lines
 
@@ -52,7 +52,10 @@ def advice(settings: Settings) -> Sequence[str]:
     if not settings.controllers:
         return ()
     needs_policy = settings.tenants is Tenants.MANY and settings.host_policy is None
-    policy = "pic exposes no host of an ingress controller until you set pic:hostPolicy."
+    policy = (
+        "pic exposes no host of an ingress controller until you set"
+        f" {wording.setting('hostPolicy')}."
+    )
     return ("", *WARNING, *[policy] * needs_policy)
 
 

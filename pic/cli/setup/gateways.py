@@ -8,6 +8,7 @@ from pic.cli.setup.controllers import WARNING
 from pic.cli.setup.questions import confirm
 from pic.cluster import listing
 from pic.cluster.listing import Listing, Transport
+from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.core.json_values import Raw
 from pic.model.ingress import Gateway
@@ -24,7 +25,7 @@ _QUESTION = (
 
 
 def offer(
-    transport: Transport, settings: Settings, ask: Ask, stack: str
+    transport: Transport, settings: Settings, ask: Ask
 ) -> tuple[dict[str, object], list[str]]:
     """Return the settings for the Gateways that the user wants, or else lines about them."""
     objects = {GATEWAY: _listed(transport, GATEWAY)}
@@ -39,7 +40,9 @@ def offer(
     for gateway in gateways:
         name, found = str(gateway.head.about), services.of(gateway)
         if not found and not gateway.has_status:
-            lines.append(f"The Gateway {name} has no controller. Read pic help gateway-api.")
+            lines.append(
+                f"The Gateway {name} has no controller. Read {wording.command('help')} gateway-api."
+            )
             continue
         place = f" at {found[0].namespace}/{found[0].name}" if len(found) == 1 else ""
         has = f"The cluster has the Gateway {name}{place}."
@@ -50,7 +53,10 @@ def offer(
             continue
         chosen.append(_entry(name))
         if not place:
-            lines.append(f"pic cannot tell the Service of {name}. Add service to pic:gateways.")
+            lines.append(
+                f"pic cannot tell the Service of {name}. Add service to"
+                f" {wording.setting('gateways')}."
+            )
     sources = list(dict.fromkeys([*map(str, settings.sources), "httproute"]))
     if chosen:
         return {"sources": sources, "gateways": chosen}, lines
@@ -60,8 +66,8 @@ def offer(
         flags = f"--config sources={','.join(sources)} --config 'gateways={entries}'"
         lines += [
             "To expose all routes of a Gateway that is meant for the internet, read",
-            "pic help keep-your-ingress-controller, and run:",
-            f"  pic init --stack {stack} {flags}",
+            f"{wording.command('help')} keep-your-ingress-controller, and run:",
+            f"  {wording.for_stack('init')} {flags}",
         ]
     return {}, lines
 

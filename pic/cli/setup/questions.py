@@ -3,6 +3,7 @@
 import argparse
 import sys
 
+from pic.cli import screen
 from pic.targets.base.setup import Ask, checked
 
 _YES, _NO = ("y", "yes"), ("n", "no")
@@ -19,7 +20,7 @@ def ask(options: argparse.Namespace, question: str) -> str:
     """Return the answer of a user at a terminal; empty without a terminal."""
     if not can_ask(options):
         return ""
-    sys.stderr.write(question)
+    sys.stderr.write(screen.wrapped(question.rstrip(" "), sys.stderr) + " ")
     sys.stderr.flush()
     return sys.stdin.readline().strip()
 

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from pic.cluster.listing import CORE, StatusError, Transport, read_register
 from pic.cluster.review_access import is_allowed
+from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.core.json_values import mapping, maps, sequence
 from pic.core.pod_wording import USUAL_NAMESPACE
@@ -38,7 +39,7 @@ def choose(transport: Transport, settings: Settings, ask: Ask, *, is_asked: bool
     return setting(ask, f"{QUESTION}[{default}] ", "registerNamespace") or default
 
 
-def advice(namespace: str, stack: str) -> Sequence[str]:
+def advice(namespace: str) -> Sequence[str]:
     """Return how to move a register that pic's roles do not reach."""
     if namespace in ("", USUAL_NAMESPACE):
         return ()
@@ -46,9 +47,9 @@ def advice(namespace: str, stack: str) -> Sequence[str]:
         "",
         f"pic records who owns which host in ConfigMaps in {namespace}.",
         f"Its roles for pipelines and pods allow that only in the namespace {USUAL_NAMESPACE}.",
-        "If you will use those roles, run this before the first pic up:",
+        f"If you will use those roles, run this before the first {wording.deployer()}:",
         f"  kubectl create namespace {USUAL_NAMESPACE}",
-        f"  pic init --stack {stack} --register-namespace {USUAL_NAMESPACE}",
+        f"  {wording.for_stack('init')} --register-namespace {USUAL_NAMESPACE}",
     )
 
 
@@ -88,7 +89,7 @@ def _is_bound(transport: Transport, account: str) -> bool:
     return any(it.get("namespace") == USUAL_NAMESPACE for it in subjects)
 
 
-def examine(transport: Transport, namespace: str, stack: str | None) -> Finding:
+def examine(transport: Transport, namespace: str) -> Finding:
     """Say whether the namespace exists. A review of permissions passes also if it does not.
 
     Raises:
@@ -100,7 +101,7 @@ def examine(transport: Transport, namespace: str, stack: str | None) -> Finding:
         if error.status != 403:
             raise ClusterError(f"cannot read namespace {namespace}: {error}") from error
         return skipped(NAME, f"pic is not allowed to check whether namespace {namespace} exists")
-    init = f"pic init --stack {stack}" if stack else "pic init"
+    init = wording.for_stack("init")
     other = f"{init} --register-namespace NAMESPACE"
     subject = f"namespace {namespace}, which should hold the register,"
     if found is None:

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 
 from pic.cli.setup.questions import confirm
+from pic.core import wording
 from pic.settings.parse import Settings
 from pic.targets.base.setup import NEEDED, Ask, setting
 
@@ -50,5 +51,8 @@ def corrected(settings: Settings, problems: Sequence[str], ask: Ask) -> dict[str
 def advice(settings: Settings) -> Iterator[str]:
     """Yield what the user must know about settings of a target that is not in force."""
     if settings.pangolin_url and not settings.capabilities.direct:
-        yield "pic sends nothing to pic:pangolinUrl until pic:targets has pangolin-api. See"
-        yield "  pic help migrating#from-the-operator-to-the-integration-api"
+        yield (
+            f"pic sends nothing to {wording.setting('pangolinUrl')} until"
+            f" {wording.setting('targets')} has pangolin-api. See"
+        )
+        yield f"  {wording.command('help')} migrating#from-the-operator-to-the-integration-api"

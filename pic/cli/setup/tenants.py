@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from pic.core import wording
 from pic.report.findings import Finding, warned
 from pic.settings.parse import Settings, Tenants
 from pic.targets.base.setup import Ask, setting
@@ -27,7 +28,7 @@ def choose(given: Mapping[str, object], ask: Ask) -> Mapping[str, object]:
     return {"tenants": answer}
 
 
-def advice(settings: Settings, stack: str) -> Sequence[str]:
+def advice(settings: Settings) -> Sequence[str]:
     """Return the warning of `pic init`, if one applies."""
     if not _weakens_by_default(settings):
         return ()
@@ -36,14 +37,17 @@ def advice(settings: Settings, stack: str) -> Sequence[str]:
         f"Warning: {_CAUSE}, so",
         f"{_EFFECT}.",
         "To hold such changes, run:",
-        f"  pic init --stack {stack} --config maxWeakened=0",
+        f"  {wording.for_stack('init')} --config maxWeakened=0",
     )
 
 
 def examine(settings: Settings) -> Iterator[Finding]:
     """Yield the warning of `pic doctor`, if one applies."""
     if _weakens_by_default(settings):
-        remedy = "set pic:maxWeakened to 0, or to the number of hosts that one run may open"
+        remedy = (
+            f"set {wording.setting('maxWeakened')} to 0, or to the number of hosts that one run"
+            " may open"
+        )
         yield warned("approvals", f"{_CAUSE}, so {_EFFECT}", remedy)
 
 

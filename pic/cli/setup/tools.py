@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping
 
 from pic.backend import installation
 from pic.cli.setup.questions import confirm
+from pic.core import wording
 from pic.targets.base.setup import Ask
 
 
@@ -19,9 +20,15 @@ def provide(environment: Mapping[str, str], ask: Ask, *, agreed: bool) -> Iterat
     if not missing:
         return
     folder = installation.home(environment)
-    question = f"pic up needs {missing}.\nDownload to {folder} with Pulumi's installer? [y/N] "
+    question = (
+        f"{wording.deployer()} needs {missing}.\n"
+        f"Download to {folder} with Pulumi's installer? [y/N] "
+    )
     if not (agreed or confirm(ask, question)):
-        yield f"pic up needs {missing}. To install, run pic init --install-pulumi"
+        yield (
+            f"{wording.deployer()} needs {missing}. To install, run {wording.for_stack('init')}"
+            " --install-pulumi"
+        )
         return
     if not cli:
         yield "downloading the Pulumi CLI"

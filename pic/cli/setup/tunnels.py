@@ -5,11 +5,12 @@ from collections.abc import Mapping, Sequence
 from pic.cli.setup.questions import confirm
 from pic.cluster import listing
 from pic.cluster.listing import Transport
+from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.settings.kinds import BY_NAME, TUNNEL
 from pic.settings.parse import Settings, Tenants
 from pic.snapshot.parse import identity
-from pic.targets.base.setup import NEEDED, Ask, checked
+from pic.targets.base.setup import NEEDED, Ask, Line, Rerun, checked
 
 TRUST_QUESTION = """All tunnels are in namespace {}, and every host would use them.
 Is the platform team the only one that can create tunnels there? [y/n] """
@@ -68,7 +69,7 @@ def _one_of(names: Sequence[str], question: str, ask: Ask) -> str:
     return checked(ask, question, lambda it: "" if it in names else problem, needed=NEEDED)
 
 
-def still_needed(tunnels: Tunnels, settings: Settings, stack: str) -> Sequence[str]:
+def still_needed(tunnels: Tunnels, settings: Settings) -> Sequence[Line]:
     """Return which choice about tunnels is still open, with the remedy; nothing if none is."""
     namespace, default = settings.tunnel_namespace, settings.default_tunnel
     # A namespace without tunnels is a choice too. `awaited` reports it.
@@ -80,41 +81,42 @@ def still_needed(tunnels: Tunnels, settings: Settings, stack: str) -> Sequence[s
             f"Namespace {namespace} has no tunnel {default}."
             f" It has {', '.join(tunnels[namespace])}.",
             "pic exposes only hosts that name their tunnel, until you choose a default:",
-            f"  pic init --stack {stack} --config defaultTunnel={name}",
+            Rerun("  ", f"--config defaultTunnel={name}"),
         )
     where = ", ".join(tunnels) or "none yet"
     return (
-        f"pic:tunnelNamespace is not set. Namespaces with tunnels: {where}.",
+        f"{wording.setting('tunnelNamespace')} is not set. Namespaces with tunnels: {where}.",
         "pic exposes no new host until you choose where the tunnels are.",
-        *_choice_of_namespace(tunnels, stack),
+        *_choice_of_namespace(tunnels),
         "To use the tunnels in the namespace of each Ingress:",
-        f"  pic init --stack {stack} --config tunnelNamespaces=.",
+        Rerun("  ", "--config tunnelNamespaces=."),
     )
 
 
-def awaited(tunnels: Tunnels, settings: Settings, stack: str) -> Sequence[str]:
+def awaited(tunnels: Tunnels, settings: Settings) -> Sequence[Line]:
     """Return what to do if none of the namespaces that the stack names has a tunnel yet."""
     named = [it for it in (settings.tunnel_namespace, *settings.tunnel_namespaces) if it]
     is_anywhere = "." in named
     if not named or (tunnels and is_anywhere) or tunnels.keys() & set(named):
         return ()
     where = "the namespace of any Ingress" if is_anywhere else f"namespace {' or '.join(named)}"
-    lines = [
+    lines: list[Line] = [
         f"There is no PangolinTunnel in {where}, so pic cannot expose a host.",
-        f"Create a tunnel named {settings.default_tunnel} there (pic help operator). Then run:",
-        f"  pic init --stack {stack}",
+        f"Create a tunnel named {settings.default_tunnel} there ({wording.command('help')}"
+        " operator). Then run:",
+        Rerun("  "),
     ]
     if tunnels:
         lines += [
             f"Namespaces with tunnels: {', '.join(tunnels)}.",
-            *_choice_of_namespace(tunnels, stack),
+            *_choice_of_namespace(tunnels),
         ]
     return lines
 
 
-def _choice_of_namespace(tunnels: Tunnels, stack: str) -> Sequence[str]:
+def _choice_of_namespace(tunnels: Tunnels) -> Sequence[Line]:
     example = next(iter(tunnels)) if len(tunnels) == 1 else "NAMESPACE"
     return (
         "To use a namespace in which only the platform team can create tunnels:",
-        f"  pic init --stack {stack} --tunnel-namespace {example}",
+        Rerun("  ", f"--tunnel-namespace {example}"),
     )

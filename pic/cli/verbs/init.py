@@ -11,7 +11,7 @@ from pic.backend import location
 from pic.backend.command import Command
 from pic.cli import bind, common, foreign, pipeline_files, scaffold, screen
 from pic.cli.setup import backend, questions, remedies, tenants, tools
-from pic.core import logs
+from pic.core import logs, wording
 from pic.core.errors import ClusterError, EngineError, RefusedError, SettingsError
 from pic.engine.drive.engine import Engine
 from pic.run import stack_config
@@ -36,6 +36,7 @@ SETTINGS = {
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
+    pic = wording.current().program
     verb = common.add(
         verbs,
         "init",
@@ -54,9 +55,10 @@ def add(verbs: common.Verbs) -> None:
         " the stack cannot expose a host yet, pic says that it is not ready, and what to run next."
         " pic exits with code 5 if a check fails. If only the API key or a tunnel is still missing,"
         " pic exits with code 0. Nothing changes in the cluster or in Pangolin.",
-        "  pic init          asks for what it cannot find out\n"
-        "  pic init --pangolin-url https://api.example.com --pangolin-org home --install-pulumi\n"
-        "  pic init --stack prod --tunnel-namespace pangolin --config context=prod-cluster",
+        f"  {pic} init          asks for what it cannot find out\n"
+        f"  {pic} init --pangolin-url https://api.example.com --pangolin-org home"
+        " --install-pulumi\n"
+        f"  {pic} init --stack prod --tunnel-namespace pangolin --config context=prod-cluster",
     )
     verb.add_argument(
         "--tunnel-namespace",
@@ -128,14 +130,19 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         return _install_plugins(options, environment)
     if options.from_chart:
         return _set_up_pod(options, environment)
-    root, ask = Path.cwd(), partial(questions.ask, options)
+    root = Path.cwd()
     _offer_component(root)
     if above := other_sources.project_above(root):
         raise SettingsError([f"{above}. A second project needs a folder outside of it"])
     stack = options.stack or (
         stack_config.only_stack(root, environment) if stacks(root) else DEFAULT_STACK
     )
-    file = StackFile(root, stack)
+    with remedies.naming_stack(root, stack):
+        return _set_up(StackFile(root, stack), options, environment)
+
+
+def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[str, str]) -> int:
+    root, stack, ask = file.root, file.stack, partial(questions.ask, options)
     _refuse_foreign(file, environment)
     overrides = _overrides(options, file)
     url = backend.choose(root, options.backend, environment, ask)
@@ -146,18 +153,16 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         )
     except ClusterError as error:
         raise ClusterError(f"{error}\n{NO_CLUSTER}") from error
-    say = partial(_print, root, stack)
-    say(scaffold.write(root))
+    _print(scaffold.write(root))
     if url:
-        say(backend.record(root, url))
+        _print(backend.record(root, url))
     if options.ci and file.path.exists():
-        say(pipeline_files.write(root, stack, options.ci))
-    say(backend.advice(root, environment, has_pipeline=bool(options.ci)))
+        _print(pipeline_files.write(root, stack, options.ci))
+    _print(backend.advice(root, environment, has_pipeline=bool(options.ci)))
     try:
-        say(tools.provide(environment, ask, agreed=options.install_pulumi))
+        _print(tools.provide(environment, ask, agreed=options.install_pulumi))
     finally:
-        # Who names no stack has only one, and need not name it later either.
-        print(result.text if options.stack else result.text.replace(f" --stack {stack}", ""))
+        _print([result.text])
     _warn_script(stack, result)
     return result.exit_code
 
@@ -166,7 +171,10 @@ def _warn_script(stack: str, result: bind.BindResult) -> None:
     """Warn on standard error if a script that discards the output would see only a success."""
     if not (result.is_ready or result.exit_code or screen.is_terminal(sys.stdout)):
         sys.stdout.flush()
-        logs.log(logs.WARN, f"stack {stack} is not ready. The output of pic init says what to do")
+        logs.log(
+            logs.WARN,
+            f"stack {stack} is not ready. The output of {wording.command('init')} says what to do",
+        )
 
 
 def _refuse_flags(options: argparse.Namespace, why: str, *more: str) -> None:
@@ -206,14 +214,14 @@ def _offer_component(root: Path) -> None:
             f"This folder has your own Pulumi project, {project.name}, so pic changed nothing. To"
             " use pic here, install it in the project's environment, and add the lines above to"
             " your program. Replace shop with your Ingress and cluster with your Kubernetes"
-            " provider. Then run pulumi up (pic help component)."
-            f" Or {project_file.own_folder()}."
+            f" provider. Then run pulumi up ({wording.command('help')} component). Or"
+            f" {project_file.own_folder()}."
         )
 
 
-def _print(root: Path, stack: str, lines: Iterable[str]) -> None:
+def _print(lines: Iterable[str]) -> None:
     for line in lines:
-        print(remedies.for_stack(line, root, stack), flush=True)
+        print(screen.wrapped(line, sys.stdout), flush=True)
 
 
 def _overrides(options: argparse.Namespace, file: StackFile) -> dict[str, object]:

@@ -71,11 +71,6 @@ class Failure:
     kind: FailureClass = FailureClass.TEMPORARY
     retry_after: int | None = None
 
-    @property
-    def plain_message(self) -> str:
-        """The message."""
-        return self.message
-
     @classmethod
     def from_engine(cls, host: str, errors: Iterable[str], target: str = "pangolin") -> "Failure":
         """Return the failure of a resource from the errors that the engine has reported for it."""

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Sequence
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.settings.parse import TargetName, value_problems
 
@@ -37,6 +38,25 @@ def setting(ask: Ask, question: str, key: str, *, needed: str = "") -> str:
 
 
 @frozen
+class Rerun:
+    """A line that ends with `pic init`. It is worded last, since the command may carry answers.
+
+    Attributes:
+        lead: The words before the command.
+        flags: The flags that the user has to add.
+    """
+
+    lead: str
+    flags: str = ""
+
+    def __str__(self) -> str:
+        return self.lead + wording.for_stack("init", self.flags)
+
+
+Line = str | Rerun
+
+
+@frozen
 class Review:
     """What `pic init` has found out about a target.
 
@@ -50,8 +70,8 @@ class Review:
     """
 
     site: str = ""
-    problems: Sequence[str] = ()
+    problems: Sequence[Line] = ()
     notes: Sequence[str] = ()
     is_open: bool = False
     is_unread: bool = False
-    unchecked: Sequence[str] = ()
+    unchecked: Sequence[Line] = ()

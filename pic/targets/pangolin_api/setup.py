@@ -13,7 +13,7 @@ from pic.report.blocks import sentence
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.targets.base.doctor_context import DoctorContext
-from pic.targets.base.setup import NEEDED, Ask, Review, checked
+from pic.targets.base.setup import NEEDED, Ask, Line, Rerun, Review, checked
 from pic.targets.pangolin_api import doctor, doctor_audit
 from pic.targets.pangolin_api.client import client
 from pic.targets.pangolin_api.client.connection import KEY, Timeouts
@@ -25,22 +25,23 @@ def review(
     file: StackFile, settings: Settings, environment: Mapping[str, str], ask: Ask, *, has_site: bool
 ) -> Review:
     """Choose a site unless the user has named one, and run the doctor's checks. Nothing changes."""
-    init = f"{wording.command('init')} --stack {file.stack}"
-    if unset := list(_unset(settings, init)):
+    init = wording.for_stack("init")
+    if unset := list(_unset(settings)):
         return Review(problems=unset, is_open=True)
     # In a migration, the setting also names the tunnel of the operator's hosts.
     chooses = not has_site and not settings.capabilities.objects
     if not environment.get(KEY):
         site = checked(ask, SITE_QUESTION, lambda _: "", needed=NEEDED) if chooses else ""
         is_open = chooses and not site
-        return Review(site, is_open=is_open, unchecked=list(_unchecked(init, lacks_site=is_open)))
+        return Review(site, is_open=is_open, unchecked=list(_unchecked(lacks_site=is_open)))
     context = DoctorContext(
         file.root, file.stack, (), environment, socket.gethostname(), datetime.now(UTC)
     )
     sites = _sites(context, settings)
     site = _choose(sites, settings, ask) if chooses else ""
     settings = replace(settings, default_tunnel=site or settings.default_tunnel)
-    problems, warnings = [], []
+    problems: list[Line] = []
+    warnings = []
     for finding in doctor.examine(context, settings):
         if finding.name == doctor_audit.AUDIT:
             warnings.append(f"{sentence(finding.message)} {sentence(finding.remedy)}")
@@ -50,7 +51,9 @@ def review(
         if finding.name == doctor.SITES and sites and not _exists(sites, settings.default_tunnel):
             named = f"There is no site {settings.default_tunnel}"
             problem = named if has_site or site else "No site is chosen"
-            problems.append(f"{problem}. The sites are {_listed(sites)}. Run {init} --site NAME")
+            problems.append(
+                Rerun(f"{problem}. The sites are {_listed(sites)}. Run ", "--site NAME")
+            )
         else:
             problems.append(": ".join(filter(None, (finding.message, finding.remedy))))
     if problems and not sites:
@@ -64,20 +67,20 @@ def review(
     return Review(site, problems, () if problems else (accepted, *warnings), is_open, is_unread)
 
 
-def _unset(settings: Settings, init: str) -> Iterator[str]:
+def _unset(settings: Settings) -> Iterator[Line]:
     if not settings.pangolin_url:
-        yield f"The URL of the Integration API is not set. Run {init} --pangolin-url URL"
+        yield Rerun("The URL of the Integration API is not set. Run ", "--pangolin-url URL")
     if not settings.pangolin_org:
-        yield f"The id of the organisation is not set. Run {init} --pangolin-org ID"
+        yield Rerun("The id of the organisation is not set. Run ", "--pangolin-org ID")
 
 
-def _unchecked(init: str, *, lacks_site: bool) -> Iterator[str]:
+def _unchecked(*, lacks_site: bool) -> Iterator[Line]:
     yield f"pic has not checked Pangolin, because {KEY} is not set."
     if lacks_site:
         yield "No site is chosen yet. With the key, pic can list the sites."
     yield "pic cannot expose a host without the API key. Set the key, and continue:"
     yield f"  read -rs {KEY} && export {KEY}"
-    yield f"  {init}"
+    yield Rerun("  ")
 
 
 def _sites(context: DoctorContext, settings: Settings) -> Sequence[Site]:

@@ -10,6 +10,7 @@ import yaml
 from pic.cli import bind
 from pic.cli.setup.register import BINDINGS, QUESTION
 from pic.cluster.listing import CORE, IDENTITY, PANGOLIN, StatusError
+from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.settings.parse import parse
 from pic.settings.stack_file import StackFile
@@ -89,7 +90,8 @@ def init(
     stored = file.settings() if file.path.exists() else {}
     settings, _ = parse({**stored, **(overrides or {})}, {})
     user = user or User()
-    return bind.write_stack_file(file, overrides or {}, settings, cluster, user.ask)
+    with wording.using(wording.Renderer().for_stack("prod")):
+        return bind.write_stack_file(file, overrides or {}, settings, cluster, user.ask)
 
 
 def stack_file(root: Path) -> object:

@@ -106,7 +106,7 @@ def test_a_stack_without_a_cluster_id_is_a_failure(checkout: FakeCheckout, api: 
 
     first, unbound, *others = findings(checkout, api, Settings())
 
-    assert fails(unbound, "cluster id", "pic:clusterId", CLUSTER, "pic init --stack prod", code=2)
+    assert fails(unbound, "cluster id", "pic:clusterId", CLUSTER, "pic init", code=2)
     assert [first, *others] == [healthy[0], *healthy[2:]]
 
 
@@ -228,4 +228,4 @@ def test_the_namespace_of_the_register_must_exist(
 
     assert (last.name, last.verdict) == ("register", verdict)
     assert says(last.message, "pic")
-    assert ("pic init --stack prod --register-namespace" in last.remedy) is last.is_failure
+    assert ("pic init --register-namespace" in last.remedy) is last.is_failure

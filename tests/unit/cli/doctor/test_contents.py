@@ -81,7 +81,7 @@ def test_a_cluster_without_tunnels_and_domains_fails(api: Api, transport: Transp
     fill_cluster(api, [])
     api.set_objects(f"{PANGOLIN}/pangolintunnels")
     _, tunnels, domains = findings(transport)
-    assert fails(tunnels, "tunnels", "PangolinTunnel", contents.NO_TUNNEL)
+    assert fails(tunnels, "tunnels", "PangolinTunnel", contents.no_tunnel())
     assert skips([domains], ["domains"], "PangolinOrganization")
 
     with_organization(api)
@@ -143,7 +143,7 @@ def test_each_entry_of_the_gateways_needs_a_gateway(api: Api, transport: Transpo
     (empty,) = of_gateways("")
 
     assert passes(public, "gateways", "edge/public", "routes")
-    assert fails(typo, "gateways", "edge/typo", contents.NO_GATEWAY)
-    assert fails(empty, "gateways", "pic:gateways", contents.NO_GATEWAY)
+    assert fails(typo, "gateways", "edge/typo", contents.no_gateway())
+    assert fails(empty, "gateways", "pic:gateways", contents.no_gateway())
     (local,) = of_gateways("", targets="pangolin,pihole")
     assert passes(local, "gateways", "pic:gateways")

@@ -53,7 +53,7 @@ def test_each_controller_is_offered_with_the_warning_and_the_default_is_no(trans
         asked.append(question)
         return next(answers)
 
-    chosen, lines = controllers.offer(transport, Settings(), ask, "prod")
+    chosen, lines = controllers.offer(transport, Settings(), ask)
 
     assert chosen == FOUND[:1]
     assert says(asked[0], "global configuration", "private addresses")

@@ -35,7 +35,7 @@ def test_a_chosen_gateway_gets_the_target_and_the_source(transport):
         asked.append(question)
         return next(answers)
 
-    values, _ = gateways.offer(transport, Settings(), ask, "prod")
+    values, _ = gateways.offer(transport, Settings(), ask)
 
     assert values["gateways"] == [{"gateway": "edge/public", "target": "gateway"}]
     assert all(map(parse(values, {})[0].reads, ("Ingress", "HTTPRoute")))
@@ -43,14 +43,14 @@ def test_a_chosen_gateway_gets_the_target_and_the_source(transport):
 
 
 def test_without_an_answer_none_is_chosen_or_put_into_a_command(transport):
-    values, lines = gateways.offer(transport, Settings(), lambda _: "", "prod")
+    values, lines = gateways.offer(transport, Settings(), lambda _: "")
 
     assert values == {}
     assert says(lines, "edge/public", "edge/alone", "NAMESPACE/NAME")
 
 
 def test_an_unknown_service_is_asked_for(transport):
-    _, lines = gateways.offer(transport, Settings(), lambda _: "y", "prod")
+    _, lines = gateways.offer(transport, Settings(), lambda _: "y")
 
     assert says(lines[0], "edge/internal", "service")
 
@@ -58,4 +58,4 @@ def test_an_unknown_service_is_asked_for(transport):
 def test_the_gateways_of_other_namespaces_are_not_offered(transport):
     settings = Settings(namespaces=("apps",))
 
-    assert gateways.offer(transport, settings, lambda _: "y", "prod") == ({}, [])
+    assert gateways.offer(transport, settings, lambda _: "y") == ({}, [])

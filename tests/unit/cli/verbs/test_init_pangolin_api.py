@@ -157,3 +157,12 @@ def test_a_new_stack_without_a_tunnel_can_change_to_the_api_as_init_says(
     code, out = init("--config", "targets=pangolin-api")
 
     assert (code, out.splitlines()[-1]) == (0, "  pic up --stack prod")
+
+
+def test_a_terminal_gets_lines_that_fit(init: Init, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("sys.stdout.isatty", lambda: True)
+    monkeypatch.setenv("COLUMNS", "80")
+
+    _, out = init(key="wrong.key")
+
+    assert [it for it in out.splitlines() if len(it) > 80 and " " in it.strip()] == []
