@@ -121,7 +121,7 @@ def _show(options: argparse.Namespace, situation: Situation, report: StatusRepor
     refusal = refusal_of(situation)
     if refusal and options.output != "json":
         print(visible_lines(f"The guard refuses the next run: {refusal}\n".split("\n")))
-    print_status(options, shown, {"refusal": str(refusal)} if refusal else None)
+    print_status(options, shown, {"nextRunRefused": str(refusal)} if refusal else None)
     reporting.end_if_unread(shown.unread, is_shown=options.output != "json")
     return 0 if shown.is_well else FailedError.exit_code
 
