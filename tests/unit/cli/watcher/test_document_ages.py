@@ -1,0 +1,51 @@
+"""Tests that releases before and after rows got an age can read each other's status."""
+
+import json
+import lzma
+
+import pytest
+
+from pic.cli.status_view import Shown
+from pic.cli.watcher import document
+from pic.cluster.status import StatusReport, StatusRow
+from pic.core.remedies import Deploy
+from pic.model.knowledge import Knowledge
+from pic.model.problems import ReadyState, not_in_force
+from pic.run.status_checks.records import RecordRow
+
+NOW = "2026-01-01T00:00:00Z"
+
+
+@pytest.mark.parametrize("age", [0, 600])
+def test_problems_ages_and_records_are_published(age):
+    row = StatusRow(
+        "a.org", "red", "a", ReadyState.READY, knowledge={"paths": Knowledge(at=NOW)}, age=age
+    )
+    row = row.having(not_in_force("it lacks the login").cured_by(Deploy()))
+    record = RecordRow("a.org", "A", ("red",), ("192.0.2.1",), "192.0.2.1")
+    shown = Shown(StatusReport((row,)), records=(record,))
+
+    content = document.dump(document.Status("prod", NOW, NOW, shown))
+
+    read = document.load(content).shown
+    [same] = read.report.rows
+    assert (same.problems, same.caveat, read.records) == (row.problems, row.caveat, (record,))
+    assert json.loads(lzma.decompress(content))["status"]["is_quick"] == bool(age)
+
+
+@pytest.mark.parametrize("is_quick", [True, False])
+def test_the_general_caveat_of_an_earlier_release_marks_each_row(is_quick):
+    row = {"host": "a.org", "namespace": "red", "name": "a", "readiness": "error", "message": "off"}
+    status = {
+        "stack": "prod",
+        "at": NOW,
+        "until": NOW,
+        "shown": {"report": {"rows": [row]}},
+        "is_quick": is_quick,
+    }
+    content = lzma.compress(json.dumps({"version": 1, "status": status}).encode())
+
+    [read] = document.load(content).shown.report.rows
+
+    assert read.is_remembered == is_quick
+    assert read.having(not_in_force("open")).message == "off; open"
