@@ -18,6 +18,7 @@ def _options():
     add("--seed", type=int, default=1, help="each seed makes other histories (default: 1)")
     add("--workers", type=int, default=1, help="the number of processes (default: 1)")
     add("--gateways", action="store_true", help="begin each history with a host behind a Gateway")
+    add("--watcher", action="store_true", help="let a watcher and its audit do most deployments")
     add("--survey", action="store_true", help="go on after a violation, and show each kind once")
     add("--only", default="", metavar="REGEX", help="show histories only of these kinds")
     add("--each", type=int, default=1, metavar="N", help="histories to show of a kind (default: 1)")
@@ -42,7 +43,11 @@ def _search(options):
     workers, tally = options.workers, machine.Tally()
     shares = [range(at, options.count, workers) for at in range(workers)]
     search = partial(
-        machine.search, options.seed, goes_on=options.survey, gateways=options.gateways
+        machine.search,
+        options.seed,
+        goes_on=options.survey,
+        gateways=options.gateways,
+        watcher=options.watcher,
     )
     with ProcessPoolExecutor(workers) as pool:
         for part in (pool.map if workers > 1 else map)(search, shares):

@@ -57,19 +57,28 @@ def run(words, environment, site):
         contextlib.redirect_stdout(out),
         contextlib.redirect_stderr(err),
         _own_log(),
-        patch.object(http, "send", functools.partial(_send, site)),
+        connected(site),
         patch("pic.engine.drive.engine.engine_for", engine_for),
-        patch("pic.targets.pihole.client.lock.lock_path", lambda _: site.folder / "lock"),
         patch("pic.targets.pihole.provider.provider.Batcher", _Unbatched),
-        patch.object(http, "tls", _tls),
         patch.object(driver, "import_ahead", lambda: None),
-        patch.object(ThreadPoolExecutor, "submit", _at_once),
-        patch.object(importlib.metadata, "distribution", _distribution),
         patch.object(yaml_text, "read_with_lines", _once(yaml_text.read_with_lines)),
         patch.object(yaml_text, "read", _once(yaml_text.read)),
     ):
         code = main(words, environment)
     return code, out.getvalue(), err.getvalue()
+
+
+@contextlib.contextmanager
+def connected(site):
+    """Let a site answer all requests, one after the other."""
+    with (
+        patch.object(http, "send", functools.partial(_send, site)),
+        patch.object(http, "tls", _tls),
+        patch("pic.targets.pihole.client.lock.lock_path", lambda _: site.folder / "lock"),
+        patch.object(ThreadPoolExecutor, "submit", _at_once),
+        patch.object(importlib.metadata, "distribution", _distribution),
+    ):
+        yield
 
 
 class Watcher:

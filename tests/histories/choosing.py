@@ -601,3 +601,17 @@ def history(random, length, without=(), *, gateways=False):
     """Return the steps of a whole history."""
     chooser = Chooser(random, without, gateways=gateways)
     return [chooser.next(random) for _ in range(length)]
+
+
+def watched(random, history):
+    """Return a history in which a watcher does most deployments, and Pangolin is restored."""
+    woven = []
+    for step in history:
+        turn = random.choice(("whole", "whole", "short", "none"))
+        if isinstance(step, steps.Up) and not step.take_over and random.random() < 0.7:
+            woven.append(steps.Watch(step.stack, turn, step.acknowledge))
+            if random.random() < 0.4:
+                woven.append(steps.Restore() if steps.Backup() in woven[-12:] else steps.Backup())
+        else:
+            woven.append(step)
+    return [*woven, steps.Watch()]

@@ -1,5 +1,6 @@
 """Reads the rows of the simulated Pangolin, and changes them as its dashboard would."""
 
+from copy import deepcopy
 from typing import NamedTuple
 
 from pic.targets.pangolin_api.client.naming import is_for
@@ -197,6 +198,26 @@ def replace_site(server):
     for row in store.private.values():
         row["siteIds"] = [it for it in row["siteIds"] if it != old]
     server.site_id = store.site("home", name)
+
+
+def restore(store, backup):
+    """Put resources back as a copy of the store has them, unless that would change their owner."""
+    if store.sites.keys() != backup.sites.keys():
+        return
+    old = deepcopy(backup)
+    for number in sorted(store.resources.keys() & old.resources.keys()):
+        then, now = old.resources[number], store.resources[number]
+        is_same = all(then[it] == now[it] for it in ("niceId", "fullDomain"))
+        if not is_same or _public(old, then).backends != _public(store, now).backends:
+            continue
+        for table in ("resources", "inline", "own"):
+            getattr(store, table)[number] = getattr(old, table)[number]
+        for target in store.targets_of(number):
+            del store.targets[target["targetId"]]
+        store.targets.update({it["targetId"]: it for it in old.targets_of(number)})
+    for number in store.private.keys() & old.private.keys():
+        if _private(old.private[number]).backends == _private(store.private[number]).backends:
+            store.private[number] = old.private[number]
 
 
 def edit(server, host, part, value):

@@ -34,17 +34,20 @@ class Tally:
             self.numbers.setdefault(kind, []).extend(other.numbers[kind])
 
 
-def history(seed, number, *, gateways=False):
+def history(seed, number, *, gateways=False, watcher=False):
     """Return the steps of a history, which depend on nothing but the arguments."""
     random = Random(f"{seed} {number}")  # noqa: S311 - it chooses steps
-    return [*choosing.history(random, STEPS, gateways=gateways), Settle()]
+    chosen = choosing.history(random, STEPS, gateways=gateways)
+    if watcher:
+        chosen = choosing.watched(random, chosen)
+    return [*chosen, Settle()]
 
 
-def run(seed, number, *, gateways=False):
+def run(seed, number, *, gateways=False, watcher=False):
     """Run one history to its end."""
     found = {}
     with replaying.new_world() as world:
-        for step in history(seed, number, gateways=gateways):
+        for step in history(seed, number, gateways=gateways, watcher=watcher):
             world.do(step)
             for violation in world.violations:
                 found.setdefault(violation.kind, [[*world.history]])
@@ -52,11 +55,11 @@ def run(seed, number, *, gateways=False):
     return Tally(1, world.counts + world.proxies.met, world.referee.excused, found, numbers)
 
 
-def search(seed, numbers, *, goes_on=False, gateways=False):
+def search(seed, numbers, *, goes_on=False, gateways=False, watcher=False):
     """Run some histories, up to the first that breaks an invariant unless it `goes_on`."""
     tally = Tally()
     for number in numbers:
-        tally.add(run(seed, number, gateways=gateways))
+        tally.add(run(seed, number, gateways=gateways, watcher=watcher))
         if tally.found and not goes_on:
             break
     return tally

@@ -3,11 +3,15 @@
 The tests of the real engine have a site with the same methods.
 """
 
+import io
 import json
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from email.utils import format_datetime
+from unittest.mock import patch
 
 from dev.pangolin_api.messages import Request
+from pic.run import stack_config
 from tests.histories import adapter, cluster
 from tests.histories.luck import Killed
 from tests.histories.pangolin import Server
@@ -75,7 +79,7 @@ class Site:
         (folder / "stacks").mkdir(exist_ok=True)
         (folder / "Pulumi.yaml").write_text(adapter.PROJECT)
         (folder / "config").write_text(json.dumps(kubeconfig(CLUSTER_URL)))
-        self._environment = {
+        self.environment = {
             "KUBECONFIG": str(folder / "config"),
             "PANGOLIN_API_KEY": self.server.key,
             "PIHOLE_PASSWORD": self.pihole.password,
@@ -106,15 +110,28 @@ class Site:
         config = {f"pic:{key}": it for key, it in (self.settings | settings).items()}
         (self.folder / "stacks" / f"Pulumi.{stack}.yaml").write_text(json.dumps({"config": config}))
 
+    def config(self, stack, settings):
+        self._configure(stack, settings)
+        return stack_config.load(self.folder, stack, (), self.environment)
+
+    @contextmanager
+    def as_child(self, variable, stdin):
+        """Start verbs as the watcher does: with a variable that announces their standard input."""
+        with (
+            patch.dict(self.environment, {variable: "1"}),
+            patch("sys.stdin", io.TextIOWrapper(io.BytesIO(stdin))),
+        ):
+            yield
+
     def watcher(self, stack, settings):
         self._configure(stack, settings)
-        return adapter.Watcher(stack, self._environment, self)
+        return adapter.Watcher(stack, self.environment, self)
 
     def ask(self, stack, settings, *words):
         """Run a verb of pic."""
         self._configure(stack, settings)
         try:
-            return Result(*adapter.run([*words, "--stack", stack], self._environment, self))
+            return Result(*adapter.run([*words, "--stack", stack], self.environment, self))
         except Killed:
             return Result(None)
 

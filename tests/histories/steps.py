@@ -269,6 +269,16 @@ class ReplaceSite(Step):
     """Delete the site with all its targets. The next pod of the chart creates it with a new id."""
 
 
+@step
+class Backup(Step):
+    """Copy the database of Pangolin."""
+
+
+@step
+class Restore(Step):
+    """Take from that copy each resource that still exists and leads to the same namespace."""
+
+
 # The platform team
 
 
@@ -314,6 +324,24 @@ class Up(Step):
     def details(self):
         options = "acknowledge", "take_over", "full", "review", "age", "again"
         return [it for it in options if getattr(self, it)]
+
+
+@step
+class Watch(Step):
+    """Let the watcher of a stack work until it rests. It sleeps during all other steps.
+
+    Attributes:
+        turn: Whether the audit has the budget for a `whole` turn or a `short` one. With `none`,
+            the watcher only follows the cluster.
+        acknowledge: Which digests of its status to approve afterwards, as for `Up`.
+    """
+
+    stack: str = "prod"
+    turn: str = "whole"
+    acknowledge: str = ""
+
+    def details(self):
+        return [self.turn, *["acknowledge"] * bool(self.acknowledge)]
 
 
 @step

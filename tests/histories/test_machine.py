@@ -18,7 +18,8 @@ BLUE = {"siteId": 1, "ip": "web.blue.svc.cluster.local", "port": 80, "method": "
 
 @pytest.fixture(scope="module")
 def histories():
-    return [choosing.history(Random(seed), 30) for seed in range(1000)]  # noqa: S311
+    plain = [choosing.history(Random(seed), 30) for seed in range(1000)]  # noqa: S311
+    return [*(choosing.watched(Random(1), it) for it in plain[:10]), *plain]  # noqa: S311
 
 
 def test_a_thousand_histories_have_each_step_and_each_annotation(histories):

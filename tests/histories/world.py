@@ -4,6 +4,7 @@ import json
 import re
 import traceback
 from collections import Counter
+from copy import deepcopy
 from functools import cache
 
 from dev.pangolin_api.store import ACTIONS
@@ -19,6 +20,7 @@ from tests.histories.referee import Referee
 from tests.histories.registers import Registers
 from tests.histories.site import PIHOLE_URL, Result
 from tests.histories.steps import HOSTS, NAMESPACES, PLATFORM, PORTS, STACKS, full_name
+from tests.histories.watching import Watcher
 
 SETTINGS = {
     "targets": ["pangolin-api"],
@@ -48,8 +50,8 @@ class World:
         self._registers = Registers(site, self.referee, self._approvals)
         self.history, self.counts, self.trace = [], Counter(), []
         self._settings, self._namespaces = dict(SETTINGS), {"prod": ()}
-        self._luck = None
-        self.server.watch, site.note = self._watch, lambda line: self.trace.append(f"    {line}")
+        self._luck, self._copy, self._watchers = None, None, {}
+        self.server.watch, site.note = self._heard, lambda line: self.trace.append(f"    {line}")
         site.wrote = lambda: self.referee.wrote(self.server.routes)
         self._manifests = Manifests(site, self.tenants)
 
@@ -77,7 +79,7 @@ class World:
         """Run a verb that is no step, and return how it ends."""
         return self.site.ask(stack, self._begin(stack), *words)
 
-    def _watch(self, moment):
+    def _heard(self, moment):
         request, known = moment.after, len(self.violations)
         self.trace.append(f"    {request.status} {request} {request.body.decode()}".rstrip())
         if request.method != "GET":
@@ -123,6 +125,14 @@ class World:
     def _replace_site(self, _):
         dashboard.replace_site(self.server)
         self.referee.edited()
+
+    def _backup(self, _):
+        self._copy = deepcopy(self.server.store)
+
+    def _restore(self, _):
+        if self._copy:
+            dashboard.restore(self.server.store, self._copy)
+            self.referee.edited()
 
     # Bad luck
 
@@ -210,21 +220,54 @@ class World:
         return result.with_report(document), document
 
     def _approve(self, step):
-        if step.stack not in self._namespaces:
-            return
-        settings = self._begin(step.stack)
-        flags = "--watcher", settings["registerNamespace"]
-        self.site.watcher(step.stack, settings).announce()
-        published = self._run(self.site.ask, step.stack, settings, "status", "--publish")
+        if step.stack in self._namespaces and self._publish(step.stack) is not None:
+            self._acknowledge(step.stack, step.what)
+
+    def _publish(self, stack):
+        """Publish the status, and return what its readers get; None if that has failed."""
+        settings = self._begin(stack)
+        self.site.watcher(stack, settings).announce()
+        published = self._run(self.site.ask, stack, settings, "status", "--publish")
         # Otherwise the status is an earlier one, which says nothing about the present asks.
         if published.code not in (0, 6):
-            return
-        self._json("status", step.stack, settings, *flags)
-        if offers := self._approvals.chosen(step.stack, step.what, age=0):
-            words = "acknowledge", _digests(offers), *flags
-            if self._run(self.site.ask, step.stack, settings, *words).code == 0:
+            return None
+        return self._json("status", stack, settings, "--watcher", self._registers.namespace)[1]
+
+    def _acknowledge(self, stack, what):
+        if offers := self._approvals.chosen(stack, what, age=0):
+            words = "acknowledge", _digests(offers), "--watcher", self._registers.namespace
+            if self._run(self.site.ask, stack, self._begin(stack), *words).code == 0:
                 self.counts["approvals through the cluster"] += 1
-                self._approvals.posted.setdefault(step.stack, []).extend(offers)
+                self._approvals.posted.setdefault(stack, []).extend(offers)
+
+    def _watch(self, step):
+        stack = step.stack
+        if stack not in self._namespaces:
+            return
+        settings, watcher = self._begin(stack), self._watchers.get(stack)
+        if watcher is None or watcher.settings != settings:
+            watcher = Watcher(self.site, stack, settings, lambda: self._up(steps.Up(stack)))
+            self._watchers[stack] = watcher
+        is_lucky = self._luck is None
+        watcher.work(step.turn)
+        with watcher.publishing():
+            status = self._publish(stack)
+        if status and step.acknowledge:
+            self._acknowledge(stack, step.acknowledge)
+            watcher.work("none")
+        elif status and is_lucky and watcher.has_deployed and self._registers.is_seen(stack):
+            self._check_watcher(watcher, status, is_whole=step.turn == "whole")
+
+    def _check_watcher(self, watcher, status, *, is_whole):
+        referee = self.referee
+        if is_whole:
+            self.counts["checked turns of the audit"] += 1
+            if not referee.forbidden:
+                referee.report(2, "", watcher.unrepaired(referee), "after a whole turn, ")
+                rows = {it["host"]: it for it in status.get("resources", ())}
+                referee.shown(rows, None)
+            referee.report(5, "", watcher.restless())
+            referee.report(7, "", watcher.unaccepted(status))
 
     def _status(self, step):
         if step.stack in self._namespaces:

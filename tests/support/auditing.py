@@ -76,7 +76,7 @@ class Publications(Publisher):
 class Watching:
     """A watcher for the stack of a `tests.support.publishing.Publisher`."""
 
-    def __init__(self, stack, budget=None):
+    def __init__(self, stack, budget=None, runs=None):
         self.stack, self.ticks, self.lines = stack, Ticks(), []
         config = stack.config()
         transport = listing.connect(config.settings, stack.environment)
@@ -84,7 +84,7 @@ class Watching:
         self.evaluator = Evaluator(config, transport, store, stack.environment)
         self.audit = self.evaluator.audit
         self.audit.budget = budget or self.audit.budget
-        self.runs, self.publications = InlineRuns(stack, transport), Publications()
+        self.runs, self.publications = runs or InlineRuns(stack, transport), Publications()
         self.loop = Loop(
             store=store,
             evaluator=self.evaluator,
