@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from dataclasses import field
 from enum import StrEnum
 
+from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model.notices import Ref
 from pic.model.unused import Unused
@@ -146,14 +147,15 @@ class FilesRead:
         return sum(self.classes.values())
 
 
-_PLAN = "pic plan --offline --manifests -"
+def _plan_command() -> str:
+    return wording.command("plan", "--offline --manifests -")
 
 
 def helm_command(chart: str) -> str:
     """Return the command that plans from the rendered chart in a folder."""
-    return f"helm template {shlex.quote(chart)} | {_PLAN}"
+    return f"helm template {shlex.quote(chart)} | {_plan_command()}"
 
 
 def kustomize_command(folder: str) -> str:
     """Return the command that plans from the rendered kustomization in a folder."""
-    return f"kustomize build {shlex.quote(folder)} | {_PLAN}"
+    return f"kustomize build {shlex.quote(folder)} | {_plan_command()}"

@@ -72,6 +72,8 @@ def test_a_key_leads_to_a_host_and_a_kubeconfig_approves(stage, server, values, 
 
     with installed(stage, values) as pod:
         environment = credentials(stage, pod) | {"PANGOLIN_API_KEY": server.key}
+        variables = {it["name"]: it.get("value") for it in pod["containers"][0]["env"]}
+        environment |= {name: variables[name] for name in ("PIC_WATCHER", "PIC_CHART")}
         watcher = (str(stage.workspace.python), "-m", "pic", *pod["containers"][0]["args"])
         start_afresh(stage, pod, environment, tmp_path)
         stage.workspace.pic("up", "--stack", stage.name, **environment)
@@ -79,7 +81,7 @@ def test_a_key_leads_to_a_host_and_a_kubeconfig_approves(stage, server, values, 
 
         stage.ingress("web", "www")
         start_afresh(stage, pod, environment, tmp_path)
-        with stage.workspace.start(*watcher, env=environment):
+        with stage.workspace.start(*watcher, env=environment) as process:
             until(held, "the watcher publishes the held change", SECONDS, longest_pause=1)
             (change,) = held()
             tenant = stage.plane.kubeconfig_for("nobody")
@@ -88,8 +90,12 @@ def test_a_key_leads_to_a_host_and_a_kubeconfig_approves(stage, server, values, 
 
             assert anywhere("acknowledge", change["digest"]).returncode == 0
             until(lambda: held() == [], "the change is deployed", SECONDS, longest_pause=1)
+            process.terminate()
+            log = process.stdout.read()
         until(lambda: not stage.workspace.processes(), "the watcher and its children have ended")
 
+    assert f"pic acknowledge --watcher {stage.name} {change['digest']}" in log
+    assert "--acknowledge" not in log
     assert server.reach(host) != "login"
     assert [*server.store.resources] == [resource]
     assert server.writes.count("PUT /org/home/site") == 1

@@ -194,13 +194,16 @@ def test_the_table_has_short_messages_and_none_for_ready_objects() -> None:
     objects = [
         with_status("1e5.example.com", status="Ready", conditions=ready("fine"), bindingMode="1e5"),
         with_status(
-            "b.example.com", status="Error", conditions=ready("no\n\x1b[31m " + "long " * 40)
+            "b.example.com",
+            status="Error",
+            conditions=ready("no\n\x1b[31m " + "long " * 40 + "end"),
         ),
     ]
-    long = " ".join(["no [31m", *["long"] * 31])[: status.LONGEST_MESSAGE - 1]
 
     text = status.as_text(status.build_report(objects, OURS))
-    assert says(text, f"{long}…", "prod/pic-b.example.com", "prod/pic-1e5.example.com")
+    assert says(
+        text, "no [31m long", "…", "long end", "prod/pic-b.example.com", "prod/pic-1e5.example.com"
+    )
     assert "fine" not in text
 
 

@@ -110,7 +110,7 @@ def refusal(changes: Changes, **settings: object) -> str:
 def test_a_plan_in_which_no_record_survives_is_refused() -> None:
     changes = replace(removing(2, 2), no_record_survives=True)
 
-    command = f"PIC_ACKNOWLEDGE={changes.digest} pulumi up"
+    command = f"pic up --acknowledge {changes.digest}"
     assert says(refusal(changes), 2, "h0.lan", "h1.lan", V4, command)
 
 
