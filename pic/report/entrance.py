@@ -8,17 +8,19 @@ from typing import TYPE_CHECKING
 
 from pic.core.frozen import frozen
 from pic.model.access import ALLOW, DENY, LOCKS, AccessRule
+from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource
 from pic.model.policy import MEMBERS, OPEN, WORDS, AccessPolicy, Part, is_exhaustive, reached
+from pic.model.proxies import FilterKind
 from pic.model.serialise import Json
+from pic.planning.explain import readings
+from pic.planning.hosts.proxies.serving import Reach
 
 if TYPE_CHECKING:
     from pic.planning.explain.explanation import Explanation
 
 MOST_NAMED = 10
 FOREIGN = " (not set by pic)"
-# What neither the list of Pangolin nor the register shows.
-_UNLISTED = "rules, members, share links or anything else that others may have set"
 _SUBJECTS = {"cidr": "from", "ip": "from", "path": "for", "country": "from country"}
 _WORDS = {**WORDS, Part.BLOCKED: "block"}
 
@@ -29,12 +31,13 @@ class Ways:
 
     Attributes:
         own: What pic has set there.
-        is_read: Whether Pangolin was asked for them. If not, they rest on its list and on `own`.
+        now: As in `Explanation`, like `reach`.
     """
 
     live: LiveResource
     own: AccessPolicy
-    is_read: bool
+    now: str = ""
+    reach: Reach | None = None
 
     @classmethod
     def of(cls, explained: "Explanation") -> "Ways | None":
@@ -43,27 +46,63 @@ class Ways:
         if live is None or not live.published:
             return None
         own = entry.declared if entry else resource.spec.policy if resource else OPEN
-        return cls(live, OPEN if live.offered else own, explained.is_read)
+        return cls(live, OPEN if live.offered else own, explained.now, explained.reach)
 
     @property
     def policy(self) -> AccessPolicy:
         """Who gets in."""
         return self.live.policy
 
+    def _parts(self, basis: Basis) -> dict[str, Knowledge]:
+        """Return the parts that pic knows in one way, by words such as `share links`."""
+        parts = readings.of_access(self.live).items()
+        return {_WORDS.get(part, part.value): it for part, it in parts if it.basis is basis}
+
     @property
-    def _unread(self) -> dict[str, str]:
-        """Why Pangolin did not show a part that counts, by words such as `share links`."""
-        policy = self.policy
-        counting = (it for it in _WORDS if policy.sso or it not in MEMBERS)
-        return {_WORDS[it]: why for it in counting if (why := policy.unread(it))}
+    def _is_whole(self) -> bool:
+        return not (self._parts(Basis.REMEMBERED) or self._parts(Basis.UNKNOWN))
 
     @property
     def sentence(self) -> str:
         """Who gets in, and what pic has not read."""
-        if why := self.live.twin or ("" if self.is_read else self.live.unread):
+        if why := self.live.twin or self.live.unread:
             return f"pic does not know who gets in: {why}."
-        text = self._closed() or self._open()
+        closed = self._closed()
+        sentences = [closed] if closed else [self._open(), *self._at_proxy(), *self._gaps()]
+        if when := readings.age(self._parts(Basis.READ).values(), self.now):
+            sentences.append(f"pic read this {when}")
+        text = ". ".join(sentences)
         return f"{text[0].upper()}{text[1:]}."
+
+    def _gaps(self) -> Iterator[str]:
+        if remembered := self._parts(Basis.REMEMBERED):
+            words = _joined(list(remembered))
+            when = readings.age(remembered.values(), self.now)
+            compared = f", and last compared its own settings {when}" if when else ""
+            yield f"pic has not read the {words}{compared}"
+        by_reason: dict[str, list[str]] = {}
+        for part, knowledge in sorted(self._parts(Basis.UNKNOWN).items()):
+            by_reason.setdefault(knowledge.why, []).append(part)
+        for why, parts in by_reason.items():
+            yield f"pic could not read the {_joined(parts)} ({why})"
+
+    def _at_proxy(self) -> list[str]:
+        """Return what may still stop a visitor whom Pangolin has let through."""
+        reach = self.reach
+        if reach is None:
+            return []
+        found = [
+            f"asks for its own login ({', '.join(names)}) at {served.shown}"
+            for served, names in reach.logins
+        ]
+        named = {name for _, names in reach.logins for name in names}
+        for check in reach.checks:
+            name = check.filter.name
+            if check.filter.kind is FilterKind.LOGIN and name not in named:
+                found.append(f"may ask for its own login ({name})")
+            elif check.filter.kind is FilterKind.UNKNOWN:
+                found.append(f"has the filter {name}, whose effect pic does not know")
+        return [f"The {reach.proxy.noun} {it}" for it in dict.fromkeys(found)]
 
     def _closed(self) -> str:
         """Return what makes rules and logins irrelevant; empty for nothing."""
@@ -75,6 +114,8 @@ class Ways:
             return (
                 f"anyone gets in, because {port.protocol.upper()} port {port.number} has no login"
             )
+        if self.policy.blocked and not self.policy.is_read(Part.BLOCKED):
+            return "the host should be blocked, but pic has not read whether it is"
         if self.policy.blocked:
             mark = self._mark(is_own=self.own.blocked)
             return f"nobody gets in, because the host is blocked{mark}"
@@ -82,30 +123,19 @@ class Ways:
 
     def _open(self) -> str:
         if self.policy.private:
-            text = (
-                "the host is private, and admits only the Pangolin clients of"
-                f" {_joined([*self._members()])}"
-            )
+            who = self._only(f"the Pangolin clients of {_joined([*self._members()])}")
+            text = f"the host is private, and admits {who}"
         else:
             text = self._by_rules()
         if self.policy.certificate:
             text = f"of those who have a client certificate{FOREIGN}, {text}"
         if self.policy.shared:
             text = f"under shared policy {self.policy.shared}{FOREIGN}, {text}"
-        if not self.is_read:
-            return (
-                f"judging by Pangolin's list and by what pic has set, {text}. pic has not read"
-                f" {_UNLISTED}"
-            )
-        parts: dict[str, list[str]] = {}
-        for part, why in sorted(self._unread.items()):
-            parts.setdefault(why, []).append(part)
-        unread = [f"{_joined(words)} ({why})" for why, words in parts.items()]
-        return (
-            f"as far as pic has read, {text}. pic could not read the {'; '.join(unread)}"
-            if unread
-            else text
-        )
+        return text
+
+    def _only(self, who: str) -> str:
+        """Claim that nobody else gets in only if every way in was read."""
+        return f"only {who}" if self._is_whole else f"{who} (and perhaps others)"
 
     def _by_rules(self) -> str:
         methods = list(self._methods())
@@ -113,10 +143,14 @@ class Ways:
         if methods and (count := self.policy.links):
             links = "the share link" if count == 1 else f"one of {count} share links"
             methods.append(f"whoever has {links}{self._mark(is_own=False)}")
-        login = f"only {_joined(methods)} can log in" if methods else ""
+        login = f"{self._only(_joined(methods))} can log in" if methods else ""
         rules = reached(self.policy.rules)
+        if methods and not rules:
+            return f"{self._only(_joined(methods))} can get in"
         if not rules:
-            return f"only {_joined(methods)} can get in" if methods else "anyone gets in"
+            is_sure = self.policy.is_read(Part.RULES) and self.policy.is_read(Part.BLOCKED)
+            is_last = not self._at_proxy()
+            return "anyone gets in" if is_sure and is_last else "Pangolin asks for no login"
         told = [self._rule(it, has_login=bool(methods)) for it in rules]
         if len(told) > MOST_NAMED + 1:
             rest = rules[MOST_NAMED:-1]
@@ -180,7 +214,7 @@ class Ways:
 
         return {
             "sentence": self.sentence,
-            "read": self.is_read,
+            "read": not self._parts(Basis.REMEMBERED),
             "enabled": policy.enabled,
             "block": policy.blocked,
             "sso": policy.sso,
@@ -189,7 +223,7 @@ class Ways:
             "locks": [LOCKS[lock] for lock in policy.locks],
             "clientCertificate": policy.certificate,
             "shareLinks": None if not policy.is_read(Part.LINKS) else policy.links,
-            "unread": self._unread,
+            "unread": {part: it.why for part, it in self._parts(Basis.UNKNOWN).items()},
         }
 
 

@@ -1,20 +1,24 @@
 """Prints the explanation of a host, the whole way from its Ingress to the operator."""
 
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pic.core import wording
 from pic.core.remedies import Approve
 from pic.core.text import visible
 from pic.model import serialise
-from pic.model.names import SERVICE
-from pic.model.notices import Ending, Source
-from pic.model.plan import Resource
+from pic.model.backends import Backend
+from pic.model.knowledge import Basis
+from pic.model.names import DNS_REGISTER, SERVICE
+from pic.model.notices import Ending, Notice, Reason, Source
+from pic.model.plan import LiveResource, Resource
 from pic.model.policy import UNKNOWN
 from pic.model.register import HostEntry
 from pic.model.serialise import Json, held_json, notice, spec
+from pic.planning.explain import readings
+from pic.planning.explain.chain import is_told
 from pic.planning.explain.explanation import (
     CREATED,
+    DEFAULT,
     Change,
     Claimant,
     Explanation,
@@ -23,17 +27,19 @@ from pic.planning.explain.explanation import (
     RecordFact,
 )
 from pic.planning.explain.past import REASONS
-from pic.report import accounts, ingress_words, tables
+from pic.planning.explain.steps import Step
+from pic.planning.sources import paths
+from pic.report import accounts, chain, groups, ingress_words
 from pic.report.advice.reasons import advice_on
+from pic.report.chain import Entry
 from pic.report.entrance import Ways
 from pic.report.text import notice_line
 
 VERSION = 1
 _WIDTH = 12
 WHO = "who gets in"
-# A message names a path with its place in the Ingress. A list of all paths needs no places.
-_WRITTEN = re.compile(r"path (.*?)(?: \(spec\.\S+\))?", re.DOTALL)
-Entry = tuple[str, str]
+# The text names these only where someone has set them. JSON has all.
+_RARE = frozenset({"block-access", "path-regex"})
 
 
 def remedy(explained: Explanation | Source) -> str:
@@ -47,14 +53,9 @@ def render_source(source: Source, absent: Mapping[str, str] = accounts.ALL_LIVE)
     return visible_lines([headline, *_lines(_of_source(source, absent))])
 
 
-def render(explained: Explanation, operator: Sequence[str] = ()) -> str:
-    """Return the explanation of a host as text.
-
-    Args:
-        explained: The explanation.
-        operator: What the operator says about the object.
-    """
-    return visible_lines([_headline(explained), *_lines(entries(explained, operator))])
+def render(explained: Explanation, steps: Sequence[Step] = ()) -> str:
+    """Return the explanation of a host as text, with the steps of a request to it."""
+    return visible_lines([_headline(explained), *_lines(entries(explained, steps))])
 
 
 def visible_lines(lines: Sequence[str]) -> str:
@@ -62,31 +63,36 @@ def visible_lines(lines: Sequence[str]) -> str:
     return "\n".join(visible(line).rstrip() for line in lines)
 
 
-def entries(explained: Explanation, operator: Sequence[str] = ()) -> Iterator[Entry]:
-    """Yield the explanation of a host: what each entry is about, and what it says.
-
-    Args:
-        explained: The explanation.
-        operator: What the operator says about the object.
-    """
+def entries(explained: Explanation, steps: Sequence[Step] = ()) -> Iterator[Entry]:
+    """Yield the explanation of a host: what each entry is about, and what it says."""
+    yield from chain.lead(steps)
     if ways := Ways.of(explained):
         yield WHO, ways.sentence
-    yield from _plan(explained)
-    yield from _stop(explained)
+    yield from _plan(explained, steps)
+    yield from chain.links(steps)
+    yield from _paths(explained, steps)
+    yield from (("record", _record(record)) for record in explained.records)
+    if explained.in_vain:
+        yield "record", _in_vain(explained)
     for claimant in explained.claimants:
         yield "source", _source(claimant, explained)
         yield from map(_fact, claimant.facts)
-    yield from map(_fact, explained.facts)
-    way = "port" if explained.port else "path"
-    yield from ((way, _path(path)) for path in explained.paths)
-    yield from (("record", _record(record)) for record in explained.records)
-    yield from _guard(explained)
-    yield from _object(explained)
-    speaker = "Pangolin" if explained.live and explained.live.published else "operator"
-    yield from ((speaker, line) for line in operator)
+    for fact in explained.facts:
+        if fact.origin != DEFAULT or fact.name not in _RARE:
+            yield _fact(fact)
     if explained.entry:
         yield "since", _since(explained.entry)
-    yield from (("notice", notice_line(told)) for told in explained.notices)
+    yield from (("notice", notice_line(it)) for it in _other_notices(explained, steps))
+
+
+def _other_notices(explained: Explanation, steps: Sequence[Step]) -> Iterator[Notice]:
+    """Yield the notices that no other entry repeats."""
+    has_logins = explained.reach and explained.reach.logins and Ways.of(explained)
+    for told in groups.besides(explained.held, explained.notices):
+        if told.message == explained.stop.message or is_told(told, steps):
+            continue
+        if not (told.reason is Reason.CONTROLLER_LOGIN and has_logins):
+            yield told
 
 
 def _lines(parts: Iterable[Entry]) -> Iterator[str]:
@@ -106,6 +112,8 @@ def _of_source(source: Source, absent: Mapping[str, str]) -> Iterator[Entry]:
 def _headline(explained: Explanation) -> str:
     """Say what is live. What a deployment would make of it follows as an entry."""
     host, ending, resource = explained.host, explained.ending, explained.resource
+    if explained.is_silent:
+        return f"{host} may or may not be exposed"
     if not explained.observed and ending is Ending.EXPOSED:
         return f"{host} would be exposed{f': {resource.policy.label}' if resource else ''}"
     word = accounts.KEPT if explained.is_kept else ending
@@ -118,6 +126,8 @@ def _headline(explained: Explanation) -> str:
 
 def _unasked(explained: Explanation) -> str:
     """Say that no Ingress asks for a host, as far as this stack reads the cluster."""
+    if explained.in_vain:
+        return "requested only as a DNS record"
     if not explained.namespaces:
         return "not requested by any Ingress"
     entry = explained.entry
@@ -158,16 +168,31 @@ def access_after(explained: Explanation, resource: Resource) -> str:
     return (live if live and is_unchanged else resource).policy.label
 
 
-def _plan(explained: Explanation) -> Iterator[Entry]:
-    if explained.failure:
+def _plan(explained: Explanation, steps: Sequence[Step]) -> Iterator[Entry]:
+    """Yield what stands between the host and what its sources ask for, unless a step says it."""
+    if explained.failure and not steps and not any(it.error for it in explained.records):
         yield "failed", " ".join(explained.failure.split())
+    if text := _next_deployment(explained):
+        yield "plan", text
+    shown, stop = {it.message for it in steps}, explained.stop
+    for held in explained.held:
+        if held.reason not in shown:
+            approval = f"To approve the change, {wording.step(Approve(held.digest))}"
+            yield "held", f"{held.reason} ({held.verdict}). {approval}"
+    shown.update(it.reason for it in explained.held)
+    is_step = bool(stop.reason) and any(it.reason == stop.reason for it in steps)
+    if not (is_step or stop.message in shown or is_told(stop, steps)):
+        yield from _stop(explained)
+
+
+def _next_deployment(explained: Explanation) -> str:
     now, resource = _live_access(explained), explained.resource
-    if resource is None and now:
-        yield "plan", explained.change.text or "pic does not expose this host"
-    elif resource and explained.observed and explained.change.word:
-        after = access_after(explained, resource)
-        if after != now:
-            yield "plan", f"the next deployment sets the access to {after}"
+    if resource is None:
+        return explained.change.text or ("pic does not expose this host" if now else "")
+    if not (explained.observed and explained.change.word):
+        return ""
+    text, after = _change(explained.change), access_after(explained, resource)
+    return text if after == now else f"{text}, and sets the access to {after}"
 
 
 def _stop(explained: Explanation | Source) -> Iterator[Entry]:
@@ -192,12 +217,39 @@ def _fact(fact: Fact) -> Entry:
     return fact.name, f"{fact.value} ({fact.origin})"
 
 
-def _path(path: PathFact) -> str:
-    if path.problem:
-        return f"{path.problem} ({path.ingress.title})"
-    scheme = f" (scheme: {path.scheme_origin})" if path.scheme_origin else ""
-    found = _WRITTEN.fullmatch(path.written)
-    return f"{found[1] if found else path.written} → {path.backend}{scheme}"
+def _paths(explained: Explanation, steps: Sequence[Step]) -> Iterator[Entry]:
+    """Yield the paths that are in force, and those of the sources where they differ."""
+    name = "port" if explained.port else "path"
+    asked = [it.target for it in explained.paths if it.target]
+    in_force = [_route(it, explained) for it in _in_force(explained.live) or ()]
+    # For Pangolin itself, pic respells some paths.
+    forms = [{_route(it, explained) for it in form} for form in (asked, paths.served(asked))]
+    if explained.live and set(in_force) not in forms:
+        yield from ((name, f"{it} (in force)") for it in dict.fromkeys(in_force))
+        name = f"{name} wanted"
+    for path in explained.paths:
+        if path.target is None:
+            # A host with steps has this problem among them, or as a notice.
+            if not steps:
+                yield name, f"{path.problem} ({path.ingress.title})"
+        elif path.scheme_origin in ("", DEFAULT):
+            yield name, _route(path.target, explained)
+        else:
+            yield name, f"{_route(path.target, explained)} (scheme: {path.scheme_origin})"
+
+
+def _in_force(live: LiveResource | None) -> Sequence[Backend] | None:
+    """Return the targets of a live host; None if pic has not read them."""
+    return live.spec.targets if live and live.routing.basis is Basis.READ else None
+
+
+def _route(target: Backend, explained: Explanation) -> str:
+    return f"{explained.host if explained.port else ingress_words.path(target)} → {_url(target)}"
+
+
+def _url(target: Backend) -> str:
+    address = f"{target.ip}:{target.port}"
+    return f"{target.method}://{address}" if target.method else address
 
 
 def _change(change: Change) -> str:
@@ -208,27 +260,15 @@ def _change(change: Change) -> str:
 
 def _record(record: RecordFact) -> str:
     state = "stays as it is" if record.held else record.change.text or "as planned"
-    return f"{record.family} {record.ip}, {state}"
+    return f"{record.family} {record.ip}, {record.error or state}"
 
 
-def _guard(explained: Explanation) -> Iterator[Entry]:
-    for held in explained.held:
-        approval = f"To approve the change, {wording.step(Approve(held.digest))}"
-        yield "guard", f"{held.reason} (held as {held.verdict}). {approval}"
-    if explained.judged and explained.resource and not explained.held:
-        yield "guard", "no change is held"
-
-
-def _object(explained: Explanation) -> Iterator[Entry]:
-    live, change = explained.live, _change(explained.change)
-    if live and live.published:
-        yield "resource", f"exists in Pangolin, {f'and {change}' if change else 'as planned'}"
-    elif live:
-        yield "object", f"{tables.place(live)}, {change or 'as planned'}"
-    elif explained.resource and explained.is_direct:
-        yield "resource", f"is not in Pangolin yet: {change}"
-    elif resource := explained.resource:
-        yield "object", f"{tables.place(resource)} is not live: {change}"
+def _in_vain(explained: Explanation) -> str:
+    sources = groups.listed([it.title for it in explained.in_vain])
+    return (
+        f"{DNS_REGISTER} of {sources} asks for a DNS record, but this stack does not manage"
+        f" Pi-hole. Unless another stack does, add pihole to {wording.setting('targets')}"
+    )
 
 
 def _since(entry: HostEntry) -> str:
@@ -238,7 +278,9 @@ def _since(entry: HostEntry) -> str:
     return f"{entry.since or 'an unknown time'}, according to the register"
 
 
-def as_json(explained: Explanation, operator: Mapping[str, object] | None = None) -> Json:
+def as_json(
+    explained: Explanation, operator: Mapping[str, object] | None = None, steps: Sequence[Step] = ()
+) -> Json:
     """Return the explanation of a host as JSON."""
     live, resource, entry = explained.live, explained.resource, explained.entry
     planned = resource.policy.label if resource else None
@@ -247,6 +289,7 @@ def as_json(explained: Explanation, operator: Mapping[str, object] | None = None
         "host": explained.host,
         "ending": explained.ending,
         "stoppedBy": _json_stop(explained),
+        **chain.as_json(steps),
         "access": (_live_access(explained) or None) if explained.observed else planned,
         "plannedAccess": planned,
         **({"whoGetsIn": ways.as_json()} if ways else {}),
@@ -265,7 +308,10 @@ def as_json(explained: Explanation, operator: Mapping[str, object] | None = None
         ],
         "settings": list(map(_json_fact, explained.facts)),
         "paths": list(map(_json_path, explained.paths)),
+        "pathsInForce": _json_in_force(live),
+        "knowledge": _json_knowledge(live, explained.now) if live and live.published else None,
         "records": list(map(_json_record, explained.records)),
+        "recordProblem": _in_vain(explained) if explained.in_vain else None,
         "held": [held_json(held) for held in explained.held],
         "planned": {**_key(resource.key), "spec": spec(resource.spec)} if resource else None,
         "live": {**_key(live.key), "change": explained.change.text or None} if live else None,
@@ -307,11 +353,36 @@ def _json_path(path: PathFact) -> Json:
     }
 
 
+def _json_in_force(live: LiveResource | None) -> list[Json] | None:
+    targets = _in_force(live)
+    if live is None or targets is None:
+        return None
+    return [
+        {"path": None if live.port else ingress_words.path(it), "backend": _url(it)}
+        for it in targets
+    ]
+
+
+def _json_knowledge(live: LiveResource, now: str) -> list[Json]:
+    """Return how pic knows the parts of a host. Parts that it knows alike share one entry."""
+    alike = {live.routing: ["paths"]}
+    for part, knowledge in readings.of_access(live).items():
+        alike.setdefault(knowledge, []).append(part.value)
+    entries: list[Json] = []
+    for it, parts in alike.items():
+        at = it.at or (now if it.basis is Basis.READ else "")
+        entries.append(
+            {"parts": parts, "basis": it.basis.value, "at": at or None, "why": it.why or None}
+        )
+    return entries
+
+
 def _json_record(record: RecordFact) -> Json:
     return {
         "type": record.family.value,
         "ip": record.ip,
         "held": record.held,
+        "error": record.error or None,
         "change": record.change.text or None,
     }
 

@@ -19,8 +19,10 @@ from pic.model.policy import AccessLevel
 from pic.model.register import moment
 from pic.planning.explain.explanation import CREATED, UNREAD, Claimant, Explainer, Explanation
 from pic.planning.explain.past import Past, What
+from pic.planning.explain.steps import Step
 from pic.report import (
     blocks,
+    chain,
     explanation,
     groups,
     ingress_words,
@@ -28,8 +30,9 @@ from pic.report import (
     summary,
     tables,
 )
+from pic.report.chain import Entry
 from pic.report.entrance import Ways
-from pic.report.explanation import Entry, access_after
+from pic.report.explanation import access_after
 
 # A host name has at most 253 characters; what is refused may be longer.
 LONGEST_CELL, LONGEST_ENTRY, LONGEST_SENTENCE = 253, 1000, 4000
@@ -156,9 +159,9 @@ class Exposure:
     stack: str = ""
 
 
-# Returns what pic concludes from the status of an object, and what the operator says about it.
-Says = Callable[[Explanation], tuple[str, Sequence[str]]]
-SILENT: tuple[str, Sequence[str]] = ("", ())
+# Returns the state of a host in `pic status`, and the steps of a request to it.
+Says = Callable[[Explanation], tuple[str, Sequence[Step]]]
+SILENT: tuple[str, Sequence[Step]] = ("", ())
 
 
 def rows(
@@ -196,7 +199,8 @@ def unplaced(notices: Iterable[Notice], shown: Iterable[HostRow]) -> tuple[Notic
 
 def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
     """Return the row of a host."""
-    readiness, operator = says(explained)
+    readiness, steps = says(explained)
+    errors = list(chain.troubles(steps)) if readiness == State.ERROR else []
     shown = explained.resource or explained.live
     namespace = _namespace(explained, shown)
     # The state says that a change is held.
@@ -215,10 +219,10 @@ def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
         _since(explained),
         tuple(reasons),
         any(notice.level is Level.WARNING for notice in explained.notices),
-        tuple(_story(explained, operator)),
+        tuple(_story(explained, steps)),
         explained.change == CREATED,
         who=_clipped(ways.sentence, LONGEST_SENTENCE) if (ways := Ways.of(explained)) else "",
-        concerns=tuple(_concerns(explained, operator if readiness == State.ERROR else ())),
+        concerns=tuple(_concerns(explained, errors)),
     )
 
 
@@ -363,8 +367,8 @@ def _since(explained: Explanation) -> str:
     return (entry.gone or entry.since) if entry else ""
 
 
-def _story(explained: Explanation, operator: Sequence[str]) -> Iterable[Entry]:
-    for name, text in explanation.entries(explained, operator):
+def _story(explained: Explanation, steps: Sequence[Step]) -> Iterable[Entry]:
+    for name, text in explanation.entries(explained, steps):
         # The row shows that already.
         if name != explanation.WHO:
             yield name, _clipped(text, LONGEST_ENTRY)

@@ -1,45 +1,59 @@
 """Gathers what an explanation is about: a situation, and the state of each live host."""
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import asdict, field
+from dataclasses import asdict, dataclass, field, replace
+from functools import cached_property
 
-from pic.cluster.status import StatusRow, operator_line
-from pic.core.frozen import frozen
+from pic.cluster import endpoint_slices
+from pic.cluster.status import StatusRow
 from pic.core.json_values import Raw
+from pic.model.endpoints import NOT_LISTED, Endpoints
+from pic.model.problems import ReadyState
 from pic.model.published import Depth
+from pic.planning.explain.chain import Chains
 from pic.planning.explain.explanation import Explainer, Explanation
+from pic.planning.explain.steps import Step, as_recorded
 from pic.planning.trail import FullTrail
 from pic.run import published_status
 from pic.run.situation import Situation, gather, read_deeper
 from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
-from pic.settings.kinds import RESOURCE
+from pic.run.status_checks import records
+from pic.settings.kinds import RESOURCE, SERVICE
 
 
-@frozen
+@dataclass(frozen=True)
 class World:
     """What the question is asked about, and what the operator says about each object.
 
     Attributes:
         objects: As in `published_status.report`, like `by_plan`.
+        is_recorded: Whether it was read from a snapshot file.
     """
 
     situation: Situation
     rows: Mapping[tuple[str, str], StatusRow] = field(default_factory=dict)
     objects: Sequence[Raw] = ()
     by_plan: bool = True
+    endpoints: Endpoints = NOT_LISTED
+    is_recorded: bool = False
+
+    @cached_property
+    def _chains(self) -> Chains:
+        return Chains(self.situation.snapshot, self.situation.settings, self.endpoints)
 
     def row(self, explained: Explanation) -> StatusRow | None:
         """Return what the operator says about the object of a host; None for nothing."""
         return self.rows.get(explained.live.key) if explained.live else None
 
-    def state_lines(self, explained: Explanation) -> list[str]:
-        """Return the same as lines of an explanation."""
+    def chain(self, explained: Explanation) -> list[Step]:
+        """Return the steps of a request to a host."""
         row = self.row(explained)
-        return [operator_line(row)] if row else []
+        steps = self._chains.of(explained, row.problems if row else None)
+        return [as_recorded(it) for it in steps] if self.is_recorded else steps
 
     def state_json(self, explained: Explanation) -> Mapping[str, object] | None:
-        """Return the same as a part of an explanation's JSON."""
+        """Return the row of a host as a part of an explanation's JSON."""
         row = self.row(explained)
         if row is None:
             return None
@@ -59,7 +73,17 @@ def read(config: StackConfig, sources: Sources) -> World:
     after, _, live = sources.proposed(config.settings)
     # A host lacks nothing that only a branch asks for.
     objects = live.objects.get(RESOURCE, ())
-    return world_of(gather(config, after, FullTrail), objects, by_plan=not sources.branch)
+    world = world_of(gather(config, after, FullTrail), objects, by_plan=not sources.branch)
+    if sources.snapshot or sources.branch:
+        return replace(world, is_recorded=bool(sources.snapshot))
+    return with_endpoints(world, live.objects.get(SERVICE, ()))
+
+
+def with_endpoints(world: World, services: Sequence[Raw]) -> World:
+    """List the endpoints of all Services, once for all hosts."""
+    situation = world.situation
+    endpoints = endpoint_slices.read(situation.transport, situation.settings, services)
+    return replace(world, endpoints=endpoints)
 
 
 def world_of(situation: Situation, objects: Sequence[Raw], *, by_plan: bool = True) -> World:
@@ -73,9 +97,9 @@ def with_ways_in(world: World, explained: Iterable[Explanation]) -> World:
     ids = frozenset(it.live.published for it in explained if it.live and it.live.published)
     if not ids:
         return world
-    return world_of(
-        read_deeper(world.situation, ids, Depth.WHOLE), world.objects, by_plan=world.by_plan
-    )
+    situation = read_deeper(world.situation, ids, Depth.WHOLE)
+    deeper = world_of(situation, world.objects, by_plan=world.by_plan)
+    return replace(world, situation=situation, rows=deeper.rows)
 
 
 def explainer(situation: Situation) -> Explainer:
@@ -84,5 +108,7 @@ def explainer(situation: Situation) -> Explainer:
     if not isinstance(trail, FullTrail):
         raise TypeError("only a FullTrail can explain a plan")
     snapshot, plan, changes = situation.snapshot, situation.plan, situation.changes
-    hosts, judged = memory.register.hosts, bool(memory.ownership.stack)
-    return Explainer(snapshot, situation.settings, plan, changes, trail, hosts, judged)
+    failing = (it for it in records.rows(situation) if it.state == ReadyState.ERROR)
+    errors = {(it.host, it.family): it.message for it in failing}
+    hosts = memory.register.hosts
+    return Explainer(snapshot, situation.settings, plan, changes, trail, hosts, errors)

@@ -9,6 +9,7 @@ ID = "11111111-2222-3333-4444-555555555555"
 KINDS = {
     "namespaces": "Namespace",
     "services": "Service",
+    "endpointslices": "EndpointSlice",
     "secrets": "Secret",
     "configmaps": "ConfigMap",
     "ingresses": "Ingress",

@@ -39,9 +39,9 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "explain",
-        "Show who can open a host, and why. The answer names the Ingress, each setting and where"
-        " it comes from, each path and its backend, any held change, and the live state of the"
-        " host. If the host is not exposed, the answer says what stopped it and how to fix that."
+        "Show why a host is down, and who can open it. pic follows a request through Pangolin's"
+        " resource, the site, the proxy if there is one, the Service and its endpoints. The first"
+        " broken link comes first, with its remedy. Each setting names where it comes from."
         " This command changes nothing.\n\nOutside a project, pic shows what the watcher has"
         " published in the cluster, and how old it is. That needs only a kubeconfig.",
         f"  {pic} explain --stack prod app.example.com\n"
@@ -145,9 +145,6 @@ def _explained(
     explainer: Explainer, about: Ref | None, word: str, whose: str
 ) -> tuple[Source | None, list[Explanation]]:
     """Return the Ingress that a user asks about, if any, and the explanation of each host."""
-    if explainer.snapshot.silent:
-        # Without an answer of Pangolin no Ingress was looked at, so nothing is known of any host.
-        return None, []
     try:
         source = _source(explainer, about) if about else None
         names = explainer.hosts_of(source) if source else [_host(explainer.hosts, word, whose)]
@@ -156,6 +153,8 @@ def _explained(
             raise
         # The target that did not answer may have it.
         return None, []
+    if explainer.snapshot.silent:
+        source = None  # without an answer of Pangolin, planning has not looked at it
     return source, [explainer.explain(name) for name in names]
 
 
@@ -262,12 +261,12 @@ def _text(
 ) -> str:
     plan = explainer.plan
     if as_json:
-        hosts = [report.as_json(it, world.state_json(it)) for it in explanations]
+        hosts = [report.as_json(it, world.state_json(it), world.chain(it)) for it in explanations]
         document = {**report.document(hosts, source), **gaps_json(plan.unread)}
         return json.dumps(document, indent=2, ensure_ascii=False) + "\n"
     absent = accounts.absent_hosts(plan, explainer.changes)
     parts = [report.render_source(source, absent)] if source else []
-    parts += [report.render(it, world.state_lines(it)) for it in explanations]
+    parts += [report.render(it, world.chain(it)) for it in explanations]
     return "\n\n".join(filter(None, (text_report.unread(plan.unread), *parts))) + "\n"
 
 

@@ -6,7 +6,6 @@ from collections.abc import Mapping, Sequence
 
 from pic.cli import common, file_flags, file_summary, reporting
 from pic.cli.verbs import history
-from pic.cluster import status
 from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.core.version import installed_version
@@ -14,6 +13,7 @@ from pic.model.plan import require_read
 from pic.planning.explain import past
 from pic.planning.explain.explanation import Explanation
 from pic.planning.explain.past import Past
+from pic.planning.explain.steps import Step
 from pic.report import accounts, exposure, page
 from pic.report.exposure import Exposure
 from pic.run import explaining
@@ -101,9 +101,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     return 0
 
 
-def _says(explained: Explanation, world: World) -> tuple[str, Sequence[str]]:
+def _says(explained: Explanation, world: World) -> tuple[str, Sequence[Step]]:
     row = world.row(explained)
-    return (row.readiness.value, [status.operator_line(row)]) if row else exposure.SILENT
+    return row.readiness.value if row else "", world.chain(explained)
 
 
 def _past(

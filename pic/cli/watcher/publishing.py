@@ -27,7 +27,7 @@ from pic.run.explaining import World
 from pic.run.reading import Closer, Reading
 from pic.run.situation import Situation, as_a_run_plans, gather
 from pic.run.stack_config import StackConfig
-from pic.settings.kinds import RESOURCE, register_namespace
+from pic.settings.kinds import RESOURCE, SERVICE, register_namespace
 from pic.watch.approvals import mailbox_of
 from pic.watch.handover import HANDOVER_VARIABLE, receive
 from pic.watch.publisher import DIGEST_VARIABLE, ERROR_VARIABLE
@@ -70,7 +70,8 @@ def _read(config: StackConfig, environment: Mapping[str, str]) -> tuple[Situatio
         views = audited.compare(situation, handed.readings)
     else:
         views = audited.Audited(as_a_run_plans(situation), situation)
-    return views.planned, explaining.world_of(views.observed, raw.objects.get(RESOURCE, ()))
+    world = explaining.world_of(views.observed, raw.objects.get(RESOURCE, ()))
+    return views.planned, explaining.with_endpoints(world, raw.objects.get(SERVICE, ()))
 
 
 def status_of(
@@ -78,12 +79,11 @@ def status_of(
 ) -> Status:
     """Return the status of a stack. Holds come from `planned`, whose digests a run accepts."""
     explainer = explaining.explainer(world.situation)
-    explanations = {
-        it.host: Explained(
-            report.render(it, world.state_lines(it)), report.as_json(it, world.state_json(it))
-        )
-        for it in map(explainer.explain, sorted(explainer.hosts))
-    }
+    explanations = {}
+    for it in map(explainer.explain, sorted(explainer.hosts)):
+        steps = world.chain(it)
+        as_json = report.as_json(it, world.state_json(it), steps)
+        explanations[it.host] = Explained(report.render(it, steps), as_json)
     shown = Shown.of(planned, sort_rows(world.rows.values()))
     trouble, refused = last_error and f"The last run has failed: {last_error}", last_digest
     if refusal := _refusal(planned):

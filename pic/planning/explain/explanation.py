@@ -5,23 +5,24 @@ It reads the trail of the plan and decides nothing itself.
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import chain, islice
 from typing import NamedTuple, TypeVar
 
-from pic.core import wording
+from pic.core import lists, wording
 from pic.core.frozen import frozen
+from pic.model.backends import Backend
 from pic.model.ingress import Ingress
-from pic.model.names import SERVICE, normalised
+from pic.model.names import DNS_PREFIX, DNS_REGISTER, SERVICE, normalised
 from pic.model.notices import Ending, Held, HostFate, Notice, Ref, Source, Stop
 from pic.model.plan import Family, LiveResource, Plan, Resource, Snapshot, TunnelRef
 from pic.model.ports import HostOrPort
-from pic.model.published import Depth, Published
 from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
 from pic.planning.changes import Changes
 from pic.planning.hosts.claims import Basis, Claim, Contest
+from pic.planning.hosts.proxies.serving import Reach, Serving
 from pic.planning.hosts.routes import Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources import annotations, selection
@@ -65,12 +66,14 @@ class RecordFact:
     Attributes:
         held: Whether it stays as it is, because pic cannot tell what its Ingress wants.
         change: What a deployment does to it.
+        error: Why Pi-hole does not answer with it; empty if pic knows no reason.
     """
 
     family: Family
     ip: str
     held: bool = False
     change: Change = NO_CHANGE
+    error: str = ""
 
 
 class Lookup:
@@ -140,7 +143,7 @@ def _rules(ingress: Ingress) -> Mapping[str, str]:
 def _changes(changes: Changes) -> Iterator[tuple[str, Change]]:
     """Yield what a deployment does to the object of each host; the last one counts."""
     for update in changes.updated:
-        fields = tuple(field.path for field in update.fields)
+        fields = tuple(it.path for it in update.fields)
         text = f"the next deployment changes {', '.join(fields)}"
         yield update.resource.host, Change("changed", text, fields)
     for move in changes.moved:
@@ -192,6 +195,7 @@ class PathFact:
     Attributes:
         backend: Where it leads; empty if it leads nowhere.
         problem: Why it leads nowhere; empty if it does not.
+        target: What the plan makes of it; None if it leads nowhere.
     """
 
     written: str
@@ -199,6 +203,7 @@ class PathFact:
     backend: str = ""
     scheme_origin: str = ""
     problem: str = ""
+    target: Backend | None = None
 
 
 @frozen
@@ -223,13 +228,15 @@ class Explanation(HostOrPort):
         live: Our live object; None without one.
         change: What a deployment does to the object.
         entry: What the register remembers of it; None for nothing.
-        judged: Whether a guard judged the plan; none judges a plan from files alone.
         records: Its DNS records.
         failure: Why its last change failed; empty if it did not.
         observed: Whether pic has looked at a cluster, and not only at files.
-        is_read: Whether pic has asked Pangolin for every way into its resource.
+        now: When pic read the cluster, in RFC 3339; empty if it has not.
         namespaces: Those in which pic has looked for its Ingresses; empty for all.
         is_direct: Whether the stack publishes in Pangolin itself, and so has no objects.
+        reach: What its visitors reach at a proxy now; None if it leads to none.
+        is_silent: Whether Pangolin has not answered, so that no host was planned.
+        in_vain: The sources that ask for its DNS record in a stack that manages none.
     """
 
     host: str
@@ -244,13 +251,15 @@ class Explanation(HostOrPort):
     change: Change = NO_CHANGE
     entry: HostEntry | None = None
     notices: tuple[Notice, ...] = ()
-    judged: bool = False
     records: tuple[RecordFact, ...] = ()
     failure: str = ""
     observed: bool = True
-    is_read: bool = False
+    now: str = ""
     namespaces: tuple[str, ...] = ()
     is_direct: bool = False
+    reach: Reach | None = None
+    is_silent: bool = False
+    in_vain: tuple[Ref, ...] = ()
 
     @property
     def is_kept(self) -> bool:
@@ -266,7 +275,11 @@ class Explanation(HostOrPort):
 
 @dataclass(frozen=True)
 class Explainer:
-    """Explains the hosts of one plan."""
+    """Explains the hosts of one plan.
+
+    Attributes:
+        record_errors: What `pic status` says of the DNS records in error, by host and family.
+    """
 
     snapshot: Snapshot
     settings: Settings
@@ -274,11 +287,32 @@ class Explainer:
     changes: Changes
     trail: FullTrail
     register: Mapping[str, HostEntry]
-    judged: bool = True
+    record_errors: Mapping[Key, str] = field(default_factory=dict)
 
     @cached_property
     def _lookup(self) -> Lookup:
         return Lookup(self.snapshot, self.plan, self.changes)
+
+    @cached_property
+    def _serving(self) -> Serving:
+        return Serving(self.snapshot, self.settings)
+
+    @cached_property
+    def _in_vain(self) -> Mapping[str, Sequence[Ref]]:
+        if self.settings.capabilities.records:
+            return {}
+        sources = self.snapshot.ingresses
+        return _grouped((host, it.about) for it in sources for host in self._record_names(it))
+
+    def _record_names(self, source: Ingress) -> list[str]:
+        """Return the hosts for which a source asks for a DNS record."""
+        switch = annotations.switch(source.annotations, DNS_REGISTER)
+        if source.kind == SERVICE or switch is not annotations.Switch.ON:
+            return []
+        if listed := source.annotations.get(f"{DNS_PREFIX}hosts"):
+            return sorted(set(map(normalised, lists.items(listed))))
+        claimed = (it.host for it in self.trail.every(Claim, source.key))
+        return sorted({*self._lookup.rules[source.key], *claimed})
 
     @cached_property
     def hosts(self) -> frozenset[str]:
@@ -286,7 +320,7 @@ class Explainer:
         lookup = self._lookup
         named = (host for rules in lookup.rules.values() for host in rules)
         parts = (lookup.fates, lookup.resources, lookup.removed, lookup.records, self.register)
-        return frozenset(chain(named, *parts)) - {""}
+        return frozenset(chain(named, self._in_vain, *parts)) - {""}
 
     def source(self, key: Key) -> Source | None:
         """Return what became of an Ingress; None if it was not read."""
@@ -295,7 +329,10 @@ class Explainer:
     def hosts_of(self, source: Source) -> list[str]:
         """Return the hosts that an Ingress asks for; those of its rules if it is ignored."""
         fated = [fate.host for fate in source.hosts if fate.host]
-        return fated or list(self._lookup.rules.get(source.about.key, ()))
+        hosts = fated or list(self._lookup.rules.get(source.about.key, ()))
+        if self._in_vain and (ingress := self._lookup.ingresses.get(source.about.key)):
+            hosts += [it for it in self._record_names(ingress) if it not in hosts]
+        return hosts
 
     def explain(self, host: str) -> Explanation:
         """Explain a host that `hosts` has."""
@@ -313,7 +350,6 @@ class Explainer:
         if resource and resource.held:
             # The guard keeps it live, although no source may count for it any more.
             live, ending = live or lookup.lives.get(resource.key), Ending.HELD
-        published = self.snapshot.published or Published()
         return Explanation(
             host,
             ending,
@@ -327,17 +363,25 @@ class Explainer:
             lookup.changes.get(host, NO_CHANGE),
             self.register.get(host),
             tuple(lookup.notices.get(host, ())),
-            self.judged,
-            tuple(lookup.records.get(host, ())),
+            tuple(self._records(host)),
             lookup.failures.get(host, ""),
             bool(self.snapshot.cluster_id),
-            live is not None and published.depth(live.published) is Depth.WHOLE,
+            self.snapshot.now,
             self.settings.namespaces,
             self.settings.capabilities.direct,
+            reach=self._serving.at(live) if live and self.settings.has_proxies else None,
+            is_silent=self.snapshot.silent is not None,
+            in_vain=tuple(self._in_vain.get(host, ())),
         )
+
+    def _records(self, host: str) -> Iterator[RecordFact]:
+        for record in self._lookup.records.get(host, ()):
+            yield replace(record, error=self.record_errors.get((host, record.family), ""))
 
     def _claimants(self, host: str) -> Iterator[Claimant]:
         for source, fate in self._lookup.fates.get(host, ()):
+            if self.snapshot.silent and fate.ending is Ending.IGNORED:
+                continue  # without an answer of Pangolin, planning has not looked at it
             key = source.about.key
             claim = self._claim(host, key)
             rule = claim.rule_host if claim else self._lookup.rules.get(key, {}).get(host, host)
@@ -451,9 +495,8 @@ class Explainer:
                 origin = DEFAULT
             address = f"{target.ip}:{target.port}"
             backend = f"{target.method}://{address}" if target.method else address
-            yield PathFact(
-                route.written, route.ingress.about, backend, origin if target.method else ""
-            )
+            origin = origin if target.method else ""
+            yield PathFact(route.written, route.ingress.about, backend, origin, target=target)
         for ingress, problem in routing.broken:
             yield _broken(ingress.about, problem)
 

@@ -8,14 +8,12 @@ from collections.abc import Collection, Iterator
 from functools import cache
 
 from pic.core import wording
-from pic.model import names
 from pic.model.ingress import UNLISTED
-from pic.model.notices import Ref, digest_of
 from pic.model.policy import AccessPolicy, declared
 from pic.model.widening import widenings
 from pic.planning.hosts.proxies.directory import Proxy
 from pic.planning.hosts.proxies.routes import Route
-from pic.planning.hosts.proxies.serving import Check, Reach, Served
+from pic.planning.hosts.proxies.serving import Reach, Served, token_for
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
@@ -97,14 +95,4 @@ def _token(served: Served) -> str:
     """Return what an approval covers: a route with these paths and these wishes."""
     written = served.routes[0].annotations
     wishes = (f"{key}={value}" for key, value in written.items() if key.startswith(PREFIX))
-    return _named(served.about, *sorted(served.paths), *sorted(wishes))
-
-
-def token_of(check: Check) -> str:
-    """Return what an approval covers: a filter with this content, in front of this route."""
-    return _named(check.route.about, check.filter.name, check.filter.content, check.doubt)
-
-
-def _named(about: Ref, *parts: str) -> str:
-    kind = "" if about.kind == names.INGRESS else f"{about.kind}/"
-    return f"{kind}{about}@{digest_of(*parts)[:8]}"
+    return token_for(served.about, *sorted(served.paths), *sorted(wishes))

@@ -49,7 +49,7 @@ class _Questions:
 
     @property
     def tokens(self) -> tuple[str, ...]:
-        return tuple(dict.fromkeys((*self.routes, *map(consent.token_of, self.unknown))))
+        return tuple(dict.fromkeys((*self.routes, *(it.token for it in self.unknown))))
 
     @property
     def blocks(self) -> bool:
@@ -167,7 +167,7 @@ class Sharing:
         others = replace(reach, served=[it for it in reach.served if it.about not in sources])
         missing = self._consent.missing(others, policy, owners, before.sources if before else ())
         routes = {token: words for token, words in missing if token not in approved}
-        unknown = [it for it in reach.unknown(policy) if consent.token_of(it) not in approved]
+        unknown = [it for it in reach.unknown(policy) if it.token not in approved]
         arrivals = [it for it in unknown if _is_arrival(it, before)]
         return _Questions(reach, routes, unknown, arrivals, owners)
 
@@ -197,7 +197,7 @@ class Sharing:
         # A held host may need an approval for the way that it is about to take.
         if approved and not resource.held:
             present = self._questions(resource, reach, ()).tokens
-            approved = approved & {*present, *map(consent.token_of, reach.unknown(OPEN))}
+            approved = approved & {*present, *(it.token for it in reach.unknown(OPEN))}
         waiting = {it.route.about for it in asked.arrivals}
         public = {it.mark for it in reach.served if it.about not in waiting}
         public.update(self._consent.unlisted)

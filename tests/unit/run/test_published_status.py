@@ -7,7 +7,6 @@ from pathlib import Path
 import pytest
 
 from pic.cluster.readiness import ReadyState
-from pic.cluster.status import operator_line
 from pic.core.errors import TargetError
 from pic.model.plan import Snapshot
 from pic.model.resource_id import ResourceId
@@ -151,7 +150,7 @@ def test_an_explanation_says_what_a_status_says(publisher: Publisher) -> None:
 
     world = explaining.read(publisher.config(), Sources(publisher.environment))
     explained = explaining.explainer(world.situation).explain(HOST)
-    text = explanation.render(explained, [operator_line(world.row(explained))])
+    text = explanation.render(explained, world.chain(explained))
 
     assert says(
         text,

@@ -59,6 +59,12 @@ def mark_of(route: Ref) -> str:
     return digest_of(route.title)[:8]
 
 
+def token_for(route: Ref, *parts: str) -> str:
+    """Return what the register calls an approval of something at a route."""
+    kind = "" if route.kind == INGRESS else f"{route.kind}/"
+    return f"{kind}{route}@{digest_of(*parts)[:8]}"
+
+
 @frozen
 class Check:
     """A filter in front of a route.
@@ -79,6 +85,11 @@ class Check:
     def may_protect(self) -> bool:
         """Whether it may keep visitors of the tunnel out."""
         return not self.doubt and self.filter.kind is not FilterKind.UNLISTED
+
+    @property
+    def token(self) -> str:
+        """What an approval covers: a filter with this content, in front of this route."""
+        return token_for(self.route.about, self.filter.name, self.filter.content, self.doubt)
 
     def __str__(self) -> str:
         title, found = self.route.about.title, self.filter

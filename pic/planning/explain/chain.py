@@ -1,0 +1,275 @@
+"""Follows a request to a host: the resource, the site, the proxy, the Service and its endpoints.
+
+The problems of the host's row in `pic status` are passed on as they are, so the two commands
+agree. This module adds what works, what pic has not checked, and remarks.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import cached_property
+
+from pic.core import wording
+from pic.core.remedies import Approve, Deploy
+from pic.model.endpoints import Endpoints
+from pic.model.knowledge import Basis
+from pic.model.notices import Ending, Level, Notice, Reason, Stop
+from pic.model.plan import LiveResource, Snapshot
+from pic.model.policy import Part
+from pic.model.problems import HostProblem, Link, ReadyState
+from pic.model.published import Published
+from pic.planning.explain import proxy_steps, readings
+from pic.planning.explain.explanation import CREATED, Explanation
+from pic.planning.explain.services import Services
+from pic.planning.explain.steps import State, Step, suspect
+from pic.planning.hosts.proxies.routes import Routes
+from pic.settings.parse import Settings
+
+_STATES = {
+    ReadyState.ERROR: State.BROKEN,
+    ReadyState.PENDING: State.PENDING,
+    ReadyState.READY: State.REMARK,
+}
+# The notices that can say why requests fail, each with the link that it is about.
+_LINKS: dict[str, Link] = {
+    Reason.DOMAIN_NOT_VERIFIED: Link.RESOURCE,
+    Reason.INVALID_PATH: Link.RESOURCE,
+    Reason.PATH_PATTERN: Link.RESOURCE,
+    Reason.ALLOW_LIST_BYPASSED: Link.PROTECTION,
+    Reason.TUNNEL_NOT_FOUND: Link.SITE,
+    Reason.ROUTE_NOT_ATTACHED: Link.PROXY,
+    Reason.TUNNEL_FILTERED: Link.PROXY,
+    Reason.BACKEND_NOT_FOUND: Link.SERVICE,
+    Reason.BACKEND_INVALID: Link.SERVICE,
+    Reason.EXTERNAL_NAME_REFUSED: Link.SERVICE,
+    Reason.REF_NOT_PERMITTED: Link.SERVICE,
+    Reason.SCHEME_GUESS: Link.SERVICE,
+}
+
+
+class Chains:
+    """Follows the requests to the hosts of one snapshot."""
+
+    def __init__(self, snapshot: Snapshot, settings: Settings, endpoints: Endpoints) -> None:
+        self._snapshot, self._settings = snapshot, settings
+        self._services = Services(snapshot, settings, endpoints)
+        self._tunnels = {(it.namespace, it.name): it for it in snapshot.tunnels or ()}
+        published = snapshot.published or Published()
+        self._sites = {it.id: it for it in published.sites}
+        self._targets = {it.id: it.targets for it in published.resources}
+
+    @cached_property
+    def _routes(self) -> Routes:
+        return Routes(self._snapshot)
+
+    def of(self, explained: Explanation, problems: Sequence[HostProblem] | None) -> list[Step]:
+        """Return the steps of a host, in the order of a request.
+
+        Args:
+            explained: The host.
+            problems: Those of its row in `pic status`; None if it has no row.
+        """
+        if explained.is_silent:
+            steps = list(self._without_pangolin(explained.host))
+        elif explained.live is None or explained.change == CREATED:
+            steps = list(_of_absent(explained))
+        elif problems is None:
+            steps = _unchecked("this stack does not manage the live host yet")
+        else:
+            steps = self._of_live(explained, explained.live, problems)
+        return sorted(dict.fromkeys(steps), key=lambda it: list(Link).index(it.link))
+
+    def _without_pangolin(self, host: str) -> Iterator[Step]:
+        for link in (Link.RESOURCE, Link.SITE):
+            yield Step(link, State.NOT_CHECKED, "pic could not read Pangolin")
+        routes = [it for it in self._routes.at(host) if it.host == host]
+        steps = list(proxy_steps.behind(routes, self._services))
+        unknown = Step(Link.SERVICE, State.NOT_CHECKED, "pic does not know where the host leads")
+        yield from steps or [unknown]
+
+    def _of_live(
+        self, explained: Explanation, live: LiveResource, problems: Sequence[HostProblem]
+    ) -> list[Step]:
+        steps = [_of_problem(it, live) for it in problems]
+        failing = {it.link for it in problems if it.readiness is not ReadyState.READY}
+        if Link.RESOURCE not in failing:
+            steps += _resource(explained, live)
+        steps += [it for it in _of_notices(explained) if not is_told(it, steps)]
+        steps += _block(explained, live)
+        if live.published:
+            steps += self._online_sites(live)
+        elif all(it.link is not Link.SITE for it in steps):
+            steps.append(self._tunnel(live))
+        for step in self._backends(explained, live):
+            if step.state is not State.BROKEN:
+                steps.append(step)
+            elif step.link not in failing:
+                # The row does not fail for it, for example because the route is a stranger's.
+                steps.append(suspect(step.link, step.message, step.fix))
+        return [*steps, _beyond(live)]
+
+    def _online_sites(self, live: LiveResource) -> Iterator[Step]:
+        """Yield the sites that the row does not complain about."""
+        for number in sorted({it.site for it in self._targets.get(live.published, ())}):
+            site = self._sites.get(number)
+            if site is None or not site.online:
+                continue
+            if site.checks:
+                yield Step(Link.SITE, State.OK, f"site {site.nice_id} is online")
+            else:
+                message = f"site {site.nice_id} is no newt, so pic cannot tell whether it is online"
+                yield Step(Link.SITE, State.NOT_CHECKED, message)
+
+    def _tunnel(self, live: LiveResource) -> Step:
+        ref = live.spec.tunnel
+        if ref is None:
+            return Step(Link.SITE, State.NOT_CHECKED, "the PangolinResource names no tunnel")
+        namespace = ref.namespace or live.namespace
+        title = f"PangolinTunnel {namespace}/{ref.name}"
+        tunnel = self._tunnels.get((namespace, ref.name))
+        if tunnel is None:
+            return Step(Link.SITE, State.NOT_CHECKED, f"{title} is not among those that pic reads")
+        if tunnel.status == "Ready":
+            return Step(Link.SITE, State.OK, f"the operator reports {title} as ready")
+        fix = f"To see why, run kubectl -n {namespace} describe pangolintunnel {ref.name}"
+        return suspect(Link.SITE, f"{title} is not ready (status: {tunnel.status or 'none'})", fix)
+
+    def _backends(self, explained: Explanation, live: LiveResource) -> Iterator[Step]:
+        if explained.reach:
+            yield from proxy_steps.through(explained, live, explained.reach, self._services)
+            return
+        if not live.spec.targets:
+            yield Step(Link.SERVICE, State.NOT_CHECKED, "pic sees no backend to follow")
+        protocol = live.port.protocol.upper() if live.port else "TCP"
+        for target in live.spec.targets:
+            yield from self._services.at(target, protocol)
+
+
+def is_told(told: Notice | Stop | Step, chain: Sequence[Step]) -> bool:
+    """Say whether a chain already says what a notice or a stop would."""
+    if told.reason == Reason.TUNNEL_NOT_READY:
+        return any(it.link is Link.SITE and it.state is not State.OK for it in chain)
+    return any(it.message == told.message for it in chain)
+
+
+def _of_absent(explained: Explanation) -> Iterator[Step]:
+    """Yield why Pangolin has nothing for a host. A request gets no further than that."""
+    stop, absent = explained.stop, Step(Link.RESOURCE, State.BROKEN, "")
+    if explained.resource is None and (explained.records or explained.in_vain) and not stop.message:
+        return  # the host asks only for a local DNS record
+    if explained.failure:
+        yield replace(
+            absent, message=" ".join(explained.failure.split()), reason=Reason.HOST_FAILED
+        )
+    elif explained.held:
+        held = explained.held[0]
+        fix = f"To approve the change, {wording.step(Approve(held.digest))}"
+        yield replace(absent, message=held.reason, fix=fix, reason=held.verdict)
+    elif explained.resource is None:
+        message = stop.message or "nothing asks pic to expose this host"
+        yield Step(
+            _LINKS.get(stop.reason, Link.RESOURCE), State.BROKEN, message, reason=stop.reason
+        )
+    elif explained.observed:
+        yield replace(absent, message=_undeployed(explained), fix=wording.sentence(Deploy()))
+    else:
+        yield from _unchecked("pic has read only files")
+
+
+def _undeployed(explained: Explanation) -> str:
+    message = "the host has no PangolinResource"
+    if explained.is_direct:
+        message = "Pangolin has no resource for the host"
+    if explained.entry and not explained.entry.gone:
+        message += ", although the register lists it. Someone may have deleted it"
+    return message
+
+
+def _unchecked(why: str) -> list[Step]:
+    links = (Link.RESOURCE, Link.SITE, Link.SERVICE, Link.ENDPOINTS)
+    return [Step(it, State.NOT_CHECKED, why) for it in links]
+
+
+def _of_problem(problem: HostProblem, live: LiveResource) -> Step:
+    step = Step(problem.link, _STATES[problem.readiness], problem.message, problem.advice)
+    is_unfinished = live.is_bare if live.published else live.status != "Ready"
+    if step.link is Link.RESOURCE and step.state is State.PENDING and is_unfinished:
+        return replace(step, may_stop=True)
+    return step
+
+
+def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
+    message = "it exists in Pangolin"
+    if not live.published:
+        message = f"the operator reports PangolinResource {'/'.join(live.key)} as ready"
+    # pic plans neither share links nor clients.
+    access = readings.of_access(live)
+    parts = [live.routing, *(access[it] for it in access if it not in (Part.LINKS, Part.CLIENTS))]
+    is_planned = explained.ending is Ending.EXPOSED and not explained.change.word
+    if is_planned and all(it.basis is Basis.READ for it in parts):
+        when = readings.age(parts, explained.now)
+        message += f", and was as planned {when}" if when else ", as planned"
+    yield Step(Link.RESOURCE, State.OK, message)
+    routing = live.routing
+    if not live.policy.enabled:
+        yield suspect(Link.RESOURCE, "it is disabled", _reopening(explained))
+    if routing.basis is Basis.UNKNOWN:
+        yield Step(Link.RESOURCE, State.NOT_CHECKED, f"its paths are unknown ({routing.why})")
+    elif routing.basis is Basis.REMEMBERED:
+        when = readings.age([routing], explained.now)
+        message = f"pic last read its paths {when}" if when else "pic has not read its paths"
+        yield Step(Link.RESOURCE, State.NOT_CHECKED, message)
+    elif live.spec.targets and all(it.path for it in live.spec.targets):
+        message = "it serves only the paths below, and answers 404 for any other"
+        yield Step(Link.RESOURCE, State.REMARK, message)
+
+
+def _of_notices(explained: Explanation) -> Iterator[Step]:
+    for notice in explained.notices:
+        is_urgent = notice.level is Level.WARNING or notice.reason is Reason.SCHEME_GUESS
+        if _LINKS.get(notice.reason) is Link.PROXY and not explained.reach:
+            continue  # no request passes that Gateway
+        if is_urgent and notice.reason in _LINKS:
+            yield suspect(_LINKS[notice.reason], notice.message, _fix(notice), notice.reason)
+
+
+def _fix(notice: Notice) -> str:
+    """Return a remedy that is closer to the case than the general one of the reason."""
+    if notice.reason is not Reason.ROUTE_NOT_ATTACHED:
+        return ""
+    route = notice.about
+    command = f"kubectl -n {route.namespace} describe httproute {route.name}"
+    return f"Correct the route or its Gateway. For the details, run {command}"
+
+
+def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
+    reasons = {it.reason for it in explained.notices}
+    if not live.policy.blocked or Reason.ALLOW_LIST_BYPASSED in reasons:
+        return
+    message, fix = "the host is blocked", _reopening(explained)
+    if Reason.BLOCK_ACCESS in reasons:
+        message += " by the annotation block-access"
+        fix = "If that is not intended, remove the annotation"
+    elif explained.entry and not (explained.entry.block_access or explained.entry.withheld):
+        message += ", and pic did not set the block"
+    yield suspect(Link.PROTECTION, message, fix)
+
+
+def _reopening(explained: Explanation) -> str:
+    if explained.held:
+        return f"To open it, {wording.step(Approve(explained.held[0].digest))}"
+    planned = explained.resource.policy if explained.resource else None
+    if planned and planned.enabled and not planned.blocked:
+        return f"To open it, {wording.step(Deploy())}"
+    return ""
+
+
+def _beyond(live: LiveResource) -> Step:
+    """Return what only a real request would show."""
+    if live.port:
+        message = "Pangolin's server needs an entry point and an open firewall for this port"
+    elif live.policy.private:
+        message = "a visitor needs a connected Pangolin client"
+    else:
+        command = wording.command("status", "--probe")
+        message = f"for public DNS, the certificate and the application's answer, run {command}"
+    return Step(Link.PROBE, State.NOT_CHECKED, message)

@@ -1,0 +1,81 @@
+"""Follows a request through an ingress controller or a Gateway to the Services of its routes."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+
+from pic.model.ingress import ServiceBackend
+from pic.model.names import SERVICE
+from pic.model.notices import Ending, Ref
+from pic.model.plan import LiveResource
+from pic.model.problems import Link
+from pic.model.proxies import FilterKind
+from pic.planning.explain.explanation import Explanation
+from pic.planning.explain.services import Services
+from pic.planning.explain.steps import State, Step, suspect
+from pic.planning.hosts.proxies import exposure
+from pic.planning.hosts.proxies.middlewares import PROVIDER, UNREAD
+from pic.planning.hosts.proxies.routes import Route
+from pic.planning.hosts.proxies.serving import Reach
+
+
+def through(
+    explained: Explanation, live: LiveResource, reach: Reach, services: Services
+) -> Iterator[Step]:
+    """Yield the steps of a host that leads to a proxy, from the proxy's own Service on."""
+    noun = reach.proxy.noun
+    for target in live.spec.targets:
+        # The last step says how far a request gets.
+        *_, last = services.at(target)
+        yield replace(last, link=Link.PROXY, message=f"at the {noun}, {last.message}")
+    own = {it.source.about for it in explained.claimants if it.fate.ending is not Ending.IGNORED}
+    for about in sorted(own & reach.missed.keys()):
+        yield suspect(Link.PROXY, exposure.missed_in_words(reach, about), _fix(reach, about))
+    routes = [it for served in reach.served for it in served.routes if not it.is_bare]
+    # Another object's default backend gets only what this host does not ask for.
+    routes = [it for it in routes if it.about in own or not it.is_default]
+    if not routes and not reach.missed:
+        message = f"pic finds no route for {reach.host} at the {noun}"
+        yield suspect(Link.PROXY, message, "Add a route with this host and a path")
+    for route in routes:
+        backends = ", ".join(f"{it.namespace}/{it.name}" for it in route.rule.backends)
+        message = f"{route.about.title} has {', '.join(route.shown)} → {backends or 'no backend'}"
+        if route.about not in reach.missed:
+            yield Step(Link.PROXY, State.OK, message)
+        elif route.about not in own:
+            message += f", but the {noun} {reach.missed[route.about]}"
+            yield suspect(Link.PROXY, message, _fix(reach, route.about))
+    yield from _unknown_filters(explained, reach)
+    yield from behind(routes, services)
+
+
+def _fix(reach: Reach, route: Ref) -> str:
+    for check in reach.checks:
+        is_missing = check.filter.detail == UNREAD and PROVIDER in check.filter.name
+        if is_missing and check.route.about == route:
+            return f"Create the Middleware {check.filter.name}, or remove it from {route.title}"
+    return ""
+
+
+def _unknown_filters(explained: Explanation, reach: Reach) -> Iterator[Step]:
+    approved = explained.entry.shared if explained.entry else ()
+    for check in reach.checks:
+        if check.filter.kind is not FilterKind.UNKNOWN:
+            continue
+        message = str(check)
+        if check.is_trusted:
+            message += f". It is trusted in {reach.proxy.setting}"
+        elif check.token in approved:
+            message += ". It was approved"
+        yield Step(Link.PROXY, State.NOT_CHECKED, message)
+
+
+def behind(routes: Iterable[Route], services: Services) -> Iterator[Step]:
+    """Yield the steps of the backends that some routes name."""
+    for route in routes:
+        for backend in route.rule.backends:
+            if backend.kind != SERVICE:
+                message = f"pic does not follow {backend.kind} {backend.namespace}/{backend.name}"
+                yield Step(Link.SERVICE, State.NOT_CHECKED, message)
+                continue
+            port = route.port or backend.port or None
+            yield from services.named(ServiceBackend(backend.name, port, backend.namespace))

@@ -1,0 +1,29 @@
+"""Says how old pic's knowledge of a live host is."""
+
+from collections.abc import Iterable
+
+from pic.model.knowledge import Knowledge
+from pic.model.plan import LiveResource
+from pic.model.policy import MEMBERS, Part
+from pic.model.register import moment
+
+_UNITS = ((86400, "days"), (3600, "hours"), (60, "minutes"))
+
+
+def of_access(live: LiveResource) -> dict[Part, Knowledge]:
+    """Return how pic knows each part that decides who gets into a host."""
+    has_members = live.policy.sso
+    return {it: live.knowledge(it) for it in Part if has_members or it not in MEMBERS}
+
+
+def age(parts: Iterable[Knowledge], now: str) -> str:
+    """Return when the oldest of some parts was read; empty if that was just now, or is unknown."""
+    times = [moment(it.at) for it in parts if it.at]
+    if not (times and now):
+        return ""
+    seconds = int((moment(now) - min(times)).total_seconds())
+    for size, unit in _UNITS:
+        if seconds >= 2 * size:
+            # A published status or a page is looked at later, when "ago" would be wrong.
+            return f"{seconds // size} {unit} before this report"
+    return ""

@@ -1,0 +1,137 @@
+"""Follows a request from a Service and its port to the ready endpoints."""
+
+from collections.abc import Iterator, Sequence
+
+from pic.core import wording
+from pic.model.backends import Backend
+from pic.model.endpoints import Endpoint, Endpoints
+from pic.model.ingress import Service, ServiceBackend, ServicePort, services_at
+from pic.model.names import SERVICE
+from pic.model.plan import Snapshot
+from pic.model.problems import Link
+from pic.planning.explain.steps import State, Step, suspect
+from pic.settings.parse import Settings
+
+_MOST_NAMED = 3
+
+
+class Services:
+    """Checks the backends of hosts."""
+
+    def __init__(self, snapshot: Snapshot, settings: Settings, endpoints: Endpoints) -> None:
+        self._snapshot, self._settings, self._endpoints = snapshot, settings, endpoints
+        self._services = {(it.namespace, it.name): it for it in snapshot.services or ()}
+        self._unreadable = {
+            (it.namespace, it.name): it.problem for it in snapshot.unreadable if it.kind == SERVICE
+        }
+
+    def at(self, target: Backend, protocol: str = "TCP") -> Iterator[Step]:
+        """Follow a target of Pangolin, which has only an address and a port."""
+        found = next(iter(services_at([target.ip])), None)
+        if found is None:
+            message = f"{target.ip}:{target.port} is not the address of a Service"
+            yield Step(Link.SERVICE, State.NOT_CHECKED, message)
+            return
+        service, number = self._services.get((found.namespace, found.service)), target.port
+        if service and service.headless:
+            # The name of a headless Service leads to its pods, so the target has their port.
+            number = next((it.port for it in service.ports if it.target == number), number)
+        yield from self.named(ServiceBackend(found.service, number, found.namespace), protocol)
+
+    def named(self, backend: ServiceBackend, protocol: str = "TCP") -> Iterator[Step]:
+        """Follow a backend that names its namespace. Without a port, any port counts."""
+        title = f"Service {backend.namespace}/{backend.service}"
+        service = self._services.get((backend.namespace, backend.service))
+        if why := self._why_unread(backend):
+            yield Step(Link.SERVICE, State.NOT_CHECKED, f"{title} {why}")
+        elif service is None:
+            fix = "Create the Service, or correct its name"
+            yield Step(Link.SERVICE, State.BROKEN, f"{title} does not exist", fix)
+        elif service.external:
+            yield Step(Link.SERVICE, State.OK, f"{title} is an ExternalName")
+            message = f"pic does not ask {service.external_name} whether it answers"
+            yield Step(Link.ENDPOINTS, State.NOT_CHECKED, message)
+        elif backend.port is None:
+            yield Step(Link.SERVICE, State.OK, f"{title} exists")
+            yield self._behind(service, None)
+        elif port := _port(service, backend.port, protocol):
+            yield Step(Link.SERVICE, State.OK, f"{title} has port {backend.port}")
+            yield self._behind(service, port)
+        else:
+            ports = ", ".join(f"{it.port}/{it.protocol}" for it in service.ports) or "none"
+            message = f"{title} has no {protocol} port {backend.port} (its ports: {ports})"
+            yield Step(Link.SERVICE, State.BROKEN, message, "Name a port that the Service has")
+
+    def _why_unread(self, backend: ServiceBackend) -> str:
+        namespaces = self._settings.namespaces
+        if self._snapshot.files:
+            return "may be different in the cluster, because this plan includes files"
+        if namespaces and backend.namespace not in namespaces:
+            return f"is outside {wording.setting('namespaces')}"
+        if problem := self._unreadable.get((backend.namespace, backend.service)):
+            return f"cannot be read ({problem})"
+        return ""
+
+    def _behind(self, service: Service, port: ServicePort | None) -> Step:
+        if why := self._endpoints.why_unread(service.namespace):
+            return Step(Link.ENDPOINTS, State.NOT_CHECKED, why)
+        key = service.namespace, service.name
+        title, selector = f"Service {'/'.join(key)}", self._endpoints.selectors.get(key, "")
+        every = self._endpoints.of_service.get(key, ())
+        ready = [it for it in every if it.is_ready]
+        if not every:
+            return _without_endpoints(service, selector)
+        if not ready:
+            fix = "Mark an endpoint as ready in the EndpointSlice of the Service"
+            if selector:
+                fix = f"To see why, run kubectl -n {service.namespace} describe pods -l {selector}"
+            message = f"{title} has endpoints, but none is ready ({_listed(every)})"
+            return suspect(Link.ENDPOINTS, message, fix)
+        where = ""
+        if port:
+            ready = [it for it in ready if port.name in it.ports]
+            if not ready:
+                return _without_port(title, port, selector)
+            numbers = sorted({it.ports[port.name] for it in ready})
+            where = f", on port {', '.join(map(str, numbers))}"
+        count = f"{len(_names(ready))} of {len(_names(every))}"
+        return Step(Link.ENDPOINTS, State.OK, f"{title} has {count} endpoints ready{where}")
+
+
+def _port(service: Service, wanted: int | str, protocol: str) -> ServicePort | None:
+    for port in service.ports:
+        if wanted in (port.port, port.name) and port.protocol == protocol:
+            return port
+    return None
+
+
+def _without_endpoints(service: Service, selector: str) -> Step:
+    message = f"Service {service.namespace}/{service.name} has no endpoints"
+    if not selector:
+        fix = "Give the Service a selector, or create an EndpointSlice for it"
+        return suspect(Link.ENDPOINTS, f"{message} and no selector, so nothing answers", fix)
+    fix = (
+        "Unless it is scaled to zero on purpose, start its pods or correct its selector. To"
+        f" compare, run kubectl -n {service.namespace} get pods --show-labels"
+    )
+    message = f"{message} for its selector {selector}, so nothing answers"
+    return suspect(Link.ENDPOINTS, message, fix)
+
+
+def _without_port(title: str, port: ServicePort, selector: str) -> Step:
+    if selector and isinstance(port.target, str):
+        message = f"{title} has the targetPort {port.target}, but no ready pod has such a port"
+        return suspect(Link.ENDPOINTS, message, "Set targetPort to a port of the containers")
+    message = f"{title} has ready endpoints, but none for its port {port.name or port.port}"
+    fix = "Give the port the same name in the Service and in its EndpointSlice"
+    return suspect(Link.ENDPOINTS, message, fix)
+
+
+def _names(endpoints: Sequence[Endpoint]) -> list[str]:
+    return sorted({it.name for it in endpoints})
+
+
+def _listed(endpoints: Sequence[Endpoint]) -> str:
+    names = _names(endpoints)
+    more = len(names) - _MOST_NAMED
+    return ", ".join(names[:_MOST_NAMED]) + (f" and {more} more" if more > 0 else "")

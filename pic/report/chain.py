@@ -1,0 +1,65 @@
+"""Prints the way of a request to a host: its first broken link, and then every link."""
+
+from collections.abc import Iterator, Sequence
+
+from pic.model.serialise import Json
+from pic.planning.explain.steps import State, Step, cause
+from pic.report.advice.reasons import advice_on
+
+Entry = tuple[str, str]
+
+
+def lead(chain: Sequence[Step]) -> Iterator[Entry]:
+    """Yield the first broken link with its remedy; nothing if pic has found none."""
+    first = cause(chain)
+    if first is None:
+        return
+    name = "stopped by" if first.reason and first.state is State.BROKEN else first.state.value
+    yield name, f"{first.reason}: {first.message}" if first.reason else first.message
+    if fix := _fix(first):
+        yield "fix", fix
+
+
+def links(chain: Sequence[Step]) -> Iterator[Entry]:
+    """Yield every link with its state."""
+    first = cause(chain)
+    if len({it.message for it in chain}) == 1:
+        if first is None:
+            yield "not checked", f"{', '.join(it.link for it in chain)} ({chain[0].message})"
+        return
+    for step in chain:
+        text = step.message
+        if step is first:
+            text = "see above"
+        elif fix := _fix(step):
+            text = f"{text}. {fix}"
+        yield step.link.value, f"{step.state.replace('-', ' '):<12} {text}"
+
+
+def troubles(chain: Sequence[Step]) -> Iterator[str]:
+    """Yield the broken links that no notice names."""
+    for step in chain:
+        if step.state is State.BROKEN and not step.reason:
+            yield step.message
+
+
+def _fix(step: Step) -> str:
+    if step.fix or not step.reason:
+        return step.fix
+    return advice_on(step.reason).remedy
+
+
+def as_json(chain: Sequence[Step]) -> Json:
+    """Return the keys `cause` and `chain` of a host."""
+    first = cause(chain)
+    return {"cause": _json(first) if first else None, "chain": [_json(it) for it in chain]}
+
+
+def _json(step: Step) -> Json:
+    return {
+        "link": step.link.value,
+        "state": step.state.value,
+        "message": step.message,
+        "reason": step.reason or None,
+        "remedy": _fix(step) or None,
+    }
