@@ -3,7 +3,6 @@
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pic.core import wording
-from pic.core.remedies import Approve
 from pic.core.text import visible
 from pic.model import serialise
 from pic.model.backends import Backend
@@ -80,6 +79,8 @@ def entries(explained: Explanation, steps: Sequence[Step] = ()) -> Iterator[Entr
     for fact in explained.facts:
         if fact.origin != DEFAULT or fact.name not in _RARE:
             yield _fact(fact)
+    if not explained.is_direct and (shown := explained.live or explained.resource):
+        yield "object", f"PangolinResource {'/'.join(shown.key)}"
     if explained.entry:
         yield "since", _since(explained.entry)
     yield from (("notice", notice_line(it)) for it in _other_notices(explained, steps))
@@ -177,8 +178,7 @@ def _plan(explained: Explanation, steps: Sequence[Step]) -> Iterator[Entry]:
     shown, stop = {it.message for it in steps}, explained.stop
     for held in explained.held:
         if held.reason not in shown:
-            approval = f"To approve the change, {wording.step(Approve(held.digest))}"
-            yield "held", f"{held.reason} ({held.verdict}). {approval}"
+            yield "held", f"{held.reason} ({held.verdict}). {explained.approval(held)}"
     shown.update(it.reason for it in explained.held)
     is_step = bool(stop.reason) and any(it.reason == stop.reason for it in steps)
     if not (is_step or stop.message in shown or is_told(stop, steps)):

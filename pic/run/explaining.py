@@ -102,8 +102,13 @@ def with_ways_in(world: World, explained: Iterable[Explanation]) -> World:
     return replace(world, situation=situation, rows=deeper.rows)
 
 
-def explainer(situation: Situation) -> Explainer:
-    """Return what explains each host of a situation that was gathered with a `FullTrail`."""
+def explainer(situation: Situation, planned: Situation | None = None) -> Explainer:
+    """Return what explains each host of a situation that was gathered with a `FullTrail`.
+
+    Args:
+        situation: All that was read.
+        planned: The same as the next run plans it, if that reads less.
+    """
     trail, memory = situation.trail, situation.memory
     if not isinstance(trail, FullTrail):
         raise TypeError("only a FullTrail can explain a plan")
@@ -111,4 +116,6 @@ def explainer(situation: Situation) -> Explainer:
     failing = (it for it in records.rows(situation) if it.state == ReadyState.ERROR)
     errors = {(it.host, it.family): it.message for it in failing}
     hosts = memory.register.hosts
-    return Explainer(snapshot, situation.settings, plan, changes, trail, hosts, errors)
+    offered = {it.digest for it in (planned or situation).plan.held}
+    unoffered = frozenset(it.digest for it in plan.held) - offered
+    return Explainer(snapshot, situation.settings, plan, changes, trail, hosts, errors, unoffered)

@@ -85,8 +85,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     file_summary.say_unselected(options, explainer.snapshot, explainer.plan, config.settings)
     whose = "" if config.sources is None else f" of pic.Exposure {options.component.name}"
     source, explanations = _explained(explainer, about, options.what[0], whose)
+    planned = world.situation
     world = explaining.with_ways_in(world, explanations)
-    explainer = explaining.explainer(world.situation)
+    explainer = explaining.explainer(world.situation, planned)
     explanations = [explainer.explain(it.host) for it in explanations]
     as_json = options.output == "json"
     text = _text(explanations, source, world, explainer, as_json=as_json)

@@ -77,8 +77,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     world = explaining.read(config, reporting.sources(options, environment))
     explainer = explaining.explainer(world.situation)
     if config.settings.capabilities.direct and not options.quick:
+        planned = world.situation
         world = explaining.with_ways_in(world, map(explainer.explain, explainer.hosts))
-        explainer = explaining.explainer(world.situation)
+        explainer = explaining.explainer(world.situation, planned)
     file_summary.say_unselected(options, explainer.snapshot, explainer.plan, config.settings)
     rows = exposure.rows(explainer, lambda it: _says(it, world), everything=options.all)
     notices = [*explainer.plan.notices, *config.remarks]

@@ -78,7 +78,7 @@ def status_of(
     stack: str, planned: Situation, world: World, last_error: str = "", last_digest: str = ""
 ) -> Status:
     """Return the status of a stack. Holds come from `planned`, whose digests a run accepts."""
-    explainer = explaining.explainer(world.situation)
+    explainer = explaining.explainer(world.situation, planned)
     explanations = {}
     for it in map(explainer.explain, sorted(explainer.hosts)):
         steps = world.chain(it)

@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import cached_property
 
 from pic.core import wording
-from pic.core.remedies import Approve, Deploy
+from pic.core.remedies import Deploy
 from pic.model.endpoints import Endpoints
 from pic.model.knowledge import Basis
 from pic.model.notices import Ending, Level, Notice, Reason, Stop
@@ -54,6 +54,7 @@ class Chains:
         self._services = Services(snapshot, settings, endpoints)
         self._tunnels = {(it.namespace, it.name): it for it in snapshot.tunnels or ()}
         published = snapshot.published or Published()
+        self._private_unread = published.private_unread
         self._sites = {it.id: it for it in published.sites}
         self._targets = {it.id: it.targets for it in published.resources}
 
@@ -91,6 +92,8 @@ class Chains:
     ) -> list[Step]:
         steps = [_of_problem(it, live) for it in problems]
         failing = {it.link for it in problems if it.readiness is not ReadyState.READY}
+        if live.policy.private and self._private_unread:
+            return [*steps, *_unchecked("pic cannot list the private resources")]
         if Link.RESOURCE not in failing:
             steps += _resource(explained, live)
         steps += [it for it in _of_notices(explained) if not is_told(it, steps)]
@@ -162,7 +165,7 @@ def _of_absent(explained: Explanation) -> Iterator[Step]:
         )
     elif explained.held:
         held = explained.held[0]
-        fix = f"To approve the change, {wording.step(Approve(held.digest))}"
+        fix = explained.approval(held)
         yield replace(absent, message=held.reason, fix=fix, reason=held.verdict)
     elif explained.resource is None:
         message = stop.message or "nothing asks pic to expose this host"
@@ -193,14 +196,16 @@ def _of_problem(problem: HostProblem, live: LiveResource) -> Step:
     step = Step(problem.link, _STATES[problem.readiness], problem.message, problem.advice)
     is_unfinished = live.is_bare if live.published else live.status != "Ready"
     if step.link is Link.RESOURCE and step.state is State.PENDING and is_unfinished:
-        return replace(step, may_stop=True)
+        step = replace(step, may_stop=True)
+    if step.link is Link.RESOURCE and is_unfinished and not (live.published or step.fix):
+        step = replace(step, fix="Check that the Pangolin operator runs, and read its log")
     return step
 
 
 def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     message = "it exists in Pangolin"
     if not live.published:
-        message = f"the operator reports PangolinResource {'/'.join(live.key)} as ready"
+        message = "the operator reports it as ready"
     # pic plans neither share links nor clients.
     access = readings.of_access(live)
     parts = [live.routing, *(access[it] for it in access if it not in (Part.LINKS, Part.CLIENTS))]
@@ -216,7 +221,7 @@ def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
         yield Step(Link.RESOURCE, State.NOT_CHECKED, f"its paths are unknown ({routing.why})")
     elif routing.basis is Basis.REMEMBERED:
         when = readings.age([routing], explained.now)
-        message = f"pic last read its paths {when}" if when else "pic has not read its paths"
+        message = f"its paths were last compared {when}" if when else "pic has not read its paths"
         yield Step(Link.RESOURCE, State.NOT_CHECKED, message)
     elif live.spec.targets and all(it.path for it in live.spec.targets):
         message = "it serves only the paths below, and answers 404 for any other"
@@ -243,20 +248,25 @@ def _fix(notice: Notice) -> str:
 
 def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     reasons = {it.reason for it in explained.notices}
+    if live.knowledge(Part.BLOCKED).basis is not Basis.READ:
+        yield Step(Link.PROTECTION, State.NOT_CHECKED, "pic has not read whether it is blocked")
+        return
     if not live.policy.blocked or Reason.ALLOW_LIST_BYPASSED in reasons:
         return
+    entry = explained.entry
     message, fix = "the host is blocked", _reopening(explained)
     if Reason.BLOCK_ACCESS in reasons:
         message += " by the annotation block-access"
         fix = "If that is not intended, remove the annotation"
-    elif explained.entry and not (explained.entry.block_access or explained.entry.withheld):
+    elif live.published and entry and not (entry.block_access or entry.withheld):
         message += ", and pic did not set the block"
+        fix = "If that is not intended, remove the block in Pangolin"
     yield suspect(Link.PROTECTION, message, fix)
 
 
 def _reopening(explained: Explanation) -> str:
     if explained.held:
-        return f"To open it, {wording.step(Approve(explained.held[0].digest))}"
+        return explained.approval(explained.held[0])
     planned = explained.resource.policy if explained.resource else None
     if planned and planned.enabled and not planned.blocked:
         return f"To open it, {wording.step(Deploy())}"

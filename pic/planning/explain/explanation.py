@@ -12,6 +12,7 @@ from typing import NamedTuple, TypeVar
 
 from pic.core import lists, wording
 from pic.core.frozen import frozen
+from pic.core.remedies import Approve
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress
 from pic.model.names import DNS_PREFIX, DNS_REGISTER, SERVICE, normalised
@@ -237,6 +238,7 @@ class Explanation(HostOrPort):
         reach: What its visitors reach at a proxy now; None if it leads to none.
         is_silent: Whether Pangolin has not answered, so that no host was planned.
         in_vain: The sources that ask for its DNS record in a stack that manages none.
+        unoffered: As in `Explainer`.
     """
 
     host: str
@@ -260,6 +262,13 @@ class Explanation(HostOrPort):
     reach: Reach | None = None
     is_silent: bool = False
     in_vain: tuple[Ref, ...] = ()
+    unoffered: frozenset[str] = frozenset()
+
+    def approval(self, held: Held) -> str:
+        """Return how to approve a held change, as a sentence without its end."""
+        if held.digest in self.unoffered:
+            return "pic leaves what was set in Pangolin, so change it there"
+        return f"To approve the change, {wording.step(Approve(held.digest))}"
 
     @property
     def is_kept(self) -> bool:
@@ -279,6 +288,7 @@ class Explainer:
 
     Attributes:
         record_errors: What `pic status` says of the DNS records in error, by host and family.
+        unoffered: The digests that no usual run accepts, because it reads less than this plan.
     """
 
     snapshot: Snapshot
@@ -288,6 +298,7 @@ class Explainer:
     trail: FullTrail
     register: Mapping[str, HostEntry]
     record_errors: Mapping[Key, str] = field(default_factory=dict)
+    unoffered: frozenset[str] = frozenset()
 
     @cached_property
     def _lookup(self) -> Lookup:
@@ -372,6 +383,7 @@ class Explainer:
             reach=self._serving.at(live) if live and self.settings.has_proxies else None,
             is_silent=self.snapshot.silent is not None,
             in_vain=tuple(self._in_vain.get(host, ())),
+            unoffered=self.unoffered,
         )
 
     def _records(self, host: str) -> Iterator[RecordFact]:

@@ -6,19 +6,23 @@ import pytest
 
 from pic.model.access import Access, rule
 from pic.model.backends import Backend
+from pic.model.endpoints import NOT_LISTED
 from pic.model.notices import Ending, Stop
-from pic.model.plan import HttpConfig, LiveResource, Spec
+from pic.model.plan import HttpConfig, LiveResource, Snapshot, Spec
 from pic.model.policy import OPEN, AccessPolicy
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
+from pic.planning.explain.chain import Chains
 from pic.planning.explain.explanation import Explanation
 from pic.report import explanation, exposure
 from pic.report.entrance import FOREIGN, Ways
+from pic.settings.parse import Settings
 from tests.support.wording import says
 
 HOST = "web.example.com"
 SPEC = Spec(targets=(Backend("web", 80),))
 LIVE = LiveResource("apps", "web", "7", HOST, spec=SPEC, published=ResourceId(7))
+NOW, EARLIER = "2026-01-01T12:00:00Z", "2026-01-01T10:20:00Z"
 STAMP = "apps/door 1 1"
 
 
@@ -26,14 +30,14 @@ def rules(*lines):
     return tuple(map(rule, lines))
 
 
-def explained(policy, live=LIVE, *, is_read=True, **own):
+def explained(policy, live=LIVE, **own):
     entry = HostEntry(live.host, "apps", "web", **own)
     http = HttpConfig(sso=policy.sso, block_access=policy.blocked)
     spec = replace(
         live.spec, enabled=policy.enabled, http=http, access=Access(private=policy.private)
     )
     live = replace(live, spec=spec, found=policy)
-    return Explanation(live.host, Ending.EXPOSED, Stop(), live=live, entry=entry, is_read=is_read)
+    return Explanation(live.host, Ending.EXPOSED, Stop(), live=live, entry=entry, now=NOW)
 
 
 def sentence(*arguments, **own):
@@ -118,8 +122,8 @@ def test_what_was_not_read_is_null_and_not_empty() -> None:
 def test_without_a_reading_the_sentence_says_what_it_rests_on() -> None:
     listed = AccessPolicy(password="", remembered=frozenset({"rules"}))
 
-    assert says(sentence(listed, is_read=False), FOREIGN)
-    assert says(sentence(OPEN, replace(LIVE, unread="403"), is_read=False), 403)
+    assert says(sentence(listed), FOREIGN)
+    assert says(sentence(OPEN, replace(LIVE, unread="403")), 403)
 
 
 def test_a_port_a_private_host_and_one_without_a_target() -> None:
@@ -170,3 +174,39 @@ def test_nobody_is_left_after_rules_that_deny_every_address() -> None:
     said = sentence(AccessPolicy(rules=own.rules), access=own)
 
     assert says(said, "192.0.2.1", "0.0.0.0/0", "::/0")
+
+
+def text_of(host):
+    return explanation.render(host, Chains(Snapshot(), Settings(), NOT_LISTED).of(host, ()))
+
+
+def test_an_old_reading_has_its_age() -> None:
+    host = explained(AccessPolicy(sso=True), replace(LIVE, read_at=EARLIER), sso=True)
+
+    assert text_of(host).count("100 minutes") == 2
+    assert EARLIER in {it["at"] for it in explanation.as_json(host)["knowledge"]}
+
+
+@pytest.mark.parametrize(
+    ("policy", "fact"),
+    [
+        (AccessPolicy(sso=True, remembered=frozenset({"roles"})), "100 minutes"),
+        (AccessPolicy(sso=True, unknown={"rules": "403"}), 403),
+        (AccessPolicy(blocked=True, remembered=frozenset({"blocked"})), "blocked"),
+    ],
+    ids=["remembered", "unknown", "block"],
+)
+def test_nothing_is_promised_about_unread_access(policy, fact) -> None:
+    text = text_of(explained(policy, replace(LIVE, remembered_at=EARLIER), sso=True))
+
+    assert says(text, fact)
+    assert not any(it in text.lower() for it in ("as planned", "only", "nobody"))
+
+
+@pytest.mark.parametrize(("unread", "fact"), [("", "100 minutes"), ("403", 403)])
+def test_unread_paths_are_not_as_planned(unread, fact) -> None:
+    host = explained(OPEN, replace(LIVE, shallow=True, unread=unread, remembered_at=EARLIER))
+
+    assert says(text_of(host), fact)
+    assert "as planned" not in text_of(host)
+    assert explanation.as_json(host)["pathsInForce"] is None

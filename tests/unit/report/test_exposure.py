@@ -8,9 +8,12 @@ import pytest
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord, LiveResource, Snapshot, Unreadable
+from pic.model.problems import Link
 from pic.model.register import HostEntry
 from pic.planning.dns.requests import REGISTER
 from pic.planning.explain.past import Deployment, Happening, Past, What
+from pic.planning.explain.steps import State as StepState
+from pic.planning.explain.steps import Step
 from pic.planning.trail import FullTrail
 from pic.report import exposure
 from pic.report.exposure import Concern, Exposure, HostRow, State
@@ -135,10 +138,12 @@ def test_what_the_operator_says_is_the_state() -> None:
     read = Reading(cluster([ingress(A)], [live(A)], [entry(A)]))
     explainer = explaining.explainer(gather(config, read, FullTrail))
 
-    (row,) = exposure.rows(explainer, lambda _: ("error", ["error: no certificate"]))
+    steps = [Step(Link.RESOURCE, StepState.BROKEN, "no certificate")]
+
+    (row,) = exposure.rows(explainer, lambda _: ("error", steps))
 
     assert row.state is State.ERROR
-    assert says(story(row, "error: no certificate"), "error: no certificate")
+    assert says(story(row, "no certificate"), "no certificate")
 
 
 def test_a_contested_host_names_the_ingress_of_the_other_namespace() -> None:

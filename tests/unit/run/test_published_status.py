@@ -157,7 +157,7 @@ def test_an_explanation_says_what_a_status_says(publisher: Publisher) -> None:
         HOST,
         "public",
         "home",
-        world.row(explained).message,
+        world.row(explained).problems[0].message,
         varying={r"\d{4}-\S+Z": "<time>"},
     )
 

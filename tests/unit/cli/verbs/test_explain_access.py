@@ -91,7 +91,7 @@ def test_a_port_is_explained_without_what_only_hosts_have(pic, words) -> None:
         "pic:defaultTunnel",
         "web.prod.svc.cluster.local:80",
     )
-    assert says(lines.splitlines()[:5], *facts)
+    assert says(lines.splitlines()[:10], *facts)
 
 
 def test_a_login_by_default_names_its_setting(publisher, pic) -> None:

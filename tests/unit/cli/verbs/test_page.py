@@ -92,7 +92,7 @@ def test_a_cluster_shows_what_the_operator_says_and_what_changed(
 
     assert {HOST, "error"} <= set(text)
     assert says(text, "prod", "alice", CLUSTER, varying=TIME_AND_BUILD)
-    assert says(story_with(shown, "error"), "error")
+    assert says(story_with(shown, "no reason"), "broken")
 
 
 @pytest.mark.usefixtures("api")

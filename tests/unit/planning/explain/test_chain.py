@@ -134,7 +134,7 @@ def test_the_cause_comes_first(stack, damage, cause, fact):
     assert has_cause(stack, cause, fact)
 
 
-@pytest.mark.parametrize("name", ["deleted", "other path", "blocked by hand", "no login"])
+@pytest.mark.parametrize("name", ["deleted", "other path", "no login"])
 def test_the_command_of_the_remedy_repairs_the_host(stack, name):
     deploy(stack)
     BREAKS[name][0](stack)
@@ -143,6 +143,26 @@ def test_the_command_of_the_remedy_repairs_the_host(stack, name):
 
     assert stack.pic("up", "--yes", *flags).code == 0
     assert explained(stack)["cause"] is None
+
+
+def test_no_digest_is_offered_that_the_next_run_would_not_accept(stack):
+    deploy(stack)
+    dashboard(stack, blockAccess=True)
+
+    [held] = explained(stack)["held"]
+
+    assert stack.held() == {}
+    assert held["digest"] not in stack.pic("explain", HOST).out
+
+
+def test_a_snapshot_file_shows_no_link_as_working(stack, tmp_path):
+    deploy(stack)
+    file = tmp_path / "prod.json"
+    file.write_text(stack.pic("snapshot").out)
+
+    out = stack.pic("explain", HOST, "--snapshot", str(file), "--output", "json").out
+
+    assert {it["state"] for it in json.loads(out)["hosts"][0]["chain"]} == {"not-checked"}
 
 
 AT_PROXY = {
@@ -278,6 +298,8 @@ def test_a_private_host(stack):
     pods(stack)
 
     assert has_cause(stack, "endpoints remark", "private")
+    stack.server.forbid("listSiteResources")
+    assert states(stack, "resource") == ["not-checked"]
 
 
 def test_the_operator_and_its_tunnel(stack):

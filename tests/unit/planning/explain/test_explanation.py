@@ -157,7 +157,7 @@ def test_a_dns_record_says_what_a_deployment_does_to_it() -> None:
 
     assert sorted(records) == ["a.lan", "b.lan", "gone.lan", "held.lan", "waits.lan"]
     for host, [record] in sorted(records.items()):
-        assert record.keys() == {"type", "ip", "held", "change"}
+        assert record.keys() == {"type", "ip", "held", "error", "change"}
         assert (record["type"], record["ip"]) == ("A", "192.0.2.1")
         assert record["held"] is (host == "waits.lan")
         [line] = (it for _, it in report.entries(every.explain(host)) if it.startswith("A 192."))
