@@ -10,6 +10,7 @@ from pic.cluster.status import StatusReport
 from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.core.frozen import frozen
+from pic.core.remedies import Deploy
 from pic.core.text import table, visible
 from pic.model.notices import Ending, Held, Level, Notice, Reason, Source
 from pic.model.plan import Gap, Plan, gaps_json, hosts_unread
@@ -65,7 +66,7 @@ class Shown:
             report,
             plan.held,
             plan.sources,
-            list(accounts.unexposed(plan, changes)),
+            _unexposed(situation),
             accounts.absent_hosts(plan, changes),
             plan.unread,
             situation.settings.capabilities.direct,
@@ -85,9 +86,9 @@ class Shown:
     def is_well(self) -> bool:
         """Whether a pipeline may go on."""
         has_failed = any(it["state"] in (accounts.FAILED, accounts.SHARED) for it in self.asked)
-        lacks_backend = any(it["reason"] in NO_BACKEND for it in self.asked)
+        is_down = any(it["reason"] in NO_BACKEND or it.get("lost") for it in self.asked)
         has_broken_record = any(it.state == ReadyState.ERROR for it in self.records)
-        if has_failed or lacks_backend or has_broken_record or self.none_exposed:
+        if has_failed or is_down or has_broken_record or self.none_exposed:
             return False
         return self.report.is_ready
 
@@ -210,6 +211,19 @@ def refusal_of(situation: Situation) -> RefusedError | None:
     except RefusedError as error:
         return error
     return None
+
+
+def _unexposed(situation: Situation) -> list[Json]:
+    """Return the hosts that are not exposed as asked, and mark those whose resource has gone."""
+    entries = situation.memory.stored.hosts.values()
+    deployed = {it.host for it in entries if not it.gone and not it.withheld}
+    lost = deployed & {it.host for it in situation.changes.created}
+    message = f"the register has it, but its resource is missing. {wording.sentence(Deploy())}"
+    hosts = list(accounts.unexposed(situation.plan, situation.changes))
+    for host in hosts:
+        if host["state"] == accounts.PLANNED and host["host"] in lost:
+            host.update(lost=True, message=message)
+    return hosts
 
 
 def _dns_only(situation: Situation) -> list[str]:

@@ -10,10 +10,12 @@ from dataclasses import asdict, field, replace
 
 from pic.cli.status_view import Shown
 from pic.cluster import mailbox
+from pic.cluster.status import StatusReport, StatusRow
 from pic.core.dataclass_json import restore
 from pic.core.errors import FailureClass, TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, mapping, maps, text
+from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import acknowledging
 from pic.model.plan import Gap
 from pic.model.serialise import Json
@@ -43,7 +45,6 @@ class Status:
         hosts_of: The hosts of each source, by its title.
         offers: What each digest would approve.
         trouble: Why the guard refuses the next run, or why the last one has failed.
-        is_quick: Whether pic has left out the requests for each single host.
         is_cut: Whether the explanations were too large to store.
     """
 
@@ -55,7 +56,6 @@ class Status:
     hosts_of: Mapping[str, Sequence[str]] = field(default_factory=dict)
     offers: Mapping[str, str] = field(default_factory=dict)
     trouble: str = ""
-    is_quick: bool = False
     is_cut: bool = False
 
 
@@ -71,6 +71,8 @@ def dump(status: Status, largest: int = mailbox.LARGEST) -> bytes:
         for it in status.shown.unread
     ]
     plain = asdict(replace(status, shown=replace(status.shown, unread=())))
+    # Earlier releases show no age for a row. With this key, they print a general caveat.
+    plain["is_quick"] = any(it.age or it.is_remembered for it in status.shown.report.rows)
     document = {"version": VERSION, "status": plain, "unread": gaps}
     # A higher preset needs a hundred megabytes, and gains little.
     content = lzma.compress(json.dumps(document).encode(), preset=1)
@@ -94,6 +96,9 @@ def load(content: bytes) -> Status:
     if document.get("version") != VERSION:
         raise MalformedError(f"it has the format {document.get('version')!r}")
     status = restore(Status, document.get("status"))
+    if mapping(document.get("status"), "status").get("is_quick"):
+        report = StatusReport(tuple(map(_dated, status.shown.report.rows)))
+        status = replace(status, shown=replace(status.shown, report=report))
     offers = status.shown.offers
     if "offers" not in mapping(mapping(document["status"], "status")["shown"], "shown"):
         offers = _earlier_offers(status)
@@ -104,6 +109,13 @@ def _earlier_offers(status: Status) -> list[Offer]:
     """Return the offers of a release whose messages name only `pic up` as the way to approve."""
     held = {acknowledging(status.shown.held), *(it.digest for it in status.shown.held)}
     return [Offer(digest, what) for digest, what in status.offers.items() if digest not in held]
+
+
+def _dated(row: StatusRow) -> StatusRow:
+    """Mark the row of an earlier release, which has said only once that it read no single host."""
+    if row.knowledge:
+        return row
+    return replace(row, knowledge=dict.fromkeys(("access", "paths"), Knowledge(Basis.REMEMBERED)))
 
 
 def _gap(raw: Mapping[str, object]) -> Gap:

@@ -13,6 +13,7 @@ from pic.cli.watcher.document import Status
 from pic.cluster import listing, mailbox
 from pic.cluster.listing import StatusError, Transport
 from pic.cluster.mailbox import Mailbox
+from pic.cluster.status import duration
 from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.frozen import frozen
@@ -25,12 +26,6 @@ from pic.run import stack_config
 from pic.settings.parse import parse
 from pic.settings.stack_file import short_name, stacks
 from pic.watch import presence
-
-_UNITS = ((86_400, "days"), (3_600, "hours"), (60, "minutes"))
-_QUICK = (
-    "In a stack of this size, the watcher does not read each host, so settings made by hand in"
-    " Pangolin may be missing."
-)
 
 
 @frozen
@@ -67,7 +62,7 @@ class Found:
         """The lines that say whose status this is, how old it is, and what stops the watcher."""
         status, where = self.status, self.mailbox.namespace
         first = f"The watcher in namespace {where} published this for stack {status.stack}"
-        lines = [f"{first} {_duration(self.age)} ago.", *[_QUICK] * status.is_quick]
+        lines = [f"{first} {duration(self.age)} ago."]
         lines += ["", *status.trouble.split("\n")] if status.trouble else []
         return visible_lines(lines)
 
@@ -104,7 +99,7 @@ class Found:
         """
         if self.is_stale:
             where = self.mailbox.namespace
-            silent = f"has published nothing for {_duration(self.age)}"
+            silent = f"has published nothing for {duration(self.age)}"
             problem = "is not running" if self.has_stopped else silent
             raise ClusterError(
                 f"the watcher in namespace {where} {problem}, so its status may be wrong. To see"
@@ -212,10 +207,3 @@ def _no_project(options: argparse.Namespace, environment: Mapping[str, str]) -> 
 
 def _events(namespace: str) -> str:
     return f"kubectl -n {namespace} events --types=Warning"
-
-
-def _duration(seconds: int) -> str:
-    for size, unit in _UNITS:
-        if seconds >= 2 * size:
-            return f"{seconds // size} {unit}"
-    return f"{seconds} s"

@@ -7,14 +7,14 @@ from dataclasses import replace
 from datetime import timedelta
 
 from pic.cli import common
-from pic.cli.status_view import Shown
+from pic.cli.status_view import Shown, refusal_of
 from pic.cli.watcher import document
 from pic.cli.watcher.document import Explained, Status
 from pic.cluster import listing
 from pic.cluster.listing import StatusError
 from pic.cluster.status import sort_rows
 from pic.core import wording
-from pic.core.errors import ClusterError, FailedError, RefusedError, SettingsError
+from pic.core.errors import ClusterError, FailedError, SettingsError
 from pic.core.remedies import offered
 from pic.model.notices import acknowledging
 from pic.model.register import moment, timestamp
@@ -86,7 +86,7 @@ def status_of(
         explanations[it.host] = Explained(report.render(it, steps), as_json)
     shown = Shown.of(planned, sort_rows(world.rows.values()))
     trouble, refused = last_error and f"The last run has failed: {last_error}", last_digest
-    if refusal := _refusal(planned):
+    if refusal := refusal_of(planned):
         trouble, refused = f"The guard refuses the next run: {refusal}", offered(refusal.remedy)
     now = planned.snapshot.now
     valid = max(_RESYNCS * planned.settings.resync_period, _LEAST_VALID)
@@ -100,17 +100,6 @@ def status_of(
         dict(_offers(shown, refused)),
         trouble,
     )
-
-
-def _refusal(situation: Situation) -> RefusedError | None:
-    """Return why the guard refuses the next run; None if it does not."""
-    if situation.lacks_hosts:
-        return None
-    try:
-        guard.check(situation.changes, situation.settings)
-    except RefusedError as error:
-        return error
-    return None
 
 
 def _offers(shown: Shown, refused: str) -> Iterator[tuple[str, str]]:

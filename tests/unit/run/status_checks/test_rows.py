@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.histories.steps import Apply, Delete, HideRegister, Up, UseOperator
+from tests.histories.steps import Apply, Delete, HideRegister, Remove, Up, UseOperator
 from tests.support.wording import says
 
 
@@ -75,3 +75,13 @@ def test_a_register_that_was_not_read_is_shown_under_every_filter(stack):
     [warning] = stack.status("--access", "login")[1]["registerWarnings"]
 
     assert warning in stack.text("--namespace", "red")
+
+
+def test_a_host_whose_resource_was_deleted_fails_unlike_a_new_one(stack):
+    stack.do(Apply("red/a"), Up(), Apply("red/b"))
+    assert stack.status()[0] == 0
+
+    stack.do(Up(), Remove("b"))
+
+    code, document = stack.status()
+    assert (code, [it["lost"] for it in document["asked"]]) == (6, [True])
