@@ -135,7 +135,9 @@ class Dialogue:
     @property
     def has_user(self) -> bool:
         """Whether a person can answer: at a terminal, in no pipeline, and without `--yes`."""
-        flags = (getattr(self.options, it, None) for it in ("yes", "report", "log_format"))
+        flags = (
+            getattr(self.options, it, None) for it in ("yes", "report", "log_format", "log_only")
+        )
         is_unattended = any(flags) or self.environment.get("CI")
         return not is_unattended and all(map(screen.is_terminal, (sys.stdin, sys.stderr)))
 

@@ -1,13 +1,15 @@
 """Logs and prints what a deployment or a destroy has done."""
 
 import argparse
+import contextlib
 import sys
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import TextIO
 
 from pic.cli import counting, deploying, run_log, screen
-from pic.cli.run_log import LogContext, LogLine
+from pic.cli.exits import LoggedError
+from pic.cli.run_log import LogContext
 from pic.core import logs, wording
 from pic.core.errors import (
     FailedError,
@@ -16,12 +18,14 @@ from pic.core.errors import (
 from pic.engine.outcome.events import UNREGISTERED, DeployResult, Failure, Outcome, counts_as_text
 from pic.model.notices import Held, Level, Notice, Reason, acknowledging
 from pic.model.plan import LiveResource, Plan, record_id
+from pic.model.policy import AccessLevel
 from pic.planning.changes import Changes
 from pic.planning.trail import FullTrail
-from pic.report import accounts, blocks, groups
+from pic.report import accounts, blocks, groups, review
 from pic.report import text as text_report
 from pic.report.text import View
-from pic.run import failing, planning, published_status
+from pic.run import failing, plan_log, planning, published_status, standby
+from pic.run.plan_log import LogLine
 from pic.run.situation import Situation
 from pic.settings.parse import Unpublish
 from pic.settings.targets import CAPABILITIES
@@ -37,11 +41,20 @@ class Output:
 
     Attributes:
         was_shown: Whether the user has seen the plan above a question.
+        log_only: Whether the log is the only output, as in a pod.
+        for_watcher: The lines that a run leaves to its watcher, which logs those that are new.
     """
 
     options: argparse.Namespace
     environment: Mapping[str, str]
     was_shown: bool = False
+    log_only: bool = False
+    for_watcher: list[LogLine] = field(default_factory=list)
+
+    @property
+    def is_watched(self) -> bool:
+        """Whether a watcher has started this run, and logs its notices."""
+        return self.log_only and bool(self.environment.get(standby.VARIABLE))
 
     @property
     def is_on_screen(self) -> bool:
@@ -53,10 +66,17 @@ class Output:
         direct = situation.settings.capabilities.direct
         return View(verbose=self.options.verbose, width=screen.width(sys.stdout), direct=direct)
 
+    def line(self, text: str, level: int | None = None) -> None:
+        """Print a line of the report. Without a report, the log gets a line that has a level."""
+        if not self.log_only:
+            print(text)
+        elif level is not None:
+            logs.log(level, text)
+
     def section(self, text: str, stream: TextIO | None = None) -> None:
         """Print a section of the report and an empty line, unless the section is empty."""
         stream = stream or sys.stdout
-        if text:
+        if text and not self.log_only:
             print(
                 screen.fitted(text, stream, self.environment), end="\n\n", file=stream, flush=True
             )
@@ -86,13 +106,12 @@ def conclude(
         _raise_unread(result)
         _print_held(output, result.changes.held)
         _log_idle(output, situation)
-        print(deploying.idle_line(warnings, len(result.changes.held)))
-        _print_going(situation)
+        output.line(deploying.idle_line(warnings, len(result.changes.held)), logs.INFO)
+        _print_going(output, situation)
         return
     # First, so that a run with an error shows it too.
     _print_held(output, result.changes.held)
-    context = LogContext(situation.plan, result.changes, situation.snapshot.ingresses)
-    _log_outcome(output, result.outcome, context)
+    _log_outcome(output, situation, result, result.outcome)
     if result.outcome.is_unregistered:
         raise FailedError("\n".join([f"{UNREGISTERED}:", *causes(result.outcome.failures)]))
     if result.unexpected:
@@ -112,19 +131,20 @@ def _end(
         # A destroy imports what the state lacks only in order to delete it.
         changed = {word: count for word, count in changed.items() if word == "delete"}
     if output.options.verbose and (counts := counts_as_text(bookkeeping)):
-        print(f"Of the register, the providers and the stack itself: {counts}.")
+        output.line(f"Of the register, the providers and the stack itself: {counts}.")
     if result.error:
-        print(f"Done before the error: {counts_as_text(changed)}.")
+        output.line(f"Done before the error: {counts_as_text(changed)}.")
         raise result.error
     if result.failures:
-        raise FailedError(_failure_message(result.failures))
+        raise _failure(result)
     if left:
         raise FailedError(
             f"Pangolin still has {listed(left)}, although no Ingress asks for it. Run"
             f" {wording.command('up')} again, or delete it in the dashboard of Pangolin."
         )
     done = counts_as_text(changed) or "nothing changed"
-    print(f"Done: {', '.join([done, *deploying.left_open(warnings, len(result.changes.held))])}.")
+    remaining = deploying.left_open(warnings, len(result.changes.held))
+    output.line(f"Done: {', '.join([done, *remaining])}.", logs.INFO)
     _raise_unread(result)
 
 
@@ -152,13 +172,17 @@ def _print_changes(output: Output, situation: Situation, result: DeployResult) -
     is_kept = bool(changes.removed) and settings.unpublish is Unpublish.OFF
     is_left = not is_direct and bool(deleted or changes.collected or is_kept)
     is_known = output.is_on_screen and changes.names == situation.changes.names and not deleted
-    if not is_known:
+    if output.log_only:
+        if is_left:
+            logs.log(logs.WARN, f"{STILL_SERVED}. Check the Pangolin dashboard")
+    elif not is_known:
         output.section(text_report.render_warnings((), still_served=is_left))
         output.section(text_report.render_changes(changes, view=output.view(situation)))
     for host in sorted(deleted):
         why = "Pangolin had no resource for it" if is_direct else "its object was deleted"
-        print(f"{host} was already deleted: {why} before this run.")
-    return _unpublished(situation, _without(result.changes, failed).removed) if is_direct else ()
+        output.line(f"{host} was already deleted: {why} before this run.")
+    removed = _without(result.changes, failed).removed
+    return _unpublished(output, situation, removed) if is_direct else ()
 
 
 def _without(changes: Changes, failed: Collection[str]) -> Changes:
@@ -180,18 +204,21 @@ def _without(changes: Changes, failed: Collection[str]) -> Changes:
     )
 
 
-def _unpublished(situation: Situation, lives: Sequence[LiveResource]) -> Sequence[str]:
+def _unpublished(
+    output: Output, situation: Situation, lives: Sequence[LiveResource]
+) -> Sequence[str]:
     """Look whether Pangolin has given resources up, and return the hosts that are left."""
     if not lives:
         return ()
     try:
         left = published_status.still_published(situation, lives)
     except TargetError as error:
-        print(f"pic could not check whether Pangolin still has the removed hosts: {error}")
+        doubt = f"pic could not check whether Pangolin still has the removed hosts: {error}"
+        output.line(doubt, logs.WARN)
         return ()
     # Hosts whose removal has failed are not among them.
     removed = "the removed host" if len(lives) == 1 else f"the {len(lives)} removed hosts"
-    print(
+    output.line(
         f"Pangolin still has {', '.join(left)}."
         if left
         else f"Pangolin has no resource for {removed} any more."
@@ -207,11 +234,11 @@ def _print_held(output: Output, held: Sequence[Held]) -> None:
         output.section(text_report.render_held(held))
 
 
-def _print_going(situation: Situation) -> None:
+def _print_going(output: Output, situation: Situation) -> None:
     """Print what finalizers keep from being deleted, since there may be nothing else to tell."""
     notices = situation.plan.notices
     for notice in [it for it in notices if it.reason is Reason.HELD_BY_FINALIZER]:
-        print(text_report.notice_text(notice))
+        output.line(text_report.notice_text(notice))
 
 
 def _raise_unread(result: DeployResult) -> None:
@@ -219,21 +246,23 @@ def _raise_unread(result: DeployResult) -> None:
         raise error
 
 
-def _log_outcome(output: Output, outcome: Outcome, context: LogContext) -> None:
+def _log_outcome(
+    output: Output, situation: Situation, result: DeployResult, outcome: Outcome
+) -> None:
     """Log what the run did. Without `--log-format`, the printed changes already show most of it."""
-    options = output.options
-    if options.log_format:
-        _log(run_log.notice_lines(context))
-    else:
-        _log_warnings(output, _warnings(context.plan, context.plan.notices))
+    notices = [*situation.config.remarks, *situation.plan.notices]
+    _show_notices(output, situation, list(dict.fromkeys(notices)))
     # The program passes the notices to the engine as warnings, so they come back here.
-    notices = context.plan.notices
     known = {text_report.notice_text(notice) for notice in notices}
     known.add(text_report.more_notices(len(notices) - text_report.SHOWN_NOTICES))
     for warning in outcome.warnings:
         if warning not in known:
             logs.log(logs.WARN, warning)
-    if options.log_format or logs.is_debug():
+    if output.log_only or output.options.log_format or logs.is_enabled(logs.DEBUG):
+        ingresses = situation.snapshot.ingresses
+        context = LogContext(
+            situation.plan, result.changes, ingresses, has_report=not output.log_only
+        )
         _log(run_log.outcome_lines(outcome, context))
 
 
@@ -243,9 +272,13 @@ def _log_idle(output: Output, situation: Situation) -> None:
     # Any warning may be why a run takes no host, although its settings ask for that.
     is_taking = settings.take_over or settings.adopt_from
     notices = plan.notices if is_taking else deploying.idle_warnings(situation)
-    # `_print_going` prints these.
-    others = [it for it in notices if it.reason is not Reason.HELD_BY_FINALIZER]
-    _log_warnings(output, _warnings(plan, others))
+    going = [it for it in plan.notices if it.reason is Reason.HELD_BY_FINALIZER]
+    # `_print_going` prints those.
+    others = [it for it in _warnings(plan, notices) if it not in going]
+    if output.log_only:
+        held = [it for it in plan.notices if it.reason in (Reason.HELD, Reason.LEFT_OUTSIDE)]
+        others += [*going, *held]
+    _show_notices(output, situation, others)
 
 
 def _warnings(plan: Plan, notices: Sequence[Notice]) -> list[Notice]:
@@ -253,14 +286,32 @@ def _warnings(plan: Plan, notices: Sequence[Notice]) -> list[Notice]:
     return [it for it in groups.besides(plan.held, notices) if it.level is Level.WARNING]
 
 
-def _log_warnings(output: Output, warnings: Sequence[Notice]) -> None:
-    """Show warnings. A log gets one line for each."""
-    verbose = output.options.verbose
-    if output.options.log_format or not screen.is_terminal(sys.stderr):
-        for line in text_report.notice_lines(warnings, verbose=verbose):
-            logs.log(logs.WARN, line)
-    elif not output.was_shown:
-        output.section(text_report.render_notices(warnings, View(verbose=verbose)), sys.stderr)
+def _show_notices(output: Output, situation: Situation, notices: Sequence[Notice]) -> None:
+    """Give a log one line for each notice, and a person the warnings in blocks."""
+    if not (output.log_only or output.options.log_format):
+        _print_warnings(output, situation, _warnings(situation.plan, notices))
+        return
+    held = situation.changes.held if output.log_only else ()
+    values = plan_log.invalid_values(notices, situation.snapshot.ingresses)
+    lines = plan_log.lines(notices, held, values, wording.current())
+    if output.is_watched:
+        output.for_watcher.extend(lines)
+    else:
+        _log(lines)
+
+
+def _print_warnings(output: Output, situation: Situation, warnings: Sequence[Notice]) -> None:
+    if output.was_shown:
+        # The question has shown those of the plan.
+        warnings = [it for it in warnings if it not in situation.plan.notices]
+    if not (logs.is_enabled(logs.WARN) or screen.is_terminal(sys.stderr)):
+        return
+    openings = review.openings(situation.changes)
+    opened = {it.resource.host for it in openings if it.after is AccessLevel.PUBLIC}
+    view = View(verbose=output.options.verbose)
+    # Like the log, the warnings must not end a run whose standard error is closed.
+    with contextlib.suppress(OSError, ValueError):
+        output.section(text_report.render_notices(warnings, view, opened), sys.stderr)
 
 
 def _log(lines: Iterable[LogLine]) -> None:
@@ -277,11 +328,15 @@ def causes(failures: tuple[Failure, ...]) -> list[str]:
     return [f"{listed(names)} {cause}" for cause, names in hosts.items()]
 
 
-def _failure_message(failures: tuple[Failure, ...]) -> str:
+def _failure(result: DeployResult) -> FailedError:
+    failures = result.failures
     only_records = all(CAPABILITIES[failure.target].records for failure in failures)
     noun = "DNS record" if only_records else "resource"
     noun = noun if len(failures) == 1 else f"{noun}s"
-    return "\n".join([f"{len(failures)} {noun} failed; the others are done:", *causes(failures)])
+    summary = f"{len(failures)} {noun} failed; the others are done"
+    message = "\n".join([f"{summary}:", *causes(failures)])
+    # The engine never got a host that was withheld, so no line of the log names it.
+    return FailedError(message) if result.withheld else LoggedError(message, summary)
 
 
 def listed(names: Sequence[str]) -> str:

@@ -7,7 +7,7 @@ import signal
 import sys
 import threading
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -31,6 +31,7 @@ from pic.run.situation import Situation
 
 if TYPE_CHECKING:
     from pic.engine.drive.engine import Engine
+    from pic.run.plan_log import LogLine
 
 NOTHING_TO_DO = "Nothing to do: everything is as it was deployed."
 
@@ -41,6 +42,7 @@ class Record:
 
     situation: Situation | None = None
     result: DeployResult | None = None
+    for_watcher: list["LogLine"] = field(default_factory=list)
 
 
 def idle_warnings(situation: Situation) -> list[Notice]:
@@ -187,9 +189,8 @@ def check_report(path: str | None) -> None:
 
 def write_report(
     path: str | None,
-    result: DeployResult | None,
+    record: Record,
     error: PicError | None,
-    situation: Situation | None = None,
     exit_code: int = 0,
 ) -> None:
     """Write what happened as JSON, for a program that decides whether and when to retry.
@@ -199,12 +200,11 @@ def write_report(
 
     Args:
         path: The file; None writes nothing.
-        result: What the engine did; None if it did not run to its end.
+        record: What the run was based on, and what the engine did.
         error: Why the run failed; None if it succeeded.
-        situation: What the run was based on. The report contains what is now deployed only if
-            the run succeeded.
         exit_code: The exit code of a run that did not fail.
     """
+    result, situation = record.result, record.situation
     if not path or (result is None and error is None):
         return
     failures = result.failures if result else ()
@@ -228,6 +228,8 @@ def write_report(
     if result:
         body |= present({"fullAt": result.full_at or None, "unexpected": [*result.unexpected]})
         body |= present({"bookkeeping": counting.of_result(result)[1]})
+    if record.for_watcher:
+        body["log"] = [asdict(line) for line in record.for_watcher]
     if situation and not error:
         body["deployed"] = fingerprint.deployment(situation)
     Path(path).write_text(json.dumps(body, indent=2, ensure_ascii=False) + "\n")

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 
-from pic.cli import asking, common, conclusion, deploying
+from pic.cli import asking, common, conclusion, deploying, exits
 from pic.cli.deploying import Record
 from pic.cli.progress import Progress
 from pic.cluster import status, wait
@@ -18,6 +18,7 @@ from pic.engine.drive.engine import Engine
 from pic.engine.drive.passes import import_ahead
 from pic.engine.outcome.events import DeployResult
 from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
+from pic.model.problems import ReadyState
 from pic.planning.depths import Purpose
 from pic.run import probing, provenance, published_status, settling
 from pic.run.situation import Situation
@@ -46,7 +47,10 @@ def deploy(
     # With a target partly unread the other hosts are done, but the run is no success.
     result = replace(result, unread_targets={**final.partly_unread, **result.unread_targets})
     record.situation, record.result = final, result
-    _report(conclusion.Output(options, environment, dialogue.has_shown), final, result)
+    output = conclusion.Output(
+        options, environment, dialogue.has_shown, options.log_only, record.for_watcher
+    )
+    _report(output, final, result)
     if options.wait:
         _wait(final, options)
     return HELD if result.changes.held and not options.allow_held else 0
@@ -83,10 +87,11 @@ def _report(output: conclusion.Output, final: FinalPlan, result: DeployResult) -
             conclusion.conclude(output, final, result)
         except (FailedError, TargetError) as error:
             # The exit code is that of the refusal.
-            logs.log(logs.ERROR, str(error))
+            logs.log(logs.ERROR, exits.message_of(error, output.options))
         done = result.outcome.taken.difference(result.reasons) if result.outcome else ()
         final.raise_refusal(done)
-    conclusion.say_if_none_exposed(final)
+    if not output.is_watched:
+        conclusion.say_if_none_exposed(final)
     conclusion.conclude(output, final, result)
 
 
@@ -97,7 +102,7 @@ def prepare(
     environment: Mapping[str, str],
 ) -> None:
     """Give the engine a progress display, and the message for the history of the stack."""
-    progress = Progress(options)
+    progress = Progress(options, is_brief=getattr(options, "log_only", False))
     progress.expect(situation.changes)
     engine.on_progress = progress.step
     engine.message = provenance.message(
@@ -130,7 +135,12 @@ def _wait(situation: Situation, options: argparse.Namespace) -> None:
         Clock(partial(common.say, options), progress=partial(_show_counts, options)),
     )
     logs.end_progress()
-    if not report.is_ready:
-        raise FailedError(
-            f"not all hosts are ready after {options.wait:g} s:\n{status.as_text(report)}"
-        )
+    if report.is_ready:
+        return
+    summary = f"not all hosts are ready after {options.wait:g} s"
+    if options.log_only:
+        hosts = {resource.key: resource.host for resource in situation.plan.resources}
+        for row in report.rows:
+            if row.readiness is not ReadyState.READY:
+                logs.log(logs.ERROR, "host not ready", host=hosts[row.key], text=row.message)
+    raise exits.LoggedError(f"{summary}:\n{status.as_text(report)}", summary)

@@ -3,6 +3,26 @@
 import argparse
 
 from pic.core import logs
+from pic.core.errors import FailedError, PicError
+
+
+class LoggedError(FailedError):
+    """Resources have failed, and a log has a line for each.
+
+    Attributes:
+        summary: The message without the resources.
+    """
+
+    def __init__(self, message: str, summary: str) -> None:
+        super().__init__(message)
+        self.summary = summary
+
+
+def message_of(error: PicError, options: argparse.Namespace) -> str:
+    """Return the text of an error. With `--log-only`, it is one line that repeats no other."""
+    if not getattr(options, "log_only", False):
+        return str(error)
+    return error.summary if isinstance(error, LoggedError) else " ".join(str(error).split())
 
 
 def fail(options: argparse.Namespace, message: str, exit_code: int, digest: str = "") -> None:

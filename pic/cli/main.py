@@ -282,7 +282,7 @@ def _run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         sys.stdout.flush()
     except PicError as error:
         digest = error.digest if isinstance(error, RefusedError) else ""
-        exits.fail(options, str(error), error.exit_code, digest)
+        exits.fail(options, exits.message_of(error, options), error.exit_code, digest)
         return error.exit_code
     except BrokenPipeError:
         # The reader, such as `head`, has closed the pipe. Python would flush into it at exit.

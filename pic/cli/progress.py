@@ -28,6 +28,7 @@ class Progress:
     Attributes:
         total: How many hosts and records change, as far as pic knows.
         ended: The word for a change that the engine has dealt with.
+        is_brief: Whether a log gets the count as rarely as a pipe does.
     """
 
     options: argparse.Namespace
@@ -35,6 +36,7 @@ class Progress:
     total: int = 0
     now: Callable[[], float] = time.monotonic
     ended: str = "done"
+    is_brief: bool = False
     _counted: float | None = None
     _count: str = ""
     _running: Mapping[str, str] = field(default_factory=dict)
@@ -70,7 +72,8 @@ class Progress:
     def _log_count(self, count: str, now: float) -> None:
         if self._counted is None:
             self._counted = now
-        is_due = self.options.log_format or now - self._counted >= PIPE_SECONDS
+        wants_each = self.options.log_format and not self.is_brief
+        is_due = wants_each or now - self._counted >= PIPE_SECONDS
         if is_due and count != self._count:
             self._count, self._counted = count, now
             common.say(self.options, count)

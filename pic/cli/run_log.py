@@ -6,18 +6,14 @@ The lines about DNS records have the messages and fields of the Pi-hole operator
 
 import logging
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import field
 
 from pic.core.frozen import frozen
 from pic.engine.outcome.events import Failure, Outcome, host_of
 from pic.model.ingress import Ingress, Owner, managed_hosts
-from pic.model.notices import Level, Notice, Reason
 from pic.model.plan import RECORD_TYPE, LiveResource, Plan, Record, Resource, is_host, record_id
 from pic.planning.changes import Changes
+from pic.run.plan_log import LogLine
 from pic.settings.targets import CAPABILITIES
-
-# An annotation may contain 256 KiB. A log line shows this many characters of its value.
-MAX_VALUE = 80
 
 # What the log calls each step of the engine. Pulumi replaces an object in several steps, and only
 # one of them is listed, so that a replacement is one line. In this order one run can do several
@@ -33,30 +29,18 @@ RESULTS: Mapping[str, str] = {
 
 
 @frozen
-class LogLine:
-    """One line of the log.
-
-    Attributes:
-        level: A level of the module `logging`, such as `logging.INFO`.
-        fields: The fields in their order.
-    """
-
-    level: int
-    message: str
-    fields: Mapping[str, str] = field(default_factory=dict)
-
-
-@frozen
 class LogContext:
     """What the log has to know of a run: the plan, the changes, and the Ingresses behind them.
 
     Attributes:
         ingresses: All Ingresses of the cluster, of any class.
+        has_report: Whether a report beside the log says who can open each host.
     """
 
     plan: Plan
     changes: Changes
     ingresses: Sequence[Ingress] = ()
+    has_report: bool = True
 
 
 def start_lines(context: LogContext) -> tuple[LogLine, ...]:
@@ -72,12 +56,6 @@ def start_lines(context: LogContext) -> tuple[LogLine, ...]:
     ]
     names = sorted({_name(owner) for group in owners for owner in group})
     return tuple(LogLine(logging.DEBUG, "reconcile started", {"ingress": name}) for name in names)
-
-
-def notice_lines(context: LogContext) -> tuple[LogLine, ...]:
-    """Return one line for each notice of the plan."""
-    annotations = {ingress.key: ingress.annotations for ingress in context.ingresses}
-    return tuple(_notice(notice, annotations) for notice in context.plan.notices)
 
 
 def outcome_lines(outcome: Outcome, context: LogContext) -> tuple[LogLine, ...]:
@@ -111,6 +89,8 @@ class _OutcomeLog:
     def __init__(self, outcome: Outcome, context: LogContext) -> None:
         self.failures = {failure.host: failure.message for failure in outcome.failures}
         self.resources = _resources(context)
+        described = () if context.has_report else context.changes.written
+        self.access = {it.host: str(it.policy.label) for it in described}
         self.records = {record_id(record): record for record in context.plan.records}
         self.old_ips = {
             record_id(update.record): update.live.ip for update in context.changes.records.updated
@@ -132,6 +112,8 @@ class _OutcomeLog:
         if host in self.failures:
             failure = {"operation": op, "error": self.add_error(ingress, host)}
             return LogLine(logging.ERROR, "resource failed", {**fields, **failure})
+        if host in self.access and op != "delete":
+            fields["access"] = self.access[host]
         return LogLine(logging.INFO, f"resource {RESULTS[op]}", fields)
 
     def unread_line(self, failure: Failure) -> LogLine:
@@ -192,24 +174,3 @@ def _names(owners: Iterable[Owner]) -> str:
 
 def _name(owner: Owner) -> str:
     return owner.about.short
-
-
-def _notice(
-    notice: Notice, annotations: Mapping[tuple[str, str], Mapping[str, str | None]]
-) -> LogLine:
-    subject = str(notice.about)
-    values = annotations.get(notice.about.key, {})
-    if notice.reason is Reason.NO_HOSTS:
-        return LogLine(logging.WARNING, "ingress skipped (no hosts)", {"ingress": subject})
-    if notice.reason is Reason.PIHOLE_UNREADABLE:
-        fields = {"ingress": "", "operation": "list", "error": notice.message}
-        return LogLine(logging.ERROR, "pi-hole api error", fields)
-    if notice.annotation in values:
-        value = (values[notice.annotation] or "")[:MAX_VALUE]
-        fields = {"ingress": subject, "annotation": notice.annotation, "value": value}
-        return LogLine(logging.WARNING, "invalid annotation", {**fields, "error": notice.message})
-    level = logging.WARNING if notice.level is Level.WARNING else logging.INFO
-    subject_field = "ingress" if notice.about.kind == "Ingress" else "object"
-    host = {"host": notice.host} if notice.host else {}
-    fields = {"reason": notice.reason.value, subject_field: subject, **host, "text": notice.message}
-    return LogLine(level, "notice", fields)

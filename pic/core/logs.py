@@ -63,9 +63,9 @@ def set_level(level: int) -> None:
     _LOGGER.setLevel(level)
 
 
-def is_debug() -> bool:
-    """Say whether lines of level DEBUG are written."""
-    return _LOGGER.isEnabledFor(logging.DEBUG)
+def is_enabled(level: int) -> bool:
+    """Say whether lines of a level are written."""
+    return _LOGGER.isEnabledFor(level)
 
 
 def log(level: int, message: str, /, **fields: Field) -> None:

@@ -22,7 +22,6 @@ from pic.report import (
 )
 from pic.report.advice import pages
 from pic.report.blocks import Block
-from pic.report.groups import Group
 from pic.report.ingress_words import field as field  # noqa: PLC0414 - part of the text form
 from pic.report.ingress_words import shown_value as shown_value  # noqa: PLC0414 - as `field`
 from pic.report.review import Review
@@ -35,7 +34,6 @@ STILL_SERVED = "Pangolin may still serve the removed hosts"
 HELD, REFUSED = "Held: needs your approval", "Refused: this plan cannot be deployed"
 WARNINGS, CHANGES, NOTES = "Warnings", "Changes", "Notes"
 
-_FIRST = "  the first: "
 _STILL_SERVED = Block(
     "!",
     STILL_SERVED,
@@ -147,32 +145,10 @@ def _records(plan: Plan) -> Iterator[dict[str, str]]:
         yield {"HOST": record.host, "ADDRESS": tables.address(record, waits)}
 
 
-def render_notices(notices: Sequence[Notice], view: View) -> str:
+def render_notices(notices: Sequence[Notice], view: View, opened: Collection[str] = ()) -> str:
     """Return the sections of warnings and of notes; empty without notices."""
-    return _joined(render_warnings(notices, view), _notes(notices, view), _further(notices, view))
-
-
-def notice_lines(notices: Sequence[Notice], *, verbose: bool) -> list[str]:
-    """Return the notices, one line each with its level; of many, each reason and its first.
-
-    Args:
-        notices: The notices, in their order.
-        verbose: Whether to show each of many, too, and which page explains each reason.
-    """
-    if verbose:
-        return [*map(notice_line, notices), *pages.lines(it.reason.value for it in notices)]
-    if len(notices) <= groups.FEW:
-        return list(map(notice_line, notices))
-    lines = (line for group in groups.grouped(notices) for line in _group_lines(group))
-    return [*lines, f"--verbose shows each of the {len(notices):,} notices."]
-
-
-def _group_lines(group: Group) -> list[str]:
-    if len(group.notices) == 1:
-        return [notice_line(group.notices[0])]
-    count = f"{len(group.notices):,} notices"
-    head = f"{group.level.value}: {group.reason.value}: {count}: {group.objects}"
-    return [visible(head), visible(f"{_FIRST}{group.notices[0].text}")]
+    warnings = render_warnings(notices, view, opened)
+    return _joined(warnings, _notes(notices, view), _further(notices, view))
 
 
 def more_notices(count: int) -> str:

@@ -7,7 +7,7 @@ from datetime import timedelta
 
 from pic.cluster.listing import StatusError, Transport
 from pic.cluster.mailbox import Approval, Mailbox
-from pic.core import logs, wording
+from pic.core import logs
 from pic.core.errors import ClusterError
 from pic.core.logs import Log
 from pic.model.register import expired
@@ -45,11 +45,6 @@ class Approvals:
         """The digests of `pic:acknowledge` and those that wait, with commas."""
         approved = (it.digest for it in self._waiting)
         return ",".join(filter(None, (self.config.settings.acknowledge, *approved)))
-
-    @property
-    def command(self) -> str:
-        """The command with which a user approves a digest."""
-        return wording.command("acknowledge")
 
     def check(self) -> bool:
         """Read the approvals, and say whether `digests` has changed. This never fails."""

@@ -1,4 +1,4 @@
-"""Keeps the little that alarms and metrics need of a plan and the state of its hosts. No I/O."""
+"""Keeps the little that alarms, metrics and the log need of a plan and its hosts. No I/O."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import field, replace
@@ -11,7 +11,7 @@ from pic.model.policy import AccessPolicy, Part
 from pic.model.problems import ReadyState, Risk
 from pic.model.register import moment
 from pic.planning.ownership.inventory import Inventory
-from pic.run import planning, published_status
+from pic.run import plan_log, planning, published_status
 from pic.run.situation import Situation
 
 
@@ -54,6 +54,7 @@ class Findings:
         remembered: The parts of access that pic has not asked for, by host.
         audit: None with an operator, whose objects the watcher follows.
         answered: Whether the target has answered. If not, no host is known to be well.
+        invalid_values: The values of the annotations that the notices of the plan are about.
     """
 
     risks: Mapping[str, Finding] = field(default_factory=dict)
@@ -62,6 +63,7 @@ class Findings:
     remembered: Mapping[str, frozenset[Part]] = field(default_factory=dict)
     audit: AuditProgress | None = None
     answered: bool = True
+    invalid_values: plan_log.Values = field(default_factory=dict)
 
     def have_checked(self, host: str, earlier: Finding) -> bool:
         """Say whether pic has asked again for all that an earlier finding may rest on."""
@@ -73,9 +75,10 @@ UNKNOWN = Findings(answered=False)
 
 def of(situation: Situation) -> Findings:
     """Return what the rows of `pic status` would show."""
+    values = plan_log.invalid_values(situation.plan.notices, situation.snapshot.ingresses)
     if situation.lacks_hosts:
         waiting = dict(_undeployed(situation))
-        return Findings(waiting, changing=frozenset(waiting), answered=False)
+        return Findings(waiting, changing=frozenset(waiting), answered=False, invalid_values=values)
     lives = list(Inventory(situation.snapshot.live, situation.memory).ours)
     rows = published_status.report(situation).rows
     remembered, sources = _remembered(lives), _Sources(situation, lives)
@@ -85,14 +88,14 @@ def of(situation: Situation) -> Findings:
             is_certain = any(it.risk is Risk.NOT_IN_FORCE for it in problems)
             risks[row.host] = Finding(
                 Risk.NOT_IN_FORCE if is_certain else Risk.UNVERIFIED,
-                "; ".join(it.message for it in problems),
+                "; ".join(it.text for it in problems),
                 sources.of(row.host),
                 remembered.get(row.host, frozenset()),
             )
     errors = frozenset(row.host for row in rows if row.readiness is ReadyState.ERROR)
     changing = situation.changes.names & {*errors, *risks}
     audit = _progress(situation, lives) if situation.settings.capabilities.direct else None
-    return Findings(risks, errors, changing, remembered, audit)
+    return Findings(risks, errors, changing, remembered, audit, invalid_values=values)
 
 
 class _Sources:

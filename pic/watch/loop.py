@@ -10,17 +10,19 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from enum import Enum
 
-from pic.core import logs
+from pic.core import logs, wording
 from pic.core.errors import ClusterError, TargetError
 from pic.core.json_values import text
 from pic.core.logs import Log
 from pic.model.plan import Plan
+from pic.run import plan_log
 from pic.watch import memory, presence, schedule
 from pic.watch.alarm_events import AlarmEvents
 from pic.watch.alarms import Alarms
 from pic.watch.approvals import Approvals
 from pic.watch.evaluation import Evaluator
 from pic.watch.health import Health
+from pic.watch.journal import Journal
 from pic.watch.leader import Leader
 from pic.watch.lookout import Lookout
 from pic.watch.presence import Presence
@@ -65,7 +67,7 @@ class Loop:
         leader: None if this is the only watcher.
         clock: Seconds that never go back.
         settings_changed: Says whether the settings differ from those at the start, and are valid.
-        up: The command that deploys this stack with the settings of this watcher.
+        renderer: Words an approval with the settings of this watcher.
         publisher: None if the watcher publishes no status. It then takes no approvals either.
         events: None with `pic:events: false`.
     """
@@ -80,7 +82,7 @@ class Loop:
     clock: Callable[[], float]
     intervals: Intervals = field(default_factory=Intervals)
     settings_changed: Callable[[], bool] = lambda: False
-    up: str = "pic up"
+    renderer: wording.Renderer = field(default_factory=wording.current)
     presence: Presence | None = None
     publisher: Publisher | None = None
     approvals: Approvals | None = None
@@ -92,7 +94,7 @@ class Loop:
     _lease_problem: str = field(default="", init=False)
     _has_planned: bool = field(default=False, init=False)
     _last_problem: str = field(default="", init=False)
-    _reported_held: frozenset[str] = field(default=frozenset(), init=False)
+    _journal: Journal = field(init=False)
     _news: set[_News] = field(default_factory=set, init=False)
     _awaits_audit: bool = field(default=False, init=False)
     _due_at: dict[str, float] = field(default_factory=dict, init=False)
@@ -100,7 +102,7 @@ class Loop:
     def __post_init__(self) -> None:
         """Begin to look out for changes that make a run due."""
         self._lookout = Lookout(self.store, self.evaluator.config.settings)
-        self._alarms = Alarms(self.log)
+        self._alarms, self._journal = Alarms(self.log), Journal(self.log)
 
     def run(self) -> StopReason:
         """Loop until a stop is requested, or the settings have changed.
@@ -201,6 +203,7 @@ class Loop:
         self.evaluator.full_at = text(report.raw.get("fullAt"))
         self.state = schedule.after_run_end(self.state, now, report, self.intervals)
         self.health.run_ended(now, report.raw)
+        self._journal.run_ended(report.lines, is_whole=report.exit_code == 0)
         self._check_repairs(report)
         if self.publisher:
             self.publisher.handover = self.evaluator.audit.handover(is_current=False)
@@ -383,15 +386,10 @@ class Loop:
 
     def _report(self, plan: Plan, removals: int) -> None:
         notices = [*plan.notices, *self.evaluator.config.remarks]
-        for held in plan.held:
-            if held.digest not in self._reported_held:
-                verb = self.approvals.command if self.approvals else f"{self.up} --acknowledge"
-                command = f"{verb} {held.digest}"
-                self.log(
-                    logs.WARN,
-                    f"{held.host} is held ({held.verdict}). To approve the change, run {command}",
-                )
-        self._reported_held = frozenset(held.digest for held in plan.held)
+        values = self.evaluator.found.invalid_values
+        lines = plan_log.lines(notices, plan.held, values, self.renderer)
+        is_whole = all(gap.partly for gap in plan.unread)
+        self._journal.planned(lines, is_whole=is_whole)
         self.health.evaluated(plan, notices, removals)
 
     def _start_run(self) -> None:

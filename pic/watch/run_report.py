@@ -7,9 +7,11 @@ one that only a user can fix.
 import json
 from dataclasses import field
 
+from pic.core import logs
 from pic.core.errors import FailedError, RefusedError, SettingsError
 from pic.core.frozen import frozen
-from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
+from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, string_map, text
+from pic.run.plan_log import LogLine
 
 RATE_LIMITED, INVALID = "rateLimited", "invalid"
 
@@ -25,6 +27,7 @@ class RunReport:
         temporary: Something failed, and a later run may succeed without a change.
         deployed: Digest and means of what is deployed now; None if the run failed.
         raw: The report as it was written.
+        lines: The notices and the held changes of the run, which it has not logged.
     """
 
     exit_code: int
@@ -33,6 +36,7 @@ class RunReport:
     deployed: Raw | None = None
     raw: Raw = field(default_factory=dict)
     failed_hosts: frozenset[str] = field(default=frozenset(), compare=False)
+    lines: tuple[LogLine, ...] = ()
 
     @property
     def refused(self) -> bool:
@@ -68,8 +72,14 @@ def _parse(raw: Raw, exit_code: int) -> RunReport:
         temporary=_is_temporary(exit_code, classes),
         deployed=mapping(raw.get("deployed"), "deployed") or None if exit_code == 0 else None,
         raw=raw,
+        lines=tuple(_line(mapping(it, "log[]")) for it in sequence(raw.get("log"), "log")),
         failed_hosts=frozenset(text(failure.get("host")) for failure in failures),
     )
+
+
+def _line(raw: Raw) -> LogLine:
+    level = integer(raw.get("level")) or logs.WARN
+    return LogLine(level, text(raw.get("message")), string_map(raw.get("fields"), "log[].fields"))
 
 
 def _rate_limited(failures: list[Raw]) -> list[Raw]:

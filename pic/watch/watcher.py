@@ -10,7 +10,7 @@ from pathlib import Path
 
 from pic.cluster import listing
 from pic.cluster.listing import ApiTransport, Timeouts
-from pic.core import logs
+from pic.core import logs, wording
 from pic.core.frozen import frozen
 from pic.core.logs import Log
 from pic.run.stack_config import StackConfig
@@ -43,7 +43,7 @@ class WatchConfig:
         environment: The environment of this process and of its runs.
         limits: How long a run may take.
         intervals: When to evaluate and when to start a run.
-        up: The command with which a user deploys the stack with these settings.
+        stack_flags: The flags with which a user deploys the stack with these settings.
         publish: The command that publishes the status; empty if the watcher publishes none.
     """
 
@@ -52,7 +52,7 @@ class WatchConfig:
     environment: Mapping[str, str]
     limits: RunLimits
     intervals: Intervals
-    up: str
+    stack_flags: str
     publish: Sequence[str] = ()
 
     def command(self, report: Path, approvals: Approvals | None = None) -> Sequence[str]:
@@ -104,7 +104,7 @@ def watch(
             clock=time.monotonic,
             intervals=watch_config.intervals,
             settings_changed=dependencies.settings_changed,
-            up=watch_config.up,
+            renderer=replace(wording.current(), stack_flags=watch_config.stack_flags),
             presence=Presence(transport, config, log),
             publisher=publisher,
             approvals=approvals,

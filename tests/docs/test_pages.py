@@ -9,7 +9,7 @@ from pic.core import origin
 from pic.core.errors import EXIT_CODES
 from pic.model.notices import Ignored, Notice, Reason, Ref, Verdict
 from pic.report.advice import pages
-from pic.report.text import notice_lines
+from pic.report.text import View, render_notices
 from tests.support.pages import anchors
 
 
@@ -24,7 +24,7 @@ def exists(address: str) -> bool:
 def test_a_reason_has_its_row_and_verbose_names_it(reason: Reason) -> None:
     notice = Notice(reason, Ref("Ingress", "prod", "web"), "something")
 
-    *_, line = notice_lines([notice], verbose=True)
+    *_, line = render_notices([notice], View(verbose=True)).splitlines()
 
     name, _, address = line.partition(": ")
     assert (name, exists(address)) == (reason.value, True)

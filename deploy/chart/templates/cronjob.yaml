@@ -33,6 +33,7 @@ spec:
                 - up
                 - --stack={{ .Values.stack }}
                 - --log-format=json
+                - --log-only
                 {{- range .Values.pod.extraArgs }}
                 - {{ quote . }}
                 {{- end }}

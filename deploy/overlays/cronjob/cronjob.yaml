@@ -42,6 +42,7 @@ spec:
                 - up
                 - --stack=prod
                 - --log-format=json
+                - --log-only
               env:
                 - name: PULUMI_CONFIG_PASSPHRASE
                   valueFrom:

@@ -70,6 +70,12 @@ def add(verbs: common.Verbs) -> None:
         help="exit with code 0 instead of 8 if changes are held",
     )
     verb.add_argument("--report", metavar="FILE", help="write what happened to a file, as JSON")
+    verb.add_argument(
+        "--log-only",
+        action="store_true",
+        help="print no report, and log each change and each held change instead. This is for a"
+        " pod, whose log mixes both streams",
+    )
     verb.set_defaults(run=run)
 
 
@@ -103,7 +109,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         error = raised
         raise
     finally:
-        deploying.write_report(options.report, record.result, error, record.situation, code)
+        deploying.write_report(options.report, record, error, code)
     return code
 
 
@@ -130,7 +136,11 @@ def up(
     if is_routine and (result := idle_run.result_if_idle(engine, situation, warn)):
         record.situation, record.result = situation, result
         logs.end_progress()
-        print(deploying.idle_line(sum(it.level is Level.WARNING for it in situation.plan.notices)))
+        line = deploying.idle_line(sum(it.level is Level.WARNING for it in situation.plan.notices))
+        if options.log_only:
+            logs.log(logs.INFO, line)
+        else:
+            print(line)
         return 0
 
     from pic.cli import deployment  # noqa: PLC0415 - it loads the driver and the reports

@@ -160,7 +160,7 @@ def _watch(
         environment,
         RunLimits(options.run_timeout, options.grace),
         Intervals.of(config.settings),
-        shlex.join(["pic", "up", "--stack", stack, *_settings(options)]),
+        shlex.join(["--stack", stack, *_settings(options)]),
         _publish_command(options, stack, config, environment),
     )
     # Another process reads the credentials, so this one does not load the Kubernetes client.
@@ -184,7 +184,7 @@ def _arguments(
     quiet = ["--quiet"] if options.quiet else []
     steal = ["--steal-locks"] if _is_elected(options, environment) else []
     # The watcher itself reports what is held, once for each digest.
-    return ["up", "--stack", stack, "--allow-held", *_shared(options), *quiet, *steal]
+    return ["up", "--stack", stack, "--allow-held", "--log-only", *_shared(options), *quiet, *steal]
 
 
 def _shared(options: argparse.Namespace) -> list[str]:

@@ -208,12 +208,13 @@ def test_only_up_runs_during_a_migration(
     assert says(err, "pic up")
 
 
-def test_a_run_with_nothing_to_do_says_why_it_takes_nothing(capsys, caplog, publisher) -> None:
+def test_a_run_with_nothing_to_do_says_why_it_takes_nothing(capsys, publisher) -> None:
     theirs = {"niceId": "pic-old-0b0b0b0b-0123456789ab", "fullDomain": HOST, "name": HOST}
     publisher.server.store.resource("home", **theirs)
     situation = publisher.situation(take_over=(HOST,))
 
     conclusion.conclude(conclusion.Output(OPTIONS, {}), situation, DeployResult(situation.changes))
 
-    assert says(capsys.readouterr().out)
-    assert says([it for it in caplog.messages if "pic:adoptFrom" in it], "old")
+    out, err = capsys.readouterr()
+    assert says(out)
+    assert says([it for it in err.splitlines() if "pic:adoptFrom" in it], "old")

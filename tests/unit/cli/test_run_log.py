@@ -7,12 +7,13 @@ from dataclasses import replace
 import pytest
 
 from pic.cli import run_log
-from pic.cli.run_log import LogContext, LogLine
+from pic.cli.run_log import LogContext
 from pic.engine.outcome.events import Failure, Outcome
 from pic.model.ingress import Ingress, Owner
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Notice, Ref
 from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Record, Resource
 from pic.planning.changes import Changes, Move, RecordChanges, RecordUpdate, Update
+from pic.run.plan_log import LogLine
 from tests.support.deployed import CLUSTER, STACK, URN, A, B, C, make_live, urn, wanted
 from tests.support.events import failure_event, message_event
 
@@ -210,63 +211,4 @@ def test_each_ingress_that_the_run_changes_something_for_has_one_line_at_the_sta
     assert run_log.start_lines(context(changes=changes)) == tuple(
         LogLine(DEBUG, "reconcile started", {"ingress": name})
         for name in ("dev/web", "dns/new", "prod/blog", "prod/shop", "prod/web")
-    )
-
-
-def test_each_notice_is_one_line_with_its_fields() -> None:
-    web = Ingress(
-        "prod", "web", "u", annotations={"pihole.io/target-ip": "x" * 90, "a.b/null": None}
-    )
-    notices = [
-        Notice(Reason.INVALID_TARGET_IP, WEB, "no address", annotation="pihole.io/target-ip"),
-        Notice(Reason.INVALID_ANNOTATION, WEB, "no word", annotation="a.b/null"),
-        Notice(Reason.INVALID_TARGET_IP, Ref("Ingress", "prod", "other"), "none set", None, "x/y"),
-        Notice(Reason.NO_HOSTS, WEB, "it has no host"),
-        Notice(Reason.HOST_CONFLICT, WEB, "it is taken", "a.org"),
-        Notice(Reason.TUNNEL_NOT_READY, Ref("PangolinTunnel", "prod", "t"), "it starts"),
-        Notice(Reason.PIHOLE_UNREADABLE, Ref("Pi-hole", "", "http://dns"), "HTTP 503"),
-    ]
-
-    assert run_log.notice_lines(context(notices=notices, ingresses=[web])) == (
-        LogLine(
-            WARN,
-            "invalid annotation",
-            {
-                "ingress": "prod/web",
-                "annotation": "pihole.io/target-ip",
-                "value": "x" * 80,
-                "error": "no address",
-            },
-        ),
-        LogLine(
-            WARN,
-            "invalid annotation",
-            {"ingress": "prod/web", "annotation": "a.b/null", "value": "", "error": "no word"},
-        ),
-        LogLine(
-            WARN,
-            "notice",
-            {"reason": "InvalidTargetIP", "ingress": "prod/other", "text": "none set"},
-        ),
-        LogLine(WARN, "ingress skipped (no hosts)", {"ingress": "prod/web"}),
-        LogLine(
-            WARN,
-            "notice",
-            {
-                "reason": "HostConflict",
-                "ingress": "prod/web",
-                "host": "a.org",
-                "text": "it is taken",
-            },
-        ),
-        LogLine(
-            INFO,
-            "notice",
-            {"reason": "TunnelNotReady", "object": "prod/t", "text": "it starts"},
-        ),
-        LogLine(
-            ERROR,
-            "pi-hole api error",
-            {"ingress": "", "operation": "list", "error": "HTTP 503"},
-        ),
     )

@@ -158,4 +158,4 @@ def test_up_says_once_what_is_held_and_what_the_engine_repeats(
     assert (code, len(warnings)) == (8, 2)
     assert says(out, HOST, "--acknowledge")
     assert says(err, "UnknownAnnotation", "prod/odd")
-    assert len(err.splitlines()) == 1
+    assert err.count("UnknownAnnotation") == err.count("  ! ") == 1

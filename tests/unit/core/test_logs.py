@@ -81,12 +81,12 @@ def test_lines_below_the_level_are_not_written() -> None:
     logs.configure(None, WARN, stream)
 
     logs.log(INFO, "not this")
-    before = logs.is_debug()
+    before = logs.is_enabled(logs.DEBUG)
     logs.set_level(DEBUG)
     logs.log(DEBUG, "but this")
 
     assert stream.getvalue() == "pic: but this\n"
-    assert (before, logs.is_debug()) == (False, True)
+    assert (before, logs.is_enabled(logs.DEBUG)) == (False, True)
 
 
 def test_warnings_of_libraries_have_the_same_form() -> None:

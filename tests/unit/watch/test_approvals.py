@@ -49,7 +49,6 @@ def test_a_run_gets_the_approvals_of_its_stack_beside_the_setting(desk):
     command = config.command(Path("report"), desk.approvals)
     assert command[3:] == ("up", "--acknowledge", f"{OWN},{DIGEST}", "--report", "report")
     assert says(desk.lines, DIGEST)
-    assert desk.approvals.command == "pic acknowledge --watcher edge"
 
 
 def test_a_spent_approval_counts_no_more_even_if_it_cannot_be_deleted(desk):

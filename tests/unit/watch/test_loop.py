@@ -8,6 +8,7 @@ import pytest
 
 from pic.cluster.listing import Listing, StatusError
 from pic.core.errors import ClusterError
+from pic.core.wording import Renderer
 from pic.model import notices
 from pic.model.notices import Held, Notice
 from pic.model.plan import Plan
@@ -173,7 +174,7 @@ class Stage:
             leader=ScriptedLeader(self.events, self.leader) if self.leader else None,
             health=LoggingHealth(self.events),
             wakeup=self.wakeup,
-            log=lambda _, message: self.lines.append(message),
+            log=lambda _, message, **_fields: self.lines.append(message),
             clock=lambda: self.wakeup.now,
             settings_changed=self.settings_changed,
         )
@@ -374,7 +375,8 @@ def test_each_held_change_is_logged_once_and_again_after_it_has_gone() -> None:
     )
     move = Held("b.example.com", notices.Verdict.MOVED, "prod", "prod", "team", "why", "22" * 8)
     stage.evaluator.held = [(weak,), (weak, move), (), (weak,)]
-    up = stage.loop.up = "pic up --stack prod"
+    up = "pic up --stack prod"
+    stage.loop.renderer = Renderer(stack_flags="--stack prod")
 
     for _ in range(4):
         stage.loop._evaluate()  # noqa: SLF001

@@ -1,0 +1,83 @@
+"""Describes the notices and the held changes of a plan as lines of a log. No I/O."""
+
+import logging
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import field
+
+from pic.core.frozen import frozen
+from pic.core.remedies import Approve
+from pic.core.wording import Renderer
+from pic.model.ingress import Ingress
+from pic.model.notices import Held, Level, Notice, Reason, Ref
+
+# An annotation may contain 256 KiB. A log line shows this many characters of its value.
+MAX_VALUE = 80
+
+Values = Mapping[tuple[Ref, str], str]
+"""The values of annotations, by object and key."""
+
+
+@frozen
+class LogLine:
+    """One line of the log.
+
+    Attributes:
+        level: A level of the module `logging`, such as `logging.INFO`.
+        fields: The fields in their order.
+    """
+
+    level: int
+    message: str
+    fields: Mapping[str, str] = field(default_factory=dict)
+
+
+def invalid_values(notices: Iterable[Notice], ingresses: Iterable[Ingress]) -> Values:
+    """Return the values of the annotations that some notices are about."""
+    annotations = {ingress.key: ingress.annotations for ingress in ingresses}
+    return {
+        (it.about, it.annotation): (annotations[it.about.key][it.annotation] or "")[:MAX_VALUE]
+        for it in notices
+        if it.annotation in annotations.get(it.about.key, {})
+    }
+
+
+def lines(
+    notices: Iterable[Notice], held: Sequence[Held], values: Values, renderer: Renderer
+) -> Iterator[LogLine]:
+    """Yield one line for each notice. That of a held change says how to approve it."""
+    of_held: dict[str, Mapping[str, str]] = {change.host: {} for change in held}
+    for notice in dict.fromkeys(notices):
+        line = notice_line(notice, values)
+        if notice.reason in (Reason.HELD, Reason.LEFT_OUTSIDE) and notice.host in of_held:
+            of_held[notice.host] = line.fields
+        else:
+            yield line
+    for change in held:
+        step = renderer.step(Approve(change.digest))
+        message = f"{change.host} is held ({change.verdict}). To approve the change, {step}"
+        fields = {
+            **of_held[change.host],
+            "host": change.host,
+            "text": change.reason,
+            "verdict": change.verdict.value,
+            "digest": change.digest,
+        }
+        yield LogLine(logging.WARNING, message, fields)
+
+
+def notice_line(notice: Notice, values: Values) -> LogLine:
+    """Return the line of one notice."""
+    subject = str(notice.about)
+    if notice.reason is Reason.NO_HOSTS:
+        return LogLine(logging.WARNING, "ingress skipped (no hosts)", {"ingress": subject})
+    if notice.reason is Reason.PIHOLE_UNREADABLE:
+        fields = {"ingress": "", "operation": "list", "error": notice.message}
+        return LogLine(logging.ERROR, "pi-hole api error", fields)
+    if (value := values.get((notice.about, notice.annotation))) is not None:
+        fields = {"ingress": subject, "annotation": notice.annotation, "value": value}
+        return LogLine(logging.WARNING, "invalid annotation", {**fields, "error": notice.message})
+    level = logging.WARNING if notice.level is Level.WARNING else logging.INFO
+    subject_field = "ingress" if notice.about.kind == "Ingress" else "object"
+    host = {"host": notice.host} if notice.host else {}
+    fields = {"reason": notice.reason.value, subject_field: subject, **host, "text": notice.message}
+    return LogLine(level, "notice", fields)

@@ -1,0 +1,40 @@
+"""Logs each notice and each held change once, whether the watcher or its run finds it first."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+
+from pic.core.logs import Log
+from pic.run.plan_log import LogLine
+
+
+@dataclass
+class Journal:
+    """Remembers hashes of the lines that still apply. A line that returns is logged again."""
+
+    log: Log
+    _of_plan: set[int] = field(default_factory=set, init=False)
+    # A run also reads the state, so it may find what no plan of the watcher has.
+    _only_of_run: set[int] = field(default_factory=set, init=False)
+
+    def planned(self, lines: Iterable[LogLine], *, is_whole: bool) -> None:
+        """Log what is new in a plan. One that lacks a target ends no earlier line."""
+        current = self._log_new(lines)
+        self._of_plan = current if is_whole else self._of_plan | current
+        self._only_of_run -= current
+
+    def run_ended(self, lines: Iterable[LogLine], *, is_whole: bool) -> None:
+        """Log what is new in the report of a run. One that has failed ends no earlier line."""
+        current = self._log_new(lines) - self._of_plan
+        self._only_of_run = current if is_whole else self._only_of_run | current
+
+    def _log_new(self, lines: Iterable[LogLine]) -> set[int]:
+        current = {_key(line): line for line in lines}
+        for key, line in current.items():
+            if key not in self._of_plan and key not in self._only_of_run:
+                self.log(line.level, line.message, **line.fields)
+        return set(current)
+
+
+def _key(line: LogLine) -> int:
+    # The reason of a held change may count other changes, so only its digest identifies it.
+    return hash(line.fields.get("digest") or (line.message, *sorted(line.fields.items())))
