@@ -4,6 +4,7 @@ The test takes the place of the kubelet, and a simulated Pangolin that of the re
 """
 
 import json
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -56,6 +57,18 @@ def start_afresh(stage, pod, environment, folder):
     )
 
 
+def advice_of(pod):
+    """Return the variables by which the processes of a pod choose their advice."""
+    variables = {it["name"]: it.get("value") for it in pod["containers"][0]["env"]}
+    return {name: variables[name] for name in ("PIC_WATCHER", "PIC_CHART")}
+
+
+def ways_to_approve(watcher):
+    """Stop a watcher, and return the commands that its log puts before a digest."""
+    watcher.terminate()
+    return set(re.findall(r"pic ((?:up|acknowledge)[\w -]*) [0-9a-f]{16}", watcher.stdout.read()))
+
+
 def test_a_key_leads_to_a_host_and_a_kubeconfig_approves(stage, server, values, tmp_path):
     host = stage.host("www")
     stage.ingress("web", "www", annotations=SSO)
@@ -71,9 +84,7 @@ def test_a_key_leads_to_a_host_and_a_kubeconfig_approves(stage, server, values, 
         return json.loads(anywhere("status", "--output=json").stdout or "{}").get("held")
 
     with installed(stage, values) as pod:
-        environment = credentials(stage, pod) | {"PANGOLIN_API_KEY": server.key}
-        variables = {it["name"]: it.get("value") for it in pod["containers"][0]["env"]}
-        environment |= {name: variables[name] for name in ("PIC_WATCHER", "PIC_CHART")}
+        environment = credentials(stage, pod) | {"PANGOLIN_API_KEY": server.key} | advice_of(pod)
         watcher = (str(stage.workspace.python), "-m", "pic", *pod["containers"][0]["args"])
         start_afresh(stage, pod, environment, tmp_path)
         stage.workspace.pic("up", "--stack", stage.name, **environment)
@@ -90,12 +101,9 @@ def test_a_key_leads_to_a_host_and_a_kubeconfig_approves(stage, server, values, 
 
             assert anywhere("acknowledge", change["digest"]).returncode == 0
             until(lambda: held() == [], "the change is deployed", SECONDS, longest_pause=1)
-            process.terminate()
-            log = process.stdout.read()
+            assert ways_to_approve(process) == {f"acknowledge --watcher {stage.name}"}
         until(lambda: not stage.workspace.processes(), "the watcher and its children have ended")
 
-    assert f"pic acknowledge --watcher {stage.name} {change['digest']}" in log
-    assert "--acknowledge" not in log
     assert server.reach(host) != "login"
     assert [*server.store.resources] == [resource]
     assert server.writes.count("PUT /org/home/site") == 1

@@ -57,6 +57,15 @@ class Stack:
     def up(self, **settings):
         return self.pic("up", "--yes", **settings).code
 
+    def approve_through_watcher(self, digest):
+        """Run `pic acknowledge` on a new status, and return the digests that a watcher takes."""
+        settings = {key: it for key, it in self.settings.items() if it is not None}
+        watcher = self.site.watcher("prod", settings)
+        watcher.announce()
+        self.pic("status", "--publish")
+        self.pic("acknowledge", digest, "--watcher", settings["registerNamespace"])
+        return watcher.digests()
+
     def diff(self, **settings):
         return json.loads(self.pic("diff", "--output", "json", **settings).out)
 

@@ -85,6 +85,16 @@ def test_an_approval_ends_when_the_ingress_asks_for_more(stack, ours):
     assert "SharedUnapproved" in stack.notices()
 
 
+def test_a_watcher_takes_the_digest_of_a_warning(stack):
+    stack.exposed()
+    stack.up()
+    stack.ingress("blue/web2")
+    digest = stack.notices()["SharedUnapproved"].split()[-1]
+
+    assert stack.up(acknowledge=stack.approve_through_watcher(digest)) == 0
+    assert "SharedUnapproved" not in stack.notices()
+
+
 def test_an_approval_is_for_the_ingresses_that_it_has_named(stack):
     stack.exposed()
     stack.ingress("blue/web2")

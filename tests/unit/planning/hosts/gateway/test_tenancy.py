@@ -115,6 +115,12 @@ def test_a_guest_becomes_an_owner_by_a_digest(stack):
     assert (stack.up(), bool(live(stack))) == (0, True)
 
 
+def test_a_watcher_takes_the_digest_of_a_guest(stack):
+    route(stack, "blue/a2")
+
+    assert stack.approve_through_watcher(offered(stack)) == offered(stack)
+
+
 def test_a_guest_does_not_choose_the_tunnel_although_its_route_is_older(stack):
     before = live(stack)
     red_leaves(stack)
