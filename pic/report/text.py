@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from pic.core import wording
 from pic.core.frozen import frozen
@@ -76,7 +77,7 @@ def render_plan(plan: Plan, view: View = USUAL) -> str:
         _hosts(plan, view),
         table(list(_records(plan)), view.width),
         sources(plan.sources, view),
-        render_notices(plan.notices, view),
+        render_notices(_besides_gaps(plan.notices, plan.unread), view),
         unread(plan.unread),
         "\n".join(filter(None, (accounts.line(plan.sources), counts(plan)))),
     ]
@@ -86,6 +87,15 @@ def render_plan(plan: Plan, view: View = USUAL) -> str:
 def unread(gaps: Sequence[Gap]) -> str:
     """Return a line for each target that was not read; empty if all were."""
     return "\n".join(visible(str(gap)) for gap in gaps)
+
+
+def _besides_gaps(notices: Sequence[Notice], gaps: Sequence[Gap]) -> tuple[Notice, ...]:
+    """Return the notices for a report that says itself why Pi-hole was not read."""
+    brief = "pic neither compares nor holds the DNS records"
+    return tuple(
+        Notice(it.reason, it.about, brief) if gaps and it.reason is Reason.PIHOLE_UNREADABLE else it
+        for it in notices
+    )
 
 
 def sources(rows: Sequence[Source], view: View) -> str:
@@ -235,11 +245,12 @@ def render_changes(
 
 def render_review(review: Review, view: View = USUAL) -> str:
     """Return a review: a refusal, what is held, warnings, changes, notes, and the counts."""
+    notices = _besides_gaps(review.notices, review.changes.unread)
     return _joined(
         unread(review.changes.unread),
         _refusal(review) if review.refusals else "",
         render_held(review.changes.held, wording.current().for_stack(review.stack).how_to_approve),
-        _warnings_and_changes(review, view),
+        _warnings_and_changes(replace(review, notices=notices), view),
         _kept(review.held_records),
         _notes(review.notices, view),
         _further(review.notices, view),

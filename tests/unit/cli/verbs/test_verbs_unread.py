@@ -94,6 +94,8 @@ def test_an_unread_target_is_never_an_empty_one(target, url, tmp_path, monkeypat
             assert (command, code) == (command, 5), err
             assert target in err
             errors.add(err)
+            if command.endswith("--output text"):
+                assert out.count("PIHOLE_PASSWORD") <= err.count("PIHOLE_PASSWORD"), command
             if "output json" in command:
                 assert f'"target": "{target}"' in out, command
             elif "--out " not in command:
