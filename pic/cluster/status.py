@@ -8,7 +8,7 @@ from dataclasses import field, replace
 from pic.cluster import readiness
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, string_map, text
-from pic.core.text import blanked, shortened, table
+from pic.core.text import blanked, duration, shortened, table
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource
 from pic.model.ports import HostOrPort
@@ -270,14 +270,6 @@ def _message(row: StatusRow, *, whole: bool) -> str:
     return one_line(row.message) if is_own else short_line(row.message)
 
 
-def duration(seconds: int) -> str:
-    """Return a length of time in the largest unit of which it has two."""
-    for size, unit in ((86_400, "days"), (3_600, "hours"), (60, "minutes")):
-        if seconds >= 2 * size:
-            return f"{seconds // size} {unit}"
-    return f"{seconds} s"
-
-
 def one_line(message: str) -> str:
     """Return a message as one line without characters that could control a terminal."""
     return " ".join(blanked(message).split())
@@ -286,12 +278,6 @@ def one_line(message: str) -> str:
 def short_line(message: str) -> str:
     """Return the same, cut to fit a table."""
     return shortened(one_line(message), LONGEST_MESSAGE)
-
-
-def operator_line(row: StatusRow) -> str:
-    """Return what the operator says about an object, as one short line."""
-    message = f": {short_line(row.message)}" if row.message else ""
-    return f"{row.readiness}{message}"
 
 
 def counts_line(report: StatusReport) -> str:

@@ -56,6 +56,14 @@ _VARIABLE = re.compile(
 _LONGEST = 80
 
 
+def duration(seconds: int) -> str:
+    """Return a length of time in the largest unit of which it has two."""
+    for size, unit in ((86_400, "days"), (3_600, "hours"), (60, "minutes")):
+        if seconds >= 2 * size:
+            return f"{seconds // size} {unit}"
+    return f"{seconds} s"
+
+
 def variable_in(text: str) -> str:
     """Return the first variable in a text as it is written; an empty text if there is none."""
     # The expression is tried at each character, and few texts have one that begins a variable.

@@ -146,7 +146,8 @@ def _without_object(explained: Explanation) -> str:
     if not explained.resource and any(it.change != CREATED for it in explained.records):
         return "has a local DNS record"
     if not explained.failure:
-        return "is not exposed yet"
+        was_deployed = explained.entry and not explained.entry.gone
+        return "is not exposed" if was_deployed else "is not exposed yet"
     return (
         "is not exposed, because its deployment failed"
         if explained.resource

@@ -2,12 +2,13 @@
 
 from collections.abc import Iterable
 
+from pic.core.text import duration
 from pic.model.knowledge import Knowledge
 from pic.model.plan import LiveResource
 from pic.model.policy import MEMBERS, Part
 from pic.model.register import moment
 
-_UNITS = ((86400, "days"), (3600, "hours"), (60, "minutes"))
+_JUST_NOW = 60  # seconds, because reading takes time
 
 
 def of_access(live: LiveResource) -> dict[Part, Knowledge]:
@@ -22,8 +23,5 @@ def age(parts: Iterable[Knowledge], now: str) -> str:
     if not (times and now):
         return ""
     seconds = int((moment(now) - min(times)).total_seconds())
-    for size, unit in _UNITS:
-        if seconds >= 2 * size:
-            # A published status or a page is looked at later, when "ago" would be wrong.
-            return f"{seconds // size} {unit} before this report"
-    return ""
+    # A published status or a page is looked at later, when "ago" would be wrong.
+    return f"{duration(seconds)} before this report" if seconds > _JUST_NOW else ""

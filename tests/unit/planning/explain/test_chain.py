@@ -4,6 +4,12 @@ import json
 
 import pytest
 
+from pic.model.endpoints import NOT_LISTED
+from pic.model.notices import Ending, Stop
+from pic.model.plan import Snapshot
+from pic.planning.explain.chain import Chains
+from pic.planning.explain.explanation import Explanation
+from pic.settings.parse import Settings
 from tests.histories import objects
 from tests.support.controllers import HOST, MIDDLEWARES, PORTS, stack_with_traefik
 from tests.support.endpoints import endpoint_slice
@@ -242,6 +248,24 @@ def test_one_offline_site_of_two(stack):
     deploy(stack, tunnel_name="home,spare")
 
     assert has_cause(stack, "site pending", "spare", "home")
+
+
+def test_a_rejected_write_is_the_cause():
+    host = Explanation(HOST, Ending.EXPOSED, Stop(), failure="400 not today")
+
+    [step] = Chains(Snapshot(), Settings(), NOT_LISTED).of(host, None)
+
+    assert (step.state, step.message, step.reason) == ("broken", host.failure, "HostFailed")
+
+
+def test_a_broken_route_of_another_namespace_is_only_a_remark(stack):
+    stack.exposed()
+    assert stack.up() == 0
+    backends = [{"name": "gone", "port": 80}, {"name": "mix", "kind": "TraefikService"}]
+    stack.ingress_route("blue/x", f"Host(`{HOST}`) && Path(`/x`)", "zip", services=backends)
+
+    assert sorted(states(stack, "service")) == ["not-checked", "ok", "remark"]
+    assert "remark" in states(stack, "proxy")
 
 
 def test_a_local_site_has_no_state(stack):
