@@ -20,6 +20,7 @@ from pic.core.errors import (
     PicError,
     SettingsError,
 )
+from pic.core.remedies import offered
 from pic.engine.outcome.events import DeployResult, Failure
 from pic.model.notices import Level, Notice
 from pic.model.serialise import held_json, present
@@ -225,6 +226,8 @@ def write_report(
         "error": str(error) if error else None,
         "held": [held_json(held) for held in (result.changes.held if result else ())],
     }
+    if error and (digest := offered(error.remedy)):
+        body["acknowledge"] = digest
     if result:
         body |= present({"fullAt": result.full_at or None, "unexpected": [*result.unexpected]})
         body |= present({"bookkeeping": counting.of_result(result)[1]})

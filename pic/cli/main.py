@@ -128,7 +128,8 @@ def _habit(word: str) -> str:
         case "approve" | "accept" | "ack":
             # In a project without a watcher, that verb names the command that works there.
             return f"To approve a held change, run {pic} acknowledge DIGEST"
-    return ""
+        case _:
+            return ""
 
 
 def _dry_run(verb: argparse.ArgumentParser) -> str:

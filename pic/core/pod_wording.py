@@ -119,9 +119,10 @@ class Pod(Renderer):
                 return f"wait for {whose} next run"
             case NewKey():
                 return self._new_key()
-        if self.chart and (step := self._with_values(remedy, self.chart)):
-            return step
-        return super().step(remedy)
+            case _ if self.chart:
+                return self._with_values(remedy, self.chart)
+            case _:
+                return super().step(remedy)
 
     def _new_key(self) -> str:
         # The user may have stored a new key already, and then only the restart is missing.
@@ -133,7 +134,7 @@ class Pod(Renderer):
         return f"{step}. You can create a key {KEY_PAGE}"
 
     def _with_values(self, remedy: Remedy, chart: Chart) -> str:
-        """Return the step if it differs under Helm; else an empty text."""
+        """Return the step that works under Helm."""
         match remedy:
             case CreateSite(name) if name in chart.sites:
                 # A site from the dashboard would have other credentials than those of newt.
@@ -150,7 +151,8 @@ class Pod(Renderer):
             case Set("pangolinCa"):
                 # The setting names a file, but the value has the content.
                 return "set pangolin.ca to the certificate of its issuer"
-        return ""
+            case _:
+                return super().step(remedy)
 
 
 def inherited(environment: Mapping[str, str]) -> Renderer:

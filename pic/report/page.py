@@ -165,7 +165,7 @@ def _filters(columns: Sequence[Column], rows: Sequence[HostRow]) -> Iterator[Fil
 
 def _held(review: Review) -> list[Block]:
     """Return the held changes, each with its digest. One command below them approves them all."""
-    blocks = notice_blocks.of_held(review.changes.held, "")
+    blocks = notice_blocks.of_held(review.changes.held)
     return [
         replace(block, source=f"digest {held.digest}")
         for block, held in zip(blocks, review.changes.held, strict=True)

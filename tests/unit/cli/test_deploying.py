@@ -164,6 +164,7 @@ def test_a_refusal_is_reported_and_its_digest_allows_the_changes(
     assert report == {
         "version": 1,
         "exitCode": 3,
+        "acknowledge": digest,
         "changed": {},
         "failures": [],
         "held": [],
