@@ -281,7 +281,7 @@ class Watch(PicUp):
         review = self._pic(stack, "diff", "--output", "json")
         self.server.luck = luck
         result.with_report(json.loads(review.out or "{}"))
-        result.failed = frozenset(re.findall(r"(\S+) \((?:invalid|auth|temporary)\)", result.err))
+        result.failed = frozenset(re.findall(r"resource failed .*? host=(\S+)", result.err))
         return result
 
     def _await_rest(self, watcher):
