@@ -70,7 +70,8 @@ def _project(context: DoctorContext) -> Iterator[Finding]:
     if reason := project_file.foreign(project):
         remedy, other = project_file.own_folder(), foreign.project(context.root)
         if other and other.is_python:
-            remedy = f"for a pic.Exposure in its program, {foreign.alternatives()['doctor']}. Or {remedy}"
+            instead = foreign.alternatives()["doctor"]
+            remedy = f"for a pic.Exposure in its program, {instead}. Or {remedy}"
         yield failed(name, f"{PROJECT_FILE} has {reason}", remedy, USAGE)
     elif mapping(project.get("options"), "options").get("refresh") != "always":
         advice = "set it, so that a plain pulumi up repairs objects that were changed by hand"
