@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError, TargetError
+from pic.core.remedies import CreateSite
 from pic.model.notices import Reason
 from pic.model.plan import listed_sites
 from pic.model.ports import Port
@@ -192,18 +193,18 @@ def _members(reader: Reader) -> Finding:
 
 
 def _sites(sites: Sequence[Site], settings: Settings) -> Finding:
+    listed = set(listed_sites(settings.default_tunnel))
     if not sites:
-        remedy = "create one in the dashboard of Pangolin"
+        remedy = wording.step(CreateSite(min(listed, default="")))
         return failed(SITES, "the organisation has no site", remedy, USAGE)
     offline = sorted(it.nice_id for it in sites if not it.online)
     names = {it.nice_id for it in sites} | {it.name for it in sites}
-    listed = set(listed_sites(settings.default_tunnel))
     if settings.default_tunnel not in names and not listed <= names:
         known = ", ".join(sorted(it.nice_id for it in sites)[:_MOST_NAMES])
-        remedy = f"set {wording.setting('defaultTunnel')} to one of {known}"
+        remedy = wording.step(CreateSite(min(listed - names)))
         message = (
             f"{wording.setting('defaultTunnel')} is {settings.default_tunnel}, but there is no"
-            " such site"
+            f" such site among {known}"
         )
         return failed(SITES, message, remedy, USAGE)
     named = Published(sites=tuple(sites)).site_named

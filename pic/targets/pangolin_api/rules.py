@@ -291,16 +291,17 @@ def _problem(message: str) -> Problem:
 
 def _missing(reference: str, matches: tuple[Site, ...], published: Published) -> Problem:
     names = sorted(site.nice_id for site in matches or published.sites)
-    listed = ", ".join(names[:_MOST_NAMES]) or "none"
+    listed = ", ".join(names[:_MOST_NAMES])
     if matches:
         return _problem(
             f"several sites of organisation {published.org} are named {reference[:80]!r}. Use one"
             f" of their niceIds: {listed}"
         )
     remedy = CreateSite(reference)
+    others = f"The niceIds of its sites are {listed}. " if names else ""
     message = (
-        f"organisation {published.org} has no site {reference[:80]!r}. The niceIds of its sites are"
-        f" {listed}. {wording.sentence(remedy)}"
+        f"organisation {published.org} has no site {reference[:80]!r}."
+        f" {others}{wording.sentence(remedy)}"
     )
     return Problem(Reason.TUNNEL_NOT_FOUND, message, remedy=remedy)
 
