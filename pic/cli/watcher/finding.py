@@ -13,13 +13,12 @@ from pic.cli.watcher.document import Status
 from pic.cluster import listing, mailbox
 from pic.cluster.listing import StatusError, Transport
 from pic.cluster.mailbox import Mailbox
-from pic.cluster.status import duration
 from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError
 from pic.core.pod_wording import USUAL_NAMESPACE, Pod
-from pic.core.text import visible
+from pic.core.text import duration, visible
 from pic.model.register import expired, moment
 from pic.report.explanation import visible_lines
 from pic.run import stack_config
