@@ -11,7 +11,7 @@ from enum import IntEnum
 from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, Access
 from pic.model.backends import Backend
-from pic.model.policy import AccessPolicy
+from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import HostOrPort
 from pic.model.resource_id import ResourceId
 
@@ -140,6 +140,7 @@ class PublicResource(HostOrPort):
         lock_ids: The id of each of `locks`, which changes with its value; in no file either.
         certificate: Whether visitors need a client certificate.
         blocked: Whether a private resource is blocked; None for a public one, or if unknown.
+        scheme: How a private resource reaches its backend; no snapshot file has it.
     """
 
     id: ResourceId
@@ -158,6 +159,7 @@ class PublicResource(HostOrPort):
     lock_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
     certificate: bool = False
     blocked: bool | None = None
+    scheme: str = ""
 
     @property
     def private(self) -> bool:
@@ -241,9 +243,13 @@ class HostReading:
     def answers(self, question: Question) -> bool:
         """Say whether it has all that a question asks for."""
         own = self.question
-        if self.problem or own.depth < question.depth:
+        if own.depth < question.depth or own.row != question.row:
             return False
-        return (own.row, own.managed) == (question.row, question.managed)
+        if question.depth >= Depth.SETTINGS and own.managed != question.managed:
+            return False
+        if self.problem and self.policy and question.depth is Depth.RULES:
+            return self.policy.is_read(Part.BLOCKED) and self.policy.is_read(Part.RULES)
+        return not self.problem
 
 
 @frozen

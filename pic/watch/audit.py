@@ -19,6 +19,8 @@ from pic.watch.handover import Handover
 BUDGET = 300
 # So many hosts with a fault or a change may jump the queue. More would keep the others waiting.
 MOST_URGENT = 5
+# In place of the number of a turn. Both come before every host that was read.
+_NEVER_ASKED, _ASK_AGAIN = -1, 0
 
 
 @dataclass
@@ -44,6 +46,10 @@ class Audit:
     _questions: dict[ResourceId, Question] = field(default_factory=dict, init=False)
     _faulty: Collection[str] = field(default=(), init=False)
     _changing: Collection[str] = field(default=(), init=False)
+    _unsettled: Collection[str] = field(default=(), init=False)
+    _given: frozenset[ResourceId] = field(default=frozenset(), init=False)
+    # Those of the batches that got no answer. Any one of them may be the cause.
+    _suspects: set[ResourceId] = field(default_factory=set, init=False)
     _queue: list[ResourceId] = field(default_factory=list, init=False)
     _reader: HostReader | None = field(default=None, init=False)
     _requests_left: int = field(default=0, init=False)
@@ -81,38 +87,61 @@ class Audit:
             if not self._queue:
                 self._reader, self.is_late = None, False
 
-    def planned(self, audited: Audited, faulty: Collection[str]) -> None:
-        """Take in a new plan, and the hosts that it shows in error."""
+    def planned(
+        self, audited: Audited, faulty: Collection[str], closings: Situation | None
+    ) -> None:
+        """Take in a new plan, the hosts that it shows in error, and the plan of a refused run."""
         planned, observed = audited.planned, audited.observed.snapshot.published
         self.published = planned.snapshot.published
         if self.published is None or observed is None:
             # What was read stays: a Pangolin that is down has not mended any host.
             self._questions, self._queue, self._reader, self.recent = {}, [], None, {}
             return
-        whole = what_to_read(planned.snapshot, planned.plan, planned.memory, Focus(Purpose.REPORT))
+        to_run = closings if closings and not closings.lacks_hosts else planned
+        whole = what_to_read(to_run.snapshot, to_run.plan, to_run.memory, Focus(Purpose.REPORT))
         self._questions = {it.row.id: it for it in whole}
-        self._asked_in = {it: self._asked_in.get(it, 0) for it in self._questions}
+        self._asked_in = {it: self._asked_in.get(it, _NEVER_ASKED) for it in self._questions}
         self._queue = [it for it in self._queue if it in self._questions]
         self.readings, self.doubted = dict(observed.readings), audited.doubted
         self._faulty, self._changing = faulty, planned.changes.names
+        self._unsettled = _unsettled(planned, (it.row.host for it in whole))
 
-        of_this_turn = self.recent if self.is_busy else {}
-        self.recent = _settled({**self.published.readings, **of_this_turn}.values(), planned)
+        self._keep_recent(to_run.snapshot.published or self.published)
         if not self.is_busy:
             self._reader = None
             self._spend_the_rest()
 
-    def deployed(self) -> None:
-        """Forget what was read of the hosts that a run has changed."""
-        self._was_deployed = True
+    def run_started(self) -> frozenset[ResourceId]:
+        """Return the resources that this run has to read."""
+        self._given = self.doubted
+        return self.doubted
+
+    def run_ended(self, *, has_deployed: bool) -> None:
+        """Forget what the run has outdated. A doubt stays until a run has dealt with it."""
+        self._was_deployed = has_deployed
+        # An evaluation beside the run may have raised doubts that the run has never heard of.
+        untold = self.doubted - self._given
         for resource, question in self._questions.items():
-            if question.row.host in self._changing:
-                self.readings.pop(resource, None)
+            if question.row.host in self._unsettled:
                 self.recent.pop(resource, None)
+            if has_deployed and question.row.host in self._changing and resource not in untold:
+                self.readings.pop(resource, None)
+
+    def leader_changed(self) -> None:
+        """End the turn, and let no plan rely on a reading from before another watcher's runs."""
+        self._queue, self._reader, self.recent = [], None, {}
 
     def handover(self, *, is_current: bool) -> Handover:
         """Return what the status is made from; the lists only if they have just been read."""
         return Handover(self.readings, self.published if is_current else None)
+
+    def _keep_recent(self, published: Published) -> None:
+        """Keep the readings of a plan, and the deeper ones of a turn that goes on."""
+        self.recent = dict(self.recent) if self.is_busy else {}
+        for resource, reading in published.readings.items():
+            of_turn = self.recent.get(resource)
+            if of_turn is None or not of_turn.answers(reading.question):
+                self.recent[resource] = reading
 
     def _spend_the_rest(self) -> None:
         """Read new and changed hosts at once, as far as the budget of this resync lasts."""
@@ -127,12 +156,21 @@ class Audit:
         if size == 0:
             self._queue, self._requests_left = [], 0
             return
+        if not self._suspects.isdisjoint(self._queue[:size]):
+            size = 1
         batch, self._queue = self._queue[:size], self._queue[size:]
         # Before the answer, so that a host that never gets one does not stay first.
         self._asked_in.update(dict.fromkeys(batch, self._turn))
+        self._suspects.update(batch)
         sent = self._reader.requests
         answers = self._reader.read([self._questions[it] for it in batch], now)
         self._requests_left -= self._reader.requests - sent
+        self._suspects.difference_update(batch)
+        for resource, answer in answers.items():
+            earlier = self.readings.get(resource)
+            if answer.problem and not (earlier and earlier.problem):
+                # The cause may pass, and the host is in error until it is read again.
+                self._asked_in[resource] = _ASK_AGAIN
         self.readings.update(answers)
         self.recent.update(answers)
 
@@ -141,14 +179,16 @@ class Audit:
         urgent = [it for it in waiting if self._is_urgent(it)][:MOST_URGENT]
         return urgent + [it for it in waiting if it not in urgent]
 
-    def _place(self, resource: ResourceId) -> tuple[int, bool, int]:
+    def _place(self, resource: ResourceId) -> tuple[int, bool, bool, int]:
         """Sort by the time since the last reading, and then put hosts with a login first."""
         row = self._questions[resource].row
         has_login = bool(row.sso or row.whitelist or row.locks or row.private)
         # The hash differs in each process, so a watcher that often restarts still reads all hosts.
-        return self._asked_in[resource], not has_login, hash(row.host)
+        return self._asked_in[resource], resource in self._suspects, not has_login, hash(row.host)
 
     def _is_urgent(self, resource: ResourceId) -> bool:
+        if resource in self._suspects:
+            return False  # it would end every turn at its beginning
         return self._questions[resource].row.host in self._faulty or not self._is_whole(resource)
 
     def _is_whole(self, resource: ResourceId) -> bool:
@@ -156,14 +196,10 @@ class Audit:
         return reading is not None and reading.question.depth is Depth.WHOLE
 
 
-def _settled(readings: Iterable[HostReading], planned: Situation) -> dict[ResourceId, HostReading]:
-    """Return the readings of the hosts that no run is about to change."""
+def _unsettled(planned: Situation, hosts: Iterable[str]) -> set[str]:
+    """Return the hosts that the next run may write to."""
     plan, memory = planned.plan, planned.memory
     unsettled = {*planned.changes.names, *(it.host for it in plan.held)}
     unsettled.update(it.host for it in plan.resources if it.held)
-    settled = {}
-    for reading in readings:
-        row = reading.question.row
-        if row.host not in unsettled and memory.is_confirmed(row.host):
-            settled[row.id] = reading
-    return settled
+    unsettled.update(it for it in hosts if not memory.is_confirmed(it))
+    return unsettled

@@ -160,9 +160,8 @@ class Evaluator:
         # Planning depends on all of it, so a change needs a new plan.
         if (cluster, of_operator) != (self._cluster, self._of_operator):
             self._cluster, self._of_operator, self._evaluation = cluster, of_operator, None
-        # The store lacks the objects of neighbours, so only their registers show what they change.
-        has_neighbours = neighbours.are_possible(settings)
-        if has_neighbours and listing.read_register(self.transport, settings) != self._register:
+        # Nothing in the store shows that the register was lost, or what neighbours have changed.
+        if self._evaluation and listing.read_register(self.transport, settings) != self._register:
             self._evaluation = None
         self._read_again(list(self._secrets))
 
@@ -233,10 +232,13 @@ class Evaluator:
         situation = gather(self.config, Reading(reading.assembled(raw), self.transport, closer))
         compared = audited.compare(situation, self.audit.readings)
         situation = compared.planned
-        self._evaluation, self._version = _evaluation(situation), version
+        closings = None
+        if guard.allows_closings(situation.changes, situation.settings):
+            closings = only_closings(situation)
+        self._evaluation, self._version = _evaluation(situation, closings), version
         self._next_change, self._sites = situation.plan.next_change, sites.used(situation)
         self.found = findings.of(compared.observed)
-        self.audit.planned(compared, self.found.errors)
+        self.audit.planned(compared, self.found.errors, closings)
         self._secrets = dict(situation.snapshot.secrets)
         self._rivals.wait_for(contested(situation), self._register.get(CONFIG_MAP, ()))
         self.plan_count += 1
@@ -292,7 +294,7 @@ class Evaluator:
         return replace(evaluation, verdict=replace(evaluation.verdict, in_sync=in_sync))
 
 
-def _evaluation(situation: Situation) -> Evaluation:
+def _evaluation(situation: Situation, closings: Situation | None) -> Evaluation:
     # The copy through JSON turns tuples into lists, as in the report that it is compared with.
     deployment: dict[str, object] = json.loads(json.dumps(fingerprint.deployment(situation)))
     removed = situation.changes.removed
@@ -304,8 +306,7 @@ def _evaluation(situation: Situation) -> Evaluation:
     removals = _removal_count(situation.changes)
     work = _work(situation, stale, deployment)
     closes = False
-    if guard.allows_closings(situation.changes, situation.settings):
-        closings = only_closings(situation)
+    if closings:
         work, closes = _work(closings, (), deployment), bool(closings.changes)
     return Evaluation(
         Verdict(in_sync, work, "\n".join(lines) if refusals else "", removals > 0, closes),

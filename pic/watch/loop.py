@@ -174,6 +174,7 @@ class Loop:
         if leading != self._leading:
             # Another leader may deploy meanwhile, so this watcher no longer knows what is deployed.
             self.evaluator.deployed = None
+            self.evaluator.audit.leader_changed()
             self._alarms = Alarms(self.log)
             self.state = schedule.after_takeover(self.state)
         self._leading, self._lease_problem = leading, problem
@@ -217,8 +218,7 @@ class Loop:
     def _check_repairs(self, report: RunReport) -> None:
         self._alarms.run_ended(report)
         self.health.hosts_checked(self._alarms.values)
-        if report.exit_code == 0:
-            self.evaluator.audit.deployed()
+        self.evaluator.audit.run_ended(has_deployed=report.exit_code == 0 and not report.temporary)
         if self.evaluator.config.settings.capabilities.direct:
             # Nothing in the cluster shows what the run has done in Pangolin.
             self._news.add(_News.RUN)
@@ -397,7 +397,7 @@ class Loop:
         self.log(logs.INFO, STARTING)
         self.state = schedule.after_run_start(self.state)
         self.health.run_started(now)
-        self.runs.start(now, self.evaluator.audit.doubted)
+        self.runs.start(now, self.evaluator.audit.run_started())
 
     def _log_problem(self, message: str) -> None:
         """Log a problem, unless it is still the last one."""

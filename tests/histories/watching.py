@@ -109,13 +109,14 @@ class Watcher:
 
     def unaccepted(self, status):
         """Yield the digests of its log or of a published status that its run does not know."""
-        logged = self._loop._reported_held  # noqa: SLF001
-        if not logged and not _digests(status):
+        if not _digests(status):
             return
         result = self._runs.deploy(self._evaluator.audit.doubted)
-        for place, digests in (("log", logged), ("status", _digests(status))):
-            if digests != _digests(result.report):
-                yield f"the watcher's {place} has other digests than its run", f"{sorted(digests)}"
+        accepted, log = _digests(result.report), " ".join(self._watching.lines)
+        if _digests(status) != accepted:
+            yield "the watcher's status has other digests than its run", f"{sorted(accepted)}"
+        if not all(it in log for it in accepted):
+            yield "the watcher's log has other digests than its run", f"{sorted(accepted)}"
 
 
 def _digests(document):

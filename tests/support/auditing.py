@@ -92,7 +92,7 @@ class Watching:
             leader=None,
             health=Health(),
             wakeup=self.ticks,
-            log=lambda _, message, **__: self.lines.append(message),
+            log=lambda _, message, **fields: self.lines.append(f"{message} {fields}"),
             clock=lambda: self.ticks.now,
             publisher=self.publications,
         )

@@ -17,8 +17,9 @@ from pic.targets.pangolin_api.client.errors import GoneError, RejectedError
 from pic.targets.pangolin_api.client.reading import Reader
 
 _LISTS = {Depth.RULES: (Part.RULES,), Depth.PROTECTION: policies.PROTECTION}
-# The lists of roles, users, share links and private resources serve all hosts.
-_SHARED_REQUESTS = 4
+# The lists of roles, users and share links serve all hosts.
+# Before 1.18, the first two take two tries.
+_SHARED_REQUESTS = 5
 
 
 class ApiHostReader:

@@ -36,7 +36,10 @@ def connect(
         PangolinError: The key is malformed, or the server is unreachable, no Pangolin or too old.
     """
     server = Server(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
-    waits = Timeouts(connect=timeouts.connect, read=timeouts.answer) if timeouts else None
+    waits = None
+    if timeouts:
+        # With more retries, one request that hangs would outlast the watcher's Lease.
+        waits = Timeouts(connect=timeouts.connect, read=timeouts.answer, retries=1)
     return client.connect(server, environment, waits, dialect)
 
 

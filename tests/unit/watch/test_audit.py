@@ -5,9 +5,12 @@ import io
 import json
 import sys
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
+from dev.faults import Fault
+from dev.pangolin_api.profiles import PROFILES, V1_16
 from pic.model.published import Depth
 from pic.watch import handover
 from tests.support.api import ingress
@@ -205,3 +208,110 @@ def test_the_status_has_what_the_audit_has_found_and_asks_pangolin_nothing(
     assert [(it["host"], it["access"]) for it in rows if it["state"] != "ready"] == [
         (HOST, "public")
     ]
+
+
+def finish_turn(watcher):
+    watcher.audit.resync()
+    while watcher.audit.is_busy:
+        watcher.evaluator.audit_step()
+
+
+def move_path(stack, path="/old", host=HOST):
+    for target in stack.server.store.targets_of(stack.id_of(host)):
+        target.update(path=path, pathMatchType="prefix")
+
+
+@pytest.mark.parametrize("version", sorted({V1_16, *PROFILES}))
+def test_each_version_of_pangolin_is_repaired_and_then_left_alone(tmp_path, version):
+    with publishing(tmp_path, version) as stack:
+        stack.server.store.role("home", "Devs")
+        watcher = watching(stack, ingress("web", HOST), *many(5))
+        move_path(stack)
+        watcher.resync()
+        runs = watcher.runs.count
+
+        requests = watcher.resync()
+
+        assert not stack.situation(everything=True).changes
+        assert (watcher.runs.count, watcher.alarms) == (runs, 0)
+        assert sorted(requests) == sorted(set(requests))
+
+
+def test_rules_are_read_once_although_the_key_may_not_list_targets(stack):
+    watcher = watching(stack, *many(5))
+    stack.server.forbid("listTargets")
+
+    requests = watcher.resync()
+
+    assert sorted(requests) == sorted(set(requests))
+
+
+def test_a_host_that_never_answers_does_not_keep_the_others_from_their_turn(stack):
+    stack.ingresses(ingress("web", HOST, sso="true"), *many(4, KINDS[:1]))
+    stack.deploy()
+    stack.server.inject(Fault("drop", path=f"/resource/{stack.id_of()}$", times=1000))
+    watcher = Watching(stack)
+
+    for _ in range(3):
+        requests = watcher.resync()
+
+    assert len(watcher.read_whole()) == 4
+    # Each attempt may take five seconds, and the Lease lasts for fifteen.
+    assert sum(it.endswith(f"resource/{stack.id_of()}") for it in requests) == 2
+
+
+def test_the_errors_of_one_bad_turn_end_with_the_next(stack):
+    watcher = watching(stack, *many(45, KINDS[:1]))
+    watcher.audit.budget = SMALL_BUDGET
+    stack.server.inject(Fault("answer", path="/targets", status=500, times=1000))
+    watcher.resync()
+    assert watcher.evaluator.found.errors
+    stack.server.heal()
+
+    watcher.resync()
+
+    assert not watcher.evaluator.found.errors
+
+
+@pytest.mark.parametrize("is_told", [True, False])
+def test_a_doubt_outlasts_a_run_that_has_failed_or_has_begun_before_it(stack, is_told):
+    watcher = watching(stack, ingress("web", HOST))
+    move_path(stack)
+    finish_turn(watcher)
+    watcher.evaluator.evaluate()
+    if is_told:
+        watcher.audit.run_started()
+
+    watcher.audit.run_ended(has_deployed=not is_told)
+    watcher.evaluator.evaluate()
+
+    assert watcher.audit.doubted == {stack.id_of()}
+
+
+def test_a_resync_sends_no_request_twice_while_the_guard_refuses_the_run(stack):
+    watcher = watching(stack, *many(5))
+    stack.ingresses()
+    refill(watcher.evaluator)
+    assert watcher.evaluator.evaluate()[0].verdict.refusal
+    stack.server.log.clear()
+
+    watcher.evaluator.evaluate()
+    finish_turn(watcher)
+    watcher.evaluator.evaluate(read_targets=False)
+
+    requests = [str(it) for it in stack.server.log]
+    assert sorted(requests) == sorted(set(requests))
+
+
+def test_a_new_leader_raises_no_alarm_from_what_it_read_in_its_last_term(stack):
+    watcher = watching(stack, ingress("web", HOST, sso="true", rules="deny cidr 10.0.0.0/8"))
+    stack.server.ask("POST", f"/resource/{stack.id_of()}", {"applyRules": False})
+    finish_turn(watcher)
+    leader = SimpleNamespace(hold=lambda: False, problem="", release=lambda: None)
+    watcher.loop.leader = leader
+    assert watcher.resync() == []
+    stack.deploy()
+
+    watcher.evaluator.evaluate()
+
+    assert not watcher.evaluator.found.risks

@@ -19,11 +19,6 @@ class Memo:
         self._lock = Lock()
         self._results: dict[str, Any] = {}
 
-    def note(self, path: str, result: object) -> None:
-        """Keep a result that was read for another purpose."""
-        with self._lock:
-            self._results[path] = result
-
     def once(self, path: str, read: Callable[[], T]) -> T:
         """Return what the first `read` of a path returned, or raise its rejection again."""
         with self._lock:

@@ -65,7 +65,7 @@ def whole(
     also lets in users of the resource itself, whom the answer for its policies leaves out.
 
     Args:
-        reader: Sends the requests. It keeps the share links, the private resources and what the
+        reader: Sends the requests. It keeps the share links and what the
             key may not do for all hosts, so each round of reading needs a new one.
         row: The resource in the list.
         members: The roles and users of the organisation, for their names.
@@ -82,8 +82,6 @@ def whole(
     try:
         live = private.live(host, row.id, asked) if row.private else host.live(row.id, asked)
     except RejectedError as error:
-        if row.private:
-            return str(error), _failed(listed(row), dict.fromkeys((*MEMBERS, Part.CLIENTS), error))
         return str(error), read(host, row, members, EVERYTHING)
     if live is None:
         raise GoneError(f"the resource of {row.host} was deleted during this run")

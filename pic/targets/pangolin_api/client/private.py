@@ -13,7 +13,7 @@ from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import parse
 from pic.targets.pangolin_api.client.errors import GoneError, RejectedError
 from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, SSO, WHITELIST, Live, LiveTarget
-from pic.targets.pangolin_api.client.reading import Reader
+from pic.targets.pangolin_api.client.reading import HostReader, Reader
 
 LIST, CREATE = "listSiteResources", "createSiteResource"
 UPDATE, DELETE = "updateSiteResource", "deleteSiteResource"
@@ -35,15 +35,16 @@ def resources(reader: Reader) -> tuple[PublicResource, ...]:
 
 def listing(reader: Reader) -> tuple[tuple[PublicResource, Live], ...]:
     """Return the same, each also with all else that the list has: not who passes."""
-    route = f"{reader.org_path}/site-resources"
-    rows = reader.pages(route, "siteResources", LIST, _parsed)
-    reader.org_lists.note(route, rows)
-    return rows
+    return reader.pages(f"{reader.org_path}/site-resources", "siteResources", LIST, _parsed)
 
 
 def live(reader: Reader, number: ResourceId, wanted: Asked | None = None) -> Live | None:
     """Read a private resource as `Reader.live` reads a public one; None if it is gone."""
-    found = next((it for _, it in listing(reader) if it.id == number), None)
+    found: Live | None
+    if isinstance(reader, HostReader):
+        found = _as_live(reader.row, {"domainId": reader.row.domain_id})
+    else:
+        found = next((it for _, it in listing(reader) if it.id == number), None)
     if found is None or wanted is None:
         return found
     try:
@@ -90,18 +91,27 @@ def _parsed(row: Raw) -> tuple[PublicResource, Live]:
         http=is_http,
         sites=sites,
         blocked=not is_on and name.endswith((BLOCKED, BLOCKED_AND_DISABLED)),
+        scheme=text(row.get("scheme")),
     )
+    names = {key: row.get(key) for key in ("niceId", "domainId", "subdomain")}
+    return listed, _as_live(listed, names)
+
+
+def _as_live(listed: PublicResource, names: Raw) -> Live:
     fields = {
-        **{key: row.get(key) for key in ("niceId", "domainId", "subdomain")},
+        **names,
         "name": listed.name,
         SSO: True,
         WHITELIST: False,
         ENABLED: listed.enabled,
         BLOCK: listed.blocked,
     }
-    backend = {"ip": ip, "port": port, "method": text(row.get("scheme")), ENABLED: True}
-    targets = tuple(LiveTarget(0, {**backend, "siteId": site.id}) for site in sites)
-    return listed, Live(listed.id, listed.host, fields, targets)
+    common = {"method": listed.scheme, ENABLED: True}
+    targets = tuple(
+        LiveTarget(0, {"ip": it.ip, "port": it.port, **common, "siteId": it.site})
+        for it in listed.targets
+    )
+    return Live(listed.id, listed.host, fields, targets)
 
 
 def _sites(row: Raw) -> tuple[ListedSite, ...]:

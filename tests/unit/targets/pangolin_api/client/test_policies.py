@@ -61,6 +61,8 @@ def audited(server, client, asked=ALL_LISTS):
     assert len(sent) == len(set(sent)) == reader.connection.sent - before
     for row, (live, policy) in zip(rows, found, strict=True):
         single = private.live(plain, row.id, asked) if row.private else plain.live(row.id, asked)
+        if row.private:  # only a write needs these
+            del single.fields["niceId"], single.fields["subdomain"]
         assert replace(live, unread=str(live.unread)) == replace(single, unread=str(single.unread))
         assert policy == policies.read(plain, row, None, policies.EVERYTHING)
     return sent
@@ -243,24 +245,12 @@ def test_who_gets_in_is_read_although_the_targets_are_refused():
         assert policy == expected
 
 
-def test_private_hosts_use_the_list_that_the_reader_has():
+def test_private_hosts_are_read_without_their_list():
     with pangolin() as (server, client):
         for word in "ab":
             private_writing.create(client.reader, wanted(f"{word}.example.com", private=True))
 
         assert len(audited(server, client)) == 2 * 3
-
-
-def test_a_private_host_whose_list_is_refused_has_unknown_members():
-    with pangolin() as (server, client):
-        private_writing.create(client.reader, wanted(private=True))
-        (row,) = private.resources(client.reader)
-        server.forbid(private.LIST)
-
-        why, policy = policies.whole(client_of(server).reader, row, None, Access())
-
-        assert private.LIST in why
-        assert policy.unread(Part.ROLES) == why
 
 
 def test_a_deleted_host_says_nothing_about_the_next():
