@@ -120,7 +120,7 @@ class Merger:
 
     def _note_wish(self, contest: Contest, access: Access, flaws: Sequence[logins.Flaw]) -> None:
         """Record what is asked of a live host. The plan of a kept or held one does not say it."""
-        if contest.live is None or contest.port:
+        if contest.live is None:
             return
         options = [claim.options for claim in contest.claims]
         obstacles = [problem.stop for _, problem in flaws]

@@ -41,7 +41,7 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
 
 def _row(live: LiveResource, row: PublicResource, published: Published, planned: Spec) -> StatusRow:
     sites = _sites(row, published)
-    problems = [*_problems(live, row), *_of_sites(sites), *_of_targets(row)]
+    problems = [*_problems(live, row, planned), *_of_sites(sites), *_of_targets(row)]
     detail = published.detail(row.id)
     if sent := detail and detail.forwarding.get(forwarding.PROXY_PROTOCOL):
         note = f"it sends {sent}, which its backend must expect: the dashboard sets that"
@@ -64,11 +64,11 @@ def _row(live: LiveResource, row: PublicResource, published: Published, planned:
     ).having(*problems)
 
 
-def _problems(live: LiveResource, row: PublicResource) -> Iterator[HostProblem]:
+def _problems(live: LiveResource, row: PublicResource, planned: Spec) -> Iterator[HostProblem]:
     if not row.enabled:
         advice = "Enable it in the dashboard, or approve its held change"
         problem = _error("it is disabled in Pangolin", advice)
-        yield problem.cured_by(Deploy()) if live.suspended else problem
+        yield problem.cured_by(Deploy()) if planned.enabled else problem
     if live.renamed:
         yield _error(f"someone has moved it to {live.renamed}").cured_by(Deploy())
     if not row.ssl and not row.private and not row.port:

@@ -186,7 +186,10 @@ def test_a_report_that_cannot_be_written_is_exit_code_2(
 
 def deployed_object(phase: str) -> dict[str, Any]:
     """Return the live object of the Ingress, with a phase from the operator."""
-    return {**live_object(HOST, name=NAME), "status": {"status": phase}}
+    live = live_object(HOST, name=NAME)
+    live["spec"]["tunnelRef"] = {"name": "default"}
+    live["spec"]["targets"] = [{"ip": "web.prod.svc.cluster.local", "port": 80, "method": "http"}]
+    return {**live, "status": {"status": phase}}
 
 
 def test_up_waits_for_the_operator_if_asked(

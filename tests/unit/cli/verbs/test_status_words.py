@@ -16,7 +16,7 @@ LONG = f"{'why ' * 60}run kubectl label"
 
 
 def said(shown):
-    return shown.as_text("pic up {}", "", USUAL, str)
+    return shown.as_text("", USUAL)
 
 
 def test_remedies_are_whole() -> None:
@@ -58,7 +58,7 @@ def test_a_narrow_screen_splits_no_url() -> None:
         for host, url in urls.items()
     )
 
-    text = Shown(StatusReport(rows)).as_text("", "", View(width=80), str)
+    text = Shown(StatusReport(rows)).as_text("", View(width=80))
 
     assert [it for it in text.split() if "://" in it] == ["http://b.example.com"]
     assert urls.keys() <= set(text.split())

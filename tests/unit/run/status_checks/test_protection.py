@@ -10,6 +10,8 @@ from tests.histories.steps import (
     Edit,
     Filter,
     Forbid,
+    Namespace,
+    Ports,
     Secret,
     Up,
     UseOperator,
@@ -119,3 +121,12 @@ def test_a_rule_for_every_path_gets_a_warning_until_addresses_are_denied_too(sta
 
     code, document = stack.status()
     assert (code, document["held"], "warnings" in document) == (0, [], False)
+
+
+def test_an_open_port_lacks_a_login_that_is_written_in_the_wrong_place(stack):
+    stack.do(Ports("red", {"tcp-ports": "15432:5432"}), Up())
+    assert stack.row("tcp:15432")[0] == 0
+
+    stack.do(Namespace("red", SSO), Up())
+
+    assert stack.row("tcp:15432")[1]["state"] == "error"
