@@ -208,7 +208,8 @@ class Loop:
         self._check_repairs(report)
         if self.publisher:
             self.publisher.handover = self.evaluator.audit.handover(is_current=False)
-            self.publisher.run_ended(text(report.raw.get("error")))
+            digest = text(report.raw.get("acknowledge"))
+            self.publisher.run_ended(text(report.raw.get("error")), digest)
         if not report.temporary:
             self._spend_approvals()
         if self.state.retry_at < schedule.NEVER:

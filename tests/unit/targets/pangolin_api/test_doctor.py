@@ -166,7 +166,7 @@ def test_sites_and_domains_that_do_not_work_are_named(
     found = findings(checkout, server, default_tunnel="attic")
 
     assert says(found["pangolin sites"].message, "pic:defaultTunnel", "attic")
-    assert says(found["pangolin sites"].remedy, "pic:defaultTunnel", "cellar", "home")
+    assert says(found["pangolin sites"].remedy, "create the site")
     assert says(found["pangolin domains"].remedy, "example.org")
     assert says(findings(checkout, server)["pangolin sites"].remedy, "cellar")
 
