@@ -14,10 +14,10 @@ from pic.model.policy import MEMBERS, OPEN, WORDS, AccessPolicy, Part, is_exhaus
 from pic.model.proxies import FilterKind
 from pic.model.serialise import Json
 from pic.planning.explain import readings
-from pic.planning.hosts.proxies.serving import Reach
 
 if TYPE_CHECKING:
     from pic.planning.explain.explanation import Explanation
+    from pic.planning.hosts.proxies.serving import Reach
 
 MOST_NAMED = 10
 FOREIGN = " (not set by pic)"
@@ -37,7 +37,7 @@ class Ways:
     live: LiveResource
     own: AccessPolicy
     now: str = ""
-    reach: Reach | None = None
+    reach: "Reach | None" = None
 
     @classmethod
     def of(cls, explained: "Explanation") -> "Ways | None":

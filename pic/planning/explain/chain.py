@@ -7,6 +7,7 @@ agree. This module adds what works, what pic has not checked, and remarks.
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property
+from typing import TYPE_CHECKING
 
 from pic.core import wording
 from pic.core.remedies import Deploy
@@ -17,12 +18,14 @@ from pic.model.plan import LiveResource, Snapshot
 from pic.model.policy import Part
 from pic.model.problems import HostProblem, Link, ReadyState
 from pic.model.published import Published
-from pic.planning.explain import proxy_steps, readings
+from pic.planning.explain import readings
 from pic.planning.explain.explanation import CREATED, Explanation
 from pic.planning.explain.services import Services
 from pic.planning.explain.steps import State, Step, suspect
-from pic.planning.hosts.proxies.routes import Routes
 from pic.settings.parse import Settings
+
+if TYPE_CHECKING:
+    from pic.planning.hosts.proxies.routes import Routes
 
 _STATES = {
     ReadyState.ERROR: State.BROKEN,
@@ -59,7 +62,9 @@ class Chains:
         self._targets = {it.id: it.targets for it in published.resources}
 
     @cached_property
-    def _routes(self) -> Routes:
+    def _routes(self) -> "Routes":
+        from pic.planning.hosts.proxies.routes import Routes  # noqa: PLC0415 - few need it
+
         return Routes(self._snapshot)
 
     def of(self, explained: Explanation, problems: Sequence[HostProblem] | None) -> list[Step]:
@@ -80,6 +85,8 @@ class Chains:
         return sorted(dict.fromkeys(steps), key=lambda it: list(Link).index(it.link))
 
     def _without_pangolin(self, host: str) -> Iterator[Step]:
+        from pic.planning.explain import proxy_steps  # noqa: PLC0415 - few need it
+
         for link in (Link.RESOURCE, Link.SITE):
             yield Step(link, State.NOT_CHECKED, "pic could not read Pangolin")
         routes = [it for it in self._routes.at(host) if it.host == host]
@@ -138,6 +145,8 @@ class Chains:
 
     def _backends(self, explained: Explanation, live: LiveResource) -> Iterator[Step]:
         if explained.reach:
+            from pic.planning.explain import proxy_steps  # noqa: PLC0415 - few need it
+
             yield from proxy_steps.through(explained, live, explained.reach, self._services)
             return
         if not live.spec.targets:

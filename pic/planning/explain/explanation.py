@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import chain, islice
-from typing import NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple, TypeVar
 
 from pic.core import lists, wording
 from pic.core.frozen import frozen
@@ -23,7 +23,6 @@ from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
 from pic.planning.changes import Changes
 from pic.planning.hosts.claims import Basis, Claim, Contest
-from pic.planning.hosts.proxies.serving import Reach, Serving
 from pic.planning.hosts.routes import Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources import annotations, selection
@@ -31,6 +30,9 @@ from pic.planning.sources.keys import SECRET_REFS
 from pic.planning.sources.selection import Selected
 from pic.planning.trail import MOST_PORTS, FullTrail, Problem
 from pic.settings.parse import Settings
+
+if TYPE_CHECKING:
+    from pic.planning.hosts.proxies.serving import Reach, Serving
 
 # Each index is made in one pass. Explaining every host of a large cluster then takes one step a
 # host.
@@ -259,7 +261,7 @@ class Explanation(HostOrPort):
     now: str = ""
     namespaces: tuple[str, ...] = ()
     is_direct: bool = False
-    reach: Reach | None = None
+    reach: "Reach | None" = None
     is_silent: bool = False
     in_vain: tuple[Ref, ...] = ()
     unoffered: frozenset[str] = frozenset()
@@ -305,7 +307,9 @@ class Explainer:
         return Lookup(self.snapshot, self.plan, self.changes)
 
     @cached_property
-    def _serving(self) -> Serving:
+    def _serving(self) -> "Serving":
+        from pic.planning.hosts.proxies.serving import Serving  # noqa: PLC0415 - few need it
+
         return Serving(self.snapshot, self.settings)
 
     @cached_property
