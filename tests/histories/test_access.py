@@ -251,7 +251,7 @@ def test_a_host_that_loses_its_secret_and_its_password_waits_with_one_digest(sta
 
     assert len({it.partition("--acknowledge ")[2][:16] for it in said}) == 1
     assert stack.reach() == "blocked"
-    assert says((it for it in map(printed, said[0].splitlines()) if "SecretUnusable" in it), "door")
+    assert says((it for it in map(printed, said[0].splitlines()) if "red/door" in it), "door")
     assert says(stack.held())
     stack.up(Secret("red", "first"))
     assert (stack.reach(), stack.reach(who="password red-first")) == ("login", "open")
