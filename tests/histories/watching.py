@@ -98,6 +98,8 @@ class Watcher:
 
     def restless(self):
         """Yield what another resync does although nothing has changed."""
+        if self._evaluator.awaited_hosts:
+            self.work("none")  # for two minutes, it looks whether another stack lets go of them
         log = self._site.server.log
         runs, sent = self._runs.count, len(log)
         self.work("whole")
