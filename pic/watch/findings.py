@@ -119,7 +119,7 @@ def _remembered(lives: list[LiveResource]) -> dict[str, frozenset[Part]]:
     by_host = {}
     for live in lives:
         if live.published:
-            parts = frozenset(it for it in Part if live.knowledge(it).basis is Basis.REMEMBERED)
+            parts = live.policy.remembered
             by_host[live.host] = shared.setdefault(parts, parts)
     return by_host
 
