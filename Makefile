@@ -20,7 +20,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-newest test-pangolin record-pangolin cases histories histories-engine test-traefik kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-controller docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-newest test-pangolin record-pangolin cases histories histories-engine test-traefik kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
