@@ -279,7 +279,7 @@ class Published:
     readings: Mapping[ResourceId, HostReading] = field(default_factory=dict)
     members: Members | None = None
     word: str = ""
-    deep_read: str = field(default="", compare=False)
+    deep_read: str = ""
     due: bool = False
     private_asked: bool = False
     private_refused: bool = False

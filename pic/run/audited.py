@@ -39,6 +39,7 @@ def compare(planned: Situation, earlier: Readings) -> Audited:
     doubted = _doubted(planned, observed)
     if not doubted:
         return Audited(planned, observed)
+    del observed  # the watcher keeps its peak of memory, and a second plan follows
     planned = read_deeper(planned, doubted, Depth.SETTINGS)
     return Audited(planned, with_readings(planned, _best_readings(planned, earlier)), doubted)
 

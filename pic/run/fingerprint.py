@@ -67,10 +67,11 @@ def digest(plan: Plan, settings: Settings, going: Iterable[LiveResource] = ()) -
             that moment needs a run.
     """
     direct = settings.capabilities.direct
-    declared: list[object] = [_declared(resource, direct=direct) for resource in plan.resources]
-    declared += [[record.host, record.ip] for record in plan.records]
-    declared += [["going", *live.key] for live in going]
-    text = serialise.canonical([installed_version(), settings.owner_references, declared])
+    # Each part becomes text at once. All of them as objects would set the watcher's peak of memory.
+    parts = [serialise.canonical(_declared(it, direct=direct)) for it in plan.resources]
+    parts += [serialise.canonical([record.host, record.ip]) for record in plan.records]
+    parts += [serialise.canonical(["going", *live.key]) for live in going]
+    text = serialise.canonical([installed_version(), settings.owner_references, parts])
     return hashlib.sha256(text.encode()).hexdigest()
 
 

@@ -263,7 +263,9 @@ class Evaluator:
         if read_targets:
             settings = self.config.settings
             raw = reading.read_targets(raw, settings, self.environment, self.timeouts)
-            self._reading = TargetReading.of(raw)
+            # The audit's readings refer to the rows, so an equal list would be a second copy.
+            if (new := TargetReading.of(raw)) != self._reading:
+                self._reading = new
         version = change_count, self._reading, namespaces, unwatched
         return self._reading.added_to(raw), version
 

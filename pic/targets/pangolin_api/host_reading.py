@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from functools import partial
+from typing import Any, TypeVar, cast
 
 from pic.core.json_values import text
 from pic.model.access import Access
@@ -16,6 +17,7 @@ from pic.targets.pangolin_api.client.connection import IN_FLIGHT
 from pic.targets.pangolin_api.client.errors import GoneError, RejectedError
 from pic.targets.pangolin_api.client.reading import Reader
 
+T = TypeVar("T")
 _LISTS = {Depth.RULES: (Part.RULES,), Depth.PROTECTION: policies.PROTECTION}
 # The lists of roles, users and share links serve all hosts.
 # Before 1.18, the first two take two tries.
@@ -27,6 +29,7 @@ class ApiHostReader:
 
     def __init__(self, reader: Reader, members: Members | None) -> None:
         self._reader, self._members = reader, members
+        self._values: dict[str, Any] = {}
 
     @property
     def requests(self) -> int:
@@ -69,7 +72,14 @@ class ApiHostReader:
         # Of one without targets, the next update sends every switch that is unknown.
         if live.targets or live.unread:
             problem = readback.unknown(live, question.managed)
-        return HostReading(question, now, policy, detail, problem)
+        detail = replace(
+            detail, access=self._shared(detail.access), role_ids=self._shared(detail.role_ids)
+        )
+        return HostReading(question, now, self._shared(policy), detail, problem)
+
+    def _shared(self, value: T) -> T:
+        """Return one object for equal values. The watcher keeps a reading of every host."""
+        return cast("T", self._values.setdefault(repr(value), value))
 
     def _resource(self, question: Question) -> tuple[model.Live | str, AccessPolicy]:
         reader, row, managed = self._reader, question.row, question.managed

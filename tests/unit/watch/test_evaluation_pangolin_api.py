@@ -47,6 +47,7 @@ def test_what_is_published_is_in_sync_until_someone_changes_it(publisher: Publis
     evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
 
     assert evaluator.evaluate()[0].verdict.in_sync
+    evaluator.evaluate()  # this one learns the time of the deep read from the register
     assert evaluator.evaluate()[1] is None
 
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}", {"enabled": False})

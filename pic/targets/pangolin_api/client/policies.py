@@ -6,6 +6,7 @@ rules come first. A part that the key may not read is said to be unknown, never 
 
 from collections.abc import Callable, Collection
 from dataclasses import replace
+from functools import cache
 from typing import Any, TypeVar
 
 from pic.core.errors import PangolinError
@@ -51,9 +52,15 @@ def listed(row: PublicResource) -> AccessPolicy:
         sso=bool(row.sso),
         emails=() if row.whitelist else None,
         certificate=row.certificate,
-        remembered=frozenset(unlisted),
+        remembered=_set_of(*unlisted),
         **locks,
     )
+
+
+@cache
+def _set_of(*parts: Part) -> frozenset[Part]:
+    """Return one set for all hosts with these parts, since a set is larger than a whole policy."""
+    return frozenset(parts)
 
 
 def whole(
