@@ -1,7 +1,8 @@
 """Carries fields through Pulumi's engine, which passes on nothing but a text.
 
-The fields follow the message as a query string: `no answer [pic class=temporary]`. They stay
-readable, because plain `pulumi up` shows the whole text.
+The fields follow the message in brackets. Plain `pulumi up` shows the whole text, and scripts match
+the class at its end, so that form is public: `busy [rateLimited, retry after 5 s]`. Other fields
+come before the class, as a query string: `[pic waitsFor=a.example.com]`.
 """
 
 import re
@@ -13,18 +14,32 @@ from pic.core.errors import FailureClass, PicError, TargetError
 CLASS, RETRY_AFTER, WAITS_FOR = "class", "retryAfter", "waitsFor"
 # The engine puts words of its own before a text, so the fields come last.
 _FIELDS = re.compile(r" \[pic (\w+=[^\s\]]*)\]\s*\Z")
+_CLASSES = "|".join(it.value for it in FailureClass)
+_CLASS = re.compile(rf" \[({_CLASSES})(?:, retry after (\d+) s)?\]\s*\Z")
 
 
 def pack(message: str, fields: Mapping[str, object]) -> str:
     """Return a message and its fields as one text."""
-    return f"{message} [pic {urlencode(fields)}]"
+    if others := {name: it for name, it in fields.items() if name not in (CLASS, RETRY_AFTER)}:
+        message += f" [pic {urlencode(others)}]"
+    if CLASS in fields:
+        after = f", retry after {fields[RETRY_AFTER]} s" if RETRY_AFTER in fields else ""
+        message += f" [{fields[CLASS]}{after}]"
+    return message
 
 
 def unpack(packed: str) -> tuple[str, Mapping[str, str]]:
     """Return the message and the fields of a text. That of another program has no fields."""
+    fields = {}
+    if match := _CLASS.search(packed):
+        packed = packed[: match.start()]
+        fields[CLASS] = match[1]
+        if match[2]:
+            fields[RETRY_AFTER] = match[2]
     if match := _FIELDS.search(packed):
-        return packed[: match.start()], dict(parse_qsl(match[1]))
-    return packed, {}
+        packed = packed[: match.start()]
+        fields.update(parse_qsl(match[1]))
+    return packed, fields
 
 
 def of_error(error: PicError) -> str:

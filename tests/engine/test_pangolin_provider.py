@@ -92,7 +92,7 @@ def test_the_next_run_finishes_a_failed_create_and_takes_a_failed_update_back(
 
     assert failed.code != 0
     [refusal] = (it for it in failed.complaints if "/target" in it)
-    assert mentions(refusal, 400, "[pic class=invalid]")
+    assert mentions(refusal, 400, "[invalid]")
     assert (server.reach(old), server.reach(new)) == ("open", "nothing")
     ids = publisher.ids()
     server.heal()

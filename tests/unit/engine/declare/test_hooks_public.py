@@ -57,10 +57,8 @@ def test_a_changed_host_is_reported_at_its_ingress(hook: str, reason: str) -> No
 
 def test_no_host_is_deleted_if_pangolin_was_not_read() -> None:
     context = RunContext(OneObjectTransport(), Ownership(STACK), events=True)
-    unread = replace(context, unread_reasons={"pangolin-api": "no answer [pic class=temporary]"})
+    unread = replace(context, unread_reasons={"pangolin-api": "no answer [temporary]"})
 
     assert call("pic:public-before-delete", context) == ""
-    assert says(
-        call("pic:public-before-delete", unread), "pangolin-api", "no answer [pic class=temporary]"
-    )
+    assert says(call("pic:public-before-delete", unread), "pangolin-api", "no answer [temporary]")
     assert says(call("pic:public-before-delete", None), "Pangolin")

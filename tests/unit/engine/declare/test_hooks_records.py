@@ -69,10 +69,10 @@ def test_a_changed_record_is_reported_at_each_of_its_ingresses(hook: str, reason
 
 
 def test_no_record_is_deleted_if_pihole_was_not_read() -> None:
-    unread = {"pihole": "no answer [pic class=temporary]"}
+    unread = {"pihole": "no answer [temporary]"}
     read = RunContext(OneObjectTransport(), Ownership(STACK), events=True)
 
     assert call_record_hook("pic:pihole-before-delete", read) is None
     error = call_record_hook("pic:pihole-before-delete", replace(read, unread_reasons=unread))
-    assert says(str(error), "pihole", "no answer [pic class=temporary]")
+    assert says(str(error), "pihole", "no answer [temporary]")
     assert says(str(call_record_hook("pic:pihole-before-delete", None)), "Pi-hole")

@@ -190,7 +190,7 @@ def test_records_count_as_changed_and_their_failures_keep_their_class() -> None:
         step_event("create", PIHOLE),
         event_line("resOpFailedEvent", metadata={"op": "create", "urn": RECORD}, status=2),
         event_line("resOpFailedEvent", metadata={"op": "create", "urn": PIHOLE}, status=2),
-        message_event("error", "it is busy [pic class=rateLimited&retryAfter=30]\n", RECORD),
+        message_event("error", "it is busy [rateLimited, retry after 30 s]\n", RECORD),
     )
 
     assert outcome.changed == {"create": 2}
@@ -207,21 +207,21 @@ def test_records_count_as_changed_and_their_failures_keep_their_class() -> None:
 @pytest.mark.parametrize(
     ("error", "message", "kind", "after"),
     [
-        (PiholeError("away"), "away [pic class=temporary]", FailureClass.TEMPORARY, None),
-        (PiholeError("no", kind=FailureClass.AUTH), "no [pic class=auth]", FailureClass.AUTH, None),
+        (PiholeError("away"), "away [temporary]", FailureClass.TEMPORARY, None),
+        (PiholeError("no", kind=FailureClass.AUTH), "no [auth]", FailureClass.AUTH, None),
         (
             PiholeError("busy", kind=FailureClass.RATE_LIMITED, retry_after=60),
-            "busy [pic class=rateLimited&retryAfter=60]",
+            "busy [rateLimited, retry after 60 s]",
             FailureClass.RATE_LIMITED,
             60,
         ),
         (
             PiholeError("busy", kind=FailureClass.RATE_LIMITED),
-            "busy [pic class=rateLimited]",
+            "busy [rateLimited]",
             FailureClass.RATE_LIMITED,
             60,
         ),
-        (SettingsError(["odd"]), "odd [pic class=invalid]", FailureClass.INVALID, None),
+        (SettingsError(["odd"]), "odd [invalid]", FailureClass.INVALID, None),
     ],
 )
 def test_the_class_of_an_error_survives_its_way_through_the_engine(

@@ -217,7 +217,7 @@ def test_a_create_that_fails_half_way_leaves_its_id_to_the_engine() -> None:
         server.watch = witness = Witness(closed={HOST: "/"})
         server.inject(Fault("answer", path="/target", times=99, status=400, body={"message": "no"}))
         message, left = with_provider(server, act)
-        assert says(plain(message), "PUT /resource/1/target", 400, "[pic class=invalid]")
+        assert says(plain(message), "PUT /resource/1/target", 400, "[invalid]")
         assert (left["id"], left["reasons"], server.reach(HOST)) == ("1", [message], "nothing")
         server.heal()
         assert with_provider(server, finish) == ["targets"]
@@ -255,7 +255,7 @@ def test_a_resource_that_the_dashboard_deleted_is_no_longer_updated() -> None:
         message = with_provider(
             server, lambda calls: failure(calls.update("1", stored, properties()))
         )
-    assert says(message, HOST, 1, "[pic class=temporary]")
+    assert says(message, HOST, 1, "[temporary]")
 
 
 def test_a_removal_has_looked_that_the_host_is_gone() -> None:
@@ -319,6 +319,6 @@ def test_a_provider_needs_its_configuration_and_valid_ids() -> None:
         return [early, missing, await failure(calls.read("app.example.com"))]
 
     early, unset, no_id = talk(Provider(lambda _: pytest.fail("connects")), URN, act)
-    assert says(early, NOT_CONFIGURED, "[pic class=temporary]")
-    assert says(unset, "pic:pangolinUrl", "pic:pangolinOrg", "[pic class=invalid]")
-    assert says(no_id, "app.example.com", "resourceId", "[pic class=invalid]")
+    assert says(early, NOT_CONFIGURED, "[temporary]")
+    assert says(unset, "pic:pangolinUrl", "pic:pangolinOrg", "[invalid]")
+    assert says(no_id, "app.example.com", "resourceId", "[invalid]")

@@ -32,7 +32,7 @@ def test_a_cancel_refuses_what_comes_later() -> None:
     with Pangolin() as server:
         message = with_provider(server, act)
         assert server.log == []
-        assert says(message, INTERRUPTED, "[pic class=temporary]")
+        assert says(message, INTERRUPTED, "[temporary]")
 
 
 def test_a_cancel_refuses_what_waits_and_finishes_what_has_begun() -> None:

@@ -288,11 +288,11 @@ def test_an_expected_error_is_one_message_with_its_class() -> None:
 
     early, wrong, bad_id, limited = with_provider(act)
 
-    assert says(early, "[pic class=temporary]")
-    assert says(wrong, "pic:piholeApi", "'v5'", "[pic class=invalid]")
-    assert says(bad_id, "'app.lan'", "HOST/A", "[pic class=invalid]")
+    assert says(early, "[temporary]")
+    assert says(wrong, "pic:piholeApi", "'v5'", "[invalid]")
+    assert says(bad_id, "'app.lan'", "HOST/A", "[invalid]")
     # The engine's driver parses this ending.
-    assert limited == "too many [pic class=rateLimited&retryAfter=60]"
+    assert limited == "too many [rateLimited, retry after 60 s]"
 
 
 def test_an_unexpected_error_has_a_traceback() -> None:
@@ -320,7 +320,7 @@ def test_a_cancel_ends_the_session_and_the_work() -> None:
     log, message = with_provider(act, pihole)
 
     assert log == [("open",), ("apply", ("app.lan", "10.0.0.1")), "close"]
-    assert says(message, "[pic class=temporary]")
+    assert says(message, "[temporary]")
 
 
 def test_an_orphan_ends() -> None:
