@@ -15,17 +15,14 @@ from pic.run.audited import Audited
 from pic.run.situation import Situation
 from pic.targets.base.interface import HostReader
 from pic.watch.handover import Handover
+from pic.watch.rotation import Rotation
 
 BUDGET = 300
-# So many hosts with a fault or a change may jump the queue. More would keep the others waiting.
-MOST_URGENT = 5
-# In place of the number of a turn. Both come before every host that was read.
-_NEVER_ASKED, _ASK_AGAIN = -1, 0
 
 
 @dataclass
 class Audit:
-    """What the watcher has read of single resources, and which ones it reads next.
+    """What the watcher has read of single resources, and how long each reading counts.
 
     Attributes:
         connect: Returns a new reader for an organisation.
@@ -48,29 +45,25 @@ class Audit:
     _changing: Collection[str] = field(default=(), init=False)
     _unsettled: Collection[str] = field(default=(), init=False)
     _given: frozenset[ResourceId] = field(default=frozenset(), init=False)
-    # Those of the batches that got no answer. Any one of them may be the cause.
-    _suspects: set[ResourceId] = field(default_factory=set, init=False)
-    _queue: list[ResourceId] = field(default_factory=list, init=False)
+    _rotation: Rotation = field(default_factory=Rotation, init=False)
     _reader: HostReader | None = field(default=None, init=False)
     _requests_left: int = field(default=0, init=False)
-    # Turns are counted, and each resource has the number of the last one that has asked for it.
-    _turn: int = field(default=0, init=False)
-    _asked_in: dict[ResourceId, int] = field(default_factory=dict, init=False)
     _was_deployed: bool = field(default=False, init=False)
 
     @property
     def is_busy(self) -> bool:
         """Whether `step` has hosts to read."""
-        return bool(self._queue)
+        return bool(self._rotation.queue)
 
     def resync(self) -> None:
         """Begin a turn with a new budget, unless the last one goes on."""
         self.recent = {}
         self.is_late = self.is_busy
         if not self.is_late:
-            self._turn += 1
             self._requests_left = self.budget
-            self._queue = self._in_order(self._questions)
+            rows = [it.row for it in self._questions.values()]
+            urgent = {it.id for it in rows if it.host in self._faulty or not self._is_whole(it.id)}
+            self._rotation.begin(rows, urgent)
 
     def step(self, now: str) -> None:
         """Read the next few hosts.
@@ -81,11 +74,11 @@ class Audit:
         try:
             self._read_batch(now)
         except TargetError:
-            self._queue, self._requests_left = [], 0
+            self._requests_left = 0
+            self._end_turn()
             raise
-        finally:
-            if not self._queue:
-                self._reader, self.is_late = None, False
+        if not self.is_busy:
+            self._end_turn()
 
     def planned(
         self, audited: Audited, faulty: Collection[str], closings: Situation | None
@@ -95,20 +88,20 @@ class Audit:
         self.published = planned.snapshot.published
         if self.published is None or observed is None:
             # What was read stays: a Pangolin that is down has not mended any host.
-            self._questions, self._queue, self._reader, self.recent = {}, [], None, {}
+            self._questions, self.recent = {}, {}
+            self._end_turn()
             return
         to_run = closings if closings and not closings.lacks_hosts else planned
         whole = what_to_read(to_run.snapshot, to_run.plan, to_run.memory, Focus(Purpose.REPORT))
         self._questions = {it.row.id: it for it in whole}
-        self._asked_in = {it: self._asked_in.get(it, _NEVER_ASKED) for it in self._questions}
-        self._queue = [it for it in self._queue if it in self._questions]
+        self._rotation.follow(self._questions)
         self.readings, self.doubted = dict(observed.readings), audited.doubted
         self._faulty, self._changing = faulty, planned.changes.names
         self._unsettled = _unsettled(planned, (it.row.host for it in whole))
 
         self._keep_recent(to_run.snapshot.published or self.published)
         if not self.is_busy:
-            self._reader = None
+            self._end_turn()
             self._spend_the_rest()
 
     def run_started(self) -> frozenset[ResourceId]:
@@ -129,7 +122,8 @@ class Audit:
 
     def leader_changed(self) -> None:
         """End the turn, and let no plan rely on a reading from before another watcher's runs."""
-        self._queue, self._reader, self.recent = [], None, {}
+        self._end_turn()
+        self.recent = {}
 
     def handover(self, *, is_current: bool) -> Handover:
         """Return what the status is made from; the lists only if they have just been read."""
@@ -146,7 +140,8 @@ class Audit:
     def _spend_the_rest(self) -> None:
         """Read new and changed hosts at once, as far as the budget of this resync lasts."""
         if self._was_deployed and self._requests_left > 0:
-            self._queue = self._in_order(it for it in self._questions if not self._is_whole(it))
+            rows = (it.row for it in self._questions.values())
+            self._rotation.begin(it for it in rows if not self._is_whole(it.id))
         self._was_deployed = False
 
     def _read_batch(self, now: str) -> None:
@@ -154,42 +149,25 @@ class Audit:
             self._reader = self.connect(self.published or Published())
         size = self._reader.batch_size(self._requests_left)
         if size == 0:
-            self._queue, self._requests_left = [], 0
+            self._requests_left = 0
+            self._end_turn()
             return
-        if not self._suspects.isdisjoint(self._queue[:size]):
-            size = 1
-        batch, self._queue = self._queue[:size], self._queue[size:]
-        # Before the answer, so that a host that never gets one does not stay first.
-        self._asked_in.update(dict.fromkeys(batch, self._turn))
-        self._suspects.update(batch)
+        batch = self._rotation.take(size)
         sent = self._reader.requests
         answers = self._reader.read([self._questions[it] for it in batch], now)
         self._requests_left -= self._reader.requests - sent
-        self._suspects.difference_update(batch)
+        self._rotation.answered(batch)
         for resource, answer in answers.items():
             earlier = self.readings.get(resource)
             if answer.problem and not (earlier and earlier.problem):
                 # The cause may pass, and the host is in error until it is read again.
-                self._asked_in[resource] = _ASK_AGAIN
+                self._rotation.ask_again(resource)
         self.readings.update(answers)
         self.recent.update(answers)
 
-    def _in_order(self, resources: Iterable[ResourceId]) -> list[ResourceId]:
-        waiting = sorted(resources, key=self._place)
-        urgent = [it for it in waiting if self._is_urgent(it)][:MOST_URGENT]
-        return urgent + [it for it in waiting if it not in urgent]
-
-    def _place(self, resource: ResourceId) -> tuple[int, bool, bool, int]:
-        """Sort by the time since the last reading, and then put hosts with a login first."""
-        row = self._questions[resource].row
-        has_login = bool(row.sso or row.whitelist or row.locks or row.private)
-        # The hash differs in each process, so a watcher that often restarts still reads all hosts.
-        return self._asked_in[resource], resource in self._suspects, not has_login, hash(row.host)
-
-    def _is_urgent(self, resource: ResourceId) -> bool:
-        if resource in self._suspects:
-            return False  # it would end every turn at its beginning
-        return self._questions[resource].row.host in self._faulty or not self._is_whole(resource)
+    def _end_turn(self) -> None:
+        self._rotation.queue.clear()
+        self._reader, self.is_late = None, False
 
     def _is_whole(self, resource: ResourceId) -> bool:
         reading = self.readings.get(resource)

@@ -29,7 +29,7 @@ from pic.watch.presence import Presence
 from pic.watch.publisher import Publisher
 from pic.watch.run_report import RunReport
 from pic.watch.runs import Runs
-from pic.watch.schedule import Action, Intervals, ScheduleState
+from pic.watch.schedule import Action, Intervals, ScheduleState, Verdict
 from pic.watch.store import Store
 from pic.watch.wakeup import Wakeup
 
@@ -96,7 +96,8 @@ class Loop:
     _last_problem: str = field(default="", init=False)
     _journal: Journal = field(init=False)
     _news: set[_News] = field(default_factory=set, init=False)
-    _awaits_audit: bool = field(default=False, init=False)
+    _awaits_first_turn: bool = field(default=True, init=False)
+    _is_rate_limited: bool = field(default=False, init=False)
     _due_at: dict[str, float] = field(default_factory=dict, init=False)
 
     def __post_init__(self) -> None:
@@ -203,6 +204,7 @@ class Loop:
         self.evaluator.deployed = report.deployed
         self.evaluator.full_at = text(report.raw.get("fullAt"))
         self.state = schedule.after_run_end(self.state, now, report, self.intervals)
+        self._is_rate_limited = report.retry_after is not None
         self.health.run_ended(now, report.raw)
         self._journal.run_ended(report.lines, is_whole=report.exit_code == 0)
         self._check_repairs(report)
@@ -283,14 +285,14 @@ class Loop:
             # The run must not wait for Pangolin behind it, and is about to outdate it.
             self.publisher.stop()
             return schedule.NEVER
-        if self._may_read and (self._news or self._awaits_audit):
+        if self._may_read and (self._news or self._awaits_first_turn):
             return schedule.NEVER  # an evaluation follows, and may know better
         return self.publisher.check(self.clock())
 
     @property
     def _may_read(self) -> bool:
         # A target that limits requests is not read before the next run may start.
-        return self.clock() >= self.state.earliest_run
+        return not self._is_rate_limited or self.clock() >= self.state.earliest_run
 
     @property
     def _may_audit(self) -> bool:
@@ -298,7 +300,7 @@ class Loop:
         audit = self.evaluator.audit
         if not (audit.is_busy and self.state.ready and self._may_read):
             return False
-        return audit.is_late or schedule.is_idle(self.state)
+        return audit.is_late or schedule.is_idle(self.state, self.clock())
 
     def _audit(self) -> None:
         """Read the next few hosts, and evaluate once a turn or a run has ended."""
@@ -309,8 +311,9 @@ class Loop:
                 self._log_problem(f"the audit goes on at the next resync: {error}")
             if not self.evaluator.audit.is_busy:
                 self._news.add(_News.AUDIT)
-        is_paused = self.clock() < self.state.paused_until
-        if self._news and self._may_read and schedule.is_idle(self.state) and not is_paused:
+        now = self.clock()
+        is_paused = now < self.state.paused_until
+        if self._news and self._may_read and schedule.is_idle(self.state, now) and not is_paused:
             with memory.uncollected():
                 # The turn began with the lists of this resync, so they are not read twice.
                 self._evaluate(has_lists=_News.RUN not in self._news)
@@ -354,10 +357,7 @@ class Loop:
             self._due_at.setdefault("rivals", now + RIVALS_SECONDS)
         self._last_problem = ""
         verdict = evaluation.verdict
-        if self.publisher:
-            is_due = is_resync or _News.AUDIT in self._news
-            self.publisher.evaluated(verdict, plan, is_resync=is_due)
-        self._continue_audit(is_resync=is_resync, is_current=is_current)
+        self._continue_audit(verdict, plan, is_resync=is_resync, is_current=is_current)
         self.state = schedule.after_evaluation(self.state, now, verdict, self.intervals)
         self._report_targets(were_read=is_current)
         if (seconds := self.evaluator.next_change) is not None:
@@ -367,13 +367,20 @@ class Loop:
             self.health.run_ended(now, {"version": 1, "exitCode": 0})
             self._spend_approvals()
 
-    def _continue_audit(self, *, is_resync: bool, is_current: bool) -> None:
+    def _continue_audit(
+        self, verdict: Verdict, plan: Plan | None, *, is_resync: bool, is_current: bool
+    ) -> None:
         audit = self.evaluator.audit
         if is_resync:
             audit.resync()
-        # If one turn follows the other at once, the status is still published in between.
-        self._awaits_audit = audit.is_busy and _News.AUDIT not in self._news
+        has_turn_ended = _News.AUDIT in self._news
+        if has_turn_ended or not audit.is_busy:
+            self._awaits_first_turn = False
         if self.publisher:
+            # The status of a resync follows its turn, unless the turn takes too long.
+            turn_follows = audit.is_busy and not audit.is_late
+            is_due = has_turn_ended or (is_resync and not turn_follows)
+            self.publisher.evaluated(verdict, plan, is_resync=is_due)
             self.publisher.handover = audit.handover(is_current=is_current)
         if is_current:
             self._news.clear()

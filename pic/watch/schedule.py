@@ -217,9 +217,11 @@ def _is_surely_due(state: ScheduleState, now: float, intervals: Intervals) -> bo
     )
 
 
-def is_idle(state: ScheduleState) -> bool:
-    """Say whether the watcher is ready, and neither a change nor a run waits or goes on."""
-    if not state.ready or state.running or state.run_wanted:
+def is_idle(state: ScheduleState, now: float) -> bool:
+    """Say whether the watcher is ready, no change waits, and no run goes on or may start."""
+    if not state.ready or state.running:
+        return False
+    if state.run_wanted and now >= state.earliest_run:
         return False
     return state.first_change is None
 

@@ -13,6 +13,7 @@ from dev.faults import Fault
 from dev.pangolin_api.profiles import PROFILES, V1_16
 from pic.model.published import Depth
 from pic.watch import handover
+from pic.watch.run_report import RunReport
 from tests.support.api import ingress
 from tests.support.auditing import Watching
 from tests.support.evaluators import refill
@@ -315,3 +316,33 @@ def test_a_new_leader_raises_no_alarm_from_what_it_read_in_its_last_term(stack):
     watcher.evaluator.evaluate()
 
     assert not watcher.evaluator.found.risks
+
+
+def test_runs_that_keep_failing_neither_slow_nor_mute_the_audit(stack, monkeypatch):
+    watcher = watching(stack, ingress("web", HOST, sso="true"))
+    starts = []
+
+    def fail(now, _):
+        starts.append(now)
+        watcher.runs.report = RunReport(6, temporary=True, raw={"version": 1, "exitCode": 6})
+
+    monkeypatch.setattr(watcher.runs, "start", fail)
+    watcher.evaluator.deployed = None
+    watcher.loop.intervals = replace(watcher.loop.intervals, resync=15)
+    watcher.resync()
+    skip_login(stack)
+
+    watcher.resync()
+
+    assert (watcher.alarms, len(starts)) == (1, 1)
+
+
+def test_only_the_first_status_waits_for_a_turn(stack):
+    watcher = watching(stack, *many(10))
+    watcher.publications.handed.clear()
+    watcher.publications.run_ended("")
+
+    watcher.ticks.until += 0.005  # one round, in which the next turn begins
+    watcher.loop.run()
+
+    assert (watcher.audit.is_busy, len(watcher.publications.handed)) == (True, 1)
