@@ -359,6 +359,8 @@ class Loop:
         verdict = evaluation.verdict
         self._continue_audit(verdict, plan, is_resync=is_resync, is_current=is_current)
         self.state = schedule.after_evaluation(self.state, now, verdict, self.intervals)
+        if is_resync:
+            self.state = schedule.after_resync(self.state, self.clock())
         self._report_targets(were_read=is_current)
         if (seconds := self.evaluator.next_change) is not None:
             self.state = schedule.with_wake(self.state, now + seconds)

@@ -319,6 +319,11 @@ def after_evaluation(
     )
 
 
+def after_resync(state: ScheduleState, ended_at: float) -> ScheduleState:
+    """Count the period from the end of a resync. One that outlasts it would repeat for ever."""
+    return replace(state, resynced_at=ended_at)
+
+
 def after_failed_evaluation(
     state: ScheduleState, now: float, intervals: Intervals
 ) -> ScheduleState:

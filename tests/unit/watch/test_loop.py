@@ -482,3 +482,19 @@ def test_an_evaluation_without_a_new_plan_reports_the_sites() -> None:
     stage.play(stage.fill, lambda: None)
 
     assert stage.loop.health.values.sites == {"home": False}
+
+
+def test_a_run_starts_although_an_evaluation_outlasts_the_resync_period():
+    stage = Stage([DIFFERS])
+
+    def refresh_slowly():
+        stage.wakeup.now += stage.loop.intervals.resync + 1
+
+    def stop():
+        stage.end()
+        stage.stop()
+
+    stage.evaluator.refresh = refresh_slowly
+    stage.play(stage.fill, stop)
+
+    assert ("start", ANY) in stage.events
