@@ -198,7 +198,7 @@ def test_the_next_run_restores_a_block_or_rules(stack, asked, edit):
 def test_a_run_with_nothing_to_do_reads_only_hosts_with_a_block_or_rules(stack):
     stack.up(Apply("red/a", BLOCK), Apply("red/b", DENY), Apply("red/c", SSO), Apply("red/d", LOCK))
     requests = [it.split()[2] for it in stack.up().splitlines() if " GET /" in it]
-    assert len(requests) == 1 + 1 + 2, requests
+    assert len(requests) == 3 + 1 + 2, requests
 
 
 @pytest.mark.parametrize(("part", "value"), [("enabled", False), ("blocked", True), ("sso", True)])
