@@ -19,7 +19,8 @@ from pulumi.provider.experimental.provider import Provider
 from pulumi.provider.experimental.server import ProviderServicer
 from pulumi.runtime.proto import provider_pb2_grpc
 
-from pic.core import envelope
+from pic.backend import components
+from pic.core import component_wording, envelope, wording
 from pic.core.errors import PicError
 from pic.targets.base import partial
 from pic.targets.base.partial import PartialError
@@ -60,6 +61,10 @@ class Servicer(ProviderServicer):
 async def _with_plain_error(
     method: Callable[[Any, Any], Awaitable[Any]], request: Any, context: Any
 ) -> Any:
+    # Each component has its own providers, and the URN names the types of a resource's parents.
+    # Nothing names the language of the program, so arguments are spelled as in the schema.
+    if f"{components.TYPE}$" in getattr(request, "urn", ""):
+        wording.choose(component_wording.Package())
     try:
         return await method(request, context)
     except Exception as error:

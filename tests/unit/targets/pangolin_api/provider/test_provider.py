@@ -10,6 +10,7 @@ import pytest
 
 from dev.pangolin_api import V1_15, Fault, Pangolin
 from dev.pangolin_api.messages import plain
+from pic.core import wording
 from pic.targets.base import NOT_CONFIGURED
 from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.provider.provider import Pangolin as Provider
@@ -322,3 +323,16 @@ def test_a_provider_needs_its_configuration_and_valid_ids() -> None:
     assert says(early, NOT_CONFIGURED, "[temporary]")
     assert says(unset, "pic:pangolinUrl", "pic:pangolinOrg", "[invalid]")
     assert says(no_id, "app.example.com", "resourceId", "[invalid]")
+
+
+def test_below_a_component_an_error_names_its_argument():
+    async def act(calls):
+        await calls.check(properties())
+        return await failure(calls.configure({"url": "http://127.0.0.1:9"}))
+
+    urn = URN.replace("::pangolin:", "::pic:index:Exposure$pangolin:")
+    with wording.using(wording.Renderer()):
+        message = talk(Provider(lambda _: pytest.fail("connects")), urn, act)
+
+    assert "pangolinOrg" in message
+    assert "pic:" not in message
