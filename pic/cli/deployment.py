@@ -125,7 +125,7 @@ def _wait(situation: Situation, options: argparse.Namespace) -> None:
     keys = [resource.key for resource in situation.plan.resources]
     # A probe is judged by the block and the rules that are in force.
     purpose = Purpose.REPORT if options.probe else Purpose.PLAN
-    read = partial(published_status.read_again, situation, purpose)
+    read: probing.Read = published_status.Poller(situation, purpose).read
     if options.probe:
         read = partial(probing.probed, read, probing.asking())
     report = wait.wait_for(

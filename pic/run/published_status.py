@@ -1,6 +1,6 @@
 """Asks the target of the hosts for their state, for `status`, `explain` and `up --wait`."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
@@ -8,6 +8,9 @@ from pic.cluster import listing
 from pic.cluster.status import StatusReport
 from pic.core.json_values import MalformedError, Raw
 from pic.model.plan import LiveResource, Plan, Snapshot
+from pic.model.problems import Link, ReadyState
+from pic.model.published import Depth, HostReading
+from pic.model.resource_id import ResourceId
 from pic.planning.depths import Focus, Purpose
 from pic.run import planning
 from pic.run.reading import Reading
@@ -18,26 +21,56 @@ from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
 from pic.targets.base.interface import StatusRequest, Target
 
+# The list of resources does not show that a problem at one of these links has ended.
+_UNLISTED_LINKS = (Link.RESOURCE, Link.PROTECTION)
 
-def read_again(situation: Situation, purpose: Purpose = Purpose.REPORT) -> StatusReport:
-    """Read what the operator, or the target itself, says now, and report on our hosts.
+
+class Poller:
+    """Reads the state of our hosts after a run, as often as a wait needs it.
 
     Args:
-        situation: What was read and planned.
-        purpose: Decides how much is read of each host.
-
-    Raises:
-        ClusterError: Our objects could not be listed completely.
-        TargetError: The target does not answer.
+        situation: What the run has read and planned.
+        purpose: Decides how much is read of each host that the run has not written.
     """
-    target = targets.of_hosts(situation.settings)
-    if not situation.settings.capabilities.direct:
-        return _of_objects(situation)
-    plain = replace(situation.closer, focus=Focus(purpose), recent={})
-    now = gather(situation.config, Reading(_listed(situation, target), situation.transport, plain))
-    if why := now.snapshot.unread.get(target.name):
-        raise why.error
-    return report(now)
+
+    def __init__(self, situation: Situation, purpose: Purpose = Purpose.REPORT) -> None:
+        self._situation, self._purpose = situation, purpose
+        self._recent: Mapping[ResourceId, HostReading] = {}
+
+    def read(self) -> StatusReport:
+        """Read what the operator, or the target itself, says now, and report on our hosts.
+
+        Raises:
+            ClusterError: Our objects could not be listed completely.
+            TargetError: The target does not answer.
+        """
+        situation = self._situation
+        target = targets.of_hosts(situation.settings)
+        if not situation.settings.capabilities.direct:
+            return _of_objects(situation)
+        listed = _listed(situation, target)
+        rows = listed.published.resources if listed.published else ()
+        written = {it.host for it in situation.changes.written}
+        focus = Focus(self._purpose, {it.id: Depth.SETTINGS for it in rows if it.host in written})
+        closer = replace(situation.closer, focus=focus, recent=self._recent)
+        now = gather(situation.config, Reading(listed, situation.transport, closer))
+        if why := now.snapshot.unread.get(target.name):
+            raise why.error
+        found = report(now)
+        self._recent = reusable_readings(now, found)
+        return found
+
+
+def reusable_readings(situation: Situation, found: StatusReport) -> dict[ResourceId, HostReading]:
+    """Return the readings that the next poll of a wait need not repeat, unless the list changes."""
+    published = situation.snapshot.published
+    readings = dict(published.readings) if published else {}
+    problems = {row.key: row.problems for row in found.rows}
+    for live in situation.snapshot.live:
+        for problem in problems.get(live.key, ()):
+            if problem.link in _UNLISTED_LINKS and problem.readiness is not ReadyState.READY:
+                readings.pop(live.published, None)
+    return readings
 
 
 def report(

@@ -95,15 +95,17 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     cluster_id = listing.read_cluster_id(transport, config.settings)
     guard.check_cluster(cluster_id, config.settings, access.pinned.place)
     situation: Situation
+    closer = Closer(environment, focus=Focus(Purpose.REPORT))
 
     def read_rows() -> StatusReport:
         # A wait plans each time, so that it notices a Service or a Secret that has come since.
-        nonlocal situation
+        nonlocal situation, closer
         raw = reading.read(transport, config.settings, environment)
-        closer = Closer(environment, focus=Focus(Purpose.REPORT))
         whole = gather(config, Reading(reading.assembled(raw), transport, closer), FullTrail)
         situation = as_a_run_plans(whole)
-        return published_status.report(whole, raw.objects.get(RESOURCE, ()))
+        rows = published_status.report(whole, raw.objects.get(RESOURCE, ()))
+        closer = replace(closer, recent=published_status.reusable_readings(whole, rows))
+        return rows
 
     read: probing.Read = read_rows
     if options.probe:

@@ -10,6 +10,7 @@ from pic.cluster.readiness import ReadyState
 from pic.core.errors import TargetError
 from pic.model.plan import Snapshot
 from pic.model.resource_id import ResourceId
+from pic.planning.depths import Purpose
 from pic.report import explanation
 from pic.run import explaining, probing, published_status
 from pic.run.reading import Reading
@@ -30,7 +31,7 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
 
 
 def status(publisher: Publisher) -> list[tuple[str, str, str, str]]:
-    report = published_status.read_again(publisher.situation())
+    report = published_status.Poller(publisher.situation()).read()
     return [(row.host, row.readiness.value, row.phase, row.message) for row in report.rows]
 
 
@@ -38,7 +39,7 @@ def test_a_host_is_ready_once_it_is_published(publisher: Publisher) -> None:
     publisher.deploy()
 
     assert status(publisher) == [(HOST, "ready", "published", "")]
-    [row] = published_status.read_again(publisher.situation()).rows
+    [row] = published_status.Poller(publisher.situation()).read().rows
     assert (row.url, row.namespace) == (f"https://{HOST}", "prod")
 
 
@@ -60,7 +61,7 @@ def test_a_probe_checks_the_rules_that_others_have_set(
     publisher.server.ask("POST", path, {"applyRules": True})
 
     [row] = probing.probed(
-        lambda: published_status.read_again(situation),
+        lambda: published_status.Poller(situation).read(),
         lambda *_: probing.Found(found, "x"),
     ).rows
 
@@ -72,7 +73,7 @@ def test_a_probe_checks_the_rules_that_others_have_set(
 def test_a_report_after_a_run_knows_the_hosts_that_the_run_has_added(publisher: Publisher) -> None:
     before = publisher.deploy()
 
-    report = published_status.read_again(before)
+    report = published_status.Poller(before).read()
 
     assert [row.key for row in report.rows] == [it.key for it in before.plan.resources]
 
@@ -82,7 +83,7 @@ def test_a_host_without_a_register_is_reported_as_well(publisher: Publisher) -> 
     situation = publisher.situation(register_namespace="")
 
     assert situation.plan.register is None
-    assert published_status.read_again(situation).is_ready
+    assert published_status.Poller(situation).read().is_ready
 
 
 def test_a_status_says_what_is_wrong(publisher: Publisher) -> None:
@@ -115,7 +116,7 @@ def test_a_host_with_one_healthy_target_or_none_is_pending(publisher: Publisher)
     for target in publisher.server.store.targets_of(publisher.id_of(OTHER)):
         del publisher.server.store.targets[target["targetId"]]
 
-    rows = published_status.read_again(publisher.situation()).rows
+    rows = published_status.Poller(publisher.situation()).read().rows
     pending = [
         (row.host, it.link) for row in rows for it in row.problems if it.readiness == "pending"
     ]
@@ -167,7 +168,7 @@ def test_a_pangolin_that_does_not_answer_is_an_error(publisher: Publisher) -> No
     publisher.server.die("a test")
 
     with pytest.raises(TargetError):
-        published_status.read_again(situation)
+        published_status.Poller(situation).read()
 
 
 def test_what_was_not_read_has_no_rows(publisher: Publisher) -> None:
@@ -199,3 +200,31 @@ def test_a_host_without_the_password_that_it_asks_for_is_not_ready(publisher, ss
     assert says(row[3], "SecretUnusable")
     [notice] = (it for it in publisher.situation().plan.notices if it.reason == "SecretUnusable")
     assert notice.is_still_open == (sso == "false")
+
+
+def test_a_wait_reads_only_the_written_hosts_and_those_only_once(publisher):
+    publisher.deploy()
+    publisher.ingresses(ingress("web", HOST), ingress("shop", OTHER))
+    poller = published_status.Poller(publisher.deploy(), Purpose.PLAN)
+    publisher.server.store.sites[publisher.server.site_id]["online"] = False
+
+    first = poller.read()
+    publisher.server.forbid("listTargets")
+    second = poller.read()
+
+    assert first == second
+    assert {it.host: it.knowledge["paths"].basis for it in second.rows} == {
+        HOST: "remembered",
+        OTHER: "read",
+    }
+
+
+def test_a_wait_reads_a_host_again_whose_fault_the_list_does_not_show(publisher):
+    poller = published_status.Poller(publisher.deploy(), Purpose.PLAN)
+    [target] = publisher.server.store.targets.values()
+    before = dict(target)
+    target.update(path="/old", pathMatchType="prefix")
+    assert not poller.read().is_ready
+
+    target.update(before)
+    assert poller.read().is_ready

@@ -229,7 +229,7 @@ def test_a_private_host_comes_to_rest(publisher):
 
     # Both lists of resources, roles and users.
     assert at_rest(publisher) == 6
-    [row] = published_status.read_again(situation).rows
+    [row] = published_status.Poller(situation).read().rows
     assert (row.readiness.value, row.message, row.url, row.access) == ("ready", "", "", "private")
     situation = publisher.situation()
     assert published_status.still_published(situation, situation.snapshot.live) == (HOST,)

@@ -42,7 +42,7 @@ def reasons(situation: Situation) -> list[Reason]:
 
 
 def status(publisher: Publisher) -> StatusRow:
-    return published_status.read_again(publisher.situation()).rows[0]
+    return published_status.Poller(publisher.situation()).read().rows[0]
 
 
 def as_released(publisher: Publisher, situation: Situation, **fields: object) -> None:
