@@ -51,6 +51,8 @@ class HostProblem:
     Attributes:
         advice: What to do, as a sentence without its end; empty if the message says it.
         remedy: The step that `advice` names, for code that must know it.
+        reason: That of the notice that it stands for; empty for none.
+        may_stop: Whether it can be why requests fail, even if it is no error.
     """
 
     link: Link
@@ -59,6 +61,8 @@ class HostProblem:
     risk: Risk = Risk.NONE
     advice: str = ""
     remedy: Remedy | None = field(default=None, compare=False, metadata={"restored": False})
+    reason: str = ""
+    may_stop: bool = False
 
     def cured_by(self, remedy: Remedy) -> "HostProblem":
         """Return the same problem with a remedy."""

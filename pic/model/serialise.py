@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import re
 from collections.abc import Mapping, Sequence
 
 from pic.model import access, names
@@ -160,6 +161,9 @@ _LENGTH = 12  # hexadecimal digits
 _PREFIX = "2-"
 # Is the form of no plan, so the host is read in every run.
 UNSETTLED = f"{_PREFIX}unsettled"
+# Follows the form of a host that someone has edited in Pangolin while pic could not repair it. That
+# is the form of no plan either, and it still says what pic has deployed.
+EDITED = "-edited"
 
 
 def form(spec: Spec) -> str:
@@ -169,6 +173,12 @@ def form(spec: Spec) -> str:
         content.append(kept)
     digest = hashlib.sha256(canonical(content).encode()).hexdigest()
     return f"{_PREFIX}{digest[:_LENGTH]}"
+
+
+def deployed_form(text: str) -> str:
+    """Return the form of what pic has deployed, given that of an entry; empty if it is unknown."""
+    text = text.removesuffix(EDITED)
+    return text if re.fullmatch(f"{_PREFIX}[0-9a-f]{{{_LENGTH}}}", text) else ""
 
 
 def is_unconfirmed(text: str) -> bool:

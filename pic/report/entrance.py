@@ -100,7 +100,7 @@ class Ways:
             name = check.filter.name
             if check.filter.kind is FilterKind.LOGIN and name not in named:
                 found.append(f"may ask for its own login ({name})")
-            elif check.filter.kind is FilterKind.UNKNOWN:
+            elif check.filter.kind is FilterKind.UNKNOWN and name not in reach.lacking.values():
                 found.append(f"has the filter {name}, whose effect pic does not know")
         return [f"The {reach.proxy.noun} {it}" for it in dict.fromkeys(found)]
 

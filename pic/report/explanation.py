@@ -11,6 +11,8 @@ from pic.model.names import DNS_REGISTER, SERVICE
 from pic.model.notices import Ending, Notice, Reason, Source
 from pic.model.plan import LiveResource, Resource
 from pic.model.policy import UNKNOWN
+from pic.model.problems import Link
+from pic.model.proxies import FilterKind
 from pic.model.register import HostEntry
 from pic.model.serialise import Json, held_json, notice, spec
 from pic.planning.explain import readings
@@ -26,7 +28,7 @@ from pic.planning.explain.explanation import (
     RecordFact,
 )
 from pic.planning.explain.past import REASONS
-from pic.planning.explain.steps import Step
+from pic.planning.explain.steps import State, Step, is_down
 from pic.planning.sources import paths
 from pic.report import accounts, chain, groups, ingress_words
 from pic.report.advice.reasons import advice_on
@@ -54,7 +56,7 @@ def render_source(source: Source, absent: Mapping[str, str] = accounts.ALL_LIVE)
 
 def render(explained: Explanation, steps: Sequence[Step] = ()) -> str:
     """Return the explanation of a host as text, with the steps of a request to it."""
-    return visible_lines([_headline(explained), *_lines(entries(explained, steps))])
+    return visible_lines([_headline(explained, steps), *_lines(entries(explained, steps))])
 
 
 def visible_lines(lines: Sequence[str]) -> str:
@@ -92,8 +94,19 @@ def _other_notices(explained: Explanation, steps: Sequence[Step]) -> Iterator[No
     for told in groups.besides(explained.held, explained.notices):
         if told.message == explained.stop.message or is_told(told, steps):
             continue
+        if told.reason is Reason.UNKNOWN_FILTER and steps and _only_lacks_filters(explained):
+            continue  # an approval would not bring the Middleware back
         if not (told.reason is Reason.CONTROLLER_LOGIN and has_logins):
             yield told
+
+
+def _only_lacks_filters(explained: Explanation) -> bool:
+    """Say whether each filter that pic does not know is a Middleware that does not exist."""
+    reach = explained.reach
+    if reach is None or not reach.lacking:
+        return False
+    unknown = (*reach.of_kind(FilterKind.UNKNOWN), *reach.of_kind(FilterKind.UNLISTED))
+    return all(it.filter.name in reach.lacking.values() for it in unknown)
 
 
 def _lines(parts: Iterable[Entry]) -> Iterator[str]:
@@ -110,19 +123,34 @@ def _of_source(source: Source, absent: Mapping[str, str]) -> Iterator[Entry]:
         yield "" if at else "host", f"{fate.host or '(no host)'} {accounts.state(fate, absent)}"
 
 
-def _headline(explained: Explanation) -> str:
+def _headline(explained: Explanation, steps: Sequence[Step]) -> str:
     """Say what is live. What a deployment would make of it follows as an entry."""
     host, ending, resource = explained.host, explained.ending, explained.resource
     if explained.is_silent:
         return f"{host} may or may not be exposed"
     if not explained.observed and ending is Ending.EXPOSED:
         return f"{host} would be exposed{f': {resource.policy.label}' if resource else ''}"
+    if fault := _fault(explained, steps):
+        return f"{host} is {fault}"
     word = accounts.KEPT if explained.is_kept else ending
     if now := _live_access(explained):
         return f"{host} is {word if ending is Ending.HELD else Ending.EXPOSED}: {now}"
     if ending is Ending.EXPOSED:
         return f"{host} {_without_object(explained)}"
     return f"{host} is {word or _unasked(explained)}"
+
+
+def _fault(explained: Explanation, steps: Sequence[Step]) -> str:
+    """Return the state of a live host with a broken link; empty for any other host."""
+    live = explained.live
+    # A host whose protection is not in force still answers.
+    is_broken = any(it.state is State.BROKEN and it.link is not Link.PROTECTION for it in steps)
+    if live is None or explained.change == CREATED or not is_broken:
+        return ""
+    if live.is_bare or not live.policy.enabled:
+        return "down"
+    word = "down" if is_down(steps) else "broken"
+    return f"{word} (access: {_live_access(explained)})"
 
 
 def _unasked(explained: Explanation) -> str:
@@ -174,8 +202,10 @@ def _plan(explained: Explanation, steps: Sequence[Step]) -> Iterator[Entry]:
     """Yield what stands between the host and what its sources ask for, unless a step says it."""
     if explained.failure and not steps and not any(it.error for it in explained.records):
         yield "failed", " ".join(explained.failure.split())
-    if text := _next_deployment(explained):
+    if text := _next_deployment(explained, steps):
         yield "plan", text
+    if explained.is_kept and explained.live:
+        yield "kept", "pic leaves its paths and backends as they are until the problem is solved"
     shown, stop = {it.message for it in steps}, explained.stop
     for held in explained.held:
         if held.reason not in shown:
@@ -186,13 +216,14 @@ def _plan(explained: Explanation, steps: Sequence[Step]) -> Iterator[Entry]:
         yield from _stop(explained)
 
 
-def _next_deployment(explained: Explanation) -> str:
+def _next_deployment(explained: Explanation, steps: Sequence[Step]) -> str:
     now, resource = _live_access(explained), explained.resource
     if resource is None:
         return explained.change.text or ("pic does not expose this host" if now else "")
     if not (explained.observed and explained.change.word):
         return ""
-    text, after = _change(explained.change), access_after(explained, resource)
+    run = "a full deployment" if any(it.needs_full_run for it in steps) else "the next deployment"
+    text, after = _change(explained.change, run), access_after(explained, resource)
     return text if after == now else f"{text}, and sets the access to {after}"
 
 
@@ -253,10 +284,10 @@ def _url(target: Backend) -> str:
     return f"{target.method}://{address}" if target.method else address
 
 
-def _change(change: Change) -> str:
+def _change(change: Change, run: str) -> str:
     """Return what a deployment does to a host, in the words of its Ingress."""
     names = dict.fromkeys(map(ingress_words.name_of, change.fields))
-    return f"the next deployment changes {', '.join(names)}" if names else change.text
+    return f"{run} changes {', '.join(names)}" if names else change.text
 
 
 def _record(record: RecordFact) -> str:

@@ -109,7 +109,8 @@ class Chains:
             steps += self._online_sites(live)
         elif all(it.link is not Link.SITE for it in steps):
             steps.append(self._tunnel(live))
-        for step in self._backends(explained, live):
+        further = [it for it in self._backends(explained, live) if not is_told(it, steps)]
+        for step in further:
             if step.state is not State.BROKEN:
                 steps.append(step)
             elif step.link not in failing:
@@ -138,10 +139,8 @@ class Chains:
         tunnel = self._tunnels.get((namespace, ref.name))
         if tunnel is None:
             return Step(Link.SITE, State.NOT_CHECKED, f"{title} is not among those that pic reads")
-        if tunnel.status == "Ready":
-            return Step(Link.SITE, State.OK, f"the operator reports {title} as ready")
-        fix = f"To see why, run kubectl -n {namespace} describe pangolintunnel {ref.name}"
-        return suspect(Link.SITE, f"{title} is not ready (status: {tunnel.status or 'none'})", fix)
+        # The row has a problem for any other status.
+        return Step(Link.SITE, State.OK, f"the operator reports {title} as ready")
 
     def _backends(self, explained: Explanation, live: LiveResource) -> Iterator[Step]:
         if explained.reach:
@@ -160,7 +159,7 @@ def is_told(told: Notice | Stop | Step, chain: Sequence[Step]) -> bool:
     """Say whether a chain already says what a notice or a stop would."""
     if told.reason == Reason.TUNNEL_NOT_READY:
         return any(it.link is Link.SITE and it.state is not State.OK for it in chain)
-    return any(it.message == told.message for it in chain)
+    return any(told.message in (it.message, f"{it.message}. {it.fix}") for it in chain)
 
 
 def _of_absent(explained: Explanation) -> Iterator[Step]:
@@ -202,7 +201,11 @@ def _unchecked(why: str) -> list[Step]:
 
 
 def _of_problem(problem: HostProblem, live: LiveResource) -> Step:
-    step = Step(problem.link, _STATES[problem.readiness], problem.message, problem.advice)
+    state = _STATES[problem.readiness]
+    step = Step(
+        problem.link, state, problem.message, problem.advice, problem.reason, problem.may_stop
+    )
+    step = replace(step, needs_full_run=problem.remedy == Deploy("--full"))
     is_unfinished = live.is_bare if live.published else live.status != "Ready"
     if step.link is Link.RESOURCE and step.state is State.PENDING and is_unfinished:
         step = replace(step, may_stop=True)
@@ -243,16 +246,7 @@ def _of_notices(explained: Explanation) -> Iterator[Step]:
         if _LINKS.get(notice.reason) is Link.PROXY and not explained.reach:
             continue  # no request passes that Gateway
         if is_urgent and notice.reason in _LINKS:
-            yield suspect(_LINKS[notice.reason], notice.message, _fix(notice), notice.reason)
-
-
-def _fix(notice: Notice) -> str:
-    """Return a remedy that is closer to the case than the general one of the reason."""
-    if notice.reason is not Reason.ROUTE_NOT_ATTACHED:
-        return ""
-    route = notice.about
-    command = f"kubectl -n {route.namespace} describe httproute {route.name}"
-    return f"Correct the route or its Gateway. For the details, run {command}"
+            yield suspect(_LINKS[notice.reason], notice.message, reason=notice.reason)
 
 
 def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
@@ -270,6 +264,11 @@ def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     elif live.published and entry and not (entry.block_access or entry.withheld):
         message += ", and pic did not set the block"
         fix = "If that is not intended, remove the block in Pangolin"
+        if explained.resource and not explained.resource.policy.blocked:
+            fix = (
+                f"To lift the block, {wording.step(Deploy('--full'))}. To keep it, set the"
+                " annotation block-access, or a later run lifts it"
+            )
     yield suspect(Link.PROTECTION, message, fix)
 
 

@@ -5,15 +5,13 @@ from dataclasses import replace
 
 from pic.model.ingress import ServiceBackend
 from pic.model.names import SERVICE
-from pic.model.notices import Ending, Ref
+from pic.model.notices import Ending
 from pic.model.plan import LiveResource
 from pic.model.problems import Link
 from pic.model.proxies import FilterKind
 from pic.planning.explain.explanation import Explanation
 from pic.planning.explain.services import Services
 from pic.planning.explain.steps import State, Step, suspect
-from pic.planning.hosts.proxies import exposure
-from pic.planning.hosts.proxies.middlewares import PROVIDER, UNREAD
 from pic.planning.hosts.proxies.routes import Route
 from pic.planning.hosts.proxies.serving import Reach
 
@@ -29,7 +27,7 @@ def through(
         yield replace(last, link=Link.PROXY, message=f"at the {noun}, {last.message}")
     own = {it.source.about for it in explained.claimants if it.fate.ending is not Ending.IGNORED}
     for about in sorted(own & reach.missed.keys()):
-        yield suspect(Link.PROXY, exposure.missed_in_words(reach, about), _fix(reach, about))
+        yield suspect(Link.PROXY, reach.why_missed(about), reach.cure(about))
     routes = [it for served in reach.served for it in served.routes if not it.is_bare]
     # Another object's default backend gets only what this host does not ask for.
     routes = [it for it in routes if it.about in own or not it.is_default]
@@ -43,23 +41,19 @@ def through(
             yield Step(Link.PROXY, State.OK, message)
         elif route.about not in own:
             message += f", but the {noun} {reach.missed[route.about]}"
-            yield suspect(Link.PROXY, message, _fix(reach, route.about))
+            fix = reach.cure(route.about) if route.about in reach.lacking else ""
+            yield suspect(Link.PROXY, message, fix)
     yield from _unknown_filters(explained, reach)
     yield from behind(routes, services)
-
-
-def _fix(reach: Reach, route: Ref) -> str:
-    for check in reach.checks:
-        is_missing = check.filter.detail == UNREAD and PROVIDER in check.filter.name
-        if is_missing and check.route.about == route:
-            return f"Create the Middleware {check.filter.name}, or remove it from {route.title}"
-    return ""
 
 
 def _unknown_filters(explained: Explanation, reach: Reach) -> Iterator[Step]:
     approved = explained.entry.shared if explained.entry else ()
     for check in reach.checks:
-        if check.filter.kind is not FilterKind.UNKNOWN:
+        if (
+            check.filter.kind is not FilterKind.UNKNOWN
+            or check.filter.name in reach.lacking.values()
+        ):
             continue
         message = str(check)
         if check.is_trusted:

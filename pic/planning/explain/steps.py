@@ -30,6 +30,7 @@ class Step:
         fix: What to do about it; empty if there is nothing to do, or if the message says it.
         reason: That of the notice or the stop that it stands for; empty for none.
         may_stop: Whether a step that is not broken can still be why requests fail.
+        needs_full_run: Whether a usual run may read too little to repair it.
     """
 
     link: Link
@@ -38,6 +39,7 @@ class Step:
     fix: str = ""
     reason: str = ""
     may_stop: bool = False
+    needs_full_run: bool = False
 
 
 def suspect(link: Link, message: str, fix: str = "", reason: str = "") -> Step:
@@ -50,6 +52,13 @@ def as_recorded(step: Step) -> Step:
     if step.state is not State.OK:
         return step
     return replace(step, state=State.NOT_CHECKED, message=f"by the snapshot file, {step.message}")
+
+
+def is_down(chain: Sequence[Step]) -> bool:
+    """Say whether a link is broken for every request, and not only for those to one path."""
+    broken = {it.link for it in chain if it.state is State.BROKEN}
+    services = {it.state for it in chain if it.link is Link.SERVICE}
+    return Link.SITE in broken or Link.ENDPOINTS in broken or services == {State.BROKEN}
 
 
 def cause(chain: Sequence[Step]) -> Step | None:

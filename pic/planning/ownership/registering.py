@@ -170,7 +170,7 @@ class Registrar:
             sso, block = sso or had.sso, block or had.block_access
         others, left = resource.unmanaged, self.moved_from.get(host, "")
         is_disabled = spec.enabled is False and self.memory.keeps_forms
-        return HostEntry(
+        entry = HostEntry(
             host,
             resource.namespace,
             resource.name,
@@ -193,6 +193,27 @@ class Registrar:
             gateways=self._gateways(resource),
             last_move=moves.recorded(resource, self.inventory.ours_for(host), self.memory),
         )
+        if old and serialise.deployed_form(old.form) and serialise.deployed_form(entry.form):
+            return self._without_edits(entry, old, resource)
+        return entry
+
+    def _without_edits(self, entry: HostEntry, old: HostEntry, held: Resource) -> HostEntry:
+        """A held host is declared as it is live. That must not make an edit pass for pic's work."""
+        from pic.planning.ownership import edits  # noqa: PLC0415 - few runs need it
+
+        # With a source, the annotations say who belongs on the lists.
+        access = entry.access
+        if not held.owners:
+            access = edits.without_added_members(access, old.access)
+        lives = [it for it in self.inventory.ours_for(held.host) if it.key == held.key]
+        if any(edits.has_edited_targets(it, old) for it in lives):
+            form = serialise.deployed_form(old.form)
+        elif access != entry.access:
+            form = serialise.form(replace(held.spec, access=access))
+        else:
+            return entry
+        role_ids = self._role_ids(held.host, access.roles or ())
+        return replace(entry, form=form + serialise.EDITED, access=access, role_ids=role_ids)
 
     def _tenants(self, resource: Resource, kept: HostEntry | None) -> tuple[str, ...]:
         if resource.tenants or kept is None:

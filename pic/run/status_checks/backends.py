@@ -33,9 +33,13 @@ class Backends:
 
             self._serving = Serving(snapshot, settings)
 
+    def reach(self, host: Host) -> "Reach | None":
+        """Return what a host reaches at its proxy; None if it leads to none."""
+        return self._serving.at(host.live) if self._serving else None
+
     def problems(self, host: Host) -> Iterator[HostProblem]:
         """Yield an error for each backend that is asked for or in use, and does not exist."""
-        reach = self._serving.at(host.live) if self._serving else None
+        reach = self.reach(host)
         link = Link.PROXY if reach or host.entry.proxy else Link.SERVICE
         told = host.told(*NO_BACKEND)
         for notice in told:

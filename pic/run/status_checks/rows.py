@@ -4,11 +4,13 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from pic.cluster.status import StatusReport, StatusRow, sort_rows
+from pic.core import wording
+from pic.core.remedies import Deploy
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
 from pic.model.problems import HostProblem, Link, ReadyState
 from pic.run.situation import Situation
-from pic.run.status_checks import age, protection
+from pic.run.status_checks import age, kept, outages, protection
 from pic.run.status_checks.backends import Backends
 from pic.run.status_checks.host import Host, hosts
 
@@ -25,7 +27,8 @@ def completed(situation: Situation, rows: Iterable[StatusRow], *, by_plan: bool)
             # The target itself judges a port, and a host that it could not list.
             if not row.risks:
                 row = row.having(*protection.problems(host))
-            row = row.having(*backends.problems(host))
+            row = row.having(*backends.problems(host), *kept.problems(host))
+            row = row.having(*outages.problems(host, backends.reach(host), snapshot))
             row = row.having(*_tunnel(host, snapshot), *_differences(host, row))
             by_key[row.key] = age.dated(replace(row, owners=host.owners), host, snapshot.now)
     for key, row in by_key.items():
@@ -63,4 +66,6 @@ def _tunnel(host: Host, snapshot: Snapshot) -> Iterator[HostProblem]:
         key = tunnel.namespace or live.namespace, tunnel.name
         is_lost = all((it.namespace, it.name) != key for it in snapshot.tunnels or ())
     if is_lost:
-        yield HostProblem(Link.SITE, ReadyState.ERROR, host.stop.message)
+        noun = "site" if live.published else "tunnel"
+        advice = f"Once the host has a {noun} that exists, {wording.step(Deploy())}"
+        yield HostProblem(Link.SITE, ReadyState.ERROR, host.stop.message, advice=advice)

@@ -1,6 +1,7 @@
 """Reports what Pangolin itself says of our hosts. No I/O."""
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 
 from pic.cluster.status import StatusRow
 from pic.core.remedies import Deploy
@@ -31,7 +32,7 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
                 unverified(message)
             )
         elif live.published:
-            planned = specs.get(live.key, Spec())
+            planned = specs.get(live.key, Spec(enabled=False))
             row = _row(live, listed[live.published], published, planned)
             if (live.namespace, live.host) in request.closed_ports and live.key not in specs:
                 problem = not_in_force("it is still open, although its Service asks to close it")
@@ -66,9 +67,12 @@ def _row(live: LiveResource, row: PublicResource, published: Published, planned:
 
 def _problems(live: LiveResource, row: PublicResource, planned: Spec) -> Iterator[HostProblem]:
     if not row.enabled:
-        advice = "Enable it in the dashboard, or approve its held change"
-        problem = _error("it is disabled in Pangolin", advice)
-        yield problem.cured_by(Deploy()) if planned.enabled else problem
+        problem = _error("it is disabled in Pangolin", "Enable it in the dashboard")
+        # A plan that does not mention the switch enables the host.
+        if planned.enabled is not False:
+            problem = problem.cured_by(Deploy())
+        advice = f"{problem.advice}. To keep the host closed, set the annotation block-access"
+        yield replace(problem, advice=advice)
     if live.renamed:
         yield _error(f"someone has moved it to {live.renamed}").cured_by(Deploy())
     if not row.ssl and not row.private and not row.port:

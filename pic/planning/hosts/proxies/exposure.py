@@ -113,15 +113,8 @@ def _of_routes(reach: Reach, sources: Sequence[Ref], *, is_new: bool) -> Iterato
         )
         yield Notice(Reason.TARGET_CANNOT, sources[0], message, host)
     for source in own & reach.missed.keys():
-        yield Notice(Reason.TARGET_CANNOT, source, missed_in_words(reach, source), host)
-
-
-def missed_in_words(reach: Reach, source: Ref) -> str:
-    """Say why the proxy may not serve a source to the tunnel, and what to change."""
-    return (
-        f"the tunnel leads to {reach.proxy.address}, which {reach.missed[source]}."
-        f" Change the {source.kind}, or the service in {reach.proxy.setting}"
-    )
+        message = f"{reach.why_missed(source)}. {reach.cure(source)}"
+        yield Notice(Reason.TARGET_CANNOT, source, message, host)
 
 
 def _of_filters(reach: Reach, policy: AccessPolicy, about: Ref) -> Iterator[Notice]:

@@ -27,7 +27,7 @@ class Outages:
         """Return what goes wrong, as it completes "the proxy, which …"; empty for nothing."""
         kind = route.about.kind
         why = "" if route.door else placement.missed(route, proxy)
-        if why := why or self._missing_middleware(route):
+        if why := self._missing_middleware(route) or why:
             return f"may answer 404 for this {kind}, because {why}"
         if proxy.scheme == "http" and (cause := self._redirect(route)):
             return f"speaks plain HTTP, so {cause} of this {kind} may redirect visitors for ever"
@@ -51,9 +51,16 @@ class Outages:
         for it in route.rule.extensions:
             if route.door and it.kind == MIDDLEWARE and ("." in it.name or "@" in it.name):
                 return f"Traefik finds no ExtensionRef with a dot or an @, such as {it.name}"
+        name = self.lacking(route)
+        return f"pic found no Middleware {name}" if name else ""
+
+    def lacking(self, route: Route) -> str:
+        """Return a Middleware of a route that does not exist. Traefik drops such a route."""
+        if route.software.name != TRAEFIK:
+            return ""
         for found in self._middlewares.filters(self._filters.middlewares_of(route)):
             if self._has_all_middlewares and found.detail == UNREAD and PROVIDER in found.name:
-                return f"pic found no Middleware {found.name}"
+                return found.name
         return ""
 
     def _redirect(self, route: Route) -> str:

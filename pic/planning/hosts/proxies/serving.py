@@ -106,6 +106,7 @@ class Reach:
     Attributes:
         missed: The objects that the tunnel's port does not seem to serve, each with the reason.
         logins: The paths at which the proxy surely asks for a login, and the names of the logins.
+        lacking: Those of `missed` that name a Middleware which does not exist, each with its name.
     """
 
     host: str
@@ -114,6 +115,17 @@ class Reach:
     checks: Sequence[Check]
     missed: Mapping[Ref, str]
     logins: Sequence[tuple[Served, Sequence[str]]]
+    lacking: Mapping[Ref, str]
+
+    def why_missed(self, source: Ref) -> str:
+        """Say why the proxy may not serve one of `missed` to the tunnel."""
+        return f"the tunnel leads to {self.proxy.address}, which {self.missed[source]}"
+
+    def cure(self, source: Ref) -> str:
+        """Say what to change about one of `missed`."""
+        if name := self.lacking.get(source):
+            return f"Create the Middleware {name}, or remove it from {source.title}"
+        return f"Change the {source.kind}, or the service in {self.proxy.setting}"
 
     def of_kind(self, kind: FilterKind) -> list[Check]:
         """Return the filters of a kind that are known to apply, and that nobody vouches for."""
@@ -151,6 +163,7 @@ class Serving:
         self._filters_of = cache(self._filters.of)
         self._outages = Outages(snapshot, settings, self._filters)
         self._outage = cache(self._outages.of)
+        self._lacking = cache(self._outages.lacking)
         self._defaults = cache(self._find_defaults)
 
     def at(self, resource: Resource | LiveResource) -> Reach | None:
@@ -189,6 +202,7 @@ class Serving:
             ],
             {it.about: why for it in routes if (why := self._outage(it, proxy))},
             list(self._logins([it for it in here if not it.is_bare], proxy)),
+            {it.about: name for it in routes if (name := self._lacking(it))},
         )
 
     def _reachable(self, host: str, proxy: Proxy) -> list[Route]:

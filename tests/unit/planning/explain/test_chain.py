@@ -109,7 +109,7 @@ BREAKS = {
         "resource broken",
         "/v1",
     ),
-    "domain": (unverify, "resource remark", "DomainNotVerified"),
+    "domain": (unverify, "resource broken", "DomainNotVerified"),
     "blocked by hand": (lambda it: dashboard(it, blockAccess=True), "protection remark", "blocked"),
     "blocked": (lambda it: deploy(it, block_access="true"), "protection remark", "block-access"),
     "no login": (
@@ -181,7 +181,7 @@ AT_PROXY = {
     "entry point": (lambda it: it.exposed(theirs={ENTRY_POINTS: "web"}), "proxy remark", 404),
     "Middleware": (
         lambda it: it.exposed(theirs={MIDDLEWARES: "red-zip@kubernetescrd"}),
-        "proxy remark",
+        "proxy broken",
         "red-zip@kubernetescrd",
     ),
     "no route": (lambda it: it.exposed(spec={"rules": [{"host": HOST}]}), "proxy remark", HOST),
@@ -216,7 +216,9 @@ def test_a_gateway_that_no_longer_accepts_the_route(stack, lead):
     route("False")
 
     if lead == "gateway":
-        assert has_cause(stack, "proxy remark", "UnsupportedValue")
+        assert has_cause(stack, "proxy broken", "UnsupportedValue")
+        stack.site.cluster.all("HTTPRoute")[0]["status"]["parents"] = []
+        assert has_cause(stack, "proxy remark", "red/public")
     else:
         assert explained(stack)["cause"] is None, "no request passes the Gateway"
 
@@ -338,8 +340,9 @@ def test_the_operator_and_its_tunnel(stack):
     deploy(stack)
     assert states(stack, "site") == states(stack, "endpoints") == ["ok"]
 
-    tunnel("Error")
-    assert has_cause(stack, "site remark", "red/home")
+    for status, state in {"": "remark", "Creating": "pending", "Error": "broken"}.items():
+        tunnel(status)
+        assert has_cause(stack, f"site {state}", "red/home")
     stack.site.delete("PangolinTunnel", "red", "home")
     assert has_cause(stack, "site broken", "home")
     [live] = stack.site.cluster.all("PangolinResource")
@@ -417,3 +420,51 @@ def test_a_request_for_a_record_without_pihole_is_answered(stack, name, host):
 
     assert explained(stack, host)["recordProblem"]
     assert says(stack.pic("explain", "ingress", "red/web").out, host, "pic:targets")
+
+
+def test_a_guess_is_shown_in_the_status_and_does_not_fail_it(stack):
+    stack.exposed(theirs={ENTRY_POINTS: "web"})
+    assert stack.up() == 0
+
+    answer = stack.pic("status")
+
+    assert (answer.code, "router.entrypoints" in answer.out) == (0, True)
+    assert stack.pic("explain", HOST).out.count("router.entrypoints") == 1
+    assert explained(stack)["cause"]["remedy"]
+
+
+def test_a_missing_middleware_has_one_remedy_and_an_unread_one_is_not_missing(stack):
+    stack.exposed()
+    assert stack.up() == 0
+    AT_PROXY["Middleware"][0](stack)
+    assert "--acknowledge" not in stack.pic("explain", HOST).out
+
+    stack.site.cluster.unlisted.add("Middleware")
+    assert "broken" not in states(stack, "proxy")
+
+
+@pytest.mark.parametrize(
+    ("name", "word"),
+    [
+        *((it, "down") for it in ("disabled", "offline", "no site", "no Service")),
+        ("other path", "broken"),
+        ("no login", "exposed"),
+    ],
+)
+def test_the_headline_says_whether_a_host_is_down(stack, name, word):
+    deploy(stack)
+    BREAKS[name][0](stack)
+
+    assert stack.pic("explain", HOST).out.startswith(f"{HOST} is {word}")
+    assert explained(stack)["cause"]["remedy"]
+
+
+@pytest.mark.parametrize(("name", "flags"), [("disabled", []), ("blocked by hand", ["--full"])])
+def test_a_host_closed_by_hand_says_how_to_open_it_and_how_to_keep_it_closed(stack, name, flags):
+    stack.settings["tenants"] = "one"
+    deploy(stack)
+    BREAKS[name][0](stack)
+
+    assert says(explained(stack)["cause"]["remedy"], "pic up", *flags, "block-access")
+    assert stack.pic("up", "--yes", *flags).code == 0
+    assert explained(stack)["cause"] is None

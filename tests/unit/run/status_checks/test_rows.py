@@ -85,3 +85,19 @@ def test_a_host_whose_resource_was_deleted_fails_unlike_a_new_one(stack):
 
     code, document = stack.status()
     assert (code, [it["lost"] for it in document["asked"]]) == (6, [True])
+
+
+def test_a_wait_for_a_site_does_not_read_its_hosts_again(stack, monkeypatch):
+    def poll_once(read, *_):
+        stack.site.server.forbid("listTargets")
+        return read()
+
+    monkeypatch.setattr("pic.cluster.wait.wait_for", poll_once)
+    stack.do(Apply("red/a"), Apply("red/b"), Up())
+    for site in stack.site.server.store.sites.values():
+        site["online"] = False
+
+    code, document = stack.status("--wait", "5")
+
+    assert code == 6
+    assert [it["knowledge"]["paths"]["basis"] for it in document["resources"]] == ["read", "read"]

@@ -1,0 +1,51 @@
+"""Compares a kept or held host with the register, because its plan only repeats what is live."""
+
+from collections.abc import Iterator
+
+from pic.model.knowledge import Basis
+from pic.model.notices import Reason
+from pic.model.plan import TunnelRef
+from pic.model.policy import MEMBERS
+from pic.model.problems import HostProblem, Link, ReadyState
+from pic.planning.ownership.edits import has_edited_targets
+from pic.run.status_checks.host import Host
+
+
+def problems(host: Host) -> Iterator[HostProblem]:
+    """Yield what has changed in Pangolin since pic deployed a host that it now leaves as it is."""
+    live, planned = host.live, host.planned
+    # The target itself reports a host without any backend.
+    if not (planned and planned.held and live.published) or live.is_bare:
+        return
+    advice = "Correct what the warnings about its sources name, so that pic can repair it"
+    if host.told(Reason.HELD):
+        advice = "Approve or undo its held change, so that pic can repair it"
+    if has_edited_targets(live, host.entry):
+        message = "its paths or backends are not as pic set them"
+        yield HostProblem(Link.RESOURCE, ReadyState.ERROR, message, advice=advice)
+    if lost := _lost_sites(host):
+        message = f"it has lost its backends on site {', '.join(lost)}"
+        yield HostProblem(Link.SITE, ReadyState.PENDING, message, advice=advice)
+    if lost := _lost_members(host):
+        message = f"it no longer admits {', '.join(lost)}"
+        yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message, advice=advice)
+
+
+def _lost_sites(host: Host) -> list[str]:
+    had, has = TunnelRef.of_entry(host.entry), host.live.spec.tunnel
+    # A site that was only renamed still serves the host.
+    if had is None or has is None or len(has.sites) >= len(had.sites):
+        return []
+    return [it for it in had.sites if it not in has.sites]
+
+
+def _lost_members(host: Host) -> list[str]:
+    """Return the roles and users that pic has set and the host lacks. Further ones are a risk."""
+    lost = []
+    for part in MEMBERS:
+        had, has = getattr(host.entry.access, part) or (), getattr(host.live.spec.access, part)
+        is_read = has is not None and host.live.knowledge(part).basis is Basis.READ
+        # A role that was only renamed still gets in.
+        if is_read and len(has) < len(had):
+            lost += [it for it in had if it not in has]
+    return lost

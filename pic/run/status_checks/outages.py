@@ -1,0 +1,86 @@
+"""Finds why a host that is deployed as planned may still answer 404.
+
+A cause that pic has observed fails the status. One that pic infers is a remark.
+"""
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from pic.model.notices import Reason, Ref
+from pic.model.plan import Snapshot
+from pic.model.problems import HostProblem, Link, ReadyState
+from pic.run.status_checks.host import Host
+from pic.settings.kinds import LISTENER_SET
+
+if TYPE_CHECKING:
+    from pic.planning.hosts.proxies.serving import Reach
+
+# Without a status, the operator has said nothing yet.
+_TUNNEL_STATES = {"Error": ReadyState.ERROR, "": ReadyState.READY}
+
+
+def problems(host: Host, reach: "Reach | None", snapshot: Snapshot) -> Iterator[HostProblem]:
+    """Yield what is wrong with the domain, the operator's tunnel and the routes at the proxy."""
+    for notice in host.told(Reason.DOMAIN_NOT_VERIFIED)[:1]:
+        # An operator's list of domains is a copy, which may be out of date.
+        state = ReadyState.ERROR if host.live.published else ReadyState.READY
+        yield HostProblem(Link.RESOURCE, state, notice.message, reason=notice.reason, may_stop=True)
+    yield from _tunnel(host, snapshot)
+    if reach:
+        yield from _missed(host, reach)
+        yield from _unattached(host, reach, snapshot)
+
+
+def _tunnel(host: Host, snapshot: Snapshot) -> Iterator[HostProblem]:
+    ref = host.live.spec.tunnel
+    if ref is None or host.live.published:
+        return
+    namespace = ref.namespace or host.live.namespace
+    for it in snapshot.tunnels or ():
+        if (it.namespace, it.name) == (namespace, ref.name) and it.status != "Ready":
+            yield HostProblem(
+                Link.SITE,
+                _TUNNEL_STATES.get(it.status, ReadyState.PENDING),
+                f"PangolinTunnel {namespace}/{it.name} is not ready ({it.status or 'no status'})",
+                advice=f"To see why, run kubectl -n {namespace} describe pangolintunnel {it.name}",
+                may_stop=True,
+            )
+
+
+def _missed(host: Host, reach: "Reach") -> Iterator[HostProblem]:
+    # Another route on the host may be meant for another entry point, such as a redirect to HTTPS.
+    sources = {it.about for it in host.notices}
+    for about in sorted(reach.missed):
+        is_source = about in sources or f"{about.kind}/{about.name}" == host.entry.source
+        if is_source and about.namespace in host.owners:
+            # pic cannot read a proxy's entry points. It infers them from the names of ports.
+            state = ReadyState.ERROR if about in reach.lacking else ReadyState.READY
+            message, advice = reach.why_missed(about), reach.cure(about)
+            yield HostProblem(Link.PROXY, state, message, advice=advice, may_stop=True)
+
+
+def _unattached(host: Host, reach: "Reach", snapshot: Snapshot) -> Iterator[HostProblem]:
+    for notice in host.told(Reason.ROUTE_NOT_ATTACHED):
+        route = notice.about
+        command = f"kubectl -n {route.namespace} describe httproute {route.name}"
+        yield HostProblem(
+            Link.PROXY,
+            ReadyState.ERROR if _is_rejected(route, reach, snapshot) else ReadyState.READY,
+            notice.message,
+            advice=f"Correct the route or its Gateway. For the details, run {command}",
+            reason=notice.reason,
+            may_stop=True,
+        )
+
+
+def _is_rejected(route: Ref, reach: "Reach", snapshot: Snapshot) -> bool:
+    """Say whether the Gateway has seen the present route, and accepts it at no listener."""
+    gateways = {(it.kind, it.namespace, it.name) for it in reach.proxy.gateways}
+    refusals = []
+    for source in snapshot.ingresses:
+        if source.route and (source.namespace, source.name) == (route.namespace, route.name):
+            for entry in source.route.status or ():
+                is_here = entry.parent.key in gateways or entry.parent.kind == LISTENER_SET
+                if is_here and not entry.stale:
+                    refusals.append(entry.refusal)
+    return bool(refusals) and all(refusals)
