@@ -61,7 +61,7 @@ class Alarms:
             return
         if earlier and earlier.risk is finding.risk:
             finding = replace(finding, remembered=finding.remembered & earlier.remembered)
-        else:
+        if earlier is None or (earlier.risk, earlier.message) != (finding.risk, finding.message):
             fields = {"ingress": _names(finding), "host": host, "text": finding.message}
             self.log(logs.WARN, BEGUN[finding.risk], **fields)
         self.raised[host] = finding

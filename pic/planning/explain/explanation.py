@@ -360,7 +360,10 @@ class Explainer:
         stop = first.stop if first else Stop()
         if removed and not first:
             stop = Stop("", self.plan.departures.get(removed.key, ""))
-        live = lookup.changing.get(host) or (contest.live if contest else None)
+        live = lookup.changing.get(host)
+        if live is None and contest and contest.live:
+            # The snapshot may have more of it than planning saw, from the watcher's audit.
+            live = lookup.lives.get(contest.live.key, contest.live)
         ending = first.ending if first else (Ending.HELD if held else None)
         if resource and resource.held:
             # The guard keeps it live, although no source may count for it any more.

@@ -70,9 +70,11 @@ def _impossible(host: Host) -> Iterator[HostProblem]:
     if _is_closed(host.live.policy):
         return
     for cause in host.wish.obstacles[:1]:
-        yield not_in_force(
-            f"it lacks a protection that its annotations ask for ({cause.reason}): {cause.message}"
-        )
+        why = f"({cause.reason}): {cause.message}"
+        if cause.reason == Reason.SECRET_UNUSABLE and host.live.policy.locks:
+            yield unverified(f"it keeps a login that pic cannot compare with its Secret {why}")
+        else:
+            yield not_in_force(f"it lacks a protection that its annotations ask for {why}")
 
 
 def _foreign_openings(host: Host) -> list[AccessRule]:
@@ -82,7 +84,9 @@ def _foreign_openings(host: Host) -> list[AccessRule]:
     say that everyone has to log in.
     """
     has, asked = host.live.policy, host.wish.policy
-    if not asked.has_login or _is_closed(has):
+    # A held or kept host has a login that its sources no longer ask for.
+    keeps_login = host.planned is not None and host.planned.spec.policy.has_login
+    if not (asked.has_login or (keeps_login and host.entry.declared.has_login)) or _is_closed(has):
         return []
     own = {*asked.rules, *host.entry.declared.rules}
     staying = has.rules

@@ -203,6 +203,8 @@ def test_the_status_has_what_the_audit_has_found_and_asks_pangolin_nothing(
         monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(file.read())))
     cluster.publish(**{handover.HANDOVER_VARIABLE: "1"})
 
+    explained = json.loads(cluster.anywhere("explain", "h1.example.com", "--output", "json")[1])
+    assert {it["basis"] for it in explained["hosts"][0]["knowledge"]} == {"read"}
     code, out, _ = cluster.anywhere("status", "--output", "json")
     rows = json.loads(out)["resources"]
     assert (code, stack.server.log) == (6, [])
@@ -346,3 +348,20 @@ def test_only_the_first_status_waits_for_a_turn(stack):
     watcher.loop.run()
 
     assert (watcher.audit.is_busy, len(watcher.publications.handed)) == (True, 1)
+
+
+def test_each_rule_that_skips_a_held_login_is_logged(stack):
+    watcher = watching(stack, ingress("web", HOST, sso="true"))
+    stack.ingresses(ingress("web", HOST))
+    refill(watcher.evaluator)
+    resource = f"/resource/{stack.id_of()}"
+    stack.server.ask("POST", resource, {"applyRules": True})
+
+    for priority, path in enumerate(("/api/*", "/admin/*"), start=1):
+        rule = {**ALLOW_ALL, "value": path, "priority": priority}
+        stack.server.ask("PUT", f"{resource}/rule", rule)
+        watcher.resync()
+    watcher.resync()
+
+    assert watcher.alarms == 1
+    assert sum(it.startswith("protection not in force") for it in watcher.lines) == 2

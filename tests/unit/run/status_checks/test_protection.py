@@ -32,7 +32,6 @@ NOT_IN_FORCE = {
     "a password with an operator": [UseOperator(), *live({}), *live(LOCK)],
     "roles with an operator": [UseOperator(), *live(SSO), *live(OPS)],
     "a missing Secret": [*live({}), Secret("red", "gone"), *live(LOCK)],
-    "a Secret that was deleted": [*live(LOCK), Secret("red", "gone"), Up()],
     "a new value in the Secret": [*live(LOCK), Secret("red", "second")],
     "a password replaced by hand": [*live(LOCK), Edit("a", "password", value=True)],
     "unreadable rules": [*live(SSO), *live(SSO | {"rules": UNREADABLE})],
@@ -81,6 +80,14 @@ def test_a_protection_that_is_not_in_force_is_an_error(stack, case):
     risks = [it["protection"] for it in row["problems"] if it["protection"]]
     assert (code, row["state"], risks) == (6, "error", ["not-in-force"])
     assert says(row["message"])
+
+
+def test_a_password_whose_secret_was_deleted_is_unverified(stack):
+    stack.do(*live(LOCK), Secret("red", "gone"), Up())
+
+    code, row = stack.row()
+
+    assert (code, [it["protection"] for it in row["problems"]]) == (6, ["unverified"])
 
 
 @pytest.mark.parametrize("case", IN_FORCE)
