@@ -24,6 +24,9 @@ _HELD = re.compile(
 )
 _TITLE = "#### Held: needs your approval"
 _TABLE = re.compile(r"^#### .*\n\n\|.*\n\| --- \|.*\n((?:\|.*\n)+)", re.MULTILINE)
+# The report has one such quotation, whatever its words: the command for its held changes.
+_COMMAND_BLOCK = re.compile(r"\n> \[!WARNING\]\n> .*\n>\n> ```sh\n.*\n> ```\n")
+_BY_HAND = "\nFor a change that the first table lacks, see `pic help pipelines#approve-by-hand`.\n"
 
 
 def marker(stack: str) -> str:
@@ -64,9 +67,9 @@ def _with_reasons(report: str, offered: Collection[str]) -> str:
         if all(row in offered for row in rows):
             cells = (row.split("|") for row in rows)
             reasons = "".join(f"- {it[1].strip()} — {it[5].strip()}\n" for it in cells)
-            before, after = report[: table.start()], report[table.end() :]
+            before, after = report[: table.start()], _COMMAND_BLOCK.sub("", report[table.end() :])
             return f"{before}#### Why these changes are held\n\n{reasons}{after}"
-    return report
+    return _COMMAND_BLOCK.sub(_BY_HAND, report)
 
 
 def failure(stack: str, commit: str, run: str) -> str:

@@ -75,7 +75,9 @@ def test_there_is_nothing_to_do_and_nothing_new_is_held(world, pic, source):
     assert (changed(new, source), waiting(new), new["refusal"]) == ({}, waiting(old), None)
     # An old snapshot lacks kinds that pic now reads for a controller.
     unread = {(Reason.POLICIES_UNREAD, None)} if source else set()
-    assert warned(new) <= warned(old) | unread
+    # These rules end with `deny path /*`, which a very long path gets past.
+    evadable = {(Reason.PATH_RULE_EVADABLE, "rules.full-pangolin-api.example")}
+    assert warned(new) <= warned(old) | unread | evadable
     assert len(strangers(new)) == len(strangers(old))
     assert not any("approved-internal" in it for it in strangers(new)), "its approval is stored"
     assert set(keys(old)) <= set(keys(new))

@@ -22,13 +22,19 @@ _TUNNEL_STATES = {"Error": ReadyState.ERROR, "": ReadyState.READY}
 def problems(host: Host, reach: "Reach | None", snapshot: Snapshot) -> Iterator[HostProblem]:
     """Yield what is wrong with the domain, the operator's tunnel and the routes at the proxy."""
     for notice in host.told(Reason.DOMAIN_NOT_VERIFIED)[:1]:
-        # An operator's list of domains is a copy, which may be out of date.
-        state = ReadyState.ERROR if host.live.published else ReadyState.READY
+        # Pangolin goes on routing a host whose domain exists, even if that is not verified.
+        state = ReadyState.ERROR if _has_lost_domain(host, snapshot) else ReadyState.READY
         yield HostProblem(Link.RESOURCE, state, notice.message, reason=notice.reason, may_stop=True)
     yield from _tunnel(host, snapshot)
     if reach:
         yield from _missed(host, reach)
         yield from _unattached(host, reach, snapshot)
+
+
+def _has_lost_domain(host: Host, snapshot: Snapshot) -> bool:
+    if snapshot.published is None:
+        return False  # an operator's list of domains is a copy, which may be out of date
+    return all(it.base != host.live.spec.http.domain_name for it in snapshot.published.domains)
 
 
 def _tunnel(host: Host, snapshot: Snapshot) -> Iterator[HostProblem]:

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import yaml
 
-from pic.cluster.pinned import REMEDY, Pinned, pin
+from pic.cluster.pinned import Pinned, pin
 from pic.core.errors import ClusterError
 from tests.support.api import kubeconfig
 from tests.support.wording import says
@@ -29,7 +29,7 @@ def with_user(user: dict[str, Any]) -> dict[str, Any]:
 def problem(*files: Path, context: str = "") -> str:
     with pytest.raises(ClusterError) as raised:
         pin(files, context)
-    assert REMEDY in str(raised.value)
+    assert "KUBECONFIG" in str(raised.value)
     return str(raised.value)
 
 

@@ -66,6 +66,10 @@ def delete_site(stack):
     del stack.server.store.sites[stack.server.site_id]
 
 
+def delete_domains(stack):
+    stack.server.store.domains.clear()
+
+
 def unverify(stack):
     for domain in stack.server.store.domains.values():
         domain["verified"] = False
@@ -109,7 +113,8 @@ BREAKS = {
         "resource broken",
         "/v1",
     ),
-    "domain": (unverify, "resource broken", "DomainNotVerified"),
+    "deleted domain": (delete_domains, "resource broken", "DomainNotVerified"),
+    "domain": (unverify, "resource remark", "DomainNotVerified"),
     "blocked by hand": (lambda it: dashboard(it, blockAccess=True), "protection remark", "blocked"),
     "blocked": (lambda it: deploy(it, block_access="true"), "protection remark", "block-access"),
     "no login": (
