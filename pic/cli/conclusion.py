@@ -261,7 +261,11 @@ def _log_outcome(
     if output.log_only or output.options.log_format or logs.is_enabled(logs.DEBUG):
         ingresses = situation.snapshot.ingresses
         context = LogContext(
-            situation.plan, result.changes, ingresses, has_report=not output.log_only
+            situation.plan,
+            result.changes,
+            ingresses,
+            has_report=not output.log_only,
+            only_in_state=counting.only_in_state(result),
         )
         _log(run_log.outcome_lines(outcome, context))
 

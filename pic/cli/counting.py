@@ -19,10 +19,18 @@ def split(outcome: Outcome, listed: Collection[str]) -> tuple[dict[str, int], di
         outcome: What the engine did.
         listed: The hosts and records that the report names.
     """
-    updated = outcome.succeeded(_UPDATE)
-    unlisted = sum(not is_bookkeeping(urn) and host_of(urn) not in listed for urn in updated)
-    moved = Counter({_UPDATE: unlisted})
+    moved = Counter({_UPDATE: len(_unlisted(outcome, listed))})
     return dict(Counter(outcome.changed) - moved), dict(Counter(outcome.bookkeeping) + moved)
+
+
+def _unlisted(outcome: Outcome, listed: Collection[str]) -> list[str]:
+    updated = outcome.succeeded(_UPDATE)
+    return [urn for urn in updated if not is_bookkeeping(urn) and host_of(urn) not in listed]
+
+
+def only_in_state(result: DeployResult) -> set[str]:
+    """Return the URNs of the hosts and records whose update counts as bookkeeping."""
+    return set(_unlisted(result.outcome or Outcome(), {*result.changes.names, *result.unexpected}))
 
 
 def of_result(result: DeployResult) -> tuple[dict[str, int], dict[str, int]]:

@@ -5,7 +5,7 @@ The lines about DNS records have the messages and fields of the Pi-hole operator
 """
 
 import logging
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from pic.core.frozen import frozen
 from pic.engine.outcome.events import Failure, Outcome, host_of
@@ -35,12 +35,14 @@ class LogContext:
     Attributes:
         ingresses: All Ingresses of the cluster, of any class.
         has_report: Whether a report beside the log says who can open each host.
+        only_in_state: The URNs whose update has changed nothing but the state.
     """
 
     plan: Plan
     changes: Changes
     ingresses: Sequence[Ingress] = ()
     has_report: bool = True
+    only_in_state: Collection[str] = ()
 
 
 def start_lines(context: LogContext) -> tuple[LogLine, ...]:
@@ -65,6 +67,7 @@ def outcome_lines(outcome: Outcome, context: LogContext) -> tuple[LogLine, ...]:
     """
     log = _OutcomeLog(outcome, context)
     steps = sorted(_steps(outcome), key=lambda step: host_of(step[1]))
+    steps = [(op, urn) for op, urn in steps if op != "update" or urn not in context.only_in_state]
     lines = [log.step_line(op, urn) for op, urn in steps]
     changed = {host_of(urn) for _, urn in steps}
     # The engine reads a resource before it changes it. A failed read leaves no step.

@@ -245,7 +245,11 @@ def _concerns_the_status(notice: Notice, plan: Plan) -> bool:
         # A refused host has a row with its reason already.
         is_planned = any(it.host == notice.host for it in plan.resources)
         return is_planned and notice.level is Level.WARNING
-    return notice.reason in (Reason.STALE_ADDRESS, Reason.PATH_RULE_EVADABLE)
+    return notice.reason in (
+        Reason.STALE_ADDRESS,
+        Reason.PATH_RULE_EVADABLE,
+        Reason.INVISIBLE_CHARACTER,
+    )
 
 
 def _warning(notice: Notice) -> Json:

@@ -117,6 +117,9 @@ class Pod(Renderer):
             case Deploy(flags=""):
                 whose = "the watcher's" if self.watcher else "the"
                 return f"wait for {whose} next run"
+            case Deploy(flags="--full") if self.watcher:
+                # Its audit finds the edits that otherwise only a full run reads.
+                return "wait for the watcher to repair it"
             case NewKey():
                 return self._new_key()
             case _ if self.chart:

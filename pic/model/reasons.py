@@ -394,6 +394,13 @@ class Reason(StrEnum):
         ),
         Fate.HELD,
     )
+    LOGIN_SKIPPED = _warning(
+        "LoginSkipped",
+        "The host has a login, but an `allow` rule that pic did not set lets visitors skip it."
+        " Every run repeats this warning, and creates no Event. A watcher raises an alarm instead.",
+        "Delete the rule in Pangolin's dashboard. To keep a rule for one path or range, add it to"
+        " the annotation `rules`.",
+    )
     MISSPELT_OBJECT = _warning(
         "MisspeltObject",
         "An object in the files looks like a misspelt Ingress, Service or other kind that pic"

@@ -4,7 +4,7 @@ No other code decides whether a change opens a host. No I/O.
 """
 
 from collections.abc import Collection, Iterator
-from dataclasses import replace
+from dataclasses import field, replace
 
 from pic.core.frozen import frozen
 from pic.model import rule_lists
@@ -24,11 +24,13 @@ class Widening:
         part: What changes. The end of the last login method counts as one of `sso`.
         token: Names the change in a digest, such as `role Devs added`.
         remark: What a reader needs to know besides; no digest has it.
+        way_in: The login method or the member alone, such as `role Devs`; empty for other parts.
     """
 
     part: Part
     token: str
     remark: str = ""
+    way_in: str = field(default="", compare=False)
 
     def __str__(self) -> str:
         return f"{self.token} ({self.remark})" if self.remark else self.token
@@ -67,11 +69,12 @@ def _logins(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
         return  # whoever passes a login passed before
     for lock, stamp in after.locks.items():
         if lock not in before.locks:
-            yield Widening(lock, f"{LOCKS[lock]} added")
+            yield Widening(lock, f"{LOCKS[lock]} added", way_in=LOCKS[lock])
         elif stamp and not before.locks[lock]:
             yield Widening(lock, f"{LOCKS[lock]} replaced", "pic did not set the old one")
     if after.sso and not before.sso:
-        yield Widening(Part.SSO, SSO_ADDED, next(filter(None, map(after.unread, MEMBERS)), ""))
+        unread = next(filter(None, map(after.unread, MEMBERS)), "")
+        yield Widening(Part.SSO, SSO_ADDED, unread, way_in="sso")
     yield from _members(before, after)
 
 
@@ -80,7 +83,7 @@ def _members(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
         known = _passing(before, part)
         for value in _passing(after, part):
             if not _passes(value, known):
-                yield Widening(part, f"{noun} {value} added")
+                yield Widening(part, f"{noun} {value} added", way_in=f"{noun} {value}")
     for part, noun in ((Part.LINKS, "share link"), (Part.CLIENTS, "machine client")):
         if getattr(after, part) > getattr(before, part):
             yield Widening(part, f"{noun} added")

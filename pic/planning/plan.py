@@ -59,12 +59,14 @@ def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None
         registering.report(request, notices)
     for planner in planners:
         plan = planner.finish(request, plan, notices)
-    for notice in abilities.evadable(plan.resources, notices.trail):
+    skipped = list(abilities.skipped_logins(plan.resources, notices.trail))
+    for notice in (*abilities.evadable(plan.resources, notices.trail), *skipped):
         notices.put(notice)
     kept, told = notices.trail, notices.sorted()
     return replace(
         plan,
         notices=told,
+        held=tuple(abilities.with_skipped_logins(plan.held, skipped)),
         unread=gaps.of(request.snapshot, told),
         sources=_sources(request, plan, kept),
         departures={key: str(why) for key, why in kept.departures.items()},

@@ -30,7 +30,7 @@ def links(chain: Sequence[Step]) -> Iterator[Entry]:
     for step in chain:
         text = step.message
         if step is first:
-            text = "see above"
+            text = "a possible cause, see above" if step.state is State.REMARK else "see above"
         elif fix := _fix(step):
             text = f"{text}. {fix}"
         yield step.link.value, f"{step.state.replace('-', ' '):<12} {text}"

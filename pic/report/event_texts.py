@@ -54,6 +54,8 @@ def warnings(notices: Iterable[Notice], ingresses: Iterable[Ingress]) -> tuple[E
     sources = {ingress.key: ingress for ingress in ingresses if ingress.uid}
     messages: dict[tuple[Owner, str], list[Notice]] = {}
     for notice in notices:
+        if notice.reason is Reason.LOGIN_SKIPPED:
+            continue  # it depends on how much a run reads, and a watcher's alarm has an Event
         if notice.level is Level.WARNING and (source := sources.get(notice.about.key)):
             messages.setdefault((source.owner, notice.reason.value), []).append(notice)
     # Sorted before the limit, so that every run picks the same warnings.

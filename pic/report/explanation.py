@@ -173,6 +173,8 @@ def _without_object(explained: Explanation) -> str:
         return "may or may not have a DNS record, because pic has not read Pi-hole"
     if not explained.resource and any(it.change != CREATED for it in explained.records):
         return "has a local DNS record"
+    if not explained.resource and any(it.error for it in explained.records):
+        return "has no DNS record"
     if not explained.failure:
         was_deployed = explained.entry and not explained.entry.gone
         return "is not exposed" if was_deployed else "is not exposed yet"

@@ -24,6 +24,9 @@ REPEAT_SECONDS, RETRY_SECONDS = 45 * 60.0, 300.0
 EVENTS_A_ROUND, ROUND_SECONDS, PAUSE_SECONDS = 20, 1.0, 2.0
 TIMEOUTS = Timeouts(connect=2.0, read=2.0, retries=0)
 
+# The source, the host, the risk and the message. So a further cause gets an Event at once.
+_Key = tuple[Owner, str, Risk, str]
+
 
 @dataclass
 class AlarmEvents:
@@ -36,30 +39,34 @@ class AlarmEvents:
     transport: Transport
     log: Log
     clock: Callable[[], float]
-    _due_at: dict[tuple[Owner, str, Risk], float] = field(default_factory=dict, init=False)
+    _due_at: dict[_Key, float] = field(default_factory=dict, init=False)
     _paused_until: float = field(default=-NEVER, init=False)
-    _failing: set[tuple[Owner, str, Risk]] = field(default_factory=set, init=False)
+    _failing: set[_Key] = field(default_factory=set, init=False)
 
     def post(self, alarms: Mapping[str, Finding]) -> float:
         """Post the Events that are due, and return when to call again. This never fails."""
         now = self.clock()
-        keys = [(source, host, it.risk) for host, it in alarms.items() for source in it.sources]
+        keys = [
+            (source, host, it.risk, it.message)
+            for host, it in alarms.items()
+            for source in it.sources
+        ]
         self._due_at = {key: self._due_at.get(key, now) for key in keys}
         self._failing.intersection_update(keys)
         due = [key for key in keys if max(self._due_at[key], self._paused_until) <= now]
         # The longest wait first, so that retries do not keep the other Events back.
         due.sort(key=lambda key: self._due_at[key])
         for key in islice(shares.in_turns(due, lambda key: key[0].namespace), EVENTS_A_ROUND):
-            self._due_at[key] = now + self._post(key, alarms)
+            self._due_at[key] = now + self._post(key)
             self._paused_until = self.clock() + PAUSE_SECONDS
             if self.clock() - now >= ROUND_SECONDS:
                 break
         return max(self._paused_until, min(self._due_at.values(), default=NEVER))
 
-    def _post(self, key: tuple[Owner, str, Risk], alarms: Mapping[str, Finding]) -> float:
+    def _post(self, key: _Key) -> float:
         """Post one Event, and return the seconds until it is due again."""
-        source, host, risk = key
-        message = visible(f"{host}: {alarms[host].message}")
+        source, host, risk, causes = key
+        message = visible(f"{host}: {causes}")
         try:
             events.post(self.transport, source, Level.WARNING, REASONS[risk], message)
         except (StatusError, ClusterError) as error:

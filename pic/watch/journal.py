@@ -3,8 +3,12 @@
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
+from pic.core import logs
 from pic.core.logs import Log
+from pic.model.notices import Reason
+from pic.model.plan import Gap
 from pic.run.plan_log import LogLine
+from pic.settings.targets import CAPABILITIES
 
 
 @dataclass
@@ -15,6 +19,15 @@ class Journal:
     _of_plan: set[int] = field(default_factory=set, init=False)
     # A run also reads the state, so it may find what no plan of the watcher has.
     _only_of_run: set[int] = field(default_factory=set, init=False)
+    _was_unread: bool = field(default=False, init=False)
+
+    def read_targets(self, gaps: Iterable[Gap]) -> None:
+        """Log that Pangolin has stopped answering. A run may wait for minutes before it says so."""
+        # Pi-hole has a notice for that.
+        unread = [it for it in gaps if CAPABILITIES[it.target].hosts and not it.partly]
+        if unread and not self._was_unread:
+            self.log(logs.WARN, str(unread[0]))
+        self._was_unread = bool(unread)
 
     def planned(self, lines: Iterable[LogLine], *, is_whole: bool) -> None:
         """Log what is new in a plan. One that lacks a target ends no earlier line."""
@@ -30,6 +43,8 @@ class Journal:
     def _log_new(self, lines: Iterable[LogLine]) -> set[int]:
         current = {_key(line): line for line in lines}
         for key, line in current.items():
+            if line.fields.get("reason") == Reason.LOGIN_SKIPPED:
+                continue  # the alarm of the host says the same
             if key not in self._of_plan and key not in self._only_of_run:
                 self.log(line.level, line.message, **line.fields)
         return set(current)

@@ -400,6 +400,7 @@ class Loop:
         lines = plan_log.lines(notices, plan.held, values, self.renderer)
         is_whole = all(gap.partly for gap in plan.unread)
         self._journal.planned(lines, is_whole=is_whole)
+        self._journal.read_targets(plan.unread)
         self.health.evaluated(plan, notices, removals)
 
     def _start_run(self) -> None:

@@ -139,7 +139,9 @@ def failing_targets(report: Mapping[str, object], targets: Sequence[str]) -> dic
     """
     if report.get("exitCode") == UNREACHABLE_EXIT_CODE:
         reason = "the last run could not reach a system that it needs; see its log"
-        return dict.fromkeys(targets, reason)
+        # A run that names no target has not reached the cluster or the state, which all need.
+        named = {str(failure.get("target")) for failure in _failures(report)}
+        return dict.fromkeys(named.intersection(targets) or targets, reason)
     counts: dict[str, Counter[str]] = {}
     for failure in _failures(report):
         if failure.get("class") != FailureClass.INVALID.value:

@@ -28,12 +28,15 @@ from pic.run.reading import Closer, Reading
 from pic.run.situation import Situation, as_a_run_plans, gather
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import RESOURCE, SERVICE, register_namespace
+from pic.targets.base.interface import ReadTimeouts
 from pic.watch.approvals import mailbox_of
 from pic.watch.handover import HANDOVER_VARIABLE, receive
 from pic.watch.publisher import DIGEST_VARIABLE, ERROR_VARIABLE
 
 # A watcher may miss one resync, and a run may delay the next.
 _RESYNCS, _LEAST_VALID = 3, timedelta(minutes=2)
+# The watcher's next run ends this process, which must have said by then that a target hangs.
+_TIMEOUTS = ReadTimeouts(lock=10.0, connect=5.0, answer=10.0)
 
 
 def publish(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
@@ -63,7 +66,7 @@ def _read(config: StackConfig, environment: Mapping[str, str]) -> tuple[Situatio
     raw = listing.read_snapshot(transport, config.settings)
     if handed:
         raw = replace(raw, published=handed.published)
-    raw = reading.read_targets(raw, config.settings, environment)
+    raw = reading.read_targets(raw, config.settings, environment, _TIMEOUTS if handed else None)
     closer = Closer(environment, focus=Focus(Purpose.WATCH if handed else Purpose.REPORT))
     situation = gather(config, Reading(reading.assembled(raw), transport, closer), FullTrail)
     if handed:
@@ -85,6 +88,10 @@ def status_of(
         as_json = report.as_json(it, world.state_json(it), steps)
         explanations[it.host] = Explained(report.render(it, steps), as_json)
     shown = Shown.of(planned, sort_rows(world.rows.values()))
+    for gap in shown.unread:
+        if last_error == str(gap.error):
+            # The status has the whole reason already.
+            last_error = f"it could not read {gap.target}"
     trouble, refused = last_error and f"The last run has failed: {last_error}", last_digest
     if refusal := refusal_of(planned):
         trouble, refused = f"The guard refuses the next run: {refusal}", offered(refusal.remedy)

@@ -5,12 +5,12 @@ from dataclasses import replace
 from typing import Any
 
 from pic.core.frozen import frozen
-from pic.model.access import DENY, AccessRule
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.access import ALLOW, DENY, AccessRule
+from pic.model.notices import Held, Notice, Reason, Ref, Verdict
 from pic.model.operators import Schema
 from pic.model.pass_through import Option
 from pic.model.plan import Resource
-from pic.model.policy import is_evadable
+from pic.model.policy import is_evadable, reached
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.sources.annotations import IngressOptions
@@ -47,13 +47,52 @@ def evadable(resources: Sequence[Resource], trail: Trail) -> Iterator[Notice]:
     """Yield a warning for each host that relies on a rule which Pangolin does not always apply."""
     for it in resources:
         if (it.spec.access.rules or it.unmanaged.rules) and is_evadable(it.policy):
+            add = "Add" if it.spec.access.rules else "If the rule is intended, add"
             message = (
                 f"only deny path /* keeps strangers from {it.host}. Pangolin skips that rule for"
-                " a very long path. Add the rules deny cidr 0.0.0.0/0 and deny cidr ::/0 below it"
+                f" a very long path. {add} the rules deny cidr 0.0.0.0/0 and deny cidr ::/0"
+                " below it"
             )
-            sources = [*trail.behind_proxy.get(it.host, ()), *(own.about for own in it.owners)]
-            about = sources[0] if sources else Ref("Host", "", it.host)
-            yield Notice(Reason.PATH_RULE_EVADABLE, about, message, it.host)
+            yield Notice(Reason.PATH_RULE_EVADABLE, _source(it, trail), message, it.host)
+
+
+def skipped_logins(resources: Sequence[Resource], trail: Trail) -> Iterator[Notice]:
+    """Yield a warning for each host whose login a rule from the dashboard skips."""
+    for it in resources:
+        # A shared policy has a warning of its own.
+        if not it.unmanaged.rules or it.unmanaged.shared:
+            continue
+        own = it.spec.policy
+        rules = [rule for rule in reached(it.unmanaged.rules) if rule.action == ALLOW]
+        if rules and own.has_login and own.enabled and not own.blocked:
+            message = (
+                f"a rule that pic did not set skips the login ({', '.join(map(str, rules))})."
+                f" {advice_on_skipping(rules)}"
+            )
+            yield Notice(Reason.LOGIN_SKIPPED, _source(it, trail), message, it.host)
+
+
+def advice_on_skipping(rules: Sequence[AccessRule]) -> str:
+    """Return what to do about rules from the dashboard that skip a login."""
+    advice = "Delete the rule in Pangolin's dashboard"
+    if any(it.concerns_everyone for it in rules):
+        return advice
+    return f"{advice}, or add it to the annotation rules"
+
+
+def with_skipped_logins(held: Sequence[Held], warnings: Sequence[Notice]) -> Iterator[Held]:
+    """Yield the held changes, none of which promises a login that a rule skips."""
+    skipped = {it.host for it in warnings}
+    for it in held:
+        if it.host in skipped and it.verdict is Verdict.WEAKENED:
+            yield replace(it, meanwhile="stays as it is, and a rule skips its login")
+        else:
+            yield it
+
+
+def _source(resource: Resource, trail: Trail) -> Ref:
+    sources = [*trail.behind_proxy.get(resource.host, ()), *(it.about for it in resource.owners)]
+    return sources[0] if sources else Ref("Host", "", resource.host)
 
 
 @frozen

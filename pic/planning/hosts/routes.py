@@ -256,7 +256,8 @@ def _find(service: Service, wanted: int | str | None, protocol: str) -> ServiceP
 
 def _shown(port: ServicePort) -> str:
     protocol = "" if port.protocol == _TCP else f"/{port.protocol}"
-    return f"{port.port}{protocol} {port.name}".strip()
+    name = "" if port.name == str(port.port) else port.name
+    return f"{port.port}{protocol} {name}".strip()
 
 
 def _pod_port(service: Service, port: ServicePort) -> int:

@@ -168,6 +168,7 @@ def dropped(
     """Return that the only Ingress of a host has lost the annotations; empty if that is not sure.
 
     A route may have inherited them, and roles or users require a login without the annotation.
+    The register also notes a held block that someone has set by hand.
     """
     owner, *others = resource.owners or (None,)
     if owner is None or others or (owner.namespace, owner.entry) != (entry.namespace, entry.source):
@@ -176,7 +177,7 @@ def dropped(
         # The login may be Pangolin's own (`of_login`).
         return ""
     ingress, access = ingresses.get(owner.about.key), entry.access
-    had = {SSO: entry.sso and not (access.roles or access.users), BLOCK: entry.block_access}
+    had = {SSO: entry.sso and not (access.roles or access.users), BLOCK: False}
     if ingress is None or ingress.route or not all(had.get(it, True) for it in names_):
         return ""
     if any(f"{annotations.PREFIX}{it}" in ingress.annotations for it in names_):

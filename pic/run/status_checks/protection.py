@@ -7,12 +7,22 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pic.core.remedies import Deploy
-from pic.model.access import ALLOW, LOCKS, NAMES, AccessRule
+from pic.model.access import ALLOW, DENY, LOCKS, NAMES, AccessRule
 from pic.model.knowledge import Basis
 from pic.model.notices import Reason
-from pic.model.policy import LOGINS, MEMBERS, AccessPolicy, Part, is_bypassed, is_evadable, reached
+from pic.model.policy import (
+    LOGINS,
+    MEMBERS,
+    AccessPolicy,
+    Part,
+    is_bypassed,
+    is_evadable,
+    is_exhaustive,
+    reached,
+)
 from pic.model.problems import HostProblem, Link, ReadyState, not_in_force, remark, unverified
 from pic.model.widening import widenings
+from pic.planning.hosts.abilities import advice_on_skipping
 from pic.run.status_checks.host import Host
 
 _MOST_NAMED = 3
@@ -98,9 +108,9 @@ def _foreign_openings(host: Host) -> list[AccessRule]:
 
 def _skipped(host: Host, rules: list[AccessRule]) -> HostProblem:
     message = f"a rule that pic did not set skips the login ({_some(list(map(str, rules)))})"
-    way_to_keep = "add it to the annotation rules"
-    if host.live.policy.shared:
-        way_to_keep = "remove the annotations for access, so that the shared policy alone decides"
+    if not host.live.policy.shared:
+        return not_in_force(message, advice_on_skipping(rules))
+    way_to_keep = "remove the annotations for access, so that the shared policy alone decides"
     return not_in_force(message, f"Delete the rule in Pangolin's dashboard, or {way_to_keep}")
 
 
@@ -131,7 +141,8 @@ def _shortfall(has: AccessPolicy, asked: AccessPolicy) -> str:
     # Rules do not apply to a private host.
     if (asked.has_login or asked.rules) and not has.private:
         parts.add(Part.RULES)
-    wider = [it.token for it in widenings(asked.over(has), has) if it.part in parts]
+    found = widenings(asked.over(has), has)
+    wider = [it.way_in or it.token for it in found if it.part in parts]
     if wider:
         return f"it lets in more visitors than its annotations ask for ({_some(wider)})"
     return "it lets anyone in" if is_bypassed(has, asked) else ""
@@ -165,7 +176,24 @@ def _remarks(host: Host) -> Iterator[HostProblem]:
         unnamed = [it for it in parts if it not in asked.managed and it not in has.managed]
         if others := [name for part in unnamed for name in getattr(has, part) or ()]:
             yield remark(f"the dashboard also lets {_some(others)} log in")
-    if is_evadable(has):
+    if not _is_closed(has):
+        yield from _of_rules(has, asked)
+
+
+def _of_rules(has: AccessPolicy, asked: AccessPolicy) -> Iterator[HostProblem]:
+    """Yield remarks on rules that decide for every visitor."""
+    rules = reached(has.rules)
+    for rule in rules:
+        is_opening = rule.action == ALLOW and rule.concerns_everyone
+        if is_opening and asked.has_login and rule in asked.rules:
+            message = f"its own rule {rule} lets visitors in without the login"
+            yield remark(message, "If that is not intended, remove it from the annotation rules")
+    if is_exhaustive(rules) and all(it.action == DENY for it in rules):
+        place = "the annotation rules" if rules[-1] in asked.rules else "Pangolin's dashboard"
+        message = f"its rules refuse every visitor ({_some(list(map(str, rules)))})"
+        advice = f"If that is not intended, change them in {place}"
+        yield replace(remark(message, advice), may_stop=True)
+    elif is_evadable(has):
         advice = "Add the rules deny cidr 0.0.0.0/0 and deny cidr ::/0 below it"
         yield remark("a very long path gets past deny path /*", advice)
 

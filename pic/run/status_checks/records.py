@@ -77,6 +77,8 @@ def _compared(row: RecordRow, entry: RecordEntry | None) -> tuple[str, str]:
         was_deployed = entry is not None and not entry.gone and entry.ip == row.planned
         state = ReadyState.ERROR if was_deployed else ReadyState.PENDING
         found = "has another address" if row.observed else "does not have it"
+        if was_deployed and not row.observed:
+            found += ", although the register lists it. Someone may have deleted it"
         return state, f"Pi-hole {found}. {wording.sentence(Deploy())}"
     if len(row.observed) > 1:
         return ReadyState.ERROR, "Pi-hole has a further address for the name. Delete it there"

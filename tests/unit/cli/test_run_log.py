@@ -6,9 +6,9 @@ from dataclasses import replace
 
 import pytest
 
-from pic.cli import run_log
+from pic.cli import counting, run_log
 from pic.cli.run_log import LogContext
-from pic.engine.outcome.events import Failure, Outcome
+from pic.engine.outcome.events import DeployResult, Failure, Outcome
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Notice, Ref
 from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Record, Resource
@@ -212,3 +212,12 @@ def test_each_ingress_that_the_run_changes_something_for_has_one_line_at_the_sta
         LogLine(DEBUG, "reconcile started", {"ingress": name})
         for name in ("dev/web", "dns/new", "prod/blog", "prod/shop", "prod/web")
     )
+
+
+def test_an_update_that_is_not_counted_is_not_logged() -> None:
+    outcome = Outcome({"update": [urn(A), urn(B)]})
+    uncounted = counting.only_in_state(DeployResult(NOTHING, outcome, unexpected=(B,)))
+
+    lines = run_log.outcome_lines(outcome, replace(context(wanted(B)), only_in_state=uncounted))
+
+    assert lines == (LogLine(INFO, "resource updated", fields(B)),)

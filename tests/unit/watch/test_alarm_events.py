@@ -74,3 +74,13 @@ def test_failed_posts_are_logged_once_and_retried():
     (line,) = cluster.lines
     assert (cluster.time, len(cluster.posted)) == (RETRY_SECONDS, 4)
     assert says(line, "no answer")
+
+
+def test_a_further_cause_gets_an_event():
+    cluster, sources = Cluster(), (Owner("prod", "web", "1"),)
+
+    for message in ("a rule", "a rule; a role", "a rule; a role"):
+        cluster.events.post({"h": Finding(Risk.NOT_IN_FORCE, message, sources)})
+        cluster.time += 10
+
+    assert [it["message"] for it in cluster.posted] == ["h: a rule", "h: a rule; a role"]

@@ -11,6 +11,7 @@ import pytest
 
 from dev.faults import Fault
 from dev.pangolin_api.profiles import PROFILES, V1_16
+from pic.core.errors import TargetError
 from pic.model.published import Depth
 from pic.watch import handover
 from pic.watch.run_report import RunReport
@@ -365,3 +366,26 @@ def test_each_rule_that_skips_a_held_login_is_logged(stack):
 
     assert watcher.alarms == 1
     assert sum(it.startswith("protection not in force") for it in watcher.lines) == 2
+    assert not any("LoginSkipped" in it for it in watcher.lines)
+
+
+def test_the_watcher_itself_logs_once_that_pangolin_was_not_read(stack):
+    watcher = watching(stack, *many(1))
+    stack.server.store.keys.clear()
+
+    watcher.resync()
+    watcher.resync()
+
+    assert sum(it.startswith("pangolin-api was not read") for it in watcher.lines) == 1
+
+
+def test_the_hosts_of_a_step_do_not_wait_in_turn_for_a_silent_pangolin(stack):
+    watcher = watching(stack, *many(4, KINDS[:1]))
+    stack.server.inject(Fault("drop", path=r"/resource/\d+", times=1000))
+    stack.server.log.clear()
+
+    with pytest.raises(TargetError):
+        finish_turn(watcher)
+
+    # One request with its retry.
+    assert sum("resource/" in str(it) for it in stack.server.log) == 2

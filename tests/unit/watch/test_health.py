@@ -206,6 +206,15 @@ def test_a_target_has_the_state_of_the_last_run(
     assert "secret" not in "".join(ready(health))
 
 
+def test_a_target_that_does_not_answer_leaves_the_other_ready() -> None:
+    clock = Clock()
+    health = leading_health(clock, "pihole", "pangolin")
+
+    health.run_ended(clock.now, {"exitCode": 5, "failures": [failure("pihole", "temporary")]})
+
+    assert [it.name for it in health.ready() if not it.ok] == ["target pihole"]
+
+
 def test_a_target_is_ready_again_after_a_successful_run() -> None:
     clock = Clock()
     health = leading_health(clock)

@@ -5,6 +5,7 @@ from collections.abc import Callable
 from threading import Lock
 from typing import Any, TypeVar
 
+from pic.core.errors import PangolinError
 from pic.targets.pangolin_api.client import answers
 from pic.targets.pangolin_api.client.connection import Answer
 from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
@@ -39,14 +40,22 @@ class Refusals:
     def __init__(self) -> None:
         self._lock = Lock()
         self._routes: dict[str, Answer | None] = {}
+        self._unanswered: PangolinError | None = None
 
     def answer(self, path: str, send: Callable[[], Answer]) -> Answer:
         """Send a request, unless the first one for its route was refused."""
         route = re.sub(r"/\d+", "/ID", path)
         # The other threads wait for the first answer, which may spare them their requests.
         with self._lock:
+            # The reading has failed. Otherwise each thread in turn would wait for its time-out.
+            if self._unanswered:
+                raise self._unanswered
             if route not in self._routes:
-                answer = send()
+                try:
+                    answer = send()
+                except PangolinError as error:
+                    self._unanswered = error
+                    raise
                 self._routes[route] = answer if answers.refuses_route(answer) else None
                 return answer
         return self._routes[route] or send()

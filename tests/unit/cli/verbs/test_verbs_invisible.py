@@ -30,13 +30,15 @@ def publisher(tmp_path, monkeypatch):
         yield publisher
 
 
-@pytest.mark.parametrize("command", ["diff", f"explain {HOST}", "diff --snapshot file.json"])
+@pytest.mark.parametrize(
+    "command", ["diff", "status", f"explain {HOST}", "diff --snapshot file.json"]
+)
 def test_a_report_has_the_warning(publisher, capsys, command):
     run_pic(capsys, "snapshot", "--out", "file.json", **publisher.environment)
 
     code, out, _ = run_pic(capsys, *command.split(), **publisher.environment)
 
-    assert code == 0
+    assert code == (6 if command == "status" else 0)  # nothing is deployed yet
     assert mentions(out, *FACTS)
     assert "sesame" not in out + Path("file.json").read_text()
 

@@ -13,6 +13,7 @@ from pic.run import stack_config
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.watch.presence import Presence
+from pic.watch.publisher import ERROR_VARIABLE
 from tests.support import publishing as publishers
 from tests.support.api import CLUSTER, REMEMBERING, ingress
 from tests.support.command_line import complains, prints
@@ -368,3 +369,13 @@ def test_publishing_needs_a_register_that_pic_may_write(cluster):
 
     assert complains(cluster.publish(), 5, "pic", "forbidden")
     assert complains(cluster.publish("--config", "registerNamespace="), 2, "pic:registerNamespace")
+
+
+def test_the_status_says_once_why_a_target_was_not_read(cluster):
+    cluster.publisher.server.store.keys.clear()
+    cluster.publish()
+    (gap,) = document.load(cluster.content).shown.unread
+
+    cluster.publish(**{ERROR_VARIABLE: str(gap.error)})
+
+    assert cluster.anywhere("status")[1].count(str(gap.error)) == 1

@@ -97,3 +97,11 @@ def test_a_backend_that_is_not_a_service_is_refused() -> None:
         READ.resolve(ResourceBackend("Bucket/b"), "prod", None)
 
     assert says(caught.value, "Bucket/b")
+
+
+def test_a_port_that_is_named_after_its_number_is_listed_once() -> None:
+    service = Service("prod", "web", (ServicePort("80", 80),))
+    resolver = Resolver({("prod", "web"): service}, Settings())
+
+    with pytest.raises(BackendError, match=r": 80$"):
+        resolver.resolve(ServiceBackend("web", 81), "prod", None)

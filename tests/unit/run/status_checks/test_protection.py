@@ -137,3 +137,53 @@ def test_an_open_port_lacks_a_login_that_is_written_in_the_wrong_place(stack):
     stack.do(Namespace("red", SSO), Up())
 
     assert stack.row("tcp:15432")[1]["state"] == "error"
+
+
+def test_runs_warn_of_a_rule_that_skips_the_login(stack):
+    stack.do(*live(SSO), Edit("a", "rule", "allow path /*"))
+
+    for command in ("up --yes --full", "up --yes", "diff"):
+        result = stack.world.ask("prod", *command.split())
+        assert (result.code, "LoginSkipped" in result.out + result.err) == (0, True), command
+    assert stack.world.ask("prod", "explain", "a.example.com").out.count("pic did not set") == 1
+    assert "annotation rules" not in stack.row()[1]["message"]
+
+
+def test_a_hold_promises_no_login_that_a_rule_skips(stack):
+    stack.do(*live(SSO), Edit("a", "rule", "allow path /*"), Up(full=True), Apply("red/a"))
+
+    report = stack.world.ask("prod", "diff").out
+
+    assert "keeps its login" not in report
+    assert "a rule skips its login" in report
+
+
+def test_an_annotation_whose_rule_voids_its_login_gets_a_remark(stack):
+    stack.do(*live(SSO | {"rules": "- allow path /*"}))
+
+    code, row = stack.row()
+
+    assert code == 0
+    assert says(row["message"], "allow path /*")
+
+
+def test_a_role_that_pic_cannot_replace_is_not_called_added(stack):
+    stack.do(*live(OPS), *live({"sso-roles": "Nope"}))
+
+    assert says(stack.row()[1]["message"], "(role Ops)")
+
+
+def test_a_rule_that_refuses_everyone_is_the_cause_in_an_explanation(stack):
+    stack.do(*live({}), Edit("a", "rule", "deny path /*"))
+
+    lead = stack.world.ask("prod", "explain", "a.example.com").out.splitlines()[:3]
+
+    assert says(lead, "deny path /*", "dashboard")
+
+
+def test_a_held_block_from_the_dashboard_is_no_lost_annotation(stack):
+    stack.do(*live({}), Edit("a", "blocked", value=True), Up(full=True))
+
+    (held,) = stack.status()[1]["held"]
+
+    assert says(held["reason"], "has no annotation block-access")

@@ -60,3 +60,10 @@ def test_nothing_is_observed_of_a_pihole_that_was_not_read(stack):
 
     assert records(stack) == (5, [("unknown", None, FIRST)])
     assert "DNS records not read" in stack.text()
+
+
+def test_a_deleted_record_is_explained(stack):
+    stack.do(Apply("red/c"), Dns("red", "a/A"), Up())
+    stack.site.pihole.lines = []
+
+    assert says(stack.world.ask("prod", "explain", "a.example.com").out, "no DNS record", "deleted")
