@@ -43,11 +43,12 @@ def test_a_run_sends_few_requests(public: PublicStage) -> None:
     stage = public.stage
     stage.ingress("web", "www")
     stage.pic("up")
-    assert requests(public) == [LIST]
+    lists = [LIST, "GET /org/home/sites", "GET /org/home/domains"]
+    assert requests(public) == lists
 
     stage.ingress("web", "www", paths=("/docs",), annotations=SSO)
     login = [
-        LIST,
+        *lists,
         *("GET /resource/1", "GET /resource/1/targets"),
         OPENAPI,
         # The provider reads the resource itself, so that it never writes on an earlier reading.
@@ -60,15 +61,15 @@ def test_a_run_sends_few_requests(public: PublicStage) -> None:
 
     stage.ingress("shop", "shop")
     assert requests(public) == [
-        *(LIST, "GET /org/home/site-resources", OPENAPI, LIST),
+        *(*lists, "GET /org/home/site-resources", OPENAPI, LIST),
         *("PUT /org/home/resource", "POST /resource/2", LIST, "PUT /resource/2/target"),
     ]
     stage.delete_ingress("shop")
     assert requests(public) == [
-        *(LIST, "GET /resource/2", OPENAPI, LIST),
+        *(*lists, "GET /resource/2", OPENAPI, LIST),
         *("DELETE /resource/2", "GET /resource/2", LIST),
     ]
-    assert requests(public) == [LIST]
+    assert requests(public) == lists
 
 
 def test_the_next_run_finishes_a_repair_that_was_killed(public: PublicStage) -> None:

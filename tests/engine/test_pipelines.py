@@ -105,7 +105,7 @@ def test_a_label_opens_the_reviewed_host_and_no_other(
         commit(project, ".")
         passes(runner, "diff", "preview", "comment")
         [comment] = forge.comments
-        assert mentions(comment["body"], stage.host("wiki"), "--acknowledge")
+        assert mentions(comment["body"], stage.host("wiki"), "/pic acknowledge")
 
         forge.label(WRITER)
         forge.merge()
