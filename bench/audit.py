@@ -70,7 +70,7 @@ def measure(site: Site, watcher: watch.Watcher) -> None:
     wait_for("next resync", lambda: len(turns(server)) > len(found))
     watcher.rest(0)
     wait_for("rest", lambda: len(watcher.processes()) == 1)
-    print(f"idle watcher: {sum(map(resident_mb, watcher.processes())):.0f} MB")
+    print(f"idle watcher: {sum(map(resident_mb, watcher.processes())):.1f} MB")
     selector = "--field-selector=reason=ProtectionNotInForce"
     print(site.plane.kubectl("get", "events", "--namespace", pangolin.NAMESPACE, selector))
     status = site.pic("status", "--watcher", "kube-system", code=6).splitlines()

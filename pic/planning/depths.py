@@ -89,6 +89,7 @@ class _PlannedHosts:
 
     def __init__(self, plan: Plan, memory: Memory) -> None:
         self._plan, self._memory = plan, memory
+        self._parts: dict[Access, Access] = {}
         self._resources = {it.host: it for it in plan.resources}
         # The digests of these changes name protection that the list does not show.
         self._judged = {it.host for it in plan.held if it.verdict is Verdict.WEAKENED}
@@ -118,7 +119,8 @@ class _PlannedHosts:
             parts = entry.access
         if planned := self._resources.get(live.host):
             parts = self._plan.asked.get(live.host, NO_ACCESS).over(planned.spec.access).over(parts)
-        return parts
+        # The audit keeps a question for each host, and most of them ask for the same parts.
+        return self._parts.setdefault(parts, parts)
 
     def _is_settled(self, planned: Resource, live: LiveResource) -> bool:
         """Say whether register, list and plan agree on a host, and nothing puts that in doubt."""

@@ -141,6 +141,7 @@ def gather(
         closer = read.closer.look(config, snapshot, plan)
         if closer is snapshot:
             break
+        del plan  # the watcher keeps its peak of memory, and another plan follows
         snapshot = api_host.explained(closer, config.settings)
     changes = planning.changes_for(config, snapshot, plan)
     return Situation(

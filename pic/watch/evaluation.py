@@ -229,8 +229,8 @@ class Evaluator:
         raw = neighbours.marked(raw, self.config.settings)
         focus, recent = Focus(Purpose.WATCH), self.audit.recent
         closer = Closer(self.environment, self.timeouts, focus, recent, deploys=True)
-        situation = gather(self.config, Reading(reading.assembled(raw), self.transport, closer))
-        compared = audited.compare(situation, self.audit.readings)
+        source = Reading(reading.assembled(raw), self.transport, closer)
+        compared = audited.compare(gather(self.config, source), self.audit.readings)
         situation = compared.planned
         closings = None
         if guard.allows_closings(situation.changes, situation.settings):

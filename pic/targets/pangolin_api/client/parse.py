@@ -38,6 +38,9 @@ _EXACT = "cname"  # the kind of a base domain that covers no host below it
 _LOCAL = "local"  # the kind of a site that is no tunnel, so that nothing reports it as online
 _CHECKING = "newt"  # the only kind of a site that checks the health of targets
 
+# Each new set takes 200 bytes, even an empty one.
+_NO_LOCKS: frozenset[str] = frozenset()
+
 
 def flag(value: object) -> bool | None:
     """Return a switch; None for anything else, which must never count as off.
@@ -109,7 +112,7 @@ def listed(row: Raw) -> PublicResource:
         enabled=flag(row.get("enabled")) is not False,
         sso=False if port else flag(row.get("sso")),
         whitelist=False if port else flag(row.get("whitelist")),
-        locks=frozenset(() if port else ids),
+        locks=frozenset(ids) if ids and not port else _NO_LOCKS,
         lock_ids={} if port else ids,
         targets=tuple(
             _listed_target(mapping(target, "targets[]"))
