@@ -107,6 +107,9 @@ class Review:
         unrendered: What the branch changes, or may change, and whose output is not among the files.
         direct: Whether the stack uses the Integration API, where hosts have no objects.
         unpublishes: Whether a host that pic removes is known to leave Pangolin.
+        offline: Whether two sets of files were compared. A digest depends on the cluster, so such
+            a review has none, and offers no approval.
+        caveat: What the review cannot know, in one line.
     """
 
     project: str
@@ -127,6 +130,8 @@ class Review:
     unrendered: tuple[Unrendered, ...] = ()
     direct: bool = False
     unpublishes: bool = True
+    offline: bool = False
+    caveat: str = ""
 
     @property
     def is_still_served(self) -> bool:
