@@ -84,7 +84,15 @@ def read_with_lines(path: Path, loader: type[Loader] = Loader) -> tuple[object, 
         OSError: The file cannot be read.
         YamlError: It is not YAML, or not UTF-8, or a map has a key twice.
     """
-    text = _text(path)
+    return parse_with_lines(_text(path), loader)
+
+
+def parse_with_lines(text: str, loader: type[Loader] = Loader) -> tuple[object, dict[KeyPath, int]]:
+    """Return the only document of a text, and the line of each key.
+
+    Raises:
+        YamlError: It is not YAML, or a map has a key twice.
+    """
     with _worded(text):
         reader = loader(text)
         root = reader.get_single_node()

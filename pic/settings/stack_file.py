@@ -16,7 +16,7 @@ from pic.settings import misplaced, other_sources, pulumi_yaml
 from pic.settings.other_sources import FOLDER, PREFIX, PROJECT
 from pic.settings.parse import value_problems
 
-__all__ = ["EXAMPLE", "FOLDER", "PROJECT", "StackFile", "short_name", "stacks"]
+__all__ = ["EXAMPLE", "FOLDER", "PROJECT", "StackFile", "settings_in", "short_name", "stacks"]
 
 # stacks/Pulumi.example.yaml explains the settings to readers. It is in every checkout, so it must
 # not count when a verb looks for the only stack.
@@ -83,20 +83,7 @@ class StackFile:
         """
         self.refuse_other_sources()
         content, lines = self._content()
-        settings = {
-            # Releases took a key without a value as not set. For this one that would allow every
-            # host, while `pulumi up` refuses the empty text that Pulumi makes of it.
-            key.removeprefix(PREFIX): "" if (key, value) == (f"{PREFIX}hostPolicy", None) else value
-            for key, value in self._config(content).items()
-            if key.startswith(PREFIX)
-        }
-        if wrong := dict(misplaced.problems(content)):
-            named = {path[:2] for path in wrong}
-            rest = {
-                key: it for key, it in settings.items() if ("config", PREFIX + key) not in named
-            }
-            raise SettingsError([*self._located(wrong.items(), lines), *value_problems(rest)])
-        return settings
+        return _settings(self.display_path, content, lines)
 
     def refuse_lost_settings(self) -> None:
         """Refuse a file with a setting that Pulumi does not hand to the program.
@@ -105,14 +92,8 @@ class StackFile:
             SettingsError: It has one, or cannot be read.
         """
         content, lines = self._content()
-        if problems := self._located(misplaced.lost(content), lines):
+        if problems := _located(self.display_path, misplaced.lost(content), lines):
             raise SettingsError(problems)
-
-    def _located(
-        self, problems: Iterable[tuple[KeyPath, str]], lines: Mapping[KeyPath, int]
-    ) -> list[str]:
-        found = sorted(((_line(path, lines), it) for path, it in problems), key=lambda it: it[0])
-        return [f"{self.display_path}:{line}: {problem}" for line, problem in found]
 
     def refuse_other_sources(self) -> None:
         """Refuse a project that has settings for this stack in another file.
@@ -133,7 +114,7 @@ class StackFile:
             SettingsError: The existing file cannot be read, or the file cannot be written.
         """
         content = self._content()[0] if self.path.exists() else {}
-        old = self._config(content)
+        old = _config(content)
         new = {**old, **{f"{PREFIX}{key}": settings[key] for key in settings}}
         # Writing loses the comments in the file, so pic writes only if something changes.
         if new != old:
@@ -172,10 +153,6 @@ class StackFile:
         located = [f"{self.display_path}:{line}: {cause}" for line, cause in causes]
         return SettingsError([*located, f"{self.display_path}{problem}"])
 
-    def _config(self, content: Mapping[str, object]) -> dict[str, object]:
-        config = content.get("config")
-        return {str(key): it for key, it in config.items()} if isinstance(config, dict) else {}
-
     def _hint(self) -> str:
         if names := stacks(self.root):
             return (
@@ -184,6 +161,55 @@ class StackFile:
             )
         above = other_sources.project_above(self.root)
         return above or f"run {wording.command('init')} --stack {self.stack} to create it"
+
+
+def settings_in(text: str, where: str) -> dict[str, object]:
+    """Return the settings in the text of a stack file that belongs to no project.
+
+    Args:
+        text: The content of the file.
+        where: Its name in messages.
+
+    Raises:
+        SettingsError: The text is not YAML, has no settings, or has a misplaced one.
+    """
+    try:
+        content, lines = yaml_text.parse_with_lines(text, pulumi_yaml.Loader)
+    except YamlError as error:
+        raise SettingsError([f"{where} cannot be read: {error}"]) from error
+    settings = _settings(where, content, lines) if isinstance(content, dict) else {}
+    if not settings:
+        raise SettingsError([f"{where} has no settings of pic below config"])
+    return settings
+
+
+def _settings(
+    where: str, content: Mapping[str, object], lines: Mapping[KeyPath, int]
+) -> dict[str, object]:
+    settings = {
+        # Releases took a key without a value as not set. For this one that would allow every
+        # host, while `pulumi up` refuses the empty text that Pulumi makes of it.
+        key.removeprefix(PREFIX): "" if (key, value) == (f"{PREFIX}hostPolicy", None) else value
+        for key, value in _config(content).items()
+        if key.startswith(PREFIX)
+    }
+    if wrong := dict(misplaced.problems(content)):
+        named = {path[:2] for path in wrong}
+        rest = {key: it for key, it in settings.items() if ("config", PREFIX + key) not in named}
+        raise SettingsError([*_located(where, wrong.items(), lines), *value_problems(rest)])
+    return settings
+
+
+def _located(
+    where: str, problems: Iterable[tuple[KeyPath, str]], lines: Mapping[KeyPath, int]
+) -> list[str]:
+    found = sorted(((_line(path, lines), it) for path, it in problems), key=lambda it: it[0])
+    return [f"{where}:{line}: {problem}" for line, problem in found]
+
+
+def _config(content: Mapping[str, object]) -> dict[str, object]:
+    config = content.get("config")
+    return {str(key): it for key, it in config.items()} if isinstance(config, dict) else {}
 
 
 def _line(path: KeyPath, lines: Mapping[KeyPath, int]) -> int:

@@ -8,6 +8,7 @@ from pic.cli import main
 from pic.cli.setup import newt
 from pic.core import pod_wording
 from pic.core.pod_wording import Chart, Pod
+from pic.settings.chart_values import settings_of
 from pic.settings.field import fields_of
 from pic.settings.parse import Settings, parse
 from pic.settings.permissions import watch_permissions
@@ -44,6 +45,23 @@ def ports_of(objects, name):
 def advice_in(workload):
     variables = {it["name"]: it.get("value") for it in pod_of(workload)["containers"][0]["env"]}
     return pod_wording.inherited(variables)
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        {},
+        {"site": {"count": 2}, "pihole": {"enabled": True}},
+        {"site": {"name": "Home Lab", "create": False}},
+        {"pangolin": {**PANGOLIN, "url": "https://Pangolin.example.com:8443/"}},
+        {"pihole": {"enabled": True}, "settings": {"targets": ["pangolin-api"], "maxRemovals": 0}},
+        {"settings": {"defaultLogin": True, "ingressStatus": "off"}},
+    ],
+)
+def test_a_review_derives_the_same_settings_as_the_chart(values):
+    real = setup_of(install(**values))["settings"]
+    del real["registerNamespace"], real["lockTimeout"]
+    assert parse(settings_of({"pangolin": PANGOLIN, **values}), {}) == parse(real, {})
 
 
 def test_the_pod_knows_the_objects_that_its_advice_names():

@@ -66,12 +66,18 @@ def _own_mark(body: Raw) -> Mark:
     return Mark(group_of(body), word(body, "metadata", "namespace"), word(body, "metadata", "name"))
 
 
-def _flux_release(body: Raw) -> tuple[tuple[Mark, ...], ...]:
+def flux_release_name(body: Raw) -> str:
+    """Return the name of the release that Flux installs for a HelmRelease."""
     own, target = _own_mark(body), word(body, "spec", "targetNamespace")
     name = f"{target}-{own.name}" if target else own.name
     if len(name) > _LONGEST_RELEASE:
         name = f"{name[:40]}-{hashlib.sha256(name.encode(errors='replace')).hexdigest()[:12]}"
-    release = Mark(HELM, target or own.namespace, word(body, "spec", "releaseName") or name)
+    return word(body, "spec", "releaseName") or name
+
+
+def _flux_release(body: Raw) -> tuple[tuple[Mark, ...], ...]:
+    own, target = _own_mark(body), word(body, "spec", "targetNamespace")
+    release = Mark(HELM, target or own.namespace, flux_release_name(body))
     # `helm template` does not run post-renderers, which may patch an Ingress.
     return ((own,),) if part(body, "spec").get("postRenderers") else ((own,), (release,))
 

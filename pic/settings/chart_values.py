@@ -1,0 +1,128 @@
+"""Derives the settings of a pod from the values of the Helm chart, as its templates do. No I/O.
+
+The result lacks what only the pod has and no plan depends on: the ids of the cluster and the stack,
+the namespace of the register, the path of the certificate, and the timeout of the state's lock.
+"""
+
+from collections.abc import Iterator, Mapping
+from urllib.parse import urlsplit
+
+from pic.core.errors import SettingsError
+from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
+from pic.settings.other_sources import PREFIX
+from pic.settings.stack_file import settings_in
+
+# The top of the chart's schema. Helm refuses any other key.
+KEYS = frozenset(
+    {
+        "pangolin",
+        "settings",
+        "site",
+        "newt",
+        "mode",
+        "image",
+        "stack",
+        "stacks",
+        "stackFile",
+        "secret",
+        "state",
+        "watch",
+        "cronjob",
+        "operator",
+        "serviceAccount",
+        "pod",
+        "rbac",
+        "pihole",
+        "pangolinApi",
+        "ingressClasses",
+        "networkPolicy",
+        "monitoring",
+        "global",
+    }
+)
+_PARTS = {
+    "pangolin": {"url", "apiUrl", "org", "ca"},
+    "site": {"create", "name", "count"},
+    "pihole": {"enabled", "secret"},
+}
+_CONFIG = "--config"
+
+
+def settings_of(values: Mapping[str, object], release: str = "pic") -> dict[str, object]:
+    """Return the unparsed settings that the pod runs with, without the prefix `pic:`.
+
+    Args:
+        values: What the user gives to Helm, without the chart's defaults.
+        release: The name of the release, which is the default name of the site.
+
+    Raises:
+        SettingsError: Helm would refuse the values, or the settings are not in them.
+    """
+    try:
+        if unknown := list(_unknown_keys(values)):
+            raise SettingsError([f"pic's chart has no value {key}" for key in unknown])
+        return {**_of_stack(values, release), **_of_flags(values)}
+    except MalformedError as error:
+        raise SettingsError([str(error)]) from error
+
+
+def _unknown_keys(values: Raw) -> Iterator[str]:
+    yield from sorted(values.keys() - KEYS)
+    for name, known in _PARTS.items():
+        for key in sorted(mapping(values.get(name), name).keys() - known):
+            yield f"{name}.{key}"
+
+
+def _of_stack(values: Raw, release: str) -> dict[str, object]:
+    pangolin = mapping(values.get("pangolin"), "pangolin")
+    stack_file = text(values.get("stackFile"))
+    if stack_file and (pangolin.get("url") or values.get("settings")):
+        raise SettingsError(["the chart does not take stackFile with pangolin.url or settings"])
+    if stack_file:
+        return settings_in(stack_file, "stackFile")
+    # People often pass Pangolin's address with --set, and keep only the settings in the file.
+    if pangolin.get("url") or values.get("settings"):
+        return _derived(values, pangolin, release)
+    raise SettingsError(
+        [
+            "the values have no pangolin.url, settings or stackFile, so the pod takes its stack"
+            " file from a Secret or a repository. Pass that stack file instead"
+        ]
+    )
+
+
+def _derived(values: Raw, pangolin: Raw, release: str) -> dict[str, object]:
+    site = mapping(values.get("site"), "site")
+    name = text(site.get("name")) or release
+    targets = ["pangolin-api"]
+    if mapping(values.get("pihole"), "pihole").get("enabled"):
+        targets.append("pihole")
+    defaults = {
+        "targets": targets,
+        "pangolinUrl": pangolin.get("apiUrl"),
+        "pangolinOrg": pangolin.get("org"),
+        "defaultTunnel": f"{name},{name}-2" if text(site.get("count")) == "2" else name,
+        "ingressStatus": _host(text(pangolin.get("url"))),
+    }
+    given = mapping(values.get("settings"), "settings")
+    return {**{key: value for key, value in defaults.items() if value}, **given}
+
+
+def _host(url: str) -> str | None:
+    try:
+        return urlsplit(url).hostname
+    except ValueError as error:
+        raise SettingsError(["pangolin.url is not a URL"]) from error
+
+
+def _of_flags(values: Raw) -> dict[str, object]:
+    """Return the settings that `--config` overrides in `pod.extraArgs`."""
+    arguments = sequence(mapping(values.get("pod"), "pod").get("extraArgs"), "pod.extraArgs")
+    words = map(text, arguments)
+    settings: dict[str, object] = {}
+    for word in words:
+        flag, _, pair = word.partition("=")
+        if flag == _CONFIG:
+            key, _, value = (pair or next(words, "")).partition("=")
+            settings[key.removeprefix(PREFIX)] = value
+    return settings

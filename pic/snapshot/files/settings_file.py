@@ -1,0 +1,168 @@
+"""Reads the settings in the file of `--settings`: a stack file, or the values of pic's chart.
+
+The values may stand alone, below a dependency's key, or in an object that installs the chart. The
+file may come from a stranger's pull request, so it is read within the bounds of a manifest.
+"""
+
+import io
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+from pic.core.errors import SettingsError
+from pic.core.frozen import frozen
+from pic.core.json_values import MalformedError, Raw, mapping
+from pic.settings import chart_values, stack_file
+from pic.settings.other_sources import PROJECT
+from pic.snapshot.files import encodings, manifest_files, producers, yaml_reader
+from pic.snapshot.files.substitution import Substitution
+from pic.snapshot.files.yaml_reader import TextError
+from pic.snapshot.loose import maps_at, part, word
+
+_STACK_KEYS = frozenset({"config", "encryptionsalt", "secretsprovider", "environment"})
+# Other charts have values such as `image` and `settings` too.
+_TELLING = frozenset({"pangolin", "pangolinApi", "stackFile"})
+
+
+@frozen
+class _Release:
+    """An installation of some chart.
+
+    Attributes:
+        chart: The name or path of the chart, if the file says it.
+        elsewhere: The fields that add other values to `values`.
+    """
+
+    values: Raw
+    name: str = PROJECT
+    chart: str = ""
+    elsewhere: tuple[str, ...] = ()
+
+
+def read(
+    path: Path, variables: Mapping[str, str] | None = None, where: str = ""
+) -> dict[str, object]:
+    """Return the unparsed settings in a file, without the prefix `pic:`.
+
+    Args:
+        path: The file.
+        variables: The values of Flux's variables, for the chart's values; None fills in none.
+        where: The name of the file in messages, if that is not its path.
+
+    Raises:
+        SettingsError: The file cannot be read, is of another kind, or has not all the settings.
+    """
+    where = where or str(path)
+    if path.is_dir():
+        raise SettingsError([f"{where} is a folder. Name a stack file or the chart's values"])
+    ((_, content),) = manifest_files.contents([str(path)], io.BytesIO())
+    text = encodings.decoded(content, where)
+    documents = _documents(text, where)
+    if any(it.keys() & _STACK_KEYS and PROJECT not in it for it in documents):
+        return stack_file.settings_in(text, where)
+    if variables is not None:
+        substitution = Substitution(variables)
+        for document in documents:
+            substitution.fill(document, where)
+    try:
+        return _of_chart(documents)
+    except MalformedError as error:
+        raise SettingsError([f"{where}: {error}"]) from error
+    except SettingsError as error:
+        raise SettingsError([f"{where}: {it}" for it in error.problems]) from error
+
+
+def _documents(text: str, where: str) -> list[Raw]:
+    try:
+        documents = list(yaml_reader.documents(text))
+        for document in documents:
+            if document.problem:
+                raise document.problem
+    except TextError as error:
+        raise SettingsError([f"{where}:{error.line}: {error}"]) from error
+    if not all(isinstance(it.value, dict | None) for it in documents):
+        raise SettingsError([f"{where} must contain a YAML map"])
+    return [mapping(it.value, where) for it in documents if it.value]
+
+
+def _of_chart(documents: list[Raw]) -> dict[str, object]:
+    found = [
+        (document, release, values)
+        for document in documents
+        for release in _releases(document)
+        for values in _our_values(release)
+    ]
+    if not found:
+        raise SettingsError(["this is no stack file, and it has no values of pic's chart"])
+    if len(found) > 1:
+        raise SettingsError(
+            [f"this has {len(found)} sets of values for pic. Give each its own file"]
+        )
+    document, release, values = found[0]
+    if "sops" in document:
+        raise SettingsError(["the values are encrypted with sops. Pass a decrypted copy"])
+    if release.elsewhere:
+        fields = " and ".join(release.elsewhere)
+        raise SettingsError(
+            [f"the release also takes values from {fields}. Pass one file with all its values"]
+        )
+    # The reader of stack files puts no bound on aliases, so the bounded one goes first.
+    _documents(word(values, "stackFile"), "stackFile")
+    return chart_values.settings_of(values, release.name)
+
+
+def _releases(document: Raw) -> Iterator[_Release]:
+    spec, name = part(document, "spec"), word(document, "metadata", "name")
+    match word(document, "kind"):
+        case "":
+            is_ours = document.keys() <= chart_values.KEYS or "settings" in document
+            yield _Release(document, chart=PROJECT if is_ours else "")
+        case "HelmRelease":
+            chart = part(spec, "chart", "spec")
+            yield _Release(
+                mapping(spec.get("values"), "spec.values"),
+                producers.flux_release_name(document),
+                word(chart, "chart") or word(spec, "chartRef", "name"),
+                (*_used(spec, "valuesFrom"), *_used(chart, "valuesFiles")),
+            )
+        case "Application":
+            for source in [*maps_at(spec, "sources")] or maps_at(spec, "source"):
+                helm = part(source, "helm")
+                yield _Release(
+                    # Argo CD ignores `values` if there is a `valuesObject`.
+                    part(helm, "valuesObject") or _inline(helm, "values"),
+                    word(helm, "releaseName") or name,
+                    word(source, "chart"),
+                    _used(helm, "valueFiles", "parameters", "fileParameters"),
+                )
+        case "HelmChart":
+            values = _inline(spec, "valuesContent")
+            yield _Release(
+                values, name, word(spec, "chart"), _used(spec, "set", "values", "valuesSecrets")
+            )
+
+
+def _used(holder: Raw, *fields: str) -> tuple[str, ...]:
+    return tuple(field for field in fields if holder.get(field))
+
+
+def _inline(holder: Raw, field: str) -> Raw:
+    documents = _documents(word(holder, field), field)
+    if len(documents) > 1:
+        raise SettingsError([f"{field} has several documents. Remove the ---"])
+    return documents[0] if documents else {}
+
+
+def _our_values(release: _Release) -> list[Raw]:
+    """Return the values for pic's chart, which may be a dependency under any alias."""
+    values = release.values
+    # An umbrella chart may also install Pangolin itself, under the key `pangolin`.
+    dependencies = [
+        part(values, key)
+        for key in values
+        if key == PROJECT or (key not in chart_values.KEYS and part(values, key).keys() & _TELLING)
+    ]
+    if dependencies:
+        return dependencies
+    if values.keys() & _TELLING or release.chart.rpartition("/")[2] == PROJECT:
+        return [values]
+    return []

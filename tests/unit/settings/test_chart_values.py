@@ -1,0 +1,55 @@
+"""Settings from the chart's values. tests/deploy compares them with what the real helm derives."""
+
+import json
+
+import pytest
+
+from pic.core.errors import SettingsError
+from pic.settings.chart_values import KEYS, settings_of
+from tests.support.facts import mentions
+from tests.support.helm import CHART
+
+STACK = "config:\n  pic:defaultLogin: true\n"
+
+
+def test_every_value_of_the_schema_is_known():
+    schema = json.loads((CHART / "values.schema.json").read_text())["properties"]
+    parts = {it: dict.fromkeys(schema[it]["properties"]) for it in ("pangolin", "site", "pihole")}
+    assert schema.keys() == KEYS
+    assert settings_of({**parts, "stackFile": STACK}) == {"defaultLogin": True}
+
+
+def test_the_sites_are_named_after_the_release():
+    values = {"pangolin": {"url": "https://p.example.com"}, "site": {"count": 2}}
+    assert settings_of({**values, "pihole": {"enabled": True}}, "edge") == {
+        "targets": ["pangolin-api", "pihole"],
+        "defaultTunnel": "edge,edge-2",
+        "ingressStatus": "p.example.com",
+    }
+
+
+@pytest.mark.parametrize(
+    "flags", [["--config=defaultLogin=false"], ["--full", "--config", "pic:defaultLogin=false"]]
+)
+def test_a_flag_of_the_pod_overrides_a_setting(flags):
+    assert settings_of({"stackFile": STACK, "pod": {"extraArgs": flags}}) == {
+        "defaultLogin": "false"
+    }
+
+
+@pytest.mark.parametrize(
+    ("values", "fact"),
+    [
+        ({"mode": "watch"}, "Secret"),
+        ({"setings": {}}, "setings"),
+        ({"pangolin": {"settings": {}}}, "pangolin.settings"),
+        ({"pangolin": {"url": "https://["}}, "pangolin.url"),
+        ({"settings": ["defaultLogin"]}, "list"),
+        ({"settings": {"adopt": True}, "stackFile": STACK}, "stackFile"),
+        ({"stackFile": "stacks/Pulumi.prod.yaml"}, "config"),
+    ],
+)
+def test_values_without_usable_settings_are_refused(values, fact):
+    with pytest.raises(SettingsError) as raised:
+        settings_of(values)
+    assert mentions(str(raised.value), fact)
