@@ -20,6 +20,16 @@ is_elsewhere() {
     [ -n "$path" ] && [ ! -e "$path" ]
 }
 
+# Prints the project's pin of the package that chooses Pulumi's Kubernetes plugin, if the job needs one.
+plugin_pin() {
+    case ${PIC_INPUT_VERB:-} in
+        up | drift) trusted=HEAD ;;
+        preview) trusted=$PIC_INPUT_BASE ;;
+        *) return 1 ;;
+    esac
+    git grep -h -o -E '^pulumi-kubernetes==[0-9.]+' "$trusted" -- requirements.txt
+}
+
 if [ ! -f "$here/pic/__main__.py" ]; then
     commit=HEAD
     case ${PIC_INPUT_VERB:-} in diff | preview)
@@ -53,6 +63,9 @@ if [ -f "$checkout/pic/__main__.py" ]; then
     # pip checks the hash of a cached wheel too, so a branch cannot poison the cache.
     "$1/bin/python" -I -m pip install --quiet --only-binary :all: --require-hashes \
         --requirement "$checkout/requirements.txt"
+    if pin=$(plugin_pin) && ! grep -q -w -F "$pin" "$checkout/requirements.txt"; then
+        "$1/bin/python" -I -m pip install --quiet --only-binary :all: --no-cache-dir "$pin"
+    fi
     for packages in "$1"/lib/python*/site-packages; do
         printf '%s\n' "$checkout" > "$packages/pic.pth"
     done

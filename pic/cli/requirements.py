@@ -1,20 +1,25 @@
 """Makes the requirements.txt of a project, from which Pulumi builds `.venv` in a clone.
 
-It is pic's lock and pic itself, by its commit or as a wheel in the project. No index has pic.
+It names pic itself, by its commit or as a wheel in the project, because no index has pic. An
+installer does not read pic's lock, so the other packages get the versions that it has chosen.
 """
 
+import contextlib
 import hashlib
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass
+from importlib import metadata
 from pathlib import Path
 
+from pic.backend.installation import PLUGIN_SDK
 from pic.cli import shipped, wheel
 from pic.core import wording
 from pic.core.origin import DISTRIBUTION, Origin
 from pic.core.version import installed_version
 
 FILE = "requirements.txt"
-_HASH = re.compile(r" \\\n\s+--hash=\S+")
+_PIN = re.compile(r"^([A-Za-z0-9][A-Za-z0-9._-]*)==([^\s;]+)\s*\\?$", re.MULTILINE)
 NAMES_PIC = re.compile(
     rf"^[^#\n]*{DISTRIBUTION.replace('-', '[-_.]')}", re.MULTILINE | re.IGNORECASE
 )
@@ -49,17 +54,34 @@ def source_of(origin: Origin) -> Source:
     return Source("", f"This pic is not installed as a package. Add its git URL to {FILE}")
 
 
-def text(root: Path, source: Source) -> str:
+def pins(written: str) -> dict[str, str]:
+    """Return the version of each package that the text of a requirements file pins."""
+    return dict(_PIN.findall(written))
+
+
+def installed_versions() -> dict[str, str]:
+    """Return the versions in which the running pic has the packages of its lock."""
+    versions = {}
+    for package in pins(_lock()):
+        # A newer version of a dependency may no longer need this package.
+        with contextlib.suppress(metadata.PackageNotFoundError):
+            versions[package] = metadata.version(package)
+    return versions
+
+
+def text(root: Path, source: Source, versions: Mapping[str, str]) -> str:
     """Return the file for a project that already has the wheel, if the source is one."""
-    lock = (shipped.ROOT / FILE).read_text(encoding="utf-8")
+    lock = _lock()
     head = (
         "# To upgrade: install the new pic, delete this file and .venv, and run pic init again.\n"
     )
-    if source.is_wheel:
+    # Only the lock has hashes. They are worth keeping as long as both choose the same plugin.
+    if source.is_wheel and versions.get(PLUGIN_SDK) == pins(lock)[PLUGIN_SDK]:
         digest = hashlib.sha256((root / source.line).read_bytes()).hexdigest()
         return f"{head}{source.line} --hash=sha256:{digest}\n{lock}"
     # One hash makes pip demand a hash of everything, and a repository has none.
-    return f"{head}{source.line}\n{_HASH.sub('', lock)}"
+    pinned = "".join(f"{package}=={version}\n" for package, version in versions.items())
+    return f"{head}{source.line}\n{pinned}"
 
 
 def problem(written: str, source: Source, commit: str) -> str:
@@ -70,7 +92,25 @@ def problem(written: str, source: Source, commit: str) -> str:
     # By the commit alone, because one colleague uses ssh and another https.
     if (commit or source.line) not in written:
         return f"{FILE} names another installation of pic than this one. {remedy}"
+    if difference := other_plugin(written):
+        return f"{difference}. {remedy}"
     return ""
+
+
+def other_plugin(written: str) -> str:
+    """Say that a file chooses another Kubernetes plugin than the running pic; empty if not."""
+    pinned = pins(written).get(PLUGIN_SDK)
+    installed = metadata.version(PLUGIN_SDK)
+    if pinned in (None, installed):
+        return ""
+    return (
+        f"{FILE} pins {PLUGIN_SDK} {pinned}, but this pic has {installed}, so they deploy with"
+        " different versions of Pulumi's Kubernetes plugin"
+    )
+
+
+def _lock() -> str:
+    return (shipped.ROOT / FILE).read_text(encoding="utf-8")
 
 
 def _local(line: str, url: str) -> Source:

@@ -74,7 +74,8 @@ def _requirements(root: Path) -> Iterator[str]:
         return
     if source.is_wheel:
         yield _create(root, source.line.removeprefix("./"), wheel.packed())
-    yield _create(root, requirements.FILE, requirements.text(root, source).encode())
+    text = requirements.text(root, source, requirements.installed_versions())
+    yield _create(root, requirements.FILE, text.encode())
     if source.caveat:
         yield source.caveat
 

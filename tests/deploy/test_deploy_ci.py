@@ -140,8 +140,11 @@ def test_only_builtins_of_the_shell_get_a_secret_as_an_argument() -> None:
 def test_only_locked_packages_are_installed_and_no_registry_is_named() -> None:
     texts = "".join(path.read_text() for path in FILES)
 
-    # That is the project's own file. It may name a commit, which has no hash.
-    (unlocked,) = (it for it in re.findall(r"pip install.*", texts) if "--require-hashes" not in it)
+    # Both come from the project's own file. It may name a commit, which has no hash.
+    pin, unlocked = (
+        it for it in re.findall(r"pip install.*", texts) if "--require-hashes" not in it
+    )
+    assert pin.endswith('--only-binary :all: --no-cache-dir "$pin"')
     assert unlocked.endswith("--no-cache-dir --requirement requirements.txt)")
     assert re.findall(r"pypi|\w+\.io\b|registry\.|--index-url", texts) == []
 

@@ -1,12 +1,12 @@
 """Checks the Pulumi CLI, its Kubernetes plugin, and the Python packages."""
 
-import re
 import sys
 from collections.abc import Iterator, Sequence
 from importlib import metadata
 from pathlib import Path
 
 from pic.backend.installation import PLUGIN_SDK, cached_plugins, home, parse_version
+from pic.cli import requirements
 from pic.core import wording
 from pic.report.findings import Finding, failed, passed, run_check, skipped, warned
 from pic.targets.base.doctor_context import DoctorContext
@@ -18,7 +18,6 @@ SDK = PLUGIN_SDK
 REQUIREMENTS = "requirements.txt"
 
 # Does not match a pin with a marker: it applies to other systems only.
-_PIN = re.compile(r"^([A-Za-z0-9][A-Za-z0-9._-]*)==([^\s;]+)\s*\\?$", re.MULTILINE)
 
 
 def examine(context: DoctorContext) -> Iterator[Finding]:
@@ -75,13 +74,17 @@ def _packages(file: Path) -> Iterator[Finding]:
     if not file.is_file():
         yield skipped(name, f"{REQUIREMENTS} is not in this folder")
         return
-    pins = dict(_PIN.findall(file.read_text(encoding="utf-8")))
+    written = file.read_text(encoding="utf-8")
+    pins = requirements.pins(written)
     installed = {package: _installed(package) for package in pins}
     missing = sorted(package for package, version in installed.items() if version is None)
     different = sorted(
         package for package, version in installed.items() if version not in (None, pins[package])
     )
-    if (missing or different) and not _runs_in(file.parent):
+    if SDK in different:
+        remedy = f"install {SDK}=={pins[SDK]} beside pic, with the tool that installed pic"
+        yield warned(name, requirements.other_plugin(written), remedy)
+    elif (missing or different) and not _runs_in(file.parent):
         # pipx and uv tool choose the versions themselves, and pip does not reach them.
         yield passed(name, f"pic brings its own packages. {REQUIREMENTS} is for clones and CI")
     elif missing:

@@ -15,6 +15,8 @@ from tests.support.wording import says
 
 COMMIT, URL = "c" * 40, "https://git.example/pic"
 LOCK = (shipped.ROOT / "requirements.txt").read_text()
+LOCKED = requirements.pins(LOCK)
+NEWER = {"pulumi-kubernetes": "4.99.0", "pyyaml": "9.0"}
 INFO = "pangolin_ingress_controller-1.2.3.dist-info"
 
 
@@ -29,25 +31,53 @@ INFO = "pangolin_ingress_controller-1.2.3.dist-info"
     ],
     ids=["git", "local git", "checkout", "local checkout", "folder"],
 )
-def test_a_repository_comes_with_the_pins_and_no_hash(
+def test_a_repository_comes_with_the_installed_versions_and_no_hash(
     tmp_path: Path, origin: Origin, place: str
 ) -> None:
     source = requirements.source_of(origin)
 
-    _, first, *pins = requirements.text(tmp_path, source).splitlines()
+    _, first, *pins = requirements.text(tmp_path, source, NEWER).splitlines()
 
     assert first == f"{DISTRIBUTION} @ {place}"
     assert (source.caveat == "") is (origin == Origin("git", URL, COMMIT))
     assert says(source.caveat)
-    assert pins == re.findall(r"^\S+==\S+", LOCK, re.MULTILINE)
+    assert pins == ["pulumi-kubernetes==4.99.0", "pyyaml==9.0"]
 
 
 def test_a_wheel_comes_with_its_hash_and_the_whole_lock(tmp_path: Path) -> None:
     (tmp_path / "pic.whl").write_bytes(b"zip")
 
-    text = requirements.text(tmp_path, requirements.Source("./pic.whl", is_wheel=True))
+    text = requirements.text(tmp_path, requirements.Source("./pic.whl", is_wheel=True), LOCKED)
 
     assert text.endswith(f"\n./pic.whl --hash=sha256:{hashlib.sha256(b'zip').hexdigest()}\n{LOCK}")
+
+
+def test_a_wheel_beside_another_plugin_comes_with_the_installed_versions(tmp_path):
+    text = requirements.text(tmp_path, requirements.Source("./pic.whl", is_wheel=True), NEWER)
+
+    assert text.splitlines()[1:] == ["./pic.whl", "pulumi-kubernetes==4.99.0", "pyyaml==9.0"]
+
+
+def test_the_versions_are_those_that_python_finds(tmp_path, monkeypatch):
+    for name in ("pulumi_kubernetes", "unrelated"):
+        info = tmp_path / f"{name}-4.99.0.dist-info"
+        info.mkdir()
+        (info / "METADATA").write_text(f"Name: {name}\nVersion: 4.99.0\n")
+    monkeypatch.syspath_prepend(tmp_path)
+
+    versions = requirements.installed_versions()
+
+    assert versions["pulumi-kubernetes"] == "4.99.0"
+    assert versions.keys() == LOCKED.keys()
+
+
+def test_a_project_with_the_same_commit_and_another_plugin_is_a_problem(tmp_path):
+    source = requirements.source_of(Origin("git", URL, COMMIT))
+    own = requirements.text(tmp_path, source, requirements.installed_versions())
+    other = requirements.text(tmp_path, source, NEWER)
+
+    assert requirements.problem(own, source, COMMIT) == ""
+    assert says(requirements.problem(other, source, COMMIT), "4.99.0", LOCKED["pulumi-kubernetes"])
 
 
 def test_a_pic_that_no_installer_knows_is_not_asked_of_an_index(
@@ -56,7 +86,7 @@ def test_a_pic_that_no_installer_knows_is_not_asked_of_an_index(
     monkeypatch.setattr(wheel, "name", lambda: "")
     source = requirements.source_of(Origin("unknown"))
 
-    assert DISTRIBUTION not in requirements.text(tmp_path, source)
+    assert DISTRIBUTION not in requirements.text(tmp_path, source, LOCKED)
     assert says(source.caveat)
 
 
@@ -76,8 +106,8 @@ def test_the_wheel_has_the_installed_files_and_nothing_of_the_installer(tmp_path
     assert wheel.name(tmp_path) == ""
 
 
-def test_every_installer_takes_the_plugin_of_the_lock() -> None:
-    installers = ("README.md", "docs/tutorial.md", "package/requirements.txt")
+def test_the_tutorial_and_the_package_take_the_plugin_of_the_lock() -> None:
+    installers = ("docs/tutorial.md", "package/requirements.txt")
 
     (pin,) = re.findall(r"^pulumi-kubernetes==\S+", LOCK, re.MULTILINE)
     assert pin in (shipped.ROOT / "dev" / "constraints.txt").read_text().split()

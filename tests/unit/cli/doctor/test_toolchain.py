@@ -182,6 +182,15 @@ def test_the_pins_are_not_for_a_pic_that_is_installed_elsewhere(checkout: FakeCh
     assert passes(findings(checkout)["packages"], "packages", "requirements.txt")
 
 
+def test_another_plugin_is_a_warning_wherever_pic_is_installed(checkout):
+    checkout.write("requirements.txt", "pulumi-kubernetes==4.99.0\n")
+
+    finding = findings(checkout)["packages"]
+
+    assert finding.level == "warn"
+    assert passes(finding, "packages", "pulumi-kubernetes==4.99.0")
+
+
 @pytest.mark.parametrize("is_clone", [False, True])
 def test_other_versions_are_a_warning_only_in_a_clone(
     checkout: FakeCheckout, monkeypatch: pytest.MonkeyPatch, *, is_clone: bool
