@@ -38,6 +38,22 @@ def maps_in(value: object) -> Iterator[Raw]:
                 yield holder
 
 
+def texts_in(value: object) -> Iterator[str]:
+    """Yield each key and each text in a value, at any depth, and once for all its aliases."""
+    waiting, seen = [value], set[int]()
+    while waiting:
+        item = waiting.pop()
+        if id(item) in seen:
+            continue
+        seen.add(id(item))
+        if isinstance(item, str):
+            yield item
+        elif isinstance(item, dict):
+            waiting.extend((*item, *item.values()))
+        elif isinstance(item, list):
+            waiting.extend(item)
+
+
 def group_of(body: Raw) -> str:
     """Return the API group of an object; that of the core group is empty."""
     return text(body.get("apiVersion")).rpartition("/")[0]

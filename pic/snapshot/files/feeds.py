@@ -4,6 +4,7 @@ An input that no producer in the files names may feed one that is elsewhere. So 
 if it looks like the values of a chart.
 """
 
+import base64
 import hashlib
 import json
 import re
@@ -16,12 +17,12 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
 from pic.model.files import Output, Producer
 from pic.model.notices import Ref
-from pic.planning.sources.keys import PREFIX
-from pic.snapshot.files import producers
+from pic.snapshot.files import embedded, producers
 from pic.snapshot.loose import group_of, maps_in, part, word
 
 CHART, FILE = "Chart.yaml", "File"
 _HOLDERS = frozenset({"ConfigMap", "Secret", "SealedSecret", "ExternalSecret"})
+_BINDING = "MutatingAdmissionPolicyBinding"
 _OF_FLUX = ("source.toolkit.fluxcd.io", "fluxcd.controlplane.io")
 # The files that tell a tool what to render. They may name further files.
 _STEERING = re.compile(r"(?i)(kustomization|fleet|helmfile|chart|\.argocd-source.*)\.ya?ml")
@@ -66,6 +67,8 @@ class Feeds:
         for body in bodies:
             if body["kind"] in _HOLDERS or group_of(body) in _OF_FLUX:
                 self._objects[word(body, "spec", "target", "name") or about(body).name].append(body)
+            elif body["kind"] == _BINDING:
+                self._objects[word(body, "spec", "policyName")].append(body)
         self._digests: dict[int, str] = {}
 
     def take(self, producer: Raw, patterns: Sequence[str]) -> tuple[tuple[str, str], ...]:
@@ -120,16 +123,26 @@ def _references(producer: Raw) -> Iterator[Raw]:
     spec = {key: it for key, it in part(producer, "spec").items() if key != "values"}
     if producer["kind"] == "Application":
         return iter(())
+    if producer["kind"] == "MutatingAdmissionPolicy":
+        # Its bindings switch it on. They are kept under the name of the policy.
+        return iter([{"kind": _BINDING, "name": about(producer).name}])
     return (it for it in maps_in(spec) if word(it, "name"))
 
 
 def _has_values(body: Raw) -> bool:
     """Say whether a ConfigMap or a Secret seems to hold the values of a chart."""
     data = {**part(body, "data"), **part(body, "stringData")}
-    return any(
-        key in ("values.yaml", "values.yml") or (isinstance(it, str) and PREFIX in it)
-        for key, it in data.items()
-    )
+    if "values.yaml" in data or "values.yml" in data:
+        return True
+    encoded = part(body, "data" if body["kind"] == "Secret" else "binaryData")
+    return embedded.has_annotation([data, *map(_decoded, encoded.values())])
+
+
+def _decoded(value: object) -> str:
+    try:
+        return base64.b64decode(text(value)).decode(errors="replace")
+    except ValueError:
+        return ""
 
 
 def _file_names(values: object) -> Iterator[str]:

@@ -12,16 +12,23 @@ from typing import NamedTuple
 
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
-from pic.model.names import GATEWAY, HTTP_ROUTE, INGRESS, SERVICE
+from pic.model.names import HTTP_ROUTE, INGRESS
+from pic.snapshot.files import embedded, mutations
 from pic.snapshot.loose import group_of, maps_at, maps_in, part, word
-from pic.snapshot.unused import is_our_key
 
 HELM, ARGO = "helm", "argo"
 _LONGEST_RELEASE = 53
 _TEMPLATE = re.compile(r"\{\{[^{}]*\}\}")
-_ROUTING = (INGRESS, HTTP_ROUTE, GATEWAY, SERVICE)
+_CLASS_KEYS = frozenset({"ingressClassName", "ingress_class_name"})
 # They speak of Ingresses, but make none that pic exposes.
-_HARMLESS = ("cert-manager.io", "tunnel.pangolin.io", "k8s.io")
+_HARMLESS = (
+    ".cert-manager.io",
+    ".tunnel.pangolin.io",
+    ".k8s.io",
+    ".constraints.gatekeeper.sh",
+    ".templates.gatekeeper.sh",
+)
+_HARMLESS_KINDS = ("ValidatingPolicy", "PrometheusRule", "VMRule", "GrafanaDashboard")
 
 
 class Mark(NamedTuple):
@@ -132,38 +139,32 @@ def _argo_folders(body: Raw) -> tuple[str, ...]:
     return tuple(word(it, "path") for it in sources) if is_plain else ()
 
 
-def _rewrites_routing(body: Raw) -> bool:
-    """Say whether a policy of Kyverno mutates or generates what pic reads."""
-    rules = (it for it in maps_at(body, "spec", "rules") if "mutate" in it or "generate" in it)
-    return any(map(_names_routing, rules))
-
-
-def _names_routing(value: Raw) -> bool:
-    """Say whether a policy names such a kind, as `Ingress`, `v1/Service`, `ingresses` or `*`."""
-    meant = {"*", "ingresses", *_ROUTING, *(f"{kind.lower()}s" for kind in _ROUTING)}
-    for holder in maps_in(value):
-        for key in ("kind", "kinds", "resources"):
-            named = holder.get(key)
-            names = named if isinstance(named, list) else [named]
-            if any(isinstance(it, str) and it.rpartition("/")[2] in meant for it in names):
-                return True
-    return False
-
-
 def describes_ingress(value: object) -> bool:
     """Say whether some values have annotations of pic, settings for an Ingress, or a whole one."""
+    if embedded.has_annotation(value):
+        return True
     return any(
-        any(map(is_our_key, it))
-        or "ingressClassName" in it
+        not _CLASS_KEYS.isdisjoint(it)
         or isinstance(it.get("ingress"), dict)
         or (it.get("kind") in (INGRESS, HTTP_ROUTE) and "spec" in it)
         for it in maps_in(value)
     )
 
 
+def _asks_for_ingress(body: Raw) -> bool:
+    # Some kinds have no spec, such as a Template of OpenShift.
+    content = {key: it for key, it in body.items() if key not in ("kind", "metadata", "status")}
+    return describes_ingress(content) or embedded.has_ingress(content)
+
+
+def _wraps_routing(body: Raw) -> bool:
+    return mutations.names_routing(part(body, "spec")) or _asks_for_ingress(body)
+
+
 _OPAQUE = Row()
-_POLICY = Row(applies=lambda body: _names_routing(part(body, "spec")))
-_OF_OPERATOR = Row(applies=lambda body: describes_ingress(part(body, "spec")))
+_POLICY = Row(applies=mutations.of_admission_policy)
+_WRAPPER = Row(applies=_wraps_routing)
+_OF_OPERATOR = Row(applies=_asks_for_ingress)
 # By API group, and by kinds with spaces between them.
 _ROWS: Mapping[str, Mapping[str, Row]] = {
     "helm.toolkit.fluxcd.io": {"HelmRelease": Row(_flux_release)},
@@ -186,19 +187,22 @@ _ROWS: Mapping[str, Mapping[str, Row]] = {
     "core.oam.dev": {"Application": _OPAQUE},
     "helm.crossplane.io": {"Release": _OPAQUE},
     "helm.m.crossplane.io": {"Release": _OPAQUE},
-    "kubernetes.crossplane.io": {"Object": _POLICY},
-    "kubernetes.m.crossplane.io": {"Object": _POLICY},
+    "kubernetes.crossplane.io": {"Object": _WRAPPER},
+    "kubernetes.m.crossplane.io": {"Object": _WRAPPER},
     "apiextensions.crossplane.io": {"Composition": _OPAQUE},
     "kro.run": {"ResourceGraphDefinition": _OPAQUE},
     "serving.knative.dev": {"Service Route DomainMapping": _OPAQUE},
-    "kyverno.io": {"ClusterPolicy Policy": Row(applies=_rewrites_routing)},
+    "kyverno.io": {"ClusterPolicy Policy": Row(applies=mutations.of_kyverno)},
     "policies.kyverno.io": {
         "MutatingPolicy NamespacedMutatingPolicy": _POLICY,
         "GeneratingPolicy NamespacedGeneratingPolicy": _OPAQUE,
     },
-    "mutations.gatekeeper.sh": {"Assign AssignMetadata ModifySet": _POLICY},
+    "mutations.gatekeeper.sh": {
+        "Assign AssignMetadata ModifySet": Row(applies=mutations.of_gatekeeper)
+    },
     "admissionregistration.k8s.io": {
-        "MutatingAdmissionPolicy MutatingWebhookConfiguration": _POLICY
+        "MutatingAdmissionPolicy": _POLICY,
+        "MutatingWebhookConfiguration": Row(applies=mutations.of_webhooks),
     },
 }
 _BY_KIND = {
@@ -211,9 +215,9 @@ _BY_KIND = {
 
 def row_of(body: Raw) -> Row | None:
     """Return the row of an object; None for a kind that never produces an Ingress."""
-    group = group_of(body)
-    is_custom = "." in group and not group.endswith(_HARMLESS)
-    return _BY_KIND.get((group, text(body.get("kind"))), _OF_OPERATOR if is_custom else None)
+    group, kind = group_of(body), text(body.get("kind"))
+    is_harmless = f".{group}".endswith(_HARMLESS) or kind.endswith(_HARMLESS_KINDS)
+    return _BY_KIND.get((group, kind), _OF_OPERATOR if "." in group and not is_harmless else None)
 
 
 def marks_of(body: Raw) -> Iterator[Mark]:
