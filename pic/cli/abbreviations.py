@@ -6,7 +6,10 @@ _EXPECT = dict.fromkeys(("--e", "--ex", "--exp"), "--expect-no-changes")
 _REMOVED = dict.fromkeys(("--r", "--re"), "--removed")
 _EXCLUDE = dict.fromkeys(("--e", "--ex"), "--exclude")
 _BY_VERB = {
-    "diff": _EXPECT | _REMOVED,
+    "diff": _EXPECT
+    | _REMOVED
+    | dict.fromkeys(("--b", "--ba", "--bas"), "--base")
+    | dict.fromkeys(("--c", "--co"), "--config"),
     "doctor": {"--s": "--stack"},
     "explain": _EXCLUDE,
     "init": {"--c": "--config", "--s": "--stack", "--t": "--tunnel-namespace"},

@@ -1,6 +1,7 @@
 """Holds the flags of the verbs that read manifest files."""
 
 import argparse
+from dataclasses import replace
 
 from pic.cli import common
 from pic.model import names
@@ -15,6 +16,7 @@ def add_manifests(verb: argparse.ArgumentParser) -> None:
     verb.add_argument(
         "--manifests",
         nargs="+",
+        action="extend",
         default=[],
         metavar="PATH",
         help="plan as if these manifests were applied: files, folders, or - for standard input",
@@ -83,6 +85,14 @@ def file_options(options: argparse.Namespace) -> FileOptions:
         SettingsError: Two flags name standard input, or a variable is not NAME=VALUE.
         ManifestError: A file with variables cannot be read.
     """
+    how = without_variables(options)
+    return replace(
+        how, variables=variable_files.values(options.substitute, options.substitute_from)
+    )
+
+
+def without_variables(options: argparse.Namespace) -> FileOptions:
+    """Return the same for a caller that reads the variables itself."""
     deleted = (getattr(options, flag, ()) for flag in ("base", "removed"))
     sources = variable_files.spelled_out(options.substitute_from)
     check_stdin(options.manifests, *deleted, [options.snapshot], sources)
@@ -93,5 +103,4 @@ def file_options(options: argparse.Namespace) -> FileOptions:
         skip_broken=options.skip_broken,
         render=tool,
         release=release,
-        variables=variable_files.values(options.substitute, options.substitute_from),
     )

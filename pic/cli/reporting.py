@@ -65,6 +65,7 @@ def add(verb: argparse.ArgumentParser) -> None:
     verb.add_argument(
         "--base",
         nargs="+",
+        action="extend",
         default=[],
         metavar="PATH",
         help="the same files on the target branch: the branch deletes the objects that only these"
@@ -73,6 +74,7 @@ def add(verb: argparse.ArgumentParser) -> None:
     verb.add_argument(
         "--removed",
         nargs="+",
+        action="extend",
         default=[],
         metavar="FILE",
         help="files with the objects that the branch deletes",
@@ -112,7 +114,7 @@ def add_snapshot(verb: argparse.ArgumentParser) -> None:
 def add_offline(verb: argparse.ArgumentParser) -> None:
     """Add the flags that plan from files alone."""
     verb.add_argument(
-        "--offline", action="store_true", help="plan from --manifests only, without a cluster"
+        "--offline", action="store_true", help="plan from files only, without a cluster"
     )
     verb.add_argument(
         "--complete",

@@ -10,6 +10,9 @@ from operator import attrgetter
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer, text
 
+# Stands for a named port of a Service that the files of a review lack. It is never deployed.
+UNKNOWN_PORT = 0
+
 
 @frozen
 class HealthCheck:

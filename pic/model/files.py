@@ -121,6 +121,8 @@ class FilesRead:
         unused: The objects that are no sources, and may be meant for pic.
         secrets: Whether each Secret has pic's label; None where a controller makes the Secret.
         unquoted: Each annotation that a variable turns into a number or a boolean, with its object.
+        compared: Whether the plan of other files stands in for what is deployed.
+        deleted: The objects that only those other files have.
     """
 
     partial: bool = False
@@ -140,6 +142,8 @@ class FilesRead:
     unused: tuple[Unused, ...] = ()
     secrets: Mapping[tuple[str, str], bool | None] = field(default_factory=dict)
     unquoted: tuple[tuple[Ref, str], ...] = ()
+    compared: bool = False
+    deleted: frozenset[Ref] = frozenset()
 
     @property
     def ingresses(self) -> int:

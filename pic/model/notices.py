@@ -300,9 +300,11 @@ def acknowledging(held: Sequence[Held]) -> str:
 
     For one change it is that of the change, so that it stays valid if another one is held later.
     """
+    if not any(change.digest for change in held):
+        return ""
     if len(held) == 1:
         return held[0].digest
-    return digest_of_all(change.digest for change in held) if held else ""
+    return digest_of_all(change.digest for change in held)
 
 
 def digest_of_all(digests: Iterable[str]) -> str:

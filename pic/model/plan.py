@@ -489,6 +489,11 @@ class Snapshot:
     traefik_services: Mapping[tuple[str, str], ProxyRule] = field(default_factory=dict)
 
     @property
+    def shows_what_is_new(self) -> bool:
+        """Whether it says what is deployed, which the files of a single commit do not."""
+        return bool(self.cluster_id or (self.files and self.files.compared))
+
+    @property
     def all_unreadable(self) -> tuple[Unreadable, ...]:
         """All that pic could not parse or may not list, whether or not it is a source."""
         return (*self.unreadable, *self.unchosen_unreadable)

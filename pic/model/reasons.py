@@ -706,6 +706,13 @@ class Reason(StrEnum):
         " host keeps its current login. An existing host without a login stays open.",
         Fate.HELD,
     )
+    SETTING_CHANGED = _normal(
+        "SettingChanged",
+        "The settings differ between the two sides of an offline review. It is a warning, and"
+        " makes --expect-no-changes fail, if the setting chooses a server, takes over hosts or"
+        " changes what needs an approval.",
+        "Review the setting itself. The report shows only what it does to the hosts in the files.",
+    )
     SETTING_DIFFERS = _warning(
         "SettingDiffers",
         "An environment variable and the stack have different values for a setting. The value of "

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 
 from pic.core.text import visible
 from pic.model.access import LOCKS, NAMES
-from pic.model.backends import Backend
+from pic.model.backends import UNKNOWN_PORT, Backend
 from pic.model.ingress import Owner, services_at
 from pic.model.pass_through import OPTIONS
 from pic.model.plan import LiveResource, Resource
@@ -72,7 +72,8 @@ def address(backend: Backend, namespace: str) -> str:
     for it in services_at([name]):
         name = it.service if it.namespace == namespace else f"{it.service}.{it.namespace}"
     scheme = "" if backend.method == "http" else tables.scheme(backend)
-    return f"{scheme}{name}:{backend.port}"
+    port = "?" if backend.port == UNKNOWN_PORT else backend.port
+    return f"{scheme}{name}:{port}"
 
 
 def routes(host: Resource) -> list[str]:

@@ -110,6 +110,7 @@ class Review:
         offline: Whether two sets of files were compared. A digest depends on the cluster, so such
             a review has none, and offers no approval.
         caveat: What the review cannot know, in one line.
+        changes_settings: Whether the branch changes settings whose effect it cannot show.
     """
 
     project: str
@@ -132,6 +133,7 @@ class Review:
     unpublishes: bool = True
     offline: bool = False
     caveat: str = ""
+    changes_settings: bool = False
 
     @property
     def is_still_served(self) -> bool:
@@ -144,6 +146,9 @@ class Review:
     @property
     def has_changes(self) -> bool:
         """Whether a deployment, or the branch itself, would or may change what is exposed."""
+        # On a cluster, a held change may be older than the branch. Between two commits it is not.
+        if self.offline and (self.changes.held or self.changes_settings):
+            return True
         return bool(self.changes or self.outside or self.unrendered)
 
     @property
@@ -294,12 +299,13 @@ def as_json(review: Review) -> Json:
         "project": review.project,
         "stack": review.stack,
         "cluster": changes.cluster_id,
-        "digest": changes.digest,
+        "digest": "" if review.offline else changes.digest,
+        **({"offline": True, "caveat": review.caveat} if review.offline else {}),
         **gaps_json(changes.unread),
         "counts": _json_counts(review),
         "refusal": _json_refusal(review),
         "held": [held_json(held) for held in changes.held],
-        "heldCommand": review.held_command if changes.held else None,
+        "heldCommand": review.held_command if changes.acknowledge_all else None,
         "public": [
             {
                 "host": opening.resource.host,

@@ -33,6 +33,7 @@ MAX_FIELDS = 6
 SHOWN_NOTICES = 50
 STILL_SERVED = "Pangolin may still serve the removed hosts"
 HELD, REFUSED = "Held: needs your approval", "Refused: this plan cannot be deployed"
+HELD_LATER = "Held: the deployment will ask for an approval"
 WARNINGS, CHANGES, NOTES = "Warnings", "Changes", "Notes"
 
 _STILL_SERVED = Block(
@@ -249,7 +250,7 @@ def render_review(review: Review, view: View = USUAL) -> str:
     return _joined(
         unread(review.changes.unread),
         _refusal(review) if review.refusals else "",
-        render_held(review.changes.held, wording.current().for_stack(review.stack).how_to_approve),
+        _held(review),
         _warnings_and_changes(replace(review, notices=notices), view),
         _kept(review.held_records),
         _notes(review.notices, view),
@@ -261,11 +262,19 @@ def render_review(review: Review, view: View = USUAL) -> str:
                 (
                     summary.sources(review),
                     summary.footer(review) if view.verbose else summary.hidden(review),
+                    visible(review.caveat),
                     summary.totals(review),
                 ),
             )
         ),
     )
+
+
+def _held(review: Review) -> str:
+    held = review.changes.held
+    if review.offline:
+        return blocks.section(HELD_LATER, notice_blocks.of_held(held))
+    return render_held(held, wording.current().for_stack(review.stack).how_to_approve)
 
 
 def render_proposal(review: Review, view: View) -> str:

@@ -5,6 +5,7 @@ from collections.abc import Mapping
 
 from pic.cli import common, reporting
 from pic.core import wording
+from pic.core.errors import SettingsError
 
 
 def add(verbs: common.Verbs) -> None:
@@ -17,17 +18,40 @@ def add(verbs: common.Verbs) -> None:
         " that changes. This changes nothing, and needs neither Pulumi nor its state.\n\n"
         "With --manifests, the report shows what a branch would change once it is applied to the"
         f" cluster. If {pic} up would refuse these changes, {pic} diff exits with code 3, so that"
-        " a pipeline can block the merge. With --snapshot, pic needs no access to the cluster.",
+        " a pipeline can block the merge. With --snapshot, pic needs no access to the cluster.\n\n"
+        "With --offline, pic compares the files of the branch with those of --base, which may also"
+        " be a git revision. That needs no cluster, Pangolin or project.",
+        f"  {pic} diff --offline --base origin/main --manifests deploy/\n"
         f"  {pic} diff --stack prod\n"
         f"  {pic} diff --stack prod --expect-no-changes        exit with code 7 on changes\n"
         f"  {pic} diff --stack prod --namespace apps --manifests deploy/ --base ../main/deploy/\n"
         f"  {pic} diff --stack prod --snapshot prod.json --manifests deploy/ --out review.txt",
     )
     reporting.add(verb)
+    reporting.add_offline(verb)
+    verb.add_argument(
+        "--settings",
+        default="",
+        metavar="FILE",
+        help="with --offline: the chart's values or a stack file (default: the file in stacks/ of"
+        " each side, or else the defaults with the Integration API)",
+    )
+    verb.add_argument(
+        "--base-settings",
+        default="",
+        metavar="FILE",
+        help="that file on the target branch (default: the same path in the base)",
+    )
     verb.set_defaults(run=run)
 
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Report the difference."""
+    if options.offline:
+        from pic.cli import offline_diff  # noqa: PLC0415 - no other run needs it
+
+        return reporting.deliver(offline_diff.review(options, environment), options, environment)
+    if options.settings or options.base_settings or options.complete:
+        raise SettingsError(["--settings, --base-settings and --complete need --offline"])
     comparison = reporting.compare(options, environment)
     return reporting.deliver(comparison.review, options, environment)

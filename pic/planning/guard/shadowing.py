@@ -23,8 +23,7 @@ def changes(
     request: PlanRequest, subjects: Hosts | Records, moving: Collection[str]
 ) -> Iterator[Change]:
     """Yield what would be new under such a name, unless it waits to move anyway."""
-    # Files alone do not show what is new.
-    if not request.snapshot.cluster_id:
+    if not request.snapshot.shows_what_is_new:
         return
     settings = request.settings
     addresses = (

@@ -99,7 +99,7 @@ class Sharing:
         asked = self._questions(planned, reach, approved)
         if host and self._leads_there(host, reach) and not moves.changes_hands(host.entry, planned):
             self._judge_served(host, planned, asked)
-        elif self._request.snapshot.cluster_id:  # files alone do not show what is new
+        elif self._request.snapshot.shows_what_is_new:
             new = Host(planned.host, HostEntry(planned.host, *planned.key), None, planned)
             if self._request.settings.foreign_protection is ForeignProtection.HOLD:
                 asked = replace(asked, routes={**asked.routes, **self._unlisted(planned)})

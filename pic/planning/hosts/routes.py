@@ -13,7 +13,7 @@ from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.text import not_filled_in
 from pic.model import names
-from pic.model.backends import Backend
+from pic.model.backends import UNKNOWN_PORT, Backend
 from pic.model.ingress import (
     Ingress,
     IngressBackend,
@@ -130,6 +130,16 @@ class Resolver:
     def _unchecked(
         self, backend: ServiceBackend, namespace: str, scheme: str | None, why: str
     ) -> Resolved:
+        # Without the host, a comparison of two commits would miss that it loses its login.
+        if backend.port and isinstance(backend.port, str) and self.absences.compared:
+            address = self._address(backend.service, namespace)
+            port = ServicePort(backend.port, UNKNOWN_PORT)
+            guess = self._resolved(address, UNKNOWN_PORT, backend.service, port, scheme)
+            message = (
+                f"pic assumes that Service {backend.service} has a port {backend.port!r}. It does"
+                f" not know its number, because {why}"
+            )
+            return guess._replace(remark=Problem(Reason.NOT_IN_FILES, message))
         # A plan from files need not include the Services. Only they know which number a name has.
         if not isinstance(backend.port, int):
             raise BackendError(

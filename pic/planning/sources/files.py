@@ -34,15 +34,20 @@ class Absences:
 
     Attributes:
         tolerated: Whether an object may exist although it was not read.
+        compared: As in `FilesRead`.
     """
 
     def __init__(self, files: FilesRead | None = None) -> None:
         self.tolerated = files is not None and files.partial
+        self.compared = files is not None and files.compared
         self._created = files.namespaces if files else frozenset()
+        self._deleted = files.deleted if files else frozenset()
         self._absent: dict[str, set[Ref]] = {}
 
     def tolerates(self, kind: str, namespace: str, name: str) -> bool:
         """Say whether planning goes on without an object, and remember that it was absent."""
+        if Ref(kind, namespace, name) in self._deleted:
+            return False
         if self.tolerated:
             self._absent.setdefault(kind, set()).add(Ref(kind, namespace, name))
         return self.tolerated

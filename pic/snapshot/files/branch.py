@@ -39,6 +39,10 @@ from pic.snapshot.loose import word
 
 # What `helm template` calls a release whose name it was not told.
 _NAMELESS_RELEASE = "release-name"
+NO_SKIPPING = (
+    "--skip-broken cannot be used with --base or --removed. An object in a skipped file would count"
+    " as deleted, or its deletion would be missed"
+)
 
 
 @frozen
@@ -142,6 +146,12 @@ def offline_snapshot(
     return as_cluster(raw, settings, complete=complete)
 
 
+def read_side(paths: Sequence[str], settings: Settings, options: FileOptions) -> RawSnapshot:
+    """Read as much of the files of one commit as a deployment with its settings would."""
+    files = read_files(paths, offline_schema(settings), _for_stack(options, settings))
+    return as_read(files, settings)
+
+
 def offline_schema(settings: Settings) -> Schema:
     """Return what a host can hold, where there is no CRD to ask."""
     schema = pangolin.fixed_schema(settings.resource_schema) or pangolin.SCHEMA_TARGETS
@@ -177,12 +187,7 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
         ManifestError: A file cannot be read.
     """
     if branch.options.skip_broken and branch.deletes:
-        raise SettingsError(
-            [
-                "--skip-broken cannot be used with --base or --removed. An object in a skipped"
-                " file would count as deleted, or its deletion would be missed"
-            ]
-        )
+        raise SettingsError([NO_SKIPPING])
     if branch.base and not branch.manifests:
         raise SettingsError(
             [
@@ -310,16 +315,25 @@ def _refuse_changed(
     """
     for it in unfilled:
         before = old.objects.get(it.kind, ())
-        name = manifests.class_of(it.body) if it.kind == INGRESS else ""
-        is_foreign = name and "${" not in name and not selection.may_be_ours(name, settings)
         # With a variable in its name, it may be any object that the branch seems to delete.
         may_be_live = it.is_live or (before and is_nameless(it.body))
-        if may_be_live and not is_foreign and it.body not in before:
-            raise ManifestError(
-                new.origins.get(id(it.body), it.kind),
-                f"variable not filled in: {it.variable}. pic cannot tell what this {it.kind}"
-                " changes. Pass --substitute NAME=VALUE or --substitute-from FILE",
-            )
+        if may_be_live and not is_foreign(it.kind, it.body, settings) and it.body not in before:
+            where = new.origins.get(id(it.body), it.kind)
+            raise ManifestError(where, unfilled_problem(it.variable, it.kind))
+
+
+def is_foreign(kind: str, body: Mapping[str, object], settings: Settings) -> bool:
+    """Say whether an object is an Ingress of another class, whatever its variables are."""
+    name = manifests.class_of(body) if kind == INGRESS else ""
+    return bool(name) and "${" not in name and not selection.may_be_ours(name, settings)
+
+
+def unfilled_problem(variable: str, kind: str) -> str:
+    """Return why pic cannot review a changed object that has a variable without a value."""
+    return (
+        f"variable not filled in: {variable}. pic cannot tell what this {kind} changes. Pass"
+        " --substitute NAME=VALUE or --substitute-from FILE"
+    )
 
 
 def _existing_manifests(branch: Branch) -> Sequence[str]:

@@ -46,7 +46,7 @@ class Exposure:
             self._refuse(contest, list_notice(reach, lists, sources[0], "is not exposed"))
             return None
         # The guard holds such a host, but it does not judge a plan from files alone.
-        if not (self._snapshot.cluster_id or live) and (unknown := reach.unknown(policy)):
+        if not (self._snapshot.shows_what_is_new or live) and (unknown := reach.unknown(policy)):
             message = (
                 f"{reach.host} is not exposed until you approve the digest that"
                 f" {wording.command('diff')} shows for the cluster."

@@ -1,0 +1,99 @@
+"""Plans the files of the base and of the branch, and builds the review of the difference."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from pic.core import wording
+from pic.core.remedies import Approve, Remedy
+from pic.model.notices import Notice
+from pic.planning.changes import Changes
+from pic.planning.trail import FullTrail
+from pic.report.review import Review
+from pic.run import planning, stack_config
+from pic.run.comparison import Comparison
+from pic.run.offline.baseline import Baseline
+from pic.run.offline.side_settings import SideSettings
+from pic.run.reading import Reading
+from pic.run.situation import Situation, gather
+from pic.run.stack_config import StackConfig
+from pic.settings.parse import Settings
+from pic.snapshot import assemble
+from pic.snapshot.files.applied import Applied
+
+_UNKNOWN = (
+    "This review compares files only, and cannot know what else the cluster and Pangolin have."
+)
+_NO_HOSTS = "Neither side has a host for pic."
+_NOTHING_SURVIVES = "If the stack has no other {}, a deployment needs an approval to remove these."
+
+
+class WithoutDigests(wording.Renderer):
+    """Words the advice of a review whose digests no deployment would accept."""
+
+    def step(self, remedy: Remedy) -> str:
+        """Leave the digest of an approval to the deployment."""
+        if isinstance(remedy, Approve):
+            return "approve the digest that the deployment shows"
+        return super().step(remedy)
+
+
+def compare(applied: Applied, settings: SideSettings) -> Comparison:
+    """Let the guard judge the branch as if the base were deployed."""
+    old, new = _config(settings, settings.base), _config(settings, settings.branch)
+    before = assemble.snapshot(applied.before)
+    baseline = Baseline(old, before)
+    after = baseline.under(new, assemble.snapshot(applied.after))
+    situation = _without_digests(gather(new, Reading(after, observed=True), FullTrail))
+    known = set(map(_without_remedy, baseline.plan.notices))
+    if any(it.host and it not in known for it in situation.plan.notices):
+        # Some notices have other words once their host is deployed.
+        again = planning.plan_for(old, baseline.under(old, before))
+        known.update(map(_without_remedy, again.notices))
+    # An old problem may be the reason why a change of the branch has no effect.
+    hidden = frozenset(it for it in known if it.about not in applied.touched)
+    plan = stack_config.with_remarks(situation.plan, settings.notices)
+    return Comparison(settings.stack, replace(situation, plan=plan), hidden, applied.outside)
+
+
+def review_of(comparison: Comparison, settings: SideSettings) -> Review:
+    """Return the review. It refuses nothing, since a refusal depends on the whole stack."""
+    review = comparison.review
+    changes_settings = any(it.urgent for it in settings.notices)
+    return replace(
+        review,
+        offline=True,
+        caveat=" ".join(_caveat(review.changes, settings)),
+        changes=replace(review.changes, register=()),
+        refusals=(),
+        changes_settings=changes_settings,
+        partial=review.partial or changes_settings,
+    )
+
+
+def _config(sides: SideSettings, settings: Settings) -> StackConfig:
+    # Both sides are one stack, and no digest of a real cluster approves anything here.
+    settings = replace(settings, stack_id=sides.branch.stack_id, acknowledge="")
+    return stack_config.of(sides.stack, settings)
+
+
+def _without_digests(situation: Situation) -> Situation:
+    held = tuple(replace(it, digest="") for it in situation.plan.held)
+    notices = tuple(map(_without_remedy, situation.plan.notices))
+    plan = replace(situation.plan, held=held, held_earlier=(), notices=notices)
+    return replace(situation, plan=plan, changes=replace(situation.changes, held=held))
+
+
+def _without_remedy(notice: Notice) -> Notice:
+    return replace(notice, remedy=None) if notice.remedy else notice
+
+
+def _caveat(changes: Changes, settings: SideSettings) -> Iterator[str]:
+    yield _UNKNOWN
+    if settings.assumption:
+        yield settings.assumption
+    if not (changes.held or any(it.live_count or it.planned_count for it in changes.parts)):
+        yield _NO_HOSTS
+    if changes.no_host_survives:
+        yield _NOTHING_SURVIVES.format("hosts")
+    elif changes.no_record_survives:
+        yield _NOTHING_SURVIVES.format("DNS records")

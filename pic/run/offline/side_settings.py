@@ -1,0 +1,168 @@
+"""Finds the settings of the base and of the branch, and says how they differ."""
+
+import os
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import field
+from pathlib import Path
+
+from pic.core import wording
+from pic.core.errors import SettingsError
+from pic.core.frozen import frozen
+from pic.model.notices import Notice, Reason, Ref
+from pic.run import stack_config
+from pic.settings.fields import FIELDS
+from pic.settings.parse import Settings, parse
+from pic.settings.stack_file import StackFile, short_name, stacks
+from pic.settings.targets import TargetName
+from pic.snapshot.files import settings_file
+from pic.snapshot.files.sides import Sides
+
+# These choose servers, take over what others made, or let changes pass the guard. What they do to
+# hosts depends on more than the files.
+_BEYOND_FILES = frozenset(
+    {
+        *("targets", "clusterId", "context", "kubeconfig", "stackId", "registerNamespace"),
+        *("pangolinUrl", "pangolinOrg", "piholeUrl", "piholeInsecure"),
+        *("adopt", "adoptFrom", "takeOver", "piholeTakeOver", "acknowledge"),
+        *("tenants", "maxWeakened", "maxMoves", "moveAfter", "maxRetargeted", "ephemeral"),
+        *("maxRemovals", "maxRemovalRatio", "removalWindow"),
+    }
+)
+
+
+@frozen
+class Choice:
+    """What the user has said about the settings. An empty text says nothing.
+
+    Attributes:
+        file: A stack file or the chart's values, on the branch.
+        base_file: The same on the base.
+        pairs: Settings as `KEY=VALUE`, for both sides.
+        variables: The values of `${NAME}` in the file of the branch.
+        base_variables: The same for the base.
+    """
+
+    stack: str = ""
+    file: str = ""
+    base_file: str = ""
+    pairs: Sequence[str] = ()
+    environment: Mapping[str, str] = field(default_factory=dict, repr=False)
+    variables: Mapping[str, str] = field(default_factory=dict, repr=False)
+    base_variables: Mapping[str, str] = field(default_factory=dict, repr=False)
+
+
+@frozen
+class SideSettings:
+    """The settings of both sides.
+
+    Attributes:
+        assumption: A sentence on what pic assumes; empty if each side has its own file.
+    """
+
+    stack: str
+    base: Settings
+    branch: Settings
+    notices: tuple[Notice, ...] = ()
+    assumption: str = ""
+
+
+def load(sides: Sides, choice: Choice) -> SideSettings:
+    """Read the settings of each side. A side without a file gets those of the other one.
+
+    Raises:
+        SettingsError: A file is wrong, or it is not clear which stack the user means.
+    """
+    stack, old, new = _files(sides, choice)
+    if new is None:
+        settings = _parsed({"targets": TargetName.PANGOLIN_API}, choice)
+        assumed = "the Integration API" if settings.capabilities.direct else "the defaults"
+        assumption = f"It has no file with settings, and assumes {assumed}."
+        return SideSettings(stack, settings, settings, assumption=assumption)
+    if old and os.path.lexists(old) and not os.path.lexists(new):
+        settings = _of_base(old, choice)
+        return SideSettings(stack, settings, settings, (_only_on("base", old),))
+    branch = _parsed(settings_file.read(new, choice.variables or None), choice)
+    if old is None or old.resolve() == new.resolve():
+        return SideSettings(stack, branch, branch, assumption=f"Both sides use one {new.name}.")
+    if not os.path.lexists(old) and not choice.base_file:
+        return SideSettings(stack, branch, branch, (_only_on("branch", new),))
+    base = _of_base(old, choice)
+    return SideSettings(stack, base, branch, tuple(_changed(base, branch)))
+
+
+def _files(sides: Sides, choice: Choice) -> tuple[str, Path | None, Path | None]:
+    """Return the stack, and where the base and the branch would have their settings."""
+    stack = short_name(choice.stack) or stack_config.OFFLINE_STACK
+    if choice.file:
+        new = Path(choice.file)
+        return stack, Path(choice.base_file) if choice.base_file else sides.on_base(new), new
+    projects = _projects(sides)
+    if projects is None:
+        return stack, None, None
+    base, branch = projects
+    stack = choice.stack or stack_config.only_stack(_with_stacks(base, branch), choice.environment)
+    old, file = StackFile(base, stack), StackFile(branch, stack)
+    if not old.path.exists() and not file.path.exists():
+        names = ", ".join(stacks(_with_stacks(base, branch)))
+        raise SettingsError([f"neither side has {file.display_path}. Use one of: {names}"])
+    file.refuse_other_sources()
+    return short_name(stack), old.path, Path(os.path.relpath(file.path))
+
+
+def _with_stacks(base: Path, branch: Path) -> Path:
+    return branch if stacks(branch) else base
+
+
+def _projects(sides: Sides) -> tuple[Path, Path] | None:
+    """Return the nearest folders of both sides of which at least one has stack files."""
+    start = Path(sides.branch[0]).resolve() if sides.branch else sides.branch_root
+    for folder in (*_upwards(start), Path.cwd()):
+        twin = sides.on_base(folder)
+        if twin and stacks(twin):
+            return twin, folder
+        if not stacks(folder):
+            continue
+        if twin and (sides.commit or (sides.base_root / ".git").exists()):
+            return twin, folder
+        # The base may be a copy of the manifests alone, or have them under another name.
+        return next(filter(stacks, _upwards(sides.base_root)), folder), folder
+    return None
+
+
+def _upwards(path: Path) -> Iterator[Path]:
+    """Yield a path and its parents, up to the top of its checkout."""
+    for folder in (path, *path.parents):
+        yield folder
+        if os.path.lexists(folder / ".git"):
+            return
+
+
+def _of_base(path: Path, choice: Choice) -> Settings:
+    try:
+        values = settings_file.read(path, choice.base_variables or None, path.name)
+        return _parsed(values, choice)
+    except SettingsError as error:
+        raise SettingsError([f"in the base: {it}" for it in error.problems]) from error
+
+
+def _parsed(values: Mapping[str, object], choice: Choice) -> Settings:
+    return parse({**values, **stack_config.overrides(choice.pairs)}, choice.environment)[0]
+
+
+def _only_on(side: str, path: Path) -> Notice:
+    message = (
+        f"only the {side} has this file, so pic uses its settings for both sides, and cannot show"
+        " what they change"
+    )
+    return Notice(Reason.SETTING_CHANGED, Ref("File", "", path.name), message, urgent=True)
+
+
+def _changed(base: Settings, branch: Settings) -> Iterator[Notice]:
+    for row in FIELDS:
+        if getattr(base, row.attribute) == getattr(branch, row.attribute):
+            continue
+        is_beyond = row.key in _BEYOND_FILES
+        message = f"the branch changes {wording.setting(row.key)}"
+        if is_beyond:
+            message += ", and files do not show all that follows from that"
+        yield Notice(Reason.SETTING_CHANGED, Ref("Setting", "", row.key), message, urgent=is_beyond)

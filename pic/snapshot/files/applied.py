@@ -1,0 +1,119 @@
+"""Makes two clusters of files alone: one with the base applied, and one with the branch on top."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+
+from pic.core.errors import ManifestError
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw
+from pic.model.files import FilesRead
+from pic.model.notices import Ref
+from pic.model.plan import OutsideExposure
+from pic.settings.kinds import CONFIG_MAP, RESOURCE
+from pic.settings.parse import Settings
+from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.files import branch, outside, overlay, unrendered
+from pic.snapshot.files.unfilled import variable_of
+
+# The oldest source wins a contested host, so those of the base need an age. Any date will do.
+_CREATED = "2000-01-01T00:00:00Z"
+
+
+@frozen
+class Applied:
+    """The objects without and with a branch.
+
+    Attributes:
+        touched: The objects that the branch adds, changes or deletes.
+        outside: What it does to PangolinResources.
+    """
+
+    before: RawSnapshot
+    after: RawSnapshot
+    touched: frozenset[Ref]
+    outside: tuple[OutsideExposure, ...]
+
+
+def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: bool) -> Applied:
+    """Apply the files of the base to an empty cluster, and then those of the branch.
+
+    Args:
+        old: The files of the base.
+        new: The files of the branch.
+        settings: Those of the branch.
+        complete: Whether an object of a kind in the files does not exist unless they have it.
+
+    Raises:
+        ManifestError: A variable without a value hides what the branch does to an object.
+    """
+    olds, news = _by_ref(old), _by_ref(new)
+    touched = frozenset(it for it in olds.keys() | news.keys() if olds.get(it) != news.get(it))
+    unfilled = {*_unfilled(new, news, touched, settings), *_unfilled(old, olds, touched, settings)}
+    empty = RawSnapshot({it.kind: () for it in (*olds, *news)}, schema=old.schema)
+    # A notice names its file. With the branch's files, a notice of both sides is the same on both.
+    origins = {ref: new.origins.get(id(body), "") for ref, body in news.items()}
+    before = _aged(overlay.lay_over(empty, old), origins)
+    after = overlay.lay_over(overlay.remove(before, old, new), new, old)
+
+    old_files, new_files = old.files or FilesRead(), new.files or FilesRead()
+    files = replace(
+        new_files,
+        partial=not complete,
+        compared=True,
+        deleted=frozenset(olds.keys() - news.keys()),
+        unrendered=unrendered.compared(new_files.producers, old_files.producers),
+        unfilled=tuple(sorted(unfilled)),
+    )
+    # A review always says what it could not read, so the base must not make that an old notice.
+    base_files = FilesRead(
+        partial=not complete,
+        compared=True,
+        namespaces=old_files.namespaces,
+        misspelt=old_files.misspelt,
+        unused=old_files.unused,
+        secrets=old_files.secrets,
+        unquoted=old_files.unquoted,
+    )
+    return Applied(
+        replace(before, files=base_files),
+        replace(after, files=files, schema=new.schema),
+        touched,
+        outside.exposures(RawSnapshot(), new=new, old=old, removed=RawSnapshot()),
+    )
+
+
+def _by_ref(raw: RawSnapshot) -> dict[Ref, Raw]:
+    # pic writes these two kinds itself, so a file must not pass for what is deployed.
+    kinds = sorted(raw.objects.keys() - {RESOURCE, CONFIG_MAP})
+    return {_ref(kind, body): body for kind in kinds for body in raw.objects[kind]}
+
+
+def _ref(kind: str, body: Raw) -> Ref:
+    return Ref(kind, *overlay.key_of(kind, body))
+
+
+def _aged(raw: RawSnapshot, origins: Mapping[Ref, str]) -> RawSnapshot:
+    objects: dict[str, list[Raw]] = {kind: [] for kind in raw.objects}
+    places = {}
+    for ref, body in _by_ref(raw).items():
+        aged, metadata = dict(body), body.get("metadata")
+        if isinstance(metadata, Mapping):
+            aged["metadata"] = {**metadata, "creationTimestamp": _CREATED}
+        objects[ref.kind].append(aged)
+        places[id(aged)] = origins.get(ref, "")
+    return replace(raw, objects=objects, origins=places)
+
+
+def _unfilled(
+    raw: RawSnapshot, bodies: Mapping[Ref, Raw], touched: frozenset[Ref], settings: Settings
+) -> Iterator[str]:
+    """Yield the variables without a value, and refuse one in an object that the branch touches."""
+    for ref, body in bodies.items():
+        variable = variable_of(body, {})
+        if not variable or branch.is_foreign(ref.kind, body, settings):
+            continue
+        if ref in touched:
+            raise ManifestError(
+                raw.origins.get(id(body), ref.kind), branch.unfilled_problem(variable, ref.kind)
+            )
+        yield variable

@@ -1,0 +1,99 @@
+"""Asks git for the files of another commit, and changes nothing in the repository."""
+
+import os
+import subprocess
+from pathlib import Path
+
+from pic.core.errors import SettingsError
+from pic.core.frozen import frozen
+
+_SUBMODULE_MODE = "160000"
+_DEEPEN = (
+    "This clone is shallow. Run git fetch --unshallow, or check out with fetch-depth: 0 on GitHub"
+    " or GIT_DEPTH: 0 on GitLab"
+)
+
+
+@frozen
+class Repository:
+    """A checkout, by the absolute path of its top folder."""
+
+    root: Path
+
+    def fork_point(self, revision: str) -> str:
+        """Return the commit at which HEAD has left a revision.
+
+        What the target branch has gained since then would look as if the branch removed it.
+
+        Raises:
+            SettingsError: The clone lacks the revision, or that commit.
+        """
+        is_shallow = self._output("rev-parse", "--is-shallow-repository").strip() == "true"
+        named = self._run("rev-parse", "--verify", "--end-of-options", f"{revision}^{{commit}}")
+        if named.returncode:
+            advice = _DEEPEN if is_shallow else "Correct the name, or run git fetch"
+            problem = f"--base {revision} is neither a path nor a commit that this clone has"
+            raise SettingsError([f"{problem}. {advice}"])
+        common = self._run("merge-base", "HEAD", named.stdout.strip())
+        if common.returncode:
+            advice = _DEEPEN if is_shallow else "Check that commit out, and pass its folder"
+            raise SettingsError([f"--base {revision} has no commit in common with HEAD. {advice}"])
+        return common.stdout.strip()
+
+    def export(self, commit: str, scratch: Path) -> Path:
+        """Write the files of a commit to a new folder in `scratch`, and return that folder."""
+        # git archive would leave out the files that .gitattributes marks as export-ignore.
+        index, folder = str(scratch / "index"), scratch / "base"
+        folder.mkdir()
+        self._output("read-tree", commit, GIT_INDEX_FILE=index)
+        self._output("checkout-index", "--all", f"--prefix={folder}/", GIT_INDEX_FILE=index)
+        return folder
+
+    def tracks(self, path: Path) -> bool:
+        """Say whether a file at or below a path is committed or staged."""
+        return bool(self._output("ls-files", "--", str(path)))
+
+    def has_commit_without(self, path: Path) -> bool:
+        """Say whether there is a HEAD, and it has nothing at a path."""
+        listed = self._run("ls-tree", "HEAD", "--", str(path))
+        return not listed.returncode and not listed.stdout
+
+    def not_checked_out(self, path: Path) -> list[Path]:
+        """Return the files at or below a path that a sparse checkout leaves out."""
+        entries = self._output("ls-files", "-t", "-z", "--", str(path)).split("\0")
+        skipped = (self.root / it.removeprefix("S ") for it in entries if it.startswith("S "))
+        return [it for it in skipped if not it.exists()]
+
+    def submodules(self, commit: str) -> list[Path]:
+        """Return the folders of a commit whose files are in other repositories."""
+        entries = self._output("ls-tree", "-r", "-z", commit).split("\0")
+        links = (it for it in entries if it.startswith(_SUBMODULE_MODE))
+        return [self.root / it.partition("\t")[2] for it in links]
+
+    def _output(self, *words: str, **variables: str) -> str:
+        result = self._run(*words, **variables)
+        if result.returncode:
+            raise SettingsError([f"git cannot read {self.root}: {result.stderr.strip()}"])
+        return result.stdout
+
+    def _run(self, *words: str, **variables: str) -> subprocess.CompletedProcess[str]:
+        try:
+            return subprocess.run(  # noqa: S603 - no shell
+                ["git", "--literal-pathspecs", "-C", str(self.root), *words],  # noqa: S607 - the user's git
+                env={**os.environ, **variables},
+                capture_output=True,
+                encoding="utf-8",
+                errors="surrogateescape",
+                check=False,
+            )
+        except OSError as error:
+            problem = f"pic needs git to read the base, and cannot start it: {error.strerror}"
+            raise SettingsError([problem]) from error
+
+
+def repository_of(path: Path) -> Repository | None:
+    """Return the checkout that contains an absolute path, which need not exist."""
+    for folder in (path, *path.parents):
+        if os.path.lexists(folder / ".git"):
+            return Repository(folder)
+    return None

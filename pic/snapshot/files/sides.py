@@ -1,0 +1,179 @@
+"""Finds the files of the base and of the branch, for a review without a cluster.
+
+A base that failed to arrive looks like one without hosts. So a path may be missing from the base
+only where git confirms that the branch adds it.
+"""
+
+import os
+import tempfile
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+
+from pic.core.errors import SettingsError
+from pic.core.frozen import frozen
+from pic.snapshot.files import git
+from pic.snapshot.files.git import Repository
+from pic.snapshot.files.manifest_files import STDIN
+
+_SHORT_COMMIT = 10
+
+
+@frozen
+class Sides:
+    """The paths of both sides that exist.
+
+    Attributes:
+        base_root: The folder of the base that corresponds to `branch_root`.
+        commit: The abbreviated commit of the base; empty if the user has named its files.
+    """
+
+    base: Sequence[str]
+    branch: Sequence[str]
+    base_root: Path
+    branch_root: Path
+    commit: str = ""
+
+    def on_base(self, path: Path) -> Path | None:
+        """Return where the base would have a file of the branch; None for a file of neither."""
+        path = _real(path)
+        if not path.is_relative_to(self.branch_root):
+            return None
+        twin = _real(self.base_root / path.relative_to(self.branch_root))
+        return twin if twin.is_relative_to(self.base_root) else None
+
+    def shown(self, place: str) -> str:
+        """Return a place in the files as a user knows it, who has never seen the exported base."""
+        return place.replace(f"{self.base_root}/", f"{self.commit}:") if self.commit else place
+
+
+@contextmanager
+def opened(base: Sequence[str], manifests: Sequence[str]) -> Iterator[Sides]:
+    """Yield both sides. `base` names paths, or one revision of the repository of the manifests.
+
+    Raises:
+        SettingsError: A side is missing.
+    """
+    base_root, branch_root = _roots(base[0], manifests[0])
+    repository = git.repository_of(_real(manifests[0]))
+    names_paths = len(base) > 1 or _exists(base[0]) or base[0].startswith(("/", "."))
+    if repository is None or names_paths or _is_added(base[0], manifests):
+        yield Sides(*_existing(base, manifests), base_root, branch_root)
+        return
+    commit = repository.fork_point(base[0])
+    for path in manifests:
+        _check_whole(path, repository, commit)
+    with tempfile.TemporaryDirectory(prefix="pic-") as scratch:
+        exported = repository.export(commit, _real(scratch))
+        twins = [_twin(path, repository, exported) for path in manifests]
+        yield Sides(
+            [path for path in twins if _exists(path)],
+            [path for path in manifests if _exists(path)],
+            exported,
+            repository.root,
+            commit[:_SHORT_COMMIT],
+        )
+
+
+def _check_whole(named: str, repository: Repository, commit: str) -> None:
+    """Refuse a path of which the commit or the checkout cannot have all files."""
+    path = _real(named)
+    instead = "Write the files of the base to another folder, and pass that as --base"
+    if named == STDIN or not path.is_relative_to(repository.root):
+        raise SettingsError([f"--manifests {named} is not in the repository. {instead}"])
+    for submodule in repository.submodules(commit):
+        if submodule.is_relative_to(path) or path.is_relative_to(submodule):
+            problem = f"the commit of --base lacks the files of the submodule {submodule.name}"
+            raise SettingsError([f"{problem}. {instead}"])
+    if repository.not_checked_out(path):
+        problem = f"this sparse checkout lacks files of {named}, which would count as deleted"
+        raise SettingsError([f"{problem}. Run git sparse-checkout disable"])
+
+
+def _twin(named: str, repository: Repository, exported: Path) -> str:
+    """Return the path that the exported commit has in the place of one of the branch."""
+    path = _real(named)
+    # A branch may point a link elsewhere, so the base follows its own link of that name.
+    written = Path(os.path.abspath(named))  # noqa: PTH100 - resolve would follow the link
+    if not written.is_relative_to(repository.root):
+        written = path
+    twin = exported / written.relative_to(repository.root)
+    if os.path.lexists(twin):
+        return str(twin)
+    if not _exists(named):
+        raise SettingsError([f"--manifests {named} exists neither here nor in the base"])
+    if not repository.tracks(path):
+        problem = f"git does not track {named}, so pic cannot tell what the base had there"
+        advice = "If it is new, run git add. If it is rendered, render the base too, and pass that"
+        raise SettingsError([f"{problem}. {advice} as --base"])
+    return str(twin)
+
+
+def _existing(base: Sequence[str], manifests: Sequence[str]) -> tuple[list[str], list[str]]:
+    """Return the paths of both sides, without those that the branch adds or deletes."""
+    before = [path for path in base if not _is_added(path, manifests)]
+    for path in before:
+        _check_base(path)
+    for path in manifests:
+        if not _exists(path) and not _is_deleted(path, before):
+            raise SettingsError([f"--manifests {path} does not exist"])
+    return before, [path for path in manifests if _exists(path)]
+
+
+def _check_base(named: str) -> None:
+    path = Path(named)
+    if named == STDIN:
+        return
+    try:
+        if not _exists(named):
+            problem = "does not exist"
+        elif path.is_dir() and all(it.name == ".git" for it in path.iterdir()):
+            problem = "is an empty folder. Its checkout may have failed"
+        elif path.is_file() and not path.stat().st_size:
+            problem = "is an empty file. The command that wrote it may have failed"
+        else:
+            return
+    except OSError as error:
+        raise SettingsError([f"--base {named} cannot be read: {error.strerror}"]) from error
+    advice = (
+        "If the branch adds these manifests, pass the folders above them, or run pic in a git"
+        " clone and pass a revision as --base"
+    )
+    raise SettingsError([f"--base {named} {problem}. {advice}"])
+
+
+def _is_added(missing: str, manifests: Sequence[str]) -> bool:
+    """Say whether the base is a checkout whose commit lacks a path that the branch has."""
+    if _exists(missing):
+        return False
+    path = _real(missing)
+    repository = git.repository_of(path)
+    if repository is None:
+        return False
+    inside = str(path.relative_to(repository.root))
+    branch = (_real(it) for it in manifests if _exists(it))
+    elsewhere = (it for it in branch if git.repository_of(it) != repository)
+    has_twin = any(str(it).endswith(f"/{inside}") for it in elsewhere)
+    return has_twin and repository.has_commit_without(path)
+
+
+def _is_deleted(missing: str, base: Sequence[str]) -> bool:
+    """Say whether the base has a path of that name, and the rest of the branch is there."""
+    return any(_roots(path, missing)[1].is_dir() for path in base)
+
+
+def _roots(base: str, branch: str) -> tuple[Path, Path]:
+    """Return two paths without their common end: `../main` and `.` for their folders `deploy`."""
+    old, new = _real(base), _real(branch)
+    while old.name and old.name == new.name:
+        old, new = old.parent, new.parent
+    return old, new
+
+
+def _exists(path: str) -> bool:
+    # A broken link exists, so it is an error and not a deletion.
+    return path == STDIN or os.path.lexists(path)
+
+
+def _real(path: str | Path) -> Path:
+    return Path(os.path.realpath(path))
