@@ -23,7 +23,8 @@ def say(options: argparse.Namespace, files: FilesRead | None) -> None:
     """Say how many files were left out, if any were."""
     if files is None or not (files.skipped or files.excluded):
         return
-    left_out = {"--skip-broken": len(files.skipped), "--exclude": files.excluded}
+    skipper = "pic" if files.compared else "--skip-broken"
+    left_out = {skipper: len(files.skipped), "--exclude": files.excluded}
     parts = ", ".join(f"{flag} left out {count}" for flag, count in left_out.items() if count)
     common.say(options, f"read {_many(files.files, 'file')}; {parts}")
 

@@ -30,7 +30,7 @@ def review(options: argparse.Namespace, environment: Mapping[str, str]) -> Revie
         try:
             files, settings = _read(options, environment, both)
         except ManifestError as error:
-            raise ManifestError(both.shown(error.where), error.problem) from error
+            raise ManifestError(both.shown(error.where), both.shown(error.problem)) from error
     comparison = offline.compare(files, settings)
     situation = comparison.situation
     file_summary.say(options, situation.snapshot.files)
@@ -59,7 +59,7 @@ def _check(options: argparse.Namespace) -> None:
 def _read(
     options: argparse.Namespace, environment: Mapping[str, str], both: Sides
 ) -> tuple[Applied, SideSettings]:
-    how = file_flags.without_variables(options)
+    how = replace(file_flags.without_variables(options), compared=True)
     before, after = _variables(options, both)
     choice = Choice(
         stack=options.stack or "",

@@ -20,10 +20,12 @@ class SkippedFile:
     Attributes:
         where: The file and the line, such as `charts/web.yaml:12`.
         problem: What is wrong there.
+        digest: Of the content, if pic goes on only because the other commit may have the same.
     """
 
     where: str
     problem: str
+    digest: str = ""
 
 
 @frozen

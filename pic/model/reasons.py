@@ -233,7 +233,8 @@ class Reason(StrEnum):
     FILE_SKIPPED = _warning(
         "FileSkipped",
         "A file cannot be read, or it defines an object differently than another file does."
-        " --skip-broken left the file out.",
+        " pic left it out, because of --skip-broken or because both sides of an offline review"
+        " have the same content.",
         "Correct the file, or leave it out with --exclude. A template has to be rendered first.",
     )
     FOREIGN_ANNOTATION = _normal(

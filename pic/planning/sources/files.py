@@ -8,7 +8,7 @@ of a kind that was not read at all, unless the user says that the files hold eve
 from collections.abc import Iterator, Mapping, Sequence
 
 from pic.core import wording
-from pic.model.files import Change, FilesRead, Unrendered, kustomize_command
+from pic.model.files import Change, FilesRead, SkippedFile, Unrendered, kustomize_command
 from pic.model.notices import Notice, Reason, Ref
 from pic.planning.trail import Problem
 from pic.settings.kinds import INGRESS_CLASS, ORGANIZATION, SERVICE, TUNNEL
@@ -96,15 +96,21 @@ def notices(files: FilesRead | None) -> Iterator[Notice]:
         yield _assumed(files.assumed)
     if files.excluded:
         yield _excluded(files.excluded)
-    for skipped in files.skipped:
-        about = Ref("Flag", "", "--skip-broken")
-        yield Notice(Reason.FILE_SKIPPED, about, f"{skipped.where}: {skipped.problem}")
+    yield from map(_skipped, files.skipped)
     if files.kustomizations:
-        yield _not_rendered(*files.kustomizations)
+        yield _not_rendered(files)
     for it in files.misspelt:
         yield Notice(Reason.MISSPELT_OBJECT, Ref(it.kind, it.namespace, it.name), it.problem)
     yield from _unrendered(files.unrendered)
     yield from _of_variables(files)
+
+
+def _skipped(file: SkippedFile) -> Notice:
+    if file.digest:
+        message = f"pic leaves this out, and the branch does not change it: {file.problem}"
+        return Notice(Reason.FILE_SKIPPED, Ref("File", "", file.where), message)
+    about = Ref("Flag", "", "--skip-broken")
+    return Notice(Reason.FILE_SKIPPED, about, f"{file.where}: {file.problem}")
 
 
 def _of_variables(files: FilesRead) -> Iterator[Notice]:
@@ -171,11 +177,17 @@ def _excluded(count: int) -> Notice:
     return Notice(Reason.FILES_EXCLUDED, Ref("Flag", "", "--exclude"), message)
 
 
-def _not_rendered(first: str, *others: str) -> Notice:
+def _not_rendered(files: FilesRead) -> Notice:
+    first, *others = files.kustomizations
     also = f" (and {len(others)} more)" if others else ""
     message = (
         "the files of a kustomization are read as they are, so its namespace, its prefixes and"
         f" its patches are missing{also}. Pass --render kustomize with its folder, or run"
         f" {kustomize_command(first)}"
     )
+    if files.compared:
+        message = (
+            f"this kustomization{also} is not rendered, so its prefixes and patches are missing,"
+            " and files that it does not list count too. Pass --render kustomize with its folder"
+        )
     return Notice(Reason.NOT_RENDERED, Ref("Kustomization", "", first), message)

@@ -1,5 +1,6 @@
 """Makes two clusters of files alone: one with the base applied, and one with the branch on top."""
 
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
@@ -44,8 +45,11 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
         complete: Whether an object of a kind in the files does not exist unless they have it.
 
     Raises:
-        ManifestError: A variable without a value hides what the branch does to an object.
+        ManifestError: An unreadable file or a variable without a value hides what the branch does.
     """
+    old_files, new_files = old.files or FilesRead(), new.files or FilesRead()
+    _refuse_unread_changes(new_files, old_files)
+    _refuse_unread_changes(old_files, new_files)
     olds, news = _by_ref(old), _by_ref(new)
     touched = frozenset(it for it in olds.keys() | news.keys() if olds.get(it) != news.get(it))
     unfilled = {*_unfilled(new, news, touched, settings), *_unfilled(old, olds, touched, settings)}
@@ -55,7 +59,6 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
     before = _aged(overlay.lay_over(empty, old), origins)
     after = overlay.lay_over(overlay.remove(before, old, new), new, old)
 
-    old_files, new_files = old.files or FilesRead(), new.files or FilesRead()
     files = replace(
         new_files,
         partial=not complete,
@@ -80,6 +83,15 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
         touched,
         outside.exposures(RawSnapshot(), new=new, old=old, removed=RawSnapshot()),
     )
+
+
+def _refuse_unread_changes(side: FilesRead, other: FilesRead) -> None:
+    """Refuse what pic cannot read on one side, unless the other side has the same content."""
+    extra = Counter(it.digest for it in side.skipped) - Counter(it.digest for it in other.skipped)
+    for it in side.skipped:
+        if it.digest in extra:
+            advice = "If the file is not applied to this cluster, leave it out with --exclude"
+            raise ManifestError(it.where, f"{it.problem}\n{advice}")
 
 
 def _by_ref(raw: RawSnapshot) -> dict[Ref, Raw]:

@@ -18,6 +18,7 @@ from pic.core.json_values import Raw, text
 from pic.model.files import Output, Producer
 from pic.model.notices import Ref
 from pic.snapshot.files import embedded, producers
+from pic.snapshot.files.manifest_files import KUSTOMIZATIONS
 from pic.snapshot.loose import group_of, maps_in, part, word
 
 CHART, FILE = "Chart.yaml", "File"
@@ -107,7 +108,7 @@ class Feeds:
             is_input = name in named or _STEERING.fullmatch(name) or is_values
             counts = is_input or producers.describes_ingress(file.values)
             output = self._output(file, counts=bool(counts))
-            yield Producer(Ref(FILE, "", file.name), file.digest, output)
+            yield Producer(Ref(FILE, "", file.name), _file_digest(file), output)
         for body in (it for bodies in self._objects.values() for it in bodies):
             if _has_values(body):
                 yield Producer(about(body), self._digest(body), self._output(body, counts=True))
@@ -116,6 +117,17 @@ class Feeds:
 
     def _output(self, source: object, *, counts: bool) -> Output:
         return Output.IMPLIED if counts and id(source) not in self._taken else Output.SHOWN
+
+
+def _file_digest(file: PlainFile) -> str:
+    """Return a digest without the comments and images of a kustomization, which change no host."""
+    if PurePosixPath(file.path).name not in KUSTOMIZATIONS or len(file.values) != 1:
+        return file.digest
+    content = part(file.values[0])
+    # These can copy the tag of an image into any field.
+    if not content or "replacements" in content or "vars" in content:
+        return file.digest
+    return digest({key: value for key, value in content.items() if key != "images"})
 
 
 def _references(producer: Raw) -> Iterator[Raw]:

@@ -63,15 +63,17 @@ class FileFilter:
             for candidate in candidates
         )
 
-    def refuse(self, error: ManifestError) -> None:
+    def refuse(self, error: ManifestError, digest: str = "") -> None:
         """Leave out the file that an error is about.
+
+        With a digest of the content, the comparison of two commits decides whether to go on.
 
         Raises:
             ManifestError: The user does not want broken files to be skipped.
         """
-        if not self._skip_broken:
+        if not (self._skip_broken or digest):
             raise error
-        self.skipped.append(SkippedFile(error.where, error.problem))
+        self.skipped.append(SkippedFile(error.where, error.problem, digest))
 
     def note(self, folder: str, names: Collection[str]) -> None:
         """Remember a folder if one of its files is a kustomization."""

@@ -26,6 +26,7 @@ from pic.settings.kinds import HTTP_ROUTE, INGRESS, KINDS, RESOURCE, TRAEFIK, Ki
 from pic.snapshot import unused
 from pic.snapshot.files import encodings, feeds, manifest_files, unrendered, unused_values
 from pic.snapshot.files.feeds import CHART, PlainFile
+from pic.snapshot.files.layout import Layout
 from pic.snapshot.files.manifest_files import FileFilter, Renderer
 from pic.snapshot.files.misspelt import near_misses
 from pic.snapshot.files.rendering import Rendering, Tool
@@ -59,6 +60,8 @@ class FileOptions:
         sources: `pic:sources`. The kinds of other sources are like any kind that pic does not read.
         variables: The values for `${NAME}`. Without any, nothing is filled in, as in Flux.
         also: The kinds that the stack reads whatever its sources are, to judge a proxy.
+        compared: Whether the files are one of two commits, with no cluster to place their objects.
+            Their `Layout` then counts, and the caller must judge `FilesRead.skipped`.
     """
 
     namespace: str = ""
@@ -70,6 +73,7 @@ class FileOptions:
     variables: Mapping[str, str] = field(default_factory=dict, repr=False)
     release: str = ""
     also: Sequence[str] = ()
+    compared: bool = False
 
 
 @frozen
@@ -116,14 +120,18 @@ def read(
     filter_ = FileFilter(options.exclude, skip_broken=options.skip_broken)
     misspelt: list[Misspelt] = []
     files = list(_files(paths, stdin, filter_, options, misspelt))
+    if options.compared:
+        files = list(_laid_out(files, filter_))
     found = [document for file in files for document in file.objects]
+    if options.compared and filter_.skipped and not found:
+        raise ManifestError(filter_.skipped[0].where, filter_.skipped[0].problem)
     if filter_.skipped and not files:
         first = filter_.skipped[0]
         problem = f"{first.problem} (--skip-broken skips every file: {len(filter_.skipped)})"
         raise ManifestError(first.where, problem)
     unquoted = tuple(_substituted(found, options)) if options.variables else ()
-    plain = [file.plain for file in files if file.plain]
-    bodies, everything = [it.body for it in found], [file.path for file in files]
+    plain = [file.content for file in files if file.is_plain]
+    bodies, everything = [it.body for it in found], [file.content.path for file in files]
     producers = tuple(unrendered.survey(bodies, plain, everything, options.namespace))
     if options.render is Tool.HELM:
         producers = (*map(unrendered.with_default_values, producers), *unused_values.of(paths))
@@ -133,7 +141,7 @@ def read(
     ]
     placed = [_placed(document, options) for document in wanted]
     return Manifests(
-        tuple(_distinct(placed, filter_)),
+        tuple(_distinct(placed, filter_, options)),
         FilesRead(
             files=len(files),
             objects=len(found),
@@ -142,7 +150,7 @@ def read(
             assumed=0 if options.namespace else sum(map(_lacks_namespace, wanted)),
             classes=Counter(class_of(it.body) for it in ingresses),
             routes=sum(_kind(it.body) is _KINDS[HTTP_ROUTE] for it in found),
-            kustomizations=tuple(filter_.kustomizations),
+            kustomizations=tuple(sorted(filter_.kustomizations)),
             namespaces=frozenset(filter(None, (_created_namespace(it.body) for it in found))),
             misspelt=tuple(misspelt),
             producers=producers,
@@ -156,11 +164,16 @@ def read(
 
 @frozen
 class _File:
-    """A file that was read, by its absolute path; `plain` is None if kubectl can apply it."""
+    """A file that was read. With an `error`, it has no objects."""
 
-    path: str
+    content: PlainFile
     objects: Sequence[Document]
-    plain: PlainFile | None
+    error: ManifestError | None = None
+
+    @property
+    def is_plain(self) -> bool:
+        """Whether it has nothing that kubectl can apply."""
+        return all(_group(it.body) == _OF_KUSTOMIZE for it in self.objects)
 
 
 def _files(
@@ -174,19 +187,46 @@ def _files(
         paths, stdin, files=filter_, renderer=_renderer(options)
     ):
         values: list[object] = []
+        data = content.encode(errors="replace") if isinstance(content, str) else content
+        path = os.path.abspath(where)  # noqa: PTH100 - a link keeps its own name
+        plain = PlainFile(_name(where, paths), path, hashlib.sha256(data).hexdigest(), values)
         try:
             # The whole file, so that a broken one leaves nothing behind.
             objects = list(parse(content, where, misspelt, values))
         except ManifestError as error:
-            filter_.refuse(error)
+            if options.compared:
+                yield _File(plain, (), error)
+            else:
+                filter_.refuse(error)
             continue
         if any(map(_is_of_flux, objects)):
             filter_.forget(PurePath(where))
-        path, plain = os.path.abspath(where), None  # noqa: PTH100 - a link keeps its own name
-        if all(_group(it.body) == _OF_KUSTOMIZE for it in objects):
-            data = content.encode(errors="replace") if isinstance(content, str) else content
-            plain = PlainFile(_name(where, paths), path, hashlib.sha256(data).hexdigest(), values)
-        yield _File(path, objects, plain)
+        yield _File(plain, objects)
+
+
+def _laid_out(files: Sequence[_File], filter_: FileFilter) -> Iterator[_File]:
+    """Yield the readable files, with the roles and namespaces that other files give them."""
+    layout = Layout({it.content.path: it.content.values for it in files})
+    for file in files:
+        if layout.is_input(file.content.path):
+            yield _File(file.content, ())
+        elif file.error:
+            filter_.refuse(file.error, file.content.digest)
+        elif layout and (namespace := layout.namespace_of(file.content.path)):
+            yield replace(file, objects=[_in_namespace(it, namespace) for it in file.objects])
+        else:
+            yield file
+
+
+def _in_namespace(document: Document, namespace: str) -> Document:
+    body, metadata = document.body, part(document.body, "metadata")
+    is_bare_secret = body["kind"] in _SECRETS and not metadata.get("namespace")
+    if _lacks_namespace(document) or is_bare_secret:
+        return replace(document, body={**body, "metadata": {**metadata, "namespace": namespace}})
+    # kustomize renames a Namespace, so repositories give it a placeholder that no cluster takes.
+    if _created_namespace(body) == "_":
+        return replace(document, body={**body, "metadata": {**metadata, "name": namespace}})
+    return document
 
 
 def _name(where: str, paths: Sequence[str]) -> str:
@@ -397,7 +437,9 @@ def _map(value: object) -> _Raw:
     return value if isinstance(value, dict) else {}
 
 
-def _distinct(objects: Iterable[Document], files: FileFilter) -> Iterator[Document]:
+def _distinct(
+    objects: Iterable[Document], files: FileFilter, options: FileOptions
+) -> Iterator[Document]:
     """Yield the objects, and those that are equal only once.
 
     Raises:
@@ -411,7 +453,8 @@ def _distinct(objects: Iterable[Document], files: FileFilter) -> Iterator[Docume
         if first is document:
             yield document
         elif _as_json(first.body) != _as_json(document.body):
-            files.refuse(ManifestError(document.where, _twice(identity, document, first)))
+            digest = feeds.digest({"both": [first.body, document.body]}) if options.compared else ""
+            files.refuse(ManifestError(document.where, _twice(identity, document, first)), digest)
 
 
 def _as_json(body: _Raw) -> str:

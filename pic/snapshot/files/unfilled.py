@@ -7,6 +7,8 @@ from pic.snapshot.loose import part
 
 # Annotations of others may hold the variables of a proxy.
 _OUR_KEYS = ("pangolin", "pihole")
+# No plan depends on these parts of a spec, which often have a variable for an address.
+_UNREAD = ("tls", "loadBalancerIP", "externalIPs", "addresses", "infrastructure")
 
 
 def variable_of(body: Raw, live: Raw) -> str:
@@ -16,7 +18,7 @@ def variable_of(body: Raw, live: Raw) -> str:
     annotations = part(metadata, "annotations")
     read = {
         "identity": [metadata.get("name"), metadata.get("namespace")],
-        "spec": {key: value for key, value in part(body, "spec").items() if key != "tls"},
+        "spec": {key: value for key, value in part(body, "spec").items() if key not in _UNREAD},
         "annotations": [
             value for key, value in annotations.items() if any(word in key for word in _OUR_KEYS)
         ],
