@@ -20,6 +20,11 @@ class Repository:
 
     root: Path
 
+    def commit(self, revision: str) -> str:
+        """Return the commit that a revision names; empty if the clone has none."""
+        named = self._run("rev-parse", "--verify", "--end-of-options", f"{revision}^{{commit}}")
+        return "" if named.returncode else named.stdout.strip()
+
     def fork_point(self, revision: str) -> str:
         """Return the commit at which HEAD has left a revision.
 
@@ -29,12 +34,12 @@ class Repository:
             SettingsError: The clone lacks the revision, or that commit.
         """
         is_shallow = self._output("rev-parse", "--is-shallow-repository").strip() == "true"
-        named = self._run("rev-parse", "--verify", "--end-of-options", f"{revision}^{{commit}}")
-        if named.returncode:
+        named = self.commit(revision)
+        if not named:
             advice = _DEEPEN if is_shallow else "Correct the name, or run git fetch"
             problem = f"--base {revision} is neither a path nor a commit that this clone has"
             raise SettingsError([f"{problem}. {advice}"])
-        common = self._run("merge-base", "HEAD", named.stdout.strip())
+        common = self._run("merge-base", "HEAD", named)
         if common.returncode:
             advice = _DEEPEN if is_shallow else "Check that commit out, and pass its folder"
             raise SettingsError([f"--base {revision} has no commit in common with HEAD. {advice}"])

@@ -5,6 +5,7 @@ only where git confirms that the branch adds it.
 """
 
 import os
+import shutil
 import tempfile
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -56,8 +57,7 @@ def opened(base: Sequence[str], manifests: Sequence[str]) -> Iterator[Sides]:
     """
     base_root, branch_root = _roots(base[0], manifests[0])
     repository = git.repository_of(_real(manifests[0]))
-    names_paths = len(base) > 1 or _exists(base[0]) or base[0].startswith(("/", "."))
-    if repository is None or names_paths or _is_added(base[0], manifests):
+    if repository is None or _names_paths(base, manifests, repository):
         yield Sides(*_existing(base, manifests), base_root, branch_root)
         return
     commit = repository.fork_point(base[0])
@@ -73,6 +73,20 @@ def opened(base: Sequence[str], manifests: Sequence[str]) -> Iterator[Sides]:
             repository.root,
             commit[:_SHORT_COMMIT],
         )
+
+
+def _names_paths(base: Sequence[str], manifests: Sequence[str], repository: Repository) -> bool:
+    """Say whether `--base` names files, and no revision."""
+    name = base[0]
+    if len(base) > 1 or name == STDIN or name.startswith(("/", ".")):
+        return True
+    if not _exists(name):
+        return _is_added(name, manifests)
+    # A branch could add a folder origin/main, and so be compared with a copy of itself.
+    if shutil.which("git") and repository.commit(name):
+        advice = f"Write ./{name} for the path, or {name}^0 for the revision"
+        raise SettingsError([f"--base {name} is both a path and a revision. {advice}"])
+    return True
 
 
 def _check_whole(named: str, repository: Repository, commit: str) -> None:

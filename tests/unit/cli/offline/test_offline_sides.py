@@ -93,6 +93,14 @@ def test_a_broken_file_of_the_base_is_named_with_its_commit(repo):
     assert f"{repo.git('rev-parse', 'HEAD').decode()[:10]}:deploy/blog.yaml" in repo.error()
 
 
+def test_a_branch_cannot_bring_its_own_base(repo):
+    repo.write("deploy/admin.yaml", ingress("admin"))
+    repo.write("main/admin.yaml", ingress("admin"))
+
+    assert "both a path and a revision" in repo.error()
+    assert repo.changes(base="main^0") == {"held": ["admin"]}
+
+
 def test_a_submodule_is_not_taken_for_an_empty_folder(repo):
     repo.git("clone", ".", "deploy/vendor")
     repo.commit()
