@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 
 from pic.core.text import is_visible
-from pic.report import markdown
+from pic.report import markup
 
 _CODE = re.compile(
     r"(?<!`)`[^\s`|\\][^`|\\]*+`(?!`)"
@@ -18,9 +18,7 @@ _CODE = re.compile(
 )
 _START = re.compile(r"#{3,4} |> \[!(?:WARNING|CAUTION)\]$|>$|> ")
 # A dot or colon within a word could make an address or an emoji.
-_WORDS = re.compile(r"(?:[A-Za-z0-9 ,;()'|*_—-]|[.:](?![*_]*+[A-Za-z0-9+-]))*+")
-# References that need no sign: a ticket such as GH-1, a commit, and a web address.
-_REFERENCE = re.compile(r"[A-Za-z0-9_]-[0-9]|[0-9a-fA-F]{7}|(?i:www)\.")
+_WORDS = re.compile(r"(?:[A-Za-z0-9 ,;?()'|*_—→-]|[.:](?![*_]*+[A-Za-z0-9+-]))*+")
 # Up to the next empty line, what follows a tag is HTML, where backticks make no code.
 _BLOCK = re.compile(
     r"> ```sh\n> pic up --stack [\w./-]+ --acknowledge [0-9a-f,]+\n> ```$"
@@ -42,7 +40,7 @@ def pieces(report: str) -> Iterator[str]:
             end = report.find("\n", start)
             end = len(report) if end < 0 else end
             line = report[start:end]
-            yield line if _is_inert(line) else markdown.code(line)
+            yield line if _is_inert(line) else markup.code(line)
         start = end + 1
 
 
@@ -54,4 +52,4 @@ def _is_inert(line: str) -> bool:
 
 
 def _is_prose(text: str) -> bool:
-    return bool(_WORDS.fullmatch(text)) and not _REFERENCE.search(text)
+    return bool(_WORDS.fullmatch(text)) and not markup.REFERENCE.search(text)

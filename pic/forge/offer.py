@@ -1,32 +1,34 @@
-"""Writes and reads the head of a comment: the changes that a reviewer can acknowledge. No I/O.
+"""Turns a report into a comment, and reads which held changes a comment has shown. No I/O.
 
 The author of a pull request can forge its report: hide a row, or put a harmless text next to the
-digest of a dangerous change. So a trusted job writes the head, above the report and without markup
-of the author. A deployment accepts a row only if it computes the same row itself.
+digest of a dangerous change. So a trusted job writes the head of the comment, which ends with the
+table. Nothing there can fold the table or rename its columns, and the job counts the held rows
+itself. A deployment accepts a row of the head only if it computes the same facts.
 """
 
 import re
-from collections.abc import Collection
-from itertools import islice
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import takewhile
 
-from pic.forge import inert
+from pic.forge import earlier_comments, inert
 from pic.model.notices import Held
+from pic.report import change_rows, markdown
+from pic.report.blocks import counted
 from pic.settings.stack_file import PROJECT
 
 COMMAND = "/pic acknowledge"
-MOST_ROWS = 50
 # GitHub accepts 65,536 characters.
 LONGEST = 65_000
+_LONGEST_HEAD = 62_000
+# A longer cell may have been shortened, and then the reviewer has not seen the whole change.
+_LONGEST_FACT = 302
+# More text above the table would push it out of sight.
+_LONGEST_LEAD, _MOST_LEAD_LINES = 6_000, 30
 _END = "<!-- pic:report -->"
-_CELL = r"`(?:(?![`|\\<])[ -~]){1,300}`"
-_HELD = re.compile(
-    rf"(\| {_CELL} \| [a-z]{{1,20}} \| {_CELL} \| (?:{_CELL}|—) \|) [^|]* \|( `[0-9a-f]{{16}}` \|)"
-)
-_TITLE = "#### Held: needs your approval"
-_TABLE = re.compile(r"^#### .*\n\n\|.*\n\| --- \|.*\n((?:\|.*\n)+)", re.MULTILINE)
-# The report has one such quotation, whatever its words: the command for its held changes.
-_COMMAND_BLOCK = re.compile(r"\n> \[!WARNING\]\n> .*\n>\n> ```sh\n.*\n> ```\n")
-_BY_HAND = "\nFor a change that the first table lacks, see `pic help pipelines#approve-by-hand`.\n"
+_TABLE = f"\n\n{markdown.HEADER}\n"
+_DIGEST = re.compile(r"`([0-9a-f]{16})`$")
+_BY_HAND = "For any other held change, see `pic help pipelines#approve-by-hand`."
+_TRIMMED = "\n**Trimmed.** The artifact of the job has the whole report."
 
 
 def marker(stack: str) -> str:
@@ -35,41 +37,85 @@ def marker(stack: str) -> str:
 
 
 def _opening(stack: str, commit: str) -> str:
-    return f"{marker(stack)}Planned for commit {commit}.\n"
+    return f"{marker(stack)}<!-- pic:planned for commit {commit} -->\n"
 
 
 def comment(stack: str, commit: str, report: str, instead_of_label: str = "") -> str:
     """Return the comment for a report."""
-    matches = filter(None, map(_HELD.fullmatch, report.split("\n")))
-    rows = {match[0]: match[1] + match[2] for match in islice(matches, MOST_ROWS)}
-    head = _table(list(rows.values()), instead_of_label)
-    lines = [_opening(stack, commit), *head, _END]
-    room = LONGEST - len("\n".join(lines))
-    # A cut within a line could open a piece of code, and its text would be markup.
-    for piece in inert.pieces(_with_reasons(report, rows).removeprefix(marker(stack))):
+    lead, rows, rest = _split(earlier_comments.upgraded(report.removeprefix(marker(stack))))
+    digests = [digest for digest, _ in _offered(rows)]
+    head = _opening(stack, commit) + "\n".join(lead)
+    if digests:
+        verb = "needs" if len(digests) == 1 else "need"
+        head += f"\n\n**{counted(len(digests), 'held change')} in this table {verb} approval.**"
+    if rows:
+        head += _TABLE + "\n".join(rows)
+    if digests and markdown.APPROVAL in rest:
+        # The job knows how to approve on this forge, so its box replaces that of the report.
+        start = rest.index(markdown.APPROVAL)
+        box = list(takewhile(bool, rest[start:]))
+        del rest[start : start + len(box) + 1]
+        head += f"\n\n{markdown.APPROVAL}\n> {instead_of_label or _how_to_approve(digests, rows)}"
+    head += f"\n\n{_END}"
+    shown = _fitting(rest, LONGEST - len(head.encode()))
+    if len(shown) < len(rest):
+        shown.append(_TRIMMED)
+    return "\n".join([head, *shown]).strip() + f"\n\n<sub>Planned for commit {commit}.</sub>"
+
+
+def _split(report: str) -> tuple[list[str], list[str], list[str]]:
+    """Return what stands above the table, the rows, and the rest, all of them inert."""
+    above, table, below = report.partition(_TABLE)
+    lead = list(inert.pieces(above))
+    is_short = len(lead) <= _MOST_LEAD_LINES and lead == _fitting(lead, _LONGEST_LEAD)
+    if not table or not is_short or any(it.startswith("<details>") or "|" in it for it in lead):
+        return [], [], list(inert.pieces(report))
+    pieces = list(inert.pieces(below))
+    lines = takewhile(_facts, pieces[: 2 * markdown.MOST_ROWS])
+    rows = _fitting(lines, _LONGEST_HEAD - len("\n".join(lead).encode()))
+    return lead, rows, pieces[len(rows) :]
+
+
+def _fitting(pieces: Iterable[str], room: int) -> list[str]:
+    """Return the first pieces. A cut within one could open code, and its text would be markup."""
+    found = []
+    for piece in pieces:
         room -= len(piece.encode()) + 1
         if room < 0:
-            lines.append("\n**Trimmed.** The artifact of the job has the whole report.")
             break
-        lines.append(piece)
-    return "\n".join(lines).strip()
+        found.append(piece)
+    return found
 
 
-def _with_reasons(report: str, offered: Collection[str]) -> str:
-    """Return a report that has only the reasons of its held changes, if the head shows them all.
+def _facts(row: str) -> list[str]:
+    """Return the cells that an approval is about; nothing for a line that is no whole row."""
+    match row.split("|"):
+        case ["", host, change, before, after, _, ""]:
+            return [cell.strip() for cell in (host, change, before, after)]
+        case _:
+            return []
 
-    The head says how to approve, so the report's own command is left out.
-    """
-    if not offered:
-        return report
-    for table in _TABLE.finditer(report):
-        rows = table[1].split("\n")[:-1]
-        if all(row in offered for row in rows):
-            cells = (row.split("|") for row in rows)
-            reasons = "".join(f"- {it[1].strip()} — {it[5].strip()}\n" for it in cells)
-            before, after = report[: table.start()], _COMMAND_BLOCK.sub("", report[table.end() :])
-            return f"{before}#### Why these changes are held\n\n{reasons}{after}"
-    return _COMMAND_BLOCK.sub(_BY_HAND, report)
+
+def _offered(rows: Iterable[str]) -> Iterator[tuple[str, list[str]]]:
+    """Yield the digest and the facts of each held change that the rows show in full."""
+    for facts in filter(None, map(_facts, rows)):
+        digest = _DIGEST.search(facts[1])
+        if digest and all(len(it) <= _LONGEST_FACT for it in facts):
+            yield digest[1], facts
+
+
+def _how_to_approve(digests: Sequence[str], rows: Sequence[str]) -> str:
+    text = (
+        "A deployment leaves out what is held. To approve it, write this comment:\n>\n"
+        f"> ```\n> {COMMAND} {' '.join(digests)}\n> ```\n>\n"
+        "> You need write access. After a push, do it again."
+    )
+    if len(digests) > 1:
+        text += " Leave out a digest to keep its change held."
+    held = sum(bool(_DIGEST.search(_facts(it)[1])) for it in rows)
+    if held > len(digests) or held >= markdown.MOST_ROWS:
+        text += f" {_BY_HAND}"
+    return text
 
 
 def failure(stack: str, commit: str, run: str) -> str:
@@ -89,34 +135,19 @@ def outdated(stack: str, commit: str) -> str:
 
 
 def is_about(text: str, stack: str, commit: str) -> bool:
-    """Say whether a comment is about this commit. Its first sentence is never the author's."""
+    """Say whether a comment is about this commit. Its second line is never the author's."""
     return commit in text.removeprefix(marker(stack)).partition("\n")[0]
-
-
-def _table(rows: list[str], instead_of_label: str) -> list[str]:
-    if not rows:
-        return []
-    return [
-        _TITLE,
-        "",
-        instead_of_label
-        or f"To approve changes in this table, comment `{COMMAND} DIGEST` with one or more digests."
-        " You need write access. After a push, do it again.",
-        "",
-        "| Host | Verdict | Now | If approved | Digest |",
-        "| --- | --- | --- | --- | --- |",
-        *rows,
-        "",
-        "---",
-    ]
 
 
 def shows(text: str, stack: str, commit: str, held: Held) -> bool:
     """Say whether the head of a comment shows exactly this change, for this commit."""
-    new = f"`{held.new}`" if held.new else "—"
-    row = f"| `{held.host}` | {held.verdict} | `{held.old}` | {new} | `{held.digest}` |"
-    head, end, _ = text.partition(_END)
-    return bool(end) and head.startswith(_opening(stack, commit)) and row in head.split("\n")
+    head, end, _ = text.partition(f"\n{_END}")
+    if not end:
+        return False
+    if not head.startswith(_opening(stack, commit)):
+        return earlier_comments.shows(head.removeprefix(marker(stack)), commit, held)
+    rows = head.partition(_TABLE)[2].split("\n")
+    return (held.digest, markdown.facts(change_rows.of_held(held))) in _offered(rows)
 
 
 def named(text: str) -> set[str]:

@@ -10,7 +10,7 @@ from pic.core.text import visible
 from pic.model import serialise
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.model.notices import Ending, HostFate, Ignored, Reason, Source, Stop, counts
-from pic.model.plan import Plan
+from pic.model.plan import Plan, hosts_unread
 from pic.model.serialise import Json
 from pic.planning.changes import Changes
 from pic.report import groups
@@ -188,6 +188,12 @@ def unexposed(plan: Plan, changes: Changes) -> Iterator[Json]:
             "reason": notice.reason,
             "message": notice.message,
         }
+
+
+def dns_only(plan: Plan) -> dict[str, str]:
+    """Return the names that have a DNS record and that pic does not expose, each with its word."""
+    names = {it.host for it in plan.records} - {it.host for it in plan.resources}
+    return dict.fromkeys(names, UNKNOWN if hosts_unread(plan.unread) else DNS_ONLY)
 
 
 def absent_hosts(plan: Plan, changes: Changes) -> dict[str, str]:

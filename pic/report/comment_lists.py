@@ -36,17 +36,29 @@ class BlockList:
 def lists(review: Review) -> list[BlockList]:
     """Return the warnings, the changes, what is kept, and the notes; none of them is empty."""
     warnings = [it for it in review.notices if it.level is Level.WARNING]
-    notes = [it for it in review.notices if it.level is not Level.WARNING]
-    opened = {it.resource.host for it in review.openings if it.after is AccessLevel.PUBLIC}
-    served = [("", _STILL_SERVED)] if review.is_still_served else []
-    kept = [("", Block("=", it.host, change_blocks.DNS, it.ip)) for it in review.held_records]
     found = (
-        *_notices(text.WARNINGS, warnings, opened, served),
+        *notices(review, Level.WARNING),
         *_changes(review, warnings if len(warnings) <= groups.FEW else ()),
-        BlockList("Kept as they are", kept),
-        *_notices(text.NOTES, notes, opened, ()),
+        kept(review),
+        *notices(review, Level.NORMAL),
     )
     return [it for it in found if it.items]
+
+
+def kept(review: Review) -> BlockList:
+    """Return the DNS records that stay, because their source cannot be understood."""
+    items = [("", Block("=", it.host, change_blocks.DNS, it.ip)) for it in review.held_records]
+    return BlockList("Kept as they are", items)
+
+
+def notices(review: Review, level: Level) -> list[BlockList]:
+    """Return the notices of a level as one list. Many are listed by reason, and then one by one."""
+    chosen = [it for it in review.notices if it.level is level]
+    opened = {it.resource.host for it in review.openings if it.after is AccessLevel.PUBLIC}
+    if level is not Level.WARNING:
+        return list(_notices(text.NOTES, chosen, opened, ()))
+    served = [("", _STILL_SERVED)] if review.is_still_served else []
+    return list(_notices(text.WARNINGS, chosen, opened, served))
 
 
 def _notices(

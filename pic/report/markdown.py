@@ -1,70 +1,58 @@
 """Prints reviews and plans as Markdown, for a comment on a pull request.
 
-The author of a pull request chooses its hosts, paths and annotations. Every such text is printed as
-code, where it is neither markup nor a mention, and nothing in it can end the code early.
+A review has its verdict, one table, at most one way to approve, and then lists that a reader opens.
 """
 
-import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from dataclasses import replace
-from itertools import accumulate
-from operator import itemgetter
+from itertools import accumulate, groupby
+from operator import attrgetter, itemgetter
 
 from pic.core import wording
 from pic.core.frozen import frozen
-from pic.core.text import last_words, visible
-from pic.model.notices import Held, Source
+from pic.model.notices import Level, Source
 from pic.model.plan import Gap, Plan
-from pic.report import accounts, comment_lists, notice_blocks, shares, summary, tables
+from pic.report import accounts, change_rows, comment_lists, markup, shares, summary, tables
 from pic.report import text as text_report
-from pic.report.blocks import MANY, Block
+from pic.report.blocks import Block, counted, sentence
+from pic.report.change_rows import Effect, Row
 from pic.report.comment_lists import BlockList
+from pic.report.markup import ABSENT, MAX_TEXT, prose
+from pic.report.markup import code as code  # noqa: PLC0414 - part of the Markdown form
 from pic.report.review import Review
 from pic.report.sections import Section
 from pic.settings.stack_file import short_name
 
 # GitHub accepts 65,536 characters. The rest is room for lines that a pipeline adds.
-LIMIT = 64_000
-# An annotation may be 256 KiB long. A refusal names up to ten hosts.
-MAX_TEXT = 400
+LIMIT = 62_000
+# A refusal names up to ten hosts.
 MAX_REFUSAL = 4_000
+MAX_WHY = 1_000
 # One host with very many paths must not fill the comment.
 MAX_DETAILS = 4_000
-_LONGEST_END = 120
-ABSENT = "—"
-HOW_TO_APPROVE = (
-    "> [!WARNING]\n"
-    "> A deployment leaves out what is held, and makes all other changes. To approve:\n>"
-)
-
-# Matches text that is safe between backticks, in a table as well.
-_TAME = re.compile(r"[^\s`|\\]([^`|\\]*[^\s`|\\])?")
-_PLAIN = re.compile(r"[A-Za-z0-9 ]")
-# Matches the labels that pic itself writes, such as a reason or `will be PUBLIC`.
-_LABEL = re.compile(r"[A-Za-z][A-Za-z' -]*")
-_LOUD = re.compile(r"\b(PUBLIC|RULES-ONLY)\b")
-_VERBS = {**comment_lists.VERBS, "!": "**Risk**"}
+# The table has up to so many held changes, and as many others.
+MOST_ROWS = 50
+HEADER = markup.header(("Host", "Change", "Before", "After", "Why"))
+# The box that says how to approve held changes. `pic.forge.offer` puts its own in its place.
+APPROVAL = "> [!WARNING]"
 
 
 def render_review(review: Review) -> str:
     """Return a review. A pipeline finds the comment to replace by the first line."""
+    rows = change_rows.rows(review)
+    about = f"Stack {code(review.stack)}"
+    if rows:
+        about += ": " + ", ".join([*summary.work(review), *summary.concerns(review)])
     head = [
         f"<!-- pic:review:{review.project}.{short_name(review.stack)} -->",
-        f"### Changes to stack {code(review.stack)}{': refused' if review.refusals else ''}",
+        f"### {prose(change_rows.verdict(review))}",
+        "",
+        f"{about}.",
         *_unread(review.changes.unread),
-        *(["", *_refusal(review)] if review.refusals else []),
+        *_refusals(review),
     ]
-    parts = [
-        *([_held(review)] if review.changes.held else []),
-        *map(_list, comment_lists.lists(review)),
-        *map(_table, _sources(review.sources, review.all_sources)),
-    ]
-    totals = ["", f"**{summary.totals(review)}**"]
-    if sum(len(part.rows) for part in parts) > MANY:
-        # The end of a long comment is out of sight, and a pipeline may cut it off.
-        head += totals
-    about = filter(None, (summary.sources(review), summary.footer(review)))
-    return _document(head, parts, [*totals, *(line for it in about for line in ("", code(it)))])
+    shown, further = _divided(rows)
+    parts = [_changes(review, shown, len(further)), *_lists(review, shown, further)]
+    return _document(head, parts)
 
 
 def render_plan(plan: Plan, *, everything: bool = False) -> str:
@@ -76,13 +64,13 @@ def render_plan(plan: Plan, *, everything: bool = False) -> str:
     """
     head = ["### Plan", "", f"**{text_report.counts(plan)}**", *_unread(plan.unread)]
     if plan.sources:
-        head += ["", code(accounts.line(plan.sources))]
+        head += ["", prose(accounts.line(plan.sources, accounts.dns_only(plan)))]
     sections = [*tables.plan_sections(plan), *_sources(plan.sources, everything)]
-    return _document(head, list(map(_table, sections)), [])
+    return _document(head, list(map(_table, sections)))
 
 
 def _unread(gaps: Sequence[Gap]) -> list[str]:
-    lines = [f"> - {code(str(gap), MAX_REFUSAL)}" for gap in gaps]
+    lines = [f"> - {prose(str(gap), MAX_REFUSAL)}" for gap in gaps]
     return ["", "> [!CAUTION]", "> This report is incomplete:", ">", *lines] if gaps else []
 
 
@@ -90,55 +78,36 @@ def _sources(sources: Sequence[Source], everything: bool) -> list[Section]:  # n
     return [tables.folding(accounts.section(sources))] if everything and sources else []
 
 
-def _refusal(review: Review) -> Iterator[str]:
-    yield "> [!CAUTION]"
-    yield f"> The guard refuses these changes, which have the digest {code(review.changes.digest)}:"
-    yield ">"
-    for refusal in review.refusals:
-        yield f"> - {code(refusal.message, MAX_REFUSAL)}"
-    yield ">"
+def _refusals(review: Review) -> list[str]:
+    lines = [f"> - {prose(it.message, MAX_REFUSAL)}" for it in review.refusals]
+    return ["", "> [!CAUTION]", "> A deployment would be refused:", ">", *lines] if lines else []
+
+
+def _approval(review: Review) -> list[str]:
+    """Return the one way to approve. A refusal comes first, since it stops the whole deployment."""
+    if not review.refusals and not review.changes.held:
+        return []
+    if not review.acknowledgeable:
+        return ["", "No approval lifts this refusal."]
+    if review.offline:
+        return ["", APPROVAL, f"> {summary.later_approval(review)}"]
+    if not review.refusals:
+        lead = "> A deployment leaves out what is held, and makes all other changes. To approve:"
+        return ["", APPROVAL, lead, *_command(review.held_command)]
+    lead = "To lift the refusal:"
+    if step := wording.current().passing_check(review.changes.digest, code):
+        lead = f"To lift the refusal, {step}, and deploy with:"
     if review.stale_acknowledgement:
-        yield f"> The digest {code(review.stale_acknowledgement)} approves other changes."
-        yield ">"
-    if review.acknowledgeable:
-        if step := wording.current().passing_check(review.changes.digest, code):
-            yield f"> To approve exactly these changes, {step}, and deploy with:"
-        else:
-            yield "> To approve exactly these changes:"
-        yield ">"
-        # The command needs no escaping: a stack name has only letters, digits, "-", "_" and ".".
-        yield "> ```sh"
-        yield f"> {review.command}"
-        yield "> ```"
-    else:
-        yield "> These changes cannot be approved."
+        lead = f"The digest {code(review.stale_acknowledgement)} approves other changes. {lead}"
+    lines = ["", f"> {lead}", *_command(review.command)]
+    if review.changes.held:
+        lines += [">", f"> {summary.STAYS_HELD}"]
+    return lines
 
 
-def code(text: str, limit: int = MAX_TEXT) -> str:
-    """Return a text as code that is safe in a paragraph, a list and a table.
-
-    Args:
-        text: Any text.
-        limit: How many characters of it to show.
-    """
-    shown = visible(text)
-    if not _TAME.fullmatch(shown):
-        # Each character may become an entity of up to 18 characters.
-        limit = MAX_TEXT
-    if len(shown) > limit:
-        # The end of a message says what to do.
-        end = last_words(shown, _LONGEST_END)
-        shown = f"{shown[: limit - len(end)]}… ({len(shown):,} characters){end}"
-    if _TAME.fullmatch(shown):
-        return f"`{shown}`"
-    return f"<code>{''.join(map(_entity, shown))}</code>" if shown else ABSENT
-
-
-def _entity(char: str) -> str:
-    if char == "@":
-        # GitHub turns an e-mail address into a link even in code, unless the @ has its own element.
-        return "<span>&#64;</span>"
-    return char if _PLAIN.match(char) else f"&#{ord(char)};"
+def _command(command: str) -> list[str]:
+    # The command needs no escaping: a stack name has only letters, digits, "-", "_" and ".".
+    return [">", "> ```sh", f"> {command}", "> ```"]
 
 
 def _length(text: str) -> int:
@@ -175,19 +144,19 @@ class _Part:
         yield from self.tail
 
 
-def _document(head: Sequence[str], parts: Sequence[_Part], foot: Sequence[str]) -> str:
+def _document(head: Sequence[str], parts: Sequence[_Part]) -> str:
     """Return the whole text. If it is too long, leave out the last rows and say so."""
-    whole = _text(head, parts, [range(len(part.rows)) for part in parts], foot)
+    whole = _text(head, parts, [range(len(part.rows)) for part in parts])
     if _length(whole) < LIMIT:
         return whole
     total = sum(len(part.rows) for part in parts)
     # The longest possible text around the rows: each section says that rows are left out.
     trimmed_head = [*head, "", _trimmed(total, total)]
-    around = _length(_text(trimmed_head, parts, [()] * len(parts), foot))
+    around = _length(_text(trimmed_head, parts, [()] * len(parts)))
     around += sum(_length("\n".join(part.head)) for part in parts)
     shown = _fitting(parts, LIMIT - 1 - around)
     hidden = total - sum(map(len, shown))
-    return _text([*head, "", _trimmed(hidden, total)], parts, shown, foot)
+    return _text([*head, "", _trimmed(hidden, total)], parts, shown)
 
 
 def _trimmed(hidden: int, total: int) -> str:
@@ -202,12 +171,15 @@ def _fitting(parts: Sequence[_Part], room: int) -> list[set[int]]:
 
     The namespaces take turns, so that the rows of one do not push out those of another.
     """
-    rows = [
-        (part.namespaces[index], number, index)
-        for number, part in sorted(enumerate(parts), key=lambda it: it[1].folded)
-        for index in range(len(part.rows))
-    ]
-    turns = list(shares.in_turns(rows, itemgetter(0)))
+    turns: list[tuple[str, int, int]] = []
+    for folded in (False, True):
+        rows = [
+            (namespace, number, index)
+            for number, part in enumerate(parts)
+            if part.folded is folded
+            for index, namespace in enumerate(part.namespaces)
+        ]
+        turns += shares.in_turns(rows, itemgetter(0))
     # Every row also takes a line break.
     sizes = accumulate(_length(parts[number].rows[index]) + 1 for _, number, index in turns)
     fitting = turns[: sum(size <= room for size in sizes)]
@@ -217,24 +189,25 @@ def _fitting(parts: Sequence[_Part], room: int) -> list[set[int]]:
     return shown
 
 
-def _text(
-    head: Sequence[str],
-    parts: Sequence[_Part],
-    shown: Sequence[Collection[int]],
-    foot: Sequence[str],
-) -> str:
+def _text(head: Sequence[str], parts: Sequence[_Part], shown: Sequence[Collection[int]]) -> str:
     lines = list(head)
     for part, rows in zip(parts, shown, strict=True):
         lines += part.lines(rows)
-    return "\n".join([*lines, *foot, ""])
+    return "\n".join([*lines, ""])
 
 
 def _part(
-    title: str, header: Sequence[str], rows: Iterable[tuple[str, str]], *, folded: bool = False
+    title: str,
+    header: Sequence[str],
+    rows: Iterable[tuple[str, str]],
+    *,
+    folded: bool = False,
+    has_count: bool = True,
 ) -> _Part:
     """Return a section of rows, each of which is given with its namespace."""
     pairs = list(rows)
-    title = f"{title} ({len(pairs):,})"
+    if has_count:
+        title = f"{title} ({len(pairs):,})"
     # Between the tags, Markdown begins after an empty line.
     head = ("", "<details>", f"<summary>{title}</summary>") if folded else ("", f"#### {title}")
     return _Part(
@@ -249,7 +222,7 @@ def _part(
 
 def _table(section: Section) -> _Part:
     rows = (
-        _line(
+        markup.row(
             [
                 ABSENT if cell is None else code(cell) if column.literal else cell
                 for cell, column in zip(row, section.columns, strict=True)
@@ -257,54 +230,110 @@ def _table(section: Section) -> _Part:
         )
         for row in section.rows
     )
-    header = _header([column.title for column in section.columns])
+    header = [markup.header([column.title for column in section.columns])]
     placed = zip(section.namespaces, rows, strict=True)
     return _part(section.title, header, placed, folded=section.folded)
 
 
-def _held(review: Review) -> _Part:
-    """Return the held changes as a table, whose rows `pic.forge.offer` reads."""
-    header = _header(("Host", "Verdict", "Now", "If approved", "Why", "Digest"))
-    rows = ((it.namespace, _held_row(it)) for it in review.changes.held)
-    tail = ("", HOW_TO_APPROVE, "> ```sh", f"> {review.held_command}", "> ```")
-    return replace(_part(text_report.HELD, header, rows), tail=tail)
+def _divided(rows: Sequence[Row]) -> tuple[list[Row], list[Row]]:
+    """Return the rows of the table, and the rest. Among equally bad rows, namespaces take turns."""
+    turns: list[Row] = []
+    for _, alike in groupby(rows, attrgetter("effect")):
+        turns += shares.in_turns(alike, attrgetter("namespace"))
+    held = [it for it in turns if it.is_held]
+    others = [it for it in turns if not it.is_held]
+    chosen = {*held[:MOST_ROWS], *others[:MOST_ROWS]}
+    return [it for it in rows if it in chosen], [it for it in rows if it not in chosen]
 
 
-def _held_row(held: Held) -> str:
-    [block] = notice_blocks.of_held([held])
-    why = f"{_label(block.label)} — {code(' '.join(block.details))}"
-    cells = (code(held.host), held.verdict, code(held.old), code(held.new), why, code(held.digest))
-    return _line(cells)
+def _changes(review: Review, rows: Sequence[Row], further: int) -> _Part:
+    """Return the table, and what a reader must see below it."""
+    tail = []
+    if further:
+        tail += ["", f"_The table leaves out {counted(further, 'change')}, listed below._"]
+    tail += _approval(review)
+    if review.caveat:
+        tail += ["", prose(sentence(review.caveat), MAX_WHY)]
+    lines = tuple(markup.row([*facts(it), _why(it)]) for it in rows)
+    return _Part(("", HEADER), lines, tuple(it.namespace for it in rows), 0, tuple(tail))
 
 
-def _list(listed: BlockList) -> _Part:
-    rows = ((namespace, item(it, signed=listed.signed)) for namespace, it in listed.items)
-    return _part(listed.title, (), rows, folded=listed.folded)
+def facts(row: Row) -> list[str]:
+    """Return the cells of a row without the last one. An approval is about these.
+
+    A deployment compares them with a posted comment, so new words would void open approvals.
+    """
+    change = row.effect.label
+    if row.effect is Effect.PUBLIC and not row.before:
+        change = "added as public"
+    if row.noun != change_rows.HOST:
+        change = f"{row.noun} {change}"
+    if row.effect.opens:
+        change = f"**{change}**"
+    if row.is_held:
+        change = f"{change} (held)"
+    if row.digest:
+        change += f" {code(row.digest)}"
+    return [code(row.name), change, prose(row.before), prose(row.after)]
 
 
-def item(block: Block, *, signed: bool) -> str:
-    """Return a block as an item of a list, with its details as a list below it."""
-    name = f"{_VERBS[block.sign]} {code(block.name)}" if signed else code(block.name)
-    cells = (name, _label(block.label), block.source and code(block.source))
+def _why(row: Row) -> str:
+    sentences = [sentence(it) for it in row.why if it]
+    return prose(" ".join(sentences), MAX_WHY)
+
+
+def _lists(review: Review, shown: Sequence[Row], further: Sequence[Row]) -> list[_Part]:
+    """Return what follows the table. The last lists are the first to be trimmed."""
+    warnings = comment_lists.notices(review, Level.WARNING)
+    # Warnings stay open if the verdict is about them.
+    is_open = not shown or review.partial or any(it.is_still_open for it in review.notices)
+    # The paths of very many new hosts would only fill the comment.
+    detailed = [*shown, *(it for it in further if it.before)]
+    details = [(it.namespace, _item(code(it.name), it.details)) for it in detailed if it.details]
+    others = [comment_lists.kept(review), *comment_lists.notices(review, Level.NORMAL)]
+    parts = [
+        _list(warnings[0], folded=not is_open),
+        _part("More changes", (), ((it.namespace, _brief(it)) for it in further), folded=True),
+        _part("Details", (), details, folded=True),
+        *map(_list, (*warnings[1:], *others)),
+        _read(review),
+    ]
+    return [it for it in parts if it.rows]
+
+
+def _brief(row: Row) -> str:
+    name, change, before, after = facts(row)
+    values = " → ".join(it for it in (before, after) if it != ABSENT)
+    line = f"- {name} {change}" + (f" ({values})" if values else "")
+    # Without their reasons, a thousand new hosts fit into a comment.
+    return f"{line}. {_why(row)}" if row.before and row.after else line
+
+
+def _read(review: Review) -> _Part:
+    lines = filter(None, (summary.sources(review), *summary.circumstances(review)))
+    rows = [("", f"- {prose(sentence(it))}") for it in lines]
+    if review.all_sources:
+        section = accounts.section(review.sources)
+        for namespace, cells in zip(section.namespaces, section.rows, strict=True):
+            rows.append((namespace, f"- {' — '.join(prose(it) for it in cells if it)}"))
+    return _part("What was read", (), rows, folded=True, has_count=False)
+
+
+def _list(listed: BlockList, *, folded: bool = True) -> _Part:
+    rows = ((namespace, _block(it)) for namespace, it in listed.items)
+    return _part(listed.title, (), rows, folded=folded)
+
+
+def _block(block: Block) -> str:
+    title = " — ".join(prose(it) for it in (block.name, block.label, block.source) if it)
     # A reader must see all that a digest would approve.
-    limit = MAX_DETAILS if block.remedy else MAX_TEXT
-    details = [f"  - {code(it, limit)}" for it in block.details]
+    return _item(title, block.details, MAX_DETAILS if block.remedy else MAX_TEXT)
+
+
+def _item(title: str, lines: Sequence[str], limit: int = MAX_TEXT) -> str:
+    """Return an item of a list, with its details as a list below it."""
+    details = [f"  - {prose(it, limit)}" for it in lines]
     shown = max(1, sum(size <= MAX_DETAILS for size in accumulate(map(len, details))))
     if details[shown:]:
         details[shown:] = [f"  - and {len(details) - shown:,} more, which `--output json` shows"]
-    return "\n".join([f"- {' — '.join(filter(None, cells))}", *details])
-
-
-def _label(label: str) -> str:
-    """Return a label as words, in bold if it says that a host needs no login any more."""
-    if label and not _LABEL.fullmatch(label):
-        return code(label)
-    return f"**{label}**" if _LOUD.search(label) else label
-
-
-def _header(titles: Sequence[str]) -> tuple[str, str]:
-    return _line(titles), _line(["---"] * len(titles))
-
-
-def _line(cells: Sequence[str]) -> str:
-    return f"| {' | '.join(cells)} |"
+    return "\n".join([f"- {title}", *details])

@@ -78,6 +78,8 @@ def render(shown: Exposure, review: Review | None = None) -> str:
         shown=shown,
         review=review,
         counts=summary.totals(review) if review else exposure.counts(shown),
+        later_approval=summary.later_approval(review) if review else "",
+        stays_held=summary.STAYS_HELD,
         held=_held(review) if review else (),
         lists=comment_lists.lists(review) if review else (),
         verbs=comment_lists.VERBS,
@@ -105,6 +107,7 @@ def render_review(review: Review) -> str:
         sources=review.sources,
         footer=summary.footer(review),
         unread=review.changes.unread,
+        absent=review.dns_only,
     )
     return render(shown, review)
 
@@ -166,6 +169,8 @@ def _filters(columns: Sequence[Column], rows: Sequence[HostRow]) -> Iterator[Fil
 def _held(review: Review) -> list[Block]:
     """Return the held changes, each with its digest. One command below them approves them all."""
     blocks = notice_blocks.of_held(review.changes.held)
+    if review.offline:
+        return blocks
     return [
         replace(block, source=f"digest {held.digest}")
         for block, held in zip(blocks, review.changes.held, strict=True)

@@ -16,16 +16,25 @@ from pic.report.notice_blocks import OPENS, would
 from pic.report.review import Review
 
 _RECORDS_UNREAD = "the DNS records were not compared"
+STAYS_HELD = "What is held stays held. Once the refusal is lifted, pic says how to approve it."
 
 
 def totals(review: Review) -> str:
     """Return the last line of a review, such as `1 to add, 1 held`, and what opens."""
+    sentences = [", ".join(counts(review)), *_risks(review), uncompared(review)]
+    return " ".join(map(sentence, filter(None, sentences)))
+
+
+def counts(review: Review) -> list[str]:
+    """Return how much a review has of each kind, such as `1 to add` and `1 held`."""
+    found = [*unknowns(review), *work(review)] or [no_changes(review)]
+    return [*found, *concerns(review)]
+
+
+def work(review: Review) -> list[str]:
+    """Return how many hosts and DNS records would change, for each kind of change."""
     changes, records = review.changes, review.changes.records
-    new = "" if review.hidden_notices is None else "new "
-    warnings = sum(it.level is Level.WARNING for it in review.notices) + review.is_still_served
-    work = [
-        *incomplete(changes.unread),
-        *_unrendered(review),
+    parts = [
         _many(len(changes.created), "to add"),
         _many(len(changes.updated), "to change"),
         _many(len(changes.moved), "to move"),
@@ -36,16 +45,37 @@ def totals(review: Review) -> str:
         _many(len(records.removed), "DNS record to remove", "DNS records to remove"),
         _many(len(review.outside), "change outside pic", "changes outside pic"),
     ]
-    if not any(work):
-        work = [no_changes(review)]
+    return list(filter(None, parts))
+
+
+def concerns(review: Review) -> list[str]:
+    """Return how many changes are held, and how many warnings there are."""
+    new = "" if review.hidden_notices is None else "new "
+    warnings = sum(it.level is Level.WARNING for it in review.notices) + review.is_still_served
     parts = [
-        *work,
-        _many(len(changes.held), "held"),
+        _many(len(review.changes.held), "held"),
         _many(warnings, f"{new}warning", f"{new}warnings"),
     ]
-    is_blind = review.has_records and not records.compared
-    sentences = [", ".join(filter(None, parts)), *_risks(review), is_blind * _RECORDS_UNREAD]
-    return " ".join(map(sentence, filter(None, sentences)))
+    return list(filter(None, parts))
+
+
+def unknowns(review: Review) -> list[str]:
+    """Return what a review cannot judge: unread targets, unrendered objects, and settings."""
+    found = [*incomplete(review.changes.unread), *_unrendered(review)]
+    if review.changes_settings:
+        found.append("settings change with an unknown effect")
+    return list(filter(None, found))
+
+
+def uncompared(review: Review) -> str:
+    """Return the words for DNS records whose changes are unknown; else nothing."""
+    return _RECORDS_UNREAD if review.has_records and not review.changes.records.compared else ""
+
+
+def later_approval(review: Review) -> str:
+    """Return what an offline review says in place of a way to approve."""
+    changes = _many(len(review.changes.held), "change", "changes")
+    return f"The deployment will hold {changes}, and ask for approval."
 
 
 def _risks(review: Review) -> Iterator[str]:
@@ -84,7 +114,7 @@ def incomplete(gaps: Sequence[Gap]) -> list[str]:
 def sources(review: Review) -> str:
     """Return what becomes of the Ingresses. A host that is still to be created is not exposed."""
     planned = {it.host: accounts.PLANNED for it in review.changes.created}
-    return accounts.line(review.sources, planned)
+    return accounts.line(review.sources, {**review.dns_only, **planned})
 
 
 def footer(review: Review) -> str:
@@ -92,10 +122,15 @@ def footer(review: Review) -> str:
     # It names only removals, moves and weakenings, so without them it is the same for all reviews.
     changes = review.changes
     is_telling = changes.removed or changes.moved or changes.weakened or changes.records.removed
-    parts = [f"digest {changes.digest}"] if is_telling or review.refusals else []
-    if review.changes.cluster_id:
-        parts.append(f"planned for cluster {review.changes.cluster_id}")
-    return " · ".join(filter(None, (*parts, hidden(review))))
+    has_digest = (is_telling or review.refusals) and not review.offline
+    parts = [f"digest {changes.digest}"] if has_digest else []
+    return " · ".join((*parts, *circumstances(review)))
+
+
+def circumstances(review: Review) -> list[str]:
+    """Return the cluster of a review and how many notices it hides, as far as it has them."""
+    cluster = "" if review.offline else review.changes.cluster_id
+    return list(filter(None, (cluster and f"planned for cluster {cluster}", hidden(review))))
 
 
 def hidden(review: Review) -> str:

@@ -80,7 +80,9 @@ def render_plan(plan: Plan, view: View = USUAL) -> str:
         sources(plan.sources, view),
         render_notices(_besides_gaps(plan.notices, plan.unread), view),
         unread(plan.unread),
-        "\n".join(filter(None, (accounts.line(plan.sources), counts(plan)))),
+        "\n".join(
+            filter(None, (accounts.line(plan.sources, accounts.dns_only(plan)), counts(plan)))
+        ),
     ]
     return "\n\n".join(filter(None, parts))
 

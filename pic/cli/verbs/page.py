@@ -84,6 +84,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     rows = exposure.rows(explainer, lambda it: _says(it, world), everything=options.all)
     notices = [*explainer.plan.notices, *config.remarks]
     known = _past(stack, world, options, environment)
+    absent = {} if options.offline else accounts.absent_hosts(explainer.plan, explainer.changes)
     shown = Exposure(
         "What these files would expose" if options.offline else f"What stack {stack} exposes",
         rows if options.offline else exposure.live_first(rows),
@@ -94,7 +95,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         _footer(stack, world),
         known is not None and known.deployments >= options.last,
         explainer.plan.unread,
-        {} if options.offline else accounts.absent_hosts(explainer.plan, explainer.changes),
+        {**accounts.dns_only(explainer.plan), **absent},
         stack,
     )
     reporting.write(page.render(shown), options.out)

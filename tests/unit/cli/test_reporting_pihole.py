@@ -101,4 +101,4 @@ def test_every_form_says_why_a_record_goes(capsys: Capture) -> None:
 
     assert says(why)
     for form in ("text", "markdown", "html"):
-        assert why in diff(capsys, raw, "--output", form)[1], form
+        assert why[1:] in diff(capsys, raw, "--output", form)[1].replace("`", ""), form

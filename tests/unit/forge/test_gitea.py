@@ -9,6 +9,7 @@ import pytest
 from pic.core.errors import ForgeError, SettingsError
 from pic.forge import gitea, offer, reviews
 from tests.support.forge import WRITER, FakeForge, serving
+from tests.support.pull_request import markdown
 from tests.support.wording import says
 
 ROW = "| `app.example.com` | weakened | `sso` | `public` | why | `0123456789abcdef` |"
@@ -53,7 +54,7 @@ def test_an_artifact_is_posted_and_then_edited(forge: FakeForge, user: object) -
 
 
 def test_the_comment_offers_no_label(forge: FakeForge) -> None:
-    forge.files["comment.md"] = REPORT.encode()
+    forge.files["comment.md"] = markdown().encode()
 
     post(forge)
 

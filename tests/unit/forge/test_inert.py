@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 
 from pic.cli import main
 from pic.forge import inert, offer, reviews
+from pic.report import markdown
 from tests.support import pull_request
 from tests.support.api import ingress
 from tests.support.comment_effects import effects
@@ -33,11 +34,15 @@ def passed(report: str) -> str:
     return "\n".join(inert.pieces(report))
 
 
+def of_author(comment: str) -> str:
+    """Return a comment without the markers and the last line of the job."""
+    return "\n".join(comment.split("\n")[2:-1]).replace("<!-- pic:report -->", "", 1)
+
+
 def posted(forge: FakeForge, report: str) -> str:
-    """Return the comment below its head."""
     forge.files["comment.md"] = (MARKER + report).encode()
     list(reviews.post(reviews.forge_of(forge.environment()), "prod"))
-    return forge.comments[0]["body"].partition("<!-- pic:report -->\n")[2]
+    return of_author(forge.comments[0]["body"])
 
 
 @pytest.mark.parametrize("text", HOSTILE)
@@ -63,6 +68,13 @@ def test_a_forged_artifact_is_shown_and_does_nothing(kind: str, tmp_path: Path) 
     assert "`/merge`" in text
 
 
+@pytest.mark.parametrize("text", HOSTILE)
+def test_hostile_text_around_and_within_the_table_does_nothing(text: str) -> None:
+    report = f"{text}\n\n{markdown.HEADER}\n| a | b | c | d | {text} |\n{text}\n"
+
+    assert effects(of_author(offer.comment("prod", "abc", MARKER + report))) == []
+
+
 @pytest.mark.parametrize("shift", range(0, 40, 8))
 def test_trimming_opens_no_code(shift: int) -> None:
     report = "x" * shift + "\n\n`@all @all @all @all @all @all @all`" * 2_000
@@ -70,14 +82,14 @@ def test_trimming_opens_no_code(shift: int) -> None:
     text = offer.comment("prod", "a" * 40, MARKER + report)
 
     assert len(text) < len(report)
-    assert effects(text.partition("<!-- pic:report -->")[2]) == []
+    assert effects(of_author(text)) == []
 
 
 @pytest.mark.parametrize("name", pull_request.COMMANDS)
 def test_an_honest_report_stays_as_it_is(name: str) -> None:
     report = pull_request.markdown(name).removeprefix(MARKER)
 
-    assert passed(report) == report.removesuffix("\n")
+    assert passed(report).rstrip() == report.rstrip()
 
 
 def test_an_honest_report_of_hostile_manifests_stays_as_it_is(

@@ -10,6 +10,7 @@ import pytest
 from pic.core.errors import ForgeError, SettingsError
 from pic.forge import offer, reviews
 from pic.model.notices import Held, Verdict
+from pic.report.markdown import HEADER
 from tests.support.forge import (
     BOT,
     HUB,
@@ -31,7 +32,9 @@ BLOG = Held(
     "blog.example.com", Verdict.MOVED, "", "team (public)", "shop (public)", "", "652526350ad21402"
 )
 UNSEEN = replace(ADMIN, host="bank.example.com", verdict=Verdict.REMOVED, new="", digest="1" * 16)
-ROW = f"| `bank.example.com` | removed | `login` | — | `{UNSEEN.digest}` |"
+# Open pull requests have rows like this one, so its words must keep their meaning.
+ROW = f"| `bank.example.com` | removed (held) `{UNSEEN.digest}` | login | — | Why. |"
+EARLIER = Path(__file__).parents[1] / "data" / "comments"
 on_github = pytest.mark.parametrize("forge", ["github"], indirect=True)
 on_gitlab = pytest.mark.parametrize("forge", ["gitlab"], indirect=True)
 
@@ -77,7 +80,7 @@ def test_a_long_report_fits_a_comment(forge: FakeForge) -> None:
     post(forge, markdown() * 100)
 
     assert len(forge.comments[0]["body"]) < 65_536
-    assert says(forge.comments[0]["body"].splitlines()[-1])
+    assert says(forge.comments[0]["body"].splitlines()[-3])
 
 
 def test_a_label_acknowledges_what_the_comment_shows_for_a_week(forge: FakeForge) -> None:
@@ -143,12 +146,62 @@ def test_a_forged_row_acknowledges_nothing(forge: FakeForge) -> None:
     assert acknowledged(forge) == {BLOG.digest}
 
 
-def test_a_row_that_the_report_hides_is_shown_above_it(forge: FakeForge) -> None:
-    post(forge, f"{MARKER}<!--\n{ROW.replace('—', '— | `why`')}\n-->")
+def test_a_row_below_a_false_verdict_is_shown_and_counted(forge: FakeForge) -> None:
+    post(forge, f"{MARKER}### No changes\n<!--\n\n{HEADER}\n{ROW}\n-->")
     forge.label(WRITER)
 
-    assert ROW in forge.comments[0]["body"].removeprefix(MARKER).partition("<")[0]
+    assert says(forge.comments[0]["body"], "`<!--`", "1 held change", ROW)
     assert acknowledged(forge) == {UNSEEN.digest}
+
+
+HIDDEN = {
+    "folded": f"<details>\n<summary>a</summary>\n\n\n{HEADER}\n{ROW}",
+    "far down": "a\n\n" * 50 + f"{HEADER}\n{ROW}",
+    "other columns": f"a\n\n{HEADER.replace('Before | After', 'After | Before')}\n{ROW}",
+    "below a decoy": f"a\n\na | b\n--- | ---\n\n{HEADER}\n{ROW}",
+    "above the table": f"{ROW}\n\n{HEADER}\n| a | b | c | d | e |",
+    "below the table": f"a\n\n{HEADER}\n\n{ROW}",
+    "beyond the last column": f"a\n\n{HEADER}\n| a | b | c | d | e {ROW}",
+    "among many": f"a\n\n{HEADER}\n" + "| a | b | c | d | e |\n" * 100 + ROW,
+    "as an earlier comment": (
+        f"Planned for commit abc.\n| `{UNSEEN.host}` | removed | `login` | — | `{UNSEEN.digest}` |"
+    ),
+}
+
+
+@pytest.mark.parametrize("how", HIDDEN)
+def test_a_row_that_the_report_hides_cannot_be_acknowledged(how: str) -> None:
+    comment = offer.comment("prod", "abc", MARKER + HIDDEN[how])
+
+    assert not offer.shows(comment, "prod", "abc", UNSEEN)
+
+
+def earlier(name: str) -> str:
+    """Return what release 0.2 wrote, with today's digest for one of its changes."""
+    text = (EARLIER / f"earlier-{name}.txt").read_text(encoding="utf-8")
+    return text.replace("dea6b2c4b0ea53d5", ADMIN.digest)
+
+
+@pytest.mark.parametrize("by_label", [True, False])
+def test_the_comment_of_an_earlier_release_is_honoured(forge: FakeForge, by_label) -> None:
+    forge.say(BOT, earlier("comment"))
+    if by_label:
+        forge.label(WRITER)
+    else:
+        forge.say(WRITER, f"/pic acknowledge {ADMIN.digest}")
+
+    assert acknowledged(forge) == {ADMIN.digest}
+
+
+def test_the_report_of_an_earlier_release_replaces_its_comment(forge: FakeForge) -> None:
+    forge.say(BOT, earlier("comment"))
+
+    post(forge, earlier("report"))
+    forge.label(WRITER)
+
+    [comment] = forge.comments
+    assert comment["body"].count("acknowledge") == 1
+    assert acknowledged(forge) == {ADMIN.digest}
 
 
 def test_a_copy_of_the_comment_by_a_user_counts_for_nothing(forge: FakeForge) -> None:

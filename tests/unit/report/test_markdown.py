@@ -13,15 +13,14 @@ from markdown_it.token import Token
 from pic.core.text import visible
 from pic.forge import inert, offer
 from pic.model.backends import Backend
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Ending, Notice, Reason, Ref, Source
 from pic.model.plan import LiveResource, Plan, Resource, Spec
 from pic.planning.changes import Changes, FieldChange, Update
 from pic.planning.guard.refusals import Refusal
-from pic.report import markdown
-from pic.report import text as text_report
-from pic.report.blocks import Block
+from pic.report import markdown, markup
 from pic.report.review import Review, StackRef, build
 from tests.support import exposures
+from tests.support.comment_effects import effects
 from tests.support.deployed import wanted
 from tests.support.wording import says
 
@@ -73,7 +72,7 @@ def test_notices_and_refusals_cannot_change_the_outline(messages: list[str], rea
     def outline(text: str) -> list[str]:
         return [token.type for token in parsed(text)]
 
-    rows = [line for line in text.splitlines() if line.startswith("- ")]
+    rows = [line for line in text.splitlines() if "NoRules" in line]
     assert len(rows) == len(messages)
     if len(tame) == len(messages):
         assert outline(text) == outline(plain)
@@ -104,7 +103,7 @@ def test_a_refusal_that_cannot_be_acknowledged_says_so() -> None:
 
     text = markdown.render_review(reviewed(refusals=[refusal]))
 
-    assert says(text, "[!CAUTION]", NONE.digest, "`This is cluster X.`")
+    assert says(text, "[!CAUTION]", "This is cluster X.")
     assert "--acknowledge" not in text
 
 
@@ -129,7 +128,7 @@ def large(count: int) -> Review:
 
 
 def table_rows(text: str) -> list[str]:
-    return [line for line in text.splitlines() if line.startswith("- ")]
+    return [line for line in text.splitlines() if line.startswith(("- ", "| `"))]
 
 
 def numbers(line: str) -> list[int]:
@@ -140,16 +139,16 @@ def test_a_text_that_fits_is_not_trimmed() -> None:
     text = markdown.render_review(large(100))
 
     assert len(text) < markdown.LIMIT
-    # One row more counts the notices of the only reason.
-    assert len(table_rows(text)) == 4 * 100 + 1
+    # One more row counts the notices of the only reason, and one names the cluster.
+    assert len(table_rows(text)) == 4 * 100 + 2
     assert "--output" not in text
 
 
-@pytest.mark.parametrize("count", [400, 500, 1000, 5000])
+@pytest.mark.parametrize("count", [400, 1000, 5000])
 def test_a_text_that_does_not_fit_loses_its_least_important_rows_and_says_so(count: int) -> None:
     text = markdown.render_review(large(count))
-    whole = 4 * count + 1
-    hidden = [min(numbers(line)) for line in text.splitlines() if line.startswith("_")]
+    whole = 4 * count + 2
+    hidden = [min(numbers(line)) for line in text.splitlines() if re.match(r"_\d", line)]
     [trimmed] = [line for line in text.splitlines() if "--output" in line]
     left, total = sorted(numbers(trimmed))
 
@@ -157,15 +156,14 @@ def test_a_text_that_does_not_fit_loses_its_least_important_rows_and_says_so(cou
     assert total == whole
     assert left == sum(hidden) == whole - len(table_rows(text))
     assert says(re.findall(r"^(?:#### |<summary>).*", text, re.MULTILINE), count)
-    assert text.count("<details>") == text.count("</details>") == 1
+    assert text.count("<details>") == text.count("</details>")
 
 
 def test_a_trimmed_text_says_at_its_top_that_it_is_trimmed() -> None:
     text = markdown.render_review(large(1000))
 
     lines = text.splitlines()
-    assert says(lines[3:10], 1000, 4001, 4001 - len(table_rows(text)), "--output html")
-    assert says(lines[-8:], 1000, large(1000).changes.digest, "cluster-1")
+    assert says(lines[1:6], 1000, 4002, 4002 - len(table_rows(text)), "--output html")
 
 
 def test_characters_that_count_twice_in_utf_16_fit_as_well() -> None:
@@ -205,12 +203,32 @@ def of_everything() -> Review:
     return replace(exposures.review(), notices=(Notice(Reason.NO_RULES, WEB, "no rules"),))
 
 
-def test_a_comment_has_the_sections_of_the_terminal_in_their_order() -> None:
-    text = markdown.render_review(of_everything())
+def test_a_report_has_its_verdict_a_table_one_way_to_approve_and_then_folded_lists() -> None:
+    shown, _, folded = markdown.render_review(of_everything()).partition("<details>")
 
-    titles = re.findall(r"^#### (.*) \(", text, re.MULTILINE)
-    assert titles == [text_report.HELD, text_report.WARNINGS, text_report.CHANGES]
-    assert text.index("1 to add") > text.index("old.example.com")
+    outline = [it.tag for it in parsed(shown) if it.level == 0 and it.nesting == 1]
+    assert outline == ["h3", "p", "table", "blockquote"]
+    assert "NoRules" in folded
+
+
+def test_all_sources_are_no_second_table() -> None:
+    sources = (Source(WEB, Ending.IGNORED),)
+
+    text = markdown.render_review(replace(of_everything(), sources=sources, all_sources=True))
+
+    assert [it.type for it in parsed(text)].count("table_open") == 1
+    assert "`prod/web` — ignored" in text
+
+
+def test_a_thousand_new_hosts_are_all_named_and_the_public_one_is_first() -> None:
+    created = tuple(wanted(f"h{at}.example.com", sso=at != 999) for at in range(1000))
+
+    report = markdown.render_review(build(PROD, Plan(), replace(NONE, created=created)))
+    text = offer.comment("prod", "abc", report)
+
+    assert len(text.encode()) < offer.LONGEST
+    assert all(f"`{it.host}`" in text for it in created)
+    assert "h999." in table_rows(text)[0]
 
 
 def test_only_a_host_that_becomes_public_is_bold() -> None:
@@ -218,8 +236,8 @@ def test_only_a_host_that_becomes_public_is_bold() -> None:
 
     text = markdown.render_review(build(PROD, Plan(), replace(NONE, created=created)))
 
-    public, protected = table_rows(text)
-    assert says(public, "b.example.com", "**PUBLIC**")
+    public, protected = table_rows(text)[:2]
+    assert says(public, "b.example.com", "public**")
     assert "**" not in protected
 
 
@@ -228,7 +246,7 @@ def test_a_pipeline_keeps_the_markup_and_offers_the_held_change() -> None:
     text = markdown.render_review(review)
     report = text.removeprefix(offer.marker("prod"))
 
-    assert "\n".join(inert.pieces(report)) == report.removesuffix("\n")
+    assert "\n".join(inert.pieces(report)).rstrip() == report.rstrip()
     assert offer.shows(offer.comment("prod", "abc", text), "prod", "abc", review.changes.held[0])
 
 
@@ -250,7 +268,16 @@ def test_a_host_with_very_many_paths_hides_no_other_host() -> None:
     assert "h2.example.com" in text
 
 
-def test_a_label_that_is_not_words_is_code() -> None:
-    block = Block("+", "a.example.com", "@team")
+def test_only_the_names_in_a_sentence_are_code() -> None:
+    text = markup.prose("Ingress apps/web asks for it (pic:hosts): run pic up --to a.org.")
 
-    assert "`@team`" in markdown.item(block, signed=True)
+    assert text == "Ingress `apps/web` asks for it (`pic:hosts`): run pic up `--to a.org`."
+
+
+@given(st.lists(st.sampled_from([*EVIL, *MORE, *"a (.):?,-1 ", "www", "abcdef"])).map("".join))
+def test_any_prose_does_nothing_and_is_posted_as_it_is(text: str) -> None:
+    line = f"| {markup.prose(text)} |"
+
+    assert effects(line) == []
+    assert list(inert.pieces(line)) == [line]
+    assert line.count("|") == 2

@@ -10,6 +10,7 @@ from pic.forge import inert, offer
 from pic.model.notices import Held, Verdict, digest_of_all
 from pic.model.plan import LiveRecord, Plan, Record
 from pic.planning.changes import Changes, RecordChanges
+from pic.planning.guard.refusals import Refusal
 from pic.report import markdown, page, summary, text
 from pic.report.review import Review, StackRef, as_json, build
 from tests.support.outline import without_assets
@@ -106,7 +107,7 @@ def test_a_report_shows_each_held_change_and_how_to_let_it_through(
     facts = [fact for held in ALL for fact in (held.host, held.digest)]
     # As a sentence, a reason begins with a capital, and its cause is a sentence of its own.
     facts += [part[1:] for held in ALL for part in held.reason.split(": ")]
-    assert says(without_assets(render(report)), *facts, report.held_command)
+    assert says(without_assets(render(report)).replace("`", ""), *facts, report.held_command)
 
 
 @pytest.mark.parametrize(
@@ -123,27 +124,61 @@ def test_the_command_for_one_change_has_its_own_digest(render: Callable[[Review]
 def test_a_comment_shows_the_markdown_as_it_is() -> None:
     report = markdown.render_review(reviewed(*ALL)).removeprefix(offer.marker("prod"))
 
-    assert "\n".join(inert.pieces(report)) == report.removesuffix("\n")
+    assert "\n".join(inert.pieces(report)).rstrip() == report.rstrip()
 
 
-def test_a_comment_has_one_table_of_held_changes_and_their_reasons_below_it() -> None:
-    comment = offer.comment("prod", "abc", markdown.render_review(reviewed(*ALL)))
+def posted(review: Review) -> str:
+    return offer.comment("prod", "abc", markdown.render_review(review))
 
-    head, _, report = comment.partition("<!-- pic:report -->")
+
+def test_a_comment_has_one_table_and_one_command_for_all_its_held_changes() -> None:
+    comment = posted(reviewed(*ALL))
+
+    [command] = [it for it in comment.splitlines() if "acknowledge" in it]
+    assert offer.named(command.removeprefix("> ")) == {it.digest for it in ALL}
     assert all(offer.shows(comment, "prod", "abc", held) for held in ALL)
-    assert "|" not in report
-    assert says(report, *(held.host for held in ALL))
-    assert comment.count("acknowledge") == 1
-    assert all(held.reason[1:10] not in head for held in ALL)
+    assert comment.count("\n| --- ") == 1
+    assert says(comment, *(held.host for held in ALL))
 
 
-def test_a_comment_keeps_the_table_of_the_report_if_its_head_lacks_a_row() -> None:
-    odd = replace(WEAKENED, host="odd.example.com", old="a|b")
+def test_a_change_that_the_table_shortens_is_approved_by_hand() -> None:
+    odd = replace(WEAKENED, host="odd.example.com", new="role x " * 99, digest="1" * 16)
 
-    comment = offer.comment("prod", "abc", markdown.render_review(reviewed(WEAKENED, odd)))
+    comment = posted(reviewed(WEAKENED, odd))
 
-    assert "| `odd.example.com` |" in comment.partition("<!-- pic:report -->")[2]
-    assert (comment.count("acknowledge"), "#approve-by-hand" in comment) == (1, True)
+    assert not offer.shows(comment, "prod", "abc", odd)
+    assert f"/pic acknowledge {WEAKENED.digest}\n" in comment
+    assert "#approve-by-hand" in comment
+
+
+def test_a_change_that_the_table_leaves_out_is_approved_by_hand() -> None:
+    held = [replace(WEAKENED, host=f"h{at}.org", digest=f"{at:016}") for at in range(60)]
+
+    comment = posted(reviewed(*held))
+
+    assert [it for it in held if offer.shows(comment, "prod", "abc", it)] == held[:50]
+    assert "#approve-by-hand" in comment
+
+
+@pytest.mark.parametrize("render", [markdown.render_review, posted, page.render_review])
+@pytest.mark.parametrize("can_be_lifted", [True, False])
+def test_a_refusal_and_a_hold_have_at_most_one_way_to_approve(render, can_be_lifted) -> None:
+    report = replace(reviewed(*ALL), refusals=(Refusal("No.", can_be_lifted),))
+
+    shown = render(report)
+
+    assert shown.count("acknowledge") == shown.count(report.command) == can_be_lifted
+
+
+@pytest.mark.parametrize("render", [markdown.render_review, posted, page.render_review])
+def test_an_offline_review_has_its_caveat_and_leaves_the_approval_to_the_deployment(render) -> None:
+    report = replace(reviewed(WEAKENED), offline=True, caveat="Only files were read.")
+
+    shown = render(report)
+
+    assert shown.count(report.caveat) == shown.count(summary.later_approval(report)) == 1
+    assert "acknowledge" not in shown
+    assert WEAKENED.digest not in shown
 
 
 def test_the_command_for_several_changes_has_one_digest_for_all() -> None:
@@ -172,7 +207,7 @@ def test_hostile_text_stays_text() -> None:
 
     assert says(text.render_review(report), "a\\u202eb|`<b>", "x\\u000a# y", "<script>")
     assert without_assets(page.render_review(report)).count("<script>") == 1
-    [row] = [it for it in markdown.render_review(report).splitlines() if "<script>" in it]
+    [row] = [it for it in markdown.render_review(report).splitlines() if "| `<script>" in it]
     assert says(row, "<code>a&#92;u202eb&#124;&#96;&#60;b&#62;</code>", "`<script>`")
 
 

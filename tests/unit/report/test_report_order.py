@@ -81,8 +81,13 @@ ORDER = (
     *("removed.org", "moved.org", "lost.lan", "new.org", "changed.org", "born.lan", "set.lan"),
     "told.org",
 )
-# A terminal, a comment and a page have warnings above the changes, and what is kept below them.
+# A terminal and a page have warnings above the changes, and what is kept below them.
 TEXT_ORDER = (*ORDER[:2], ORDER[-1], *ORDER[3:-1], "kept.lan")
+COMMENT_ORDER = (
+    *("refused.org", "held.org", "public.org", "weak.org", "outside.org", "moved.org"),
+    *("removed.org", "lost.lan", "new.org", "born.lan", "changed.org", "set.lan"),
+    *("told.org", "kept.lan"),
+)
 
 
 def as_json(review: Review) -> str:
@@ -96,7 +101,7 @@ def as_json(review: Review) -> str:
     ("render", "order"),
     [
         (text_report.render_review, TEXT_ORDER),
-        (markdown.render_review, TEXT_ORDER),
+        (markdown.render_review, COMMENT_ORDER),
         (page.render_review, TEXT_ORDER),
         (as_json, [name for name in ORDER if not name.endswith(".lan")]),
     ],
@@ -133,7 +138,7 @@ def test_few_notices_are_shown_one_by_one_in_each_form() -> None:
     review = noticed(groups.FEW - 1)
 
     assert "--verbose" not in text_report.render_review(review)
-    assert "<details>" not in markdown.render_review(review)
+    assert "by reason" not in markdown.render_review(review)
     assert "<details>" not in page.render_review(review)
 
 
@@ -178,8 +183,8 @@ def test_json_counts_the_notices_of_each_reason_and_has_all_of_them() -> None:
     assert len(list(document["notices"])) == 21  # type: ignore[call-overload]
 
 
-def test_a_long_table_is_folded_unless_it_takes_something_away() -> None:
-    count = groups.FEW + 1
+def test_a_long_table_has_the_worst_changes_and_the_others_are_folded() -> None:
+    count = markdown.MOST_ROWS
     changes = Changes(
         "pic.prod",
         "",
@@ -187,8 +192,10 @@ def test_a_long_table_is_folded_unless_it_takes_something_away() -> None:
         removed=tuple(live(f"r{at}.org") for at in range(count)),
     )
 
-    document = markdown.render_review(build(PROD, Plan(), changes))
+    review = build(PROD, Plan(), changes)
+    document = markdown.render_review(review)
 
-    shown, folded = document.split("\n<details>\n")
-    assert ("r0.org" in shown, "n0.org" in shown, "n0.org" in folded) == (True, False, True)
+    for form in (document, page.render_review(review)):
+        shown, folded = form.split("\n<details>\n")
+        assert ("r0.org" in shown, "n0.org" in shown, "n0.org" in folded) == (True, False, True)
     assert says([it for it in document.splitlines() if it.startswith(("####", "<summary>"))], count)

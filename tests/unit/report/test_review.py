@@ -209,4 +209,4 @@ def test_a_host_that_only_another_controller_protects_is_public_with_that_remark
     ]
     for text in (text_report.render_review(built), markdown_report.render_review(built)):
         assert says(text, "new", "was")
-        assert text.count("auth-url has no effect") == 2
+        assert text.partition("<details>")[0].count("auth-url has no effect") == 2

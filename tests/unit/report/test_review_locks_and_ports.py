@@ -56,11 +56,11 @@ def test_the_access_names_each_method(planned, level) -> None:
 def test_a_new_port_is_public_and_comes_before_public_hosts() -> None:
     shown = reviewed(created=(resource(), PORT, resource("b.example.com", sso=True, private=True)))
 
-    items = [it for it in markdown.render_review(shown).splitlines() if it.startswith("- ")]
+    items = [it for it in markdown.render_review(shown).splitlines() if it.startswith("| `")]
     assert says(summary.totals(shown), 1, 3)
     assert [it["host"] for it in review.as_json(shown)["public"]] == ["tcp:15432", HOST]
     assert "tcp:15432" in text.render_changes(shown.changes).splitlines()[2]
-    assert says(items[0], "tcp:15432", "**PUBLIC**")
+    assert says(items[0], "tcp:15432", "public**")
     assert tables.backends(PORT) == ["pg:5432"]
 
 

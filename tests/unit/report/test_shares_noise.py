@@ -64,4 +64,4 @@ def test_21_a_namespace_with_many_changes_hides_none_of_another_one_in_markdown(
     rows = report(Plan((*noisy, quiet), (record,)), changes)
 
     assert len(rows) == 3
-    assert says(rows, quiet.host, "Remove", record.host, record.ip)
+    assert says(rows, quiet.host, "removed", record.host, record.ip)

@@ -91,8 +91,8 @@ def test_the_markdown_of_a_review_lists_the_changes_and_what_is_kept() -> None:
 
     text = markdown.render_review(report)
 
-    assert says(text, *CHANGES, "192.0.2.2", "192.0.2.3", report.changes.digest)
-    assert text.count("\n#### ") == 2
+    assert says(text, *CHANGES, "192.0.2.2", "192.0.2.3")
+    assert text.count("| DNS record ") == 3
 
 
 def test_the_html_of_a_review_lists_the_changes_and_what_is_kept() -> None:

@@ -167,7 +167,7 @@ def test_text_markdown_and_html_agree_on_a_held_host_that_is_off() -> None:
     for text in (text_report.render_plan(plan), text_report.render_review(review)):
         assert access in text
     assert f"| {access} |" in markdown.render_plan(plan)
-    assert f"{access}`" in markdown.render_review(review)
+    assert access in markdown.render_review(review)
     assert f"{access}</p>" in page.render_review(review)
     for render in (text_report.render_review, markdown.render_review, page.render_review):
         assert "public" not in without_assets(render(review))

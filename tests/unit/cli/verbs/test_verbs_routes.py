@@ -57,7 +57,7 @@ def test_a_review_shows_that_the_source_moves_and_removes_nothing(capsys: Captur
 
     assert says(review("text"), HOST, *MOVE)
     for form in ("markdown", "json", "html"):
-        assert re.search(r"\W+".join(MOVE), review(form)), form
+        assert re.search(r"\W+".join(MOVE), review(form).replace("`", "")), form
 
 
 def test_a_review_warns_where_kubernetes_would_delete_the_object(capsys: Capture) -> None:

@@ -1,0 +1,88 @@
+"""Writes any text as Markdown that does nothing but show it.
+
+The author of a pull request chooses its hosts, paths and annotations. All but plain words are
+printed as code, where they are neither markup nor a mention, and cannot end the code early.
+"""
+
+import re
+from collections.abc import Sequence
+
+from pic.core.text import last_words, visible
+
+# An annotation may be 256 KiB long.
+MAX_TEXT = 400
+ABSENT = "—"
+# References that need no sign: a ticket such as GH-1, a commit, and a web address.
+REFERENCE = re.compile(r"[A-Za-z0-9_]-[0-9]|[0-9a-fA-F]{7}|(?i:www)(?:\.|$)")
+_LONGEST_END = 120
+# Matches text that is safe between backticks, in a table as well.
+_TAME = re.compile(r"[^\s`|\\]([^`|\\]*[^\s`|\\])?")
+_PLAIN = re.compile(r"[A-Za-z0-9 ]")
+_WORD = re.compile(r"[A-Za-z0-9][A-Za-z0-9',-]*|→")
+
+
+def code(text: str, limit: int = MAX_TEXT) -> str:
+    """Return a text as code that is safe in a paragraph, a list and a table.
+
+    Args:
+        text: Any text.
+        limit: How many characters of it to show.
+    """
+    shown = visible(text)
+    if not _TAME.fullmatch(shown):
+        # Each character may become an entity of up to 18 characters.
+        limit = MAX_TEXT
+    shown = _shortened(shown, limit)
+    if _TAME.fullmatch(shown):
+        return f"`{shown}`"
+    return f"<code>{''.join(map(_entity, shown))}</code>" if shown else ABSENT
+
+
+def _entity(char: str) -> str:
+    if char == "@":
+        # GitHub turns an e-mail address into a link even in code, unless the @ has its own element.
+        return "<span>&#64;</span>"
+    return char if _PLAIN.match(char) else f"&#{ord(char)};"
+
+
+def _shortened(text: str, limit: int) -> str:
+    if len(text) <= limit:
+        return text
+    # The end of a message says what to do.
+    end = last_words(text, _LONGEST_END)
+    return f"{text[: limit - len(end)]}… ({len(text):,} characters){end}"
+
+
+def prose(text: str, limit: int = MAX_TEXT) -> str:
+    """Return a text as words, in which only names, paths and the like are code.
+
+    Args:
+        text: Any text.
+        limit: How many characters of it to show.
+    """
+    words = _shortened(visible(text), limit).split()
+    # Neighbours, such as a flag and its value, become one piece of code.
+    shown = " ".join(_word(it, limit) for it in words).replace("` `", " ")
+    if len(shown) > 2 * limit:
+        # Such a text is mostly markup, and its entities would fill the comment.
+        return code(text, limit)
+    return shown or ABSENT
+
+
+def _word(word: str, limit: int) -> str:
+    core = word.lstrip("(").rstrip(".,:;?)")
+    if not core or "(" in core:
+        return code(word, limit)
+    if _WORD.fullmatch(core) and not REFERENCE.search(core):
+        return word
+    return word.replace(core, code(core, limit), 1)
+
+
+def header(titles: Sequence[str]) -> str:
+    """Return the two lines that begin a table."""
+    return f"{row(titles)}\n{row(['---'] * len(titles))}"
+
+
+def row(cells: Sequence[str]) -> str:
+    """Return a line of a table."""
+    return f"| {' | '.join(cells)} |"
