@@ -124,7 +124,7 @@ class FilesRead:
         secrets: Whether each Secret has pic's label; None where a controller makes the Secret.
         unquoted: Each annotation that a variable turns into a number or a boolean, with its object.
         compared: Whether the plan of other files stands in for what is deployed.
-        deleted: The objects that only those other files have.
+        absent: The objects that only the other side has. They do not exist on this side.
     """
 
     partial: bool = False
@@ -145,7 +145,12 @@ class FilesRead:
     secrets: Mapping[tuple[str, str], bool | None] = field(default_factory=dict)
     unquoted: tuple[tuple[Ref, str], ...] = ()
     compared: bool = False
-    deleted: frozenset[Ref] = frozenset()
+    absent: frozenset[Ref] = frozenset()
+
+    @property
+    def usable_secrets(self) -> frozenset[tuple[str, str]]:
+        """The Secrets that have pic's label, or may get it from their controller."""
+        return frozenset(key for key, label in self.secrets.items() if label is not False)
 
     @property
     def ingresses(self) -> int:

@@ -494,6 +494,11 @@ class Snapshot:
         return bool(self.cluster_id or (self.files and self.files.compared))
 
     @property
+    def absent(self) -> frozenset[Ref]:
+        """The objects that are known not to exist, even if the files are only a part."""
+        return self.files.absent if self.files else frozenset()
+
+    @property
     def all_unreadable(self) -> tuple[Unreadable, ...]:
         """All that pic could not parse or may not list, whether or not it is a source."""
         return (*self.unreadable, *self.unchosen_unreadable)

@@ -32,7 +32,7 @@ class Closer:
         environment: Holds the credentials of the targets.
         recent: Readings that need not be repeated, by the id of their resource.
         deploys: Whether the plan is for a deployment, which must be allowed to get Secrets.
-        coming: The Secrets that may not exist yet, since the same program may make them.
+        coming: The Secrets that may not exist yet, since a program or a branch makes them.
     """
 
     environment: Mapping[str, str] | None = field(default=None, repr=False)

@@ -61,4 +61,5 @@ class Sources:
             if self.branch:
                 live = reading.with_classes(live, transport)
         proposal = propose(live, self.branch, settings)
+        closer = replace(closer, coming=proposal.new_secrets)
         return Reading(reading.assembled(proposal.after), transport, closer), proposal, live

@@ -103,8 +103,10 @@ def from_documents(bodies: Iterable[Raw], schema: Schema) -> RawSnapshot:
 
 
 def with_namespaces(raw: RawSnapshot, read: "Manifests") -> RawSnapshot:
-    """Add the Namespaces of files, since a listener may select routes by their labels."""
+    """Add the Namespaces of files, for the labels that listeners select and misplaced logins."""
     bodies = [it.body for it in read.documents if it.body["kind"] == NAMESPACE]
+    if not bodies:
+        return raw
     return replace(raw, objects={**raw.objects, NAMESPACE: [it for it in bodies if not _group(it)]})
 
 

@@ -41,12 +41,12 @@ class Absences:
         self.tolerated = files is not None and files.partial
         self.compared = files is not None and files.compared
         self._created = files.namespaces if files else frozenset()
-        self._deleted = files.deleted if files else frozenset()
+        self._known_absent = files.absent if files else frozenset()
         self._absent: dict[str, set[Ref]] = {}
 
     def tolerates(self, kind: str, namespace: str, name: str) -> bool:
         """Say whether planning goes on without an object, and remember that it was absent."""
-        if Ref(kind, namespace, name) in self._deleted:
+        if Ref(kind, namespace, name) in self._known_absent:
             return False
         if self.tolerated:
             self._absent.setdefault(kind, set()).add(Ref(kind, namespace, name))

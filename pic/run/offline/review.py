@@ -6,6 +6,7 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.remedies import Approve, Remedy
 from pic.model.notices import Notice
+from pic.model.secrets import Secret
 from pic.planning.changes import Changes
 from pic.planning.trail import FullTrail
 from pic.report.review import Review
@@ -40,7 +41,8 @@ class WithoutDigests(wording.Renderer):
 def compare(applied: Applied, settings: SideSettings) -> Comparison:
     """Let the guard judge the branch as if the base were deployed."""
     old, new = _config(settings, settings.base), _config(settings, settings.branch)
-    before = assemble.snapshot(applied.before)
+    lacking = dict.fromkeys(applied.new_secrets, Secret(problem="only the branch has the Secret"))
+    before = replace(assemble.snapshot(applied.before), secrets=lacking)
     baseline = Baseline(old, before)
     after = baseline.under(new, assemble.snapshot(applied.after))
     situation = _without_digests(gather(new, Reading(after, observed=True), FullTrail))

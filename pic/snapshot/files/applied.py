@@ -27,12 +27,14 @@ class Applied:
     Attributes:
         touched: The objects that the branch adds, changes or deletes.
         outside: What it does to PangolinResources.
+        new_secrets: The Secrets that it adds, or gives pic's label.
     """
 
     before: RawSnapshot
     after: RawSnapshot
     touched: frozenset[Ref]
     outside: tuple[OutsideExposure, ...]
+    new_secrets: frozenset[tuple[str, str]]
 
 
 def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: bool) -> Applied:
@@ -63,7 +65,7 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
         new_files,
         partial=not complete,
         compared=True,
-        deleted=frozenset(olds.keys() - news.keys()),
+        absent=frozenset(olds.keys() - news.keys()),
         unrendered=unrendered.compared(new_files.producers, old_files.producers),
         unfilled=tuple(sorted(unfilled)),
     )
@@ -71,6 +73,7 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
     base_files = FilesRead(
         partial=not complete,
         compared=True,
+        absent=frozenset(news.keys() - olds.keys()),
         namespaces=old_files.namespaces,
         misspelt=old_files.misspelt,
         unused=old_files.unused,
@@ -82,6 +85,7 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
         replace(after, files=files, schema=new.schema),
         touched,
         outside.exposures(RawSnapshot(), new=new, old=old, removed=RawSnapshot()),
+        new_files.usable_secrets - old_files.usable_secrets,
     )
 
 

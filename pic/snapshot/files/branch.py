@@ -17,7 +17,6 @@ from pic.model.files import FilesRead, Unrendered
 from pic.model.operators import Schema
 from pic.model.plan import PIHOLE, OutsideExposure, Snapshot
 from pic.planning.sources import selection
-from pic.settings.fields import SourceName
 from pic.settings.kinds import (
     BY_NAME,
     HTTP_ROUTE,
@@ -86,11 +85,13 @@ class Proposal:
         before: The objects without it: as they are live, and as the target branch would make them.
             Empty without a branch.
         outside: The PangolinResources that the branch itself adds, changes or removes.
+        new_secrets: The Secrets that the branch adds, or gives pic's label.
     """
 
     after: RawSnapshot
     before: tuple[RawSnapshot, ...] = ()
     outside: tuple[OutsideExposure, ...] = ()
+    new_secrets: frozenset[tuple[str, str]] = frozenset()
 
 
 def read_files(
@@ -112,8 +113,7 @@ def read_files(
     """
     read = manifests.read(paths, sys.stdin.buffer if stdin is None else stdin, options)
     raw = assemble.from_manifests(read, schema)
-    has_routes = SourceName.HTTP_ROUTE in options.sources or HTTP_ROUTE in options.also
-    return assemble.with_namespaces(raw, read) if has_routes else raw
+    return assemble.with_namespaces(raw, read)
 
 
 def _for_stack(options: FileOptions, settings: Settings) -> FileOptions:
@@ -226,7 +226,8 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
         unfilled=tuple(sorted({it.variable for it in unfilled if it.is_live or branch.base})),
     )
     after = overlay.lay_over(remaining, filled, old)
-    return Proposal(replace(after, files=files), before, exposures)
+    new_secrets = files.usable_secrets - (old.files or FilesRead()).usable_secrets
+    return Proposal(replace(after, files=files), before, exposures, new_secrets)
 
 
 def _refuse_empty(paths: Sequence[str]) -> None:

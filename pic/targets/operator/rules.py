@@ -117,9 +117,11 @@ class OperatorRules(HostRules):
             search = (tunnel_namespace,)
         tunnel = self._locate(name, search, namespace)
         doubt = self.absences.doubt(Reason.TUNNEL_NOT_FOUND, TUNNEL, tunnel.namespace, name)
-        return ResolvedTunnel(
-            self._ref(tunnel, namespace), self._organization(tunnel), _waiting(tunnel), doubt
-        )
+        ref, organization = self._ref(tunnel, namespace), self._organization(tunnel)
+        # Commits have no status. Without a verified domain, no host of the base could change.
+        if self.absences.compared:
+            return ResolvedTunnel(ref, None, "", doubt)
+        return ResolvedTunnel(ref, organization, _waiting(tunnel), doubt)
 
     def _locate(self, name: str, search: Sequence[str], namespace: str) -> Tunnel:
         place = next(iter(search), namespace)

@@ -108,8 +108,9 @@ class Parents:
         entries: Sequence[GatewayEntry],
         *,
         partial: bool = False,
+        absent: frozenset[Ref] = frozenset(),
     ) -> None:
-        self._partial = partial
+        self._partial, self._absent = partial, absent
         self.assumed: set[Ref] = set()
         self._parents = {(it.head.kind, it.head.namespace, it.head.name): it for it in gateways}
         self._labels = {it.name: it.labels for it in namespaces}
@@ -160,7 +161,7 @@ class Parents:
         entry, gateway = entry_for(top, self._entries), self._parents.get(top.key)
         if entry is None:
             return [], []
-        if gateway is None and self._partial:
+        if gateway is None and self._partial and Ref(*top.key) not in self._absent:
             gateway = _assumed(top)
             parent = parent or gateway
             self.assumed.add(gateway.head.about)

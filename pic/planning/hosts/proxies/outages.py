@@ -1,11 +1,12 @@
 """Finds why a proxy may not pass the tunnel's requests on to the backend of a route."""
 
 from pic.model import names
+from pic.model.notices import Ref
 from pic.model.plan import Snapshot
 from pic.planning.hosts.proxies import placement
 from pic.planning.hosts.proxies.directory import Proxy
 from pic.planning.hosts.proxies.filters import Filters
-from pic.planning.hosts.proxies.middlewares import PROVIDER, UNREAD, Middlewares
+from pic.planning.hosts.proxies.middlewares import PROVIDER, UNREAD, Middlewares, normalised
 from pic.planning.hosts.proxies.routes import Route
 from pic.planning.hosts.proxies.software import TRAEFIK
 from pic.settings.kinds import MIDDLEWARE
@@ -22,6 +23,12 @@ class Outages:
         self._has_all_services = snapshot.services is not None and not is_partial
         is_unread = any(it.kind.startswith(MIDDLEWARE) for it in snapshot.all_unreadable)
         self._has_all_middlewares = not (is_partial or is_unread or settings.namespaces)
+        self._absent = snapshot.absent
+        self._absent_middlewares = {
+            normalised(f"{it.namespace}-{it.name}{PROVIDER}")
+            for it in snapshot.absent
+            if it.kind == MIDDLEWARE
+        }
 
     def of(self, route: Route, proxy: Proxy) -> str:
         """Return what goes wrong, as it completes "the proxy, which …"; empty for nothing."""
@@ -38,6 +45,8 @@ class Outages:
         for backend in route.rule.backends:
             if backend.kind != names.SERVICE:
                 continue
+            if Ref(names.SERVICE, backend.namespace, backend.name) in self._absent:
+                return True
             ports = self._ports.get((backend.namespace, backend.name))
             if ports is None and self._has_all_services:
                 return True
@@ -59,7 +68,8 @@ class Outages:
         if route.software.name != TRAEFIK:
             return ""
         for found in self._middlewares.filters(self._filters.middlewares_of(route)):
-            if self._has_all_middlewares and found.detail == UNREAD and PROVIDER in found.name:
+            is_certain = self._has_all_middlewares or found.name in self._absent_middlewares
+            if is_certain and found.detail == UNREAD and PROVIDER in found.name:
                 return found.name
         return ""
 

@@ -245,9 +245,11 @@ def _of_http_routes(
     # A Gateway that pic cannot see may exist, and a selector may admit labels that it cannot read.
     partial = bool(snapshot.files and snapshot.files.partial)
     partial = partial or any(it.kind == names.GATEWAY for it in snapshot.all_unreadable)
-    read = {it.name for it in snapshot.namespaces or ()}
-    exact = Parents(snapshot.gateways, snapshot.namespaces or (), [_EVERY_GATEWAY], partial=partial)
-    lenient = Parents(map(_unselective, snapshot.gateways), (), [_EVERY_GATEWAY], partial=partial)
+    namespaces, absent = snapshot.namespaces or (), snapshot.absent
+    read = {it.name for it in namespaces}
+    exact = Parents(snapshot.gateways, namespaces, [_EVERY_GATEWAY], partial=partial, absent=absent)
+    unselective = map(_unselective, snapshot.gateways)
+    lenient = Parents(unselective, (), [_EVERY_GATEWAY], partial=partial, absent=absent)
     for source in sources:
         if source.route is None:
             continue
