@@ -9,6 +9,7 @@ from pathlib import Path
 
 from tests.histories import machine, replaying
 from tests.histories.exceptions import Excuse
+from tests.histories.pairs import search as pairs
 
 
 def _options():
@@ -19,6 +20,7 @@ def _options():
     add("--workers", type=int, default=1, help="the number of processes (default: 1)")
     add("--gateways", action="store_true", help="begin each history with a host behind a Gateway")
     add("--watcher", action="store_true", help="let a watcher and its audit do most deployments")
+    add("--pairs", action="store_true", help="check the offline review on pairs of commits instead")
     add("--survey", action="store_true", help="go on after a violation, and show each kind once")
     add("--only", default="", metavar="REGEX", help="show histories only of these kinds")
     add("--each", type=int, default=1, metavar="N", help="histories to show of a kind (default: 1)")
@@ -66,6 +68,14 @@ def _search(options):
     return bool(tally.found)
 
 
+def _compare_pairs(options):
+    with ProcessPoolExecutor(options.workers) as pool:
+        results = list(pool.map(partial(pairs.run, options.seed), range(options.count)))
+    for line in pairs.report(options.seed, results):
+        _say(line)
+    return any(differences for _, differences in results)
+
+
 def _show(kind, history, path):
     world = replaying.replay(replaying.minimised(history, kind), kind)
     found = (line for it in world.violations if it.kind == kind for line in str(it).splitlines())
@@ -79,4 +89,6 @@ def _show(kind, history, path):
 
 if __name__ == "__main__":
     given = _options()
+    if given.pairs:
+        sys.exit(int(_compare_pairs(given)))
     sys.exit(int(_replay(given.replay) if given.replay else _search(given)))

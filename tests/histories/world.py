@@ -33,6 +33,24 @@ SETTINGS = {
 _CHANGES = ("removed", "moved", "updated", "created")
 
 
+def pihole_settings(settings):
+    return {
+        "targets": [settings["targets"][0], "pihole"],
+        "piholeUrl": PIHOLE_URL,
+        "piholeAnnotate": False,
+        "piholeServerName": full_name("d"),
+        "piholeTargetIp": "192.168.0.9",
+    }
+
+
+def operator_settings(step):
+    return {
+        "targets": ["pangolin"],
+        "resourceSchema": "targets",
+        "ownerReferences": step.owner_references,
+    }
+
+
 class World:
     """One history so far.
 
@@ -88,9 +106,7 @@ class World:
 
     def _dns(self, step):
         self.referee.elsewhere |= dict.fromkeys(steps.RECORDS, self.site.pihole.lives)
-        targets = [self._settings["targets"][0], "pihole"]
-        self._settings |= {"targets": targets, "piholeUrl": PIHOLE_URL, "piholeAnnotate": False}
-        self._settings |= {"piholeServerName": full_name("d"), "piholeTargetIp": "192.168.0.9"}
+        self._settings |= pihole_settings(self._settings)
         self._manifests.dns(step)
 
     # The administrator
@@ -163,8 +179,7 @@ class World:
             self.referee.elsewhere |= dict.fromkeys(steps.WORDS, self._operator.lives)
             self.referee.tenancy.lives = self._operator.lives
             self._manifests.install_tunnels()
-            self._settings |= {"targets": ["pangolin"], "resourceSchema": "targets"}
-            self._settings |= {"ownerReferences": step.owner_references}
+            self._settings |= operator_settings(step)
 
     def _set(self, step):
         merged = self._settings | step.settings
