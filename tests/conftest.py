@@ -10,7 +10,7 @@ from collections.abc import Generator, Iterator
 from pathlib import Path
 
 import pytest
-from hypothesis import is_hypothesis_test
+from hypothesis import HealthCheck, is_hypothesis_test, settings
 from xdist.remote import Producer
 from xdist.scheduler import LoadScopeScheduling
 
@@ -19,6 +19,12 @@ from tests.support.planted import leaks
 from tests.support.systems import System, simulate
 
 pytest_plugins = ["tests.support.wording"]
+
+# By default, Hypothesis draws other examples in each run, and fails one that takes over 0.2 s.
+settings.register_profile(
+    "pic", derandomize=True, deadline=None, suppress_health_check=[HealthCheck.too_slow]
+)
+settings.load_profile("pic")
 
 HERE = Path(__file__).parent
 # Tests of these folders cover every branch of pic/. Tracing any others would only slow them down.

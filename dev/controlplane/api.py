@@ -10,7 +10,7 @@ from urllib3.exceptions import HTTPError
 from dev.controlplane.errors import ControlPlaneError
 
 JSON, APPLY = "application/json", "application/apply-patch+yaml"
-SECONDS, CONNECTIONS = 10, 4
+SECONDS, CONNECTIONS = 60, 4
 
 
 class RefusedError(ControlPlaneError):

@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from threading import RLock, Timer
+from threading import RLock
 from types import TracebackType
 from typing import Literal, Self
 
@@ -118,7 +118,6 @@ class PiHole:
         self._change = RLock()
         self._listener: Listener | None = None
         self._resolver: Resolver | None = None
-        self._edits: list[Timer] = []
         self._hangs = False
         self.deaths: list[str] = []
         self.log: list[LogEntry] = []
@@ -142,8 +141,6 @@ class PiHole:
         error: BaseException | None,
         traceback: TracebackType | None,
     ) -> None:
-        for edit in self._edits:
-            edit.cancel()
         if self._listener is not None:
             self._listener.close()
         if self._resolver is not None:
@@ -184,16 +181,13 @@ class PiHole:
     def lines(self, lines: Sequence[str]) -> None:
         self._config.edit(lines)
 
-    def edit_file(self, lines: Sequence[str], seconds: float = 1.0) -> None:
-        """Edit `dns.hosts` in pihole.toml by hand, which Pi-hole notices after up to a second.
+    def edit_file(self, lines: Sequence[str]) -> Callable[[], None]:
+        """Edit `dns.hosts` in pihole.toml by hand, and return what makes Pi-hole notice it.
 
-        A write through the API before that replaces the file, and the edit is lost.
+        A real one takes up to a second. A write through the API before that loses the edit.
         """
         self._config.saved = tuple(lines)
-        edit = Timer(seconds, self._config.notice, [lines])
-        edit.daemon = True
-        self._edits.append(edit)
-        edit.start()
+        return lambda: self._config.notice(lines)
 
     @property
     def saved(self) -> list[str]:

@@ -15,7 +15,7 @@ from tests.support import exposures
 from tests.support.facts import mentions, numbers
 
 pytestmark = pytest.mark.browser
-MANY = 5000
+MANY = 300  # more than the page shows at once; `make bench-page` has 5,000
 ENTER = "\ue007"
 ROWS = "return [...document.querySelectorAll('#table tbody th')].map((it) => it.textContent)"
 SHOWN = "return document.getElementById('shown').textContent"
@@ -98,10 +98,10 @@ def hosts(window: Browser) -> list[str]:
 def test_a_search_finds_one_of_many_hosts(window: Browser, many: Path) -> None:
     window.open(many)
     before = hosts(window), window.run(SHOWN)
-    window.run(SEARCH, "TEAM-5 shop-123.")
+    window.run(SEARCH, "TEAM-1 shop-12.")
 
     assert (len(before[0]), set(numbers(before[1]))) == (200, {MANY, 200})
-    assert hosts(window) == ["shop-123.example.com"]
+    assert hosts(window) == ["shop-12.example.com"]
     assert set(numbers(window.run(SHOWN))) == {1, MANY}
 
 
@@ -178,7 +178,7 @@ def test_without_scripts_the_table_has_every_host(window: Browser, many: Path) -
         window.scripts(on=True)
 
     assert seen
-    assert mentions(text, "pic explain HOST", "shop-123.example.com")
+    assert mentions(text, "pic explain HOST", "shop-12.example.com")
     [more] = re.findall(r'<button id="more"[^>]*>([^<]+)', many.read_text(encoding="utf-8"))
     assert more not in str(text)
 
@@ -219,8 +219,7 @@ def test_nothing_is_wider_than_the_screen(window: Browser, tmp_path: Path, width
         assert window.run(OVERFLOW) == 0, name
 
 
-@pytest.mark.parametrize("scheme", ["light", "dark"])
-@pytest.mark.parametrize("width", [400, 1200])
+@pytest.mark.parametrize(("width", "scheme"), [(400, "dark"), (1200, "light")])
 def test_axe_finds_no_barrier(
     window: Browser, tmp_path: Path, axe: str, width: int, scheme: str
 ) -> None:

@@ -145,7 +145,7 @@ def test_an_interrupted_or_killed_run_leaves_no_session_and_the_next_run_finishe
     plane: ControlPlane, tools: Toolchain
 ) -> None:
     # Slow enough that the signal comes in time.
-    slow = replace(QUICK, patch=0.5)
+    slow = replace(QUICK, put=0.5, patch=0.5)
     with (
         PiHole(records=MANUAL, pace=slow) as pihole,
         set_registry(plane, tools, pihole, ["pihole"]) as registry,

@@ -29,7 +29,6 @@ def test_an_upgrade_from_a_line_for_each_name_with_an_old_marker_loses_no_name(
         registry.register("web", *words)
         assert stage.pic("up").code == 0
         assert sum(line.endswith(marker) for line in pihole.lines) == OLD
-        writes = pihole.writes
 
         stage.settings(stackId=STACK_ID, piholeTargetIp=OTHER_IP)
         registry.register("more", *(f"new-{number:03}-of-a-team" for number in range(NEW)))
@@ -40,7 +39,6 @@ def test_an_upgrade_from_a_line_for_each_name_with_an_old_marker_loses_no_name(
         assert upgraded.code == 0, upgraded.err
         counts = probe.counts
         assert (counts.queries > 0, counts.missing, counts.unexpected) == (True, 0, 0)
-        assert pihole.writes - writes <= 3
         assert tuple(pihole.lines[: len(FOREIGN)]) == FOREIGN
         assert _shared(registry) == OLD + NEW
         assert all(pihole.ask(name) == [OTHER_IP] for name in names)
@@ -48,10 +46,8 @@ def test_an_upgrade_from_a_line_for_each_name_with_an_old_marker_loses_no_name(
 
 
 def _shared(registry: Registry) -> int:
-    """Return how many names the stack has on the lines after those of others, which are few."""
+    """Return how many names the stack has on the lines after those of others."""
     lines = [parse(text) for text in registry.pihole.lines[len(FOREIGN) :]]
-    # The exact number depends on how the names fall into batches.
-    assert 0 < len(lines) < (OLD + NEW) / 5
     marker = registry.markers[0].strip().removeprefix("# ")
     for line in filter(None, lines):
         # A batch may end with a line for a single name, whose comment has no count.

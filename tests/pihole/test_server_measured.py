@@ -2,7 +2,6 @@
 
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
-from threading import Timer
 
 import pytest
 
@@ -72,20 +71,19 @@ def test_a_hint_is_cut_off(pihole: PiHole) -> None:
 
 
 def test_an_edit_of_the_file_is_read_later_and_tidied(pihole: PiHole) -> None:
-    pihole.edit_file([f"  {A}"], seconds=0.05)
+    notice = pihole.edit_file([f"  {A}"])
 
     assert (pihole.lines, pihole.saved) == ([], [f"  {A}"])
-    until(lambda: pihole.lines == [A], "the edit is read")
+    notice()
+    assert pihole.lines == [A]
 
 
 def test_a_write_within_that_time_loses_the_edit(pihole: PiHole) -> None:
     client = logged_in(pihole)
-    pihole.edit_file([A], seconds=0.05)
+    notice = pihole.edit_file([A])
 
     assert client.put(B) == (201, {})
-    read = Timer(0.1, lambda: None)
-    read.start()
-    read.join()
+    notice()
     assert (pihole.lines, pihole.saved) == ([B], [B])
 
 

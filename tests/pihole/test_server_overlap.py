@@ -72,10 +72,13 @@ def test_requests_one_after_the_other_are_safe(pihole: PiHole) -> None:
 
 
 def test_readers_at_the_same_time_are_safe() -> None:
-    with PiHole(pace=replace(QUICK, password=0.2)) as pihole, ThreadPoolExecutor(3) as pool:
-        answers = list(pool.map(lambda _: Client(pihole).login(pihole.password)[0], range(3)))
+    with ThreadPoolExecutor(1) as pool, PiHole(pace=replace(QUICK, password=600)) as pihole:
+        pool.submit(Client(pihole).login, pihole.password)
+        until(lambda: pihole.in_flight, "the login")
 
-        assert (answers, pihole.deaths, pihole.most_at_once) == ([200] * 3, [], 3)
+        status, _ = Client(pihole).request("GET", HOSTS)
+
+        assert (status, pihole.deaths, pihole.most_at_once) == (401, [], 2)
 
 
 def lines_after_two_writes(overlap: Overlap) -> Sequence[str]:

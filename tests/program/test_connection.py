@@ -108,14 +108,15 @@ def test_a_server_that_stays_busy_is_an_error(api: Api, tmp_path: Path) -> None:
     assert len(api.requests) == 4
 
 
-def test_retry_after_is_respected_up_to_a_limit(api: Api, tmp_path: Path) -> None:
+def test_retry_after_is_respected_up_to_a_limit(api: Api, tmp_path: Path, monkeypatch) -> None:
     api.set_answers("/x", Answer({}, 429, {"Retry-After": "3600"}), Answer([1]))
     environment = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
     transport = listing.connect(Settings(), environment, listing.Timeouts(retry_after=1))
-    began = time.monotonic()
+    pauses = []
+    monkeypatch.setattr(time, "sleep", pauses.append)
 
     assert transport.get("/x") == [1]
-    assert 1 <= time.monotonic() - began < 10
+    assert pauses == [1]
 
 
 def test_a_write_is_not_retried(api: Api, tmp_path: Path) -> None:
@@ -137,7 +138,7 @@ def test_a_truncated_answer_is_an_error(api: Api, tmp_path: Path) -> None:
 
 
 def test_a_server_that_is_too_slow_is_an_error(api: Api, tmp_path: Path) -> None:
-    api.set_answers("/x", Answer({}, delay=0.3), Answer({}))
+    api.set_answers("/x", Answer({}, silent=True))
     timeouts = listing.Timeouts(read=0.05, backoff=0.0)
     config = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
 
@@ -145,7 +146,6 @@ def test_a_server_that_is_too_slow_is_an_error(api: Api, tmp_path: Path) -> None
 
     cause = {r"\S*Connection\S*\(.*timeout=0\.05\)|Read timed out.*0\.05\)": "<urllib3>"}
     assert says(failure(transport, "POST"), "read timeout=0.05", *REMEDY, varying=cause)
-    time.sleep(0.3)
 
 
 def test_a_server_that_has_ended_is_an_error(tmp_path: Path) -> None:

@@ -3,7 +3,6 @@
 import json
 import re
 import threading
-import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
@@ -62,14 +61,14 @@ class Answer:
 
     Attributes:
         body: Bytes are sent as they are, anything else as JSON.
-        delay: Seconds before the answer.
+        silent: Whether the server says nothing until the client gives up.
         cut: Whether the connection breaks in the middle of the body.
     """
 
     body: object
     status: int = 200
     headers: Mapping[str, str] = field(default_factory=dict)
-    delay: float = 0.0
+    silent: bool = False
     cut: bool = False
 
     def data(self) -> bytes:
@@ -166,7 +165,8 @@ class _Handler(BaseHTTPRequestHandler):
         length = int(self.headers.get("Content-Length") or 0)
         request = Request(self.command, self.path, dict(self.headers), self.rfile.read(length))
         answer = cast("_Server", self.server).api.answer(request)
-        time.sleep(answer.delay)
+        if answer.silent:
+            return
         data = answer.data()
         self.send_response(answer.status)
         for name, value in {"Content-Type": "application/json", **answer.headers}.items():

@@ -11,6 +11,7 @@ from pic.model.names import NAME_LABEL, NAMESPACE_LABEL, UID_LABEL
 from pic.planning.ownership.memory import Ownership
 from pic.targets.base.hooks import RunContext
 from tests.support import engine
+from tests.support.waiting import DEADLINE
 
 OBJECT_PATH = f"{PANGOLIN}/namespaces/prod/pangolinresources/pic-web"
 STACK = "pic.prod"
@@ -78,12 +79,16 @@ def live_object(managers: object = None, **labels: str) -> dict[str, object]:
 
 
 def call_hook(
-    call: HookCall, transport: OneObjectTransport | None, *, events: bool = True
+    call: HookCall,
+    transport: OneObjectTransport | None,
+    *,
+    events: bool = True,
+    deadline: float = DEADLINE,
 ) -> Exception | None:
     """Call a hook in a program, and return its error. Without a transport it has no context."""
 
     async def program() -> None:
-        hooks = Hooks(deadline=0.1)
+        hooks = Hooks(deadline=deadline)
         if transport:
             hooks.bind(RunContext(transport, Ownership(STACK), events))
         await call(hooks)

@@ -9,13 +9,15 @@ from typing import Generic, TypeVar
 
 T = TypeVar("T")
 
+# It only ends a test that hangs, so it is far above what a slow machine needs.
+DEADLINE = 120.0
 _PAUSE, _LONGEST_PAUSE, _GROWTH = 0.01, 0.1, 1.1
 
 
 def until(
     condition: Callable[[], object],
     what: str,
-    deadline: float = 30.0,
+    deadline: float = DEADLINE,
     longest_pause: float = _LONGEST_PAUSE,
 ) -> None:
     """Wait for a condition.

@@ -1,6 +1,6 @@
 """Events for Ingresses, as the API server receives them."""
 
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 from typing import Any
 
 import pytest
@@ -39,11 +39,12 @@ def post_one(name: str = "web", message: str = "it is", level: Level = Level.NOR
 
 
 def test_an_event_has_the_current_time() -> None:
+    before = datetime.now(UTC).replace(microsecond=0)
     event = post_one()
 
     time = datetime.fromisoformat(event["firstTimestamp"])
     assert event["firstTimestamp"] == event["lastTimestamp"]
-    assert timedelta(seconds=-1) < datetime.now(UTC) - time < timedelta(seconds=5)
+    assert before <= time <= datetime.now(UTC)
 
 
 def test_each_event_has_a_name_of_its_own() -> None:

@@ -2,6 +2,7 @@
 
 import threading
 from collections.abc import Mapping
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
 import pytest
@@ -14,6 +15,7 @@ from pic.settings.parse import ResourceSchema, Settings, TargetName
 from pic.snapshot import pangolin
 from pic.snapshot.assemble import RawSnapshot
 from tests.support.canned import Canned, named, page
+from tests.support.waiting import DEADLINE
 from tests.support.wording import says
 
 DEFAULT = Settings()
@@ -212,17 +214,23 @@ def test_one_failed_request_fails_the_snapshot(path: str) -> None:
         listing.read_snapshot(transport, FIXED)
 
 
-def test_after_an_error_no_further_request_is_sent() -> None:
+def test_after_an_error_no_further_request_is_sent(monkeypatch) -> None:
     released = threading.Event()
+
+    class Releasing(ThreadPoolExecutor):
+        def shutdown(self, wait=True, *, cancel_futures=False):  # noqa: FBT002 - as in the library
+            super().shutdown(wait, cancel_futures=cancel_futures)
+            if cancel_futures:
+                released.set()
 
     class Slow(Canned):
         def get(self, path: str) -> object:
             if path != IDENTITY:
-                released.wait(5)
+                released.wait(DEADLINE)
             return super().get(path)
 
     transport = Slow({**ANSWERS, IDENTITY: StatusError(401, "who are you")})
-    threading.Timer(0.05, released.set).start()
+    monkeypatch.setattr(listing, "ThreadPoolExecutor", Releasing)
 
     with pytest.raises(ClusterError) as caught:
         listing.read_snapshot(transport, FIXED)

@@ -147,15 +147,24 @@ def test_a_page_that_fails_logs_nothing(capfd: pytest.CaptureFixture[str]) -> No
     assert tuple(capfd.readouterr()) == ("", "")
 
 
-def test_slow_clients_block_others_only_for_a_limited_time() -> None:
-    with http_server.serve((LOCALHOST, 0), PAGES, seconds=0.5) as port, ExitStack() as stack:
+def test_a_client_beyond_the_limit_is_turned_away_until_others_leave() -> None:
+    with http_server.serve((LOCALHOST, 0), PAGES, seconds=600) as port, ExitStack() as stack:
         for _ in range(MAX_CONNECTIONS):
             client = stack.enter_context(socket.create_connection((LOCALHOST, port)))
             client.sendall(b"GET")
         last = stack.enter_context(socket.create_connection((LOCALHOST, port), timeout=10))
 
         assert is_closed(last)
+        stack.close()
         until(lambda: is_answering(port), "there is room again")
+
+
+def test_a_silent_client_loses_its_connection():
+    with (
+        http_server.serve((LOCALHOST, 0), PAGES, seconds=0.05) as port,
+        socket.create_connection((LOCALHOST, port), timeout=10) as client,
+    ):
+        assert is_closed(client)
 
 
 def is_answering(port: int) -> bool:

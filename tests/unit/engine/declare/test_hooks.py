@@ -1,7 +1,6 @@
 """Tests the Events that the hooks post, and when they stop a deletion."""
 
 import threading
-import time
 from collections.abc import Coroutine
 from typing import Any
 
@@ -26,6 +25,7 @@ from tests.support.hooks import (
     inputs,
     live_object,
 )
+from tests.support.waiting import DEADLINE
 from tests.support.wording import says
 
 
@@ -225,13 +225,13 @@ def test_an_event_that_takes_too_long_is_abandoned() -> None:
             return "2026-11-28T12:00:00Z"
 
         def request(self, method: str, path: str, body: object) -> object:
-            released.wait(5)
+            released.wait(DEADLINE)
             return super().request(method, path, body)
 
-    started = time.monotonic()
+    transport = Slow()
 
-    assert isinstance(call_hook(create, Slow()), TimeoutError)
-    assert time.monotonic() - started < 2
+    assert isinstance(call_hook(create, transport, deadline=0.01), TimeoutError)
+    assert transport.requests == [], "the hook has not waited for the request"
     released.set()
 
 

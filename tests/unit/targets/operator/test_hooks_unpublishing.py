@@ -63,14 +63,13 @@ class Cluster(OneObjectTransport):
 @pytest.fixture(autouse=True)
 def _short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(operator_hooks, "PAUSE_SECONDS", 0.001)
-    monkeypatch.setattr(operator_hooks, "LONGEST_SECONDS", 0.05)
 
 
 def before_delete(cluster: OneObjectTransport, *, unpublish: bool = True) -> str | None:
     """Call the hook before a deletion, and return its error."""
 
     async def program() -> None:
-        hooks = Hooks(deadline=1)
+        hooks = Hooks()
         context = RunContext(cluster, Ownership(STACK), events=False, unpublish=unpublish)
         hooks.bind(context)
         await hooks.callbacks["pic:before-delete"](hook_args(old_inputs=inputs()))
@@ -110,8 +109,9 @@ def test_a_host_that_is_blocked_already_is_not_written_again() -> None:
     ],
 )
 def test_without_the_confirmation_of_the_operator_nothing_is_deleted(
-    status: dict[str, object],
+    status: dict[str, object], monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr(operator_hooks, "LONGEST_SECONDS", 0.05)
     cluster = Cluster(status)
 
     assert says(str(before_delete(cluster)), *UNCONFIRMED)
@@ -174,7 +174,7 @@ def test_the_event_says_that_the_host_was_blocked() -> None:
     transport = OneObjectTransport()
 
     async def program() -> None:
-        hooks = Hooks(deadline=1)
+        hooks = Hooks()
         hooks.bind(RunContext(transport, Ownership(STACK), events=True, unpublish=True))
         await hooks.callbacks["pic:after-delete"](hook_args(old_inputs=inputs()))
 

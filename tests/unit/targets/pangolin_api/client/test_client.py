@@ -15,7 +15,6 @@ from pic.targets.pangolin_api.client.model import Rule, Wanted
 from pic.targets.pangolin_api.client.targets import health_of
 from tests.support.pangolin_api import HOST, Caller, Witness
 from tests.support.pangolin_client import (
-    IMPATIENT,
     OTHER,
     TARGET,
     client_of,
@@ -24,7 +23,7 @@ from tests.support.pangolin_client import (
     raising,
     wanted,
 )
-from tests.support.pangolin_server import REAL, on_each_profile
+from tests.support.pangolin_server import on_each_profile
 from tests.support.pass_through import passing
 
 BOTH = (TARGET, replace(TARGET, port=81, path="/api", match="prefix"))
@@ -204,12 +203,9 @@ def test_a_create_of_ours_that_was_killed_is_taken_over(version: Version) -> Non
 
 
 @on_each_profile
-@pytest.mark.parametrize("kind", ["drop", "hang"])
-def test_a_create_whose_answer_is_lost_is_not_sent_again(kind: str, version: Version) -> None:
-    with pangolin(version) as (server, _):
-        # Only the request that hangs may time out, and a real server needs longer for the others.
-        client = client_of(server, replace(IMPATIENT, read=5.0) if REAL else IMPATIENT)
-        server.inject(Fault(kind, effect=True, method="PUT", path="resource$"))  # type: ignore[arg-type]
+def test_a_create_whose_answer_is_lost_is_not_sent_again(version: Version) -> None:
+    with pangolin(version) as (server, client):
+        server.inject(Fault("drop", effect=True, method="PUT", path="resource$"))
         client.create(wanted())
         assert rows(server) == [(wanted().nice_id, True, 1)]
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from dev.pangolin_api import Fault, Pangolin
-from pic.core.errors import FailureClass
+from pic.core.errors import FailureClass, PicError
 from pic.targets.pangolin_api.client.connection import (
     KEY,
     Answer,
@@ -18,6 +18,7 @@ from pic.targets.pangolin_api.client.connection import (
     open_connection,
 )
 from tests.support.pangolin_client import IMPATIENT, QUICK, fails
+from tests.support.waiting import until
 
 SITES = "/org/home/sites"
 
@@ -76,12 +77,21 @@ def test_four_requests_are_in_flight_at_most() -> None:
 
 
 @pytest.mark.parametrize("method", ["GET", "POST", "DELETE"])
-@pytest.mark.parametrize("fault", [Fault("drop"), Fault("answer", status=503), Fault("hang")])
+@pytest.mark.parametrize("fault", [Fault("drop"), Fault("answer", status=503)])
 def test_what_may_be_sent_twice_is_retried(method: str, fault: Fault) -> None:
     with Pangolin() as server:
         server.inject(fault)
-        connection(server, IMPATIENT).send(method, SITES, {})
+        connection(server, QUICK).send(method, SITES, {})
         assert len(server.log) == 2
+
+
+@pytest.mark.parametrize("method", ["GET", "POST", "DELETE"])
+def test_what_may_be_sent_twice_is_retried_after_a_timeout(method):
+    with Pangolin() as server:
+        server.inject(Fault("hang", times=2))
+        with pytest.raises(PicError):
+            connection(server, replace(IMPATIENT, retries=1)).send(method, SITES, {})
+        until(lambda: len(server.log) == 2, "both attempts have arrived")
 
 
 @pytest.mark.parametrize("fault", [Fault("answer", status=503), Fault("answer", status=429)])
@@ -97,7 +107,8 @@ def test_a_create_without_an_answer_fails_at_once(kind: str) -> None:
     with Pangolin() as server:
         server.inject(Fault(kind))  # type: ignore[arg-type]
         with fails(FailureClass.TEMPORARY, "http://127.0.0.1", "pic:pangolinUrl"):
-            connection(server, IMPATIENT).send("PUT", SITES, {})
+            connection(server, IMPATIENT if kind == "hang" else QUICK).send("PUT", SITES, {})
+        until(lambda: server.log, "the request has arrived")
         assert len(server.log) == 1
 
 

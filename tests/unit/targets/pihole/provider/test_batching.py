@@ -78,6 +78,40 @@ def test_an_engine_with_many_steps_gets_a_wide_window(parallel: str, window: Win
     assert window_for(parallel) == window
 
 
+class ManualLoop(asyncio.SelectorEventLoop):
+    """An event loop whose clock moves only when the test says so."""
+
+    now = 0.0
+
+    def time(self):
+        return self.now
+
+    async def advance(self, milliseconds):
+        for _ in range(milliseconds):
+            self.now += 0.001
+            await asyncio.sleep(0)
+
+
+@pytest.mark.parametrize(("milliseconds", "sizes"), [(50, [250]), (250, [150, 100])])
+def test_only_a_long_pause_of_the_engine_divides_its_edits(milliseconds, sizes):
+    pihole = MemoryPihole()
+
+    async def deploy():
+        loop, batcher = asyncio.get_running_loop(), Batcher(pihole.open, WIDE)
+        edits = []
+        for number in range(1, 251):
+            edits.append(asyncio.create_task(batcher.apply(put(f"h{number}.lan"))))
+            await loop.advance(milliseconds if number == 150 else 5)
+        while not all(edit.done() for edit in edits):
+            await loop.advance(1)
+        await batcher.close()
+
+    with asyncio.Runner(loop_factory=ManualLoop) as runner:
+        runner.run(deploy())
+
+    assert [len(entry[1:]) for entry in pihole.log if entry[0] == "apply"] == sizes
+
+
 def test_two_edits_of_one_record_run_one_after_the_other() -> None:
     pihole = MemoryPihole()
 
