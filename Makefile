@@ -20,7 +20,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-newest test-pangolin record-pangolin cases histories histories-engine test-traefik kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-newest test-pangolin record-pangolin cases histories histories-engine test-traefik kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -76,6 +76,9 @@ pictures: setup ## Writes the pictures of docs/images from what pic prints; need
 toolchain: setup ## Finds or builds the Pulumi engine, its Kubernetes plugin and the control plane
 	@$(PY) -m dev.toolchain
 
+engine: setup ## Finds or builds only the Pulumi engine and its Kubernetes plugin
+	@$(PY) -m dev.toolchain --engine
+
 servers: setup ## Installs helm, Traefik, actionlint, flux, promtool, Garage, Gitea and dnsmasq for the tests; as root on Debian also PostgreSQL and Chromium
 	@dev/packages.sh
 	@$(PY) -m dev.programs
@@ -123,8 +126,7 @@ test-fast: test ## Is another name of test
 test-all: toolchain servers ## Runs every test once, with all that they need, and measures the coverage of pic/
 	@PIC_EXAMPLES=4 $(MAKE) --no-print-directory test ARGS="--cov --cov-report=term"
 	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY)" $(HEAVY_FOLDERS) tests/toolchain
-	@$(MAKE) --no-print-directory tutorial
-	@$(MAKE) --no-print-directory test-newest
+	@$(MAKE) --no-print-directory --jobs 2 tutorial test-newest
 
 test-newest: setup ## Installs pic beside the newest Pulumi SDKs, and runs tests/program with and without the fast registration
 	@dev/newest_sdks.sh
@@ -211,10 +213,10 @@ demo-pihole: setup ## Shows the Pi-hole target on a temporary cluster, in less t
 	@$(PY) -m dev.pihole fetch
 	@$(PY) -m dev.demo_pihole
 
+# The downloads run beside the build of the engine.
 ci: setup ## Runs lint, test-all with test in it, and docs-site, as .ci/run does
-	@$(MAKE) --no-print-directory lint
+	@$(MAKE) --no-print-directory --jobs 3 engine lint servers docs-site
 	@PIC_NEEDS_PROGRAMS=1 $(MAKE) --no-print-directory test-all
-	@$(MAKE) --no-print-directory docs-site
 
 clean: ## Removes everything that the targets create in the checkout
 	rm -rf $(VENV) .toolchain .pytest_cache .mypy_cache .ruff_cache .coverage htmlcov bench/out dist site

@@ -33,7 +33,19 @@ MEASURED = ("unit", "scenarios", "program")
 # fill the time of the workers that end early.
 FIRST, LAST = ("engine", "toolchain"), MEASURED
 # One worker runs the tests that share servers, so that no other has to start them.
-TOGETHER = ("tests/cluster/", "tests/browser/")
+# Even an idle control plane takes a twentieth of a processor.
+TOGETHER = {
+    "cluster": ("tests/cluster/",),
+    "browser": ("tests/browser/",),
+    "other_plane": (
+        "tests/engine/test_component_traps.py",
+        "tests/engine/test_faults_watching.py",
+        "tests/engine/test_finalizers.py",
+        "tests/engine/test_lifecycle.py",
+        "tests/engine/test_plain_pulumi.py",
+        "tests/engine/test_refusals.py",
+    ),
+}
 
 
 class Scheduling(LoadScopeScheduling):  # type: ignore[misc]
@@ -43,7 +55,10 @@ class Scheduling(LoadScopeScheduling):  # type: ignore[misc]
     """
 
     def _split_scope(self, nodeid: str) -> str:
-        return next((place for place in TOGETHER if nodeid.startswith(place)), nodeid)
+        for group, places in TOGETHER.items():
+            if nodeid.startswith(places):
+                return group
+        return nodeid
 
 
 @pytest.hookimpl(optionalhook=True)

@@ -4,12 +4,12 @@ import json
 import secrets
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from dev.controlplane import ControlPlane
+from dev.controlplane import ControlPlane, ControlPlaneError
 from dev.controlplane.api import APPLY, Api, RefusedError
 from dev.pangolin import verified_domain
 from dev.toolchain import Toolchain
@@ -415,3 +415,12 @@ def open_stage(
         stage.add_tunnel()
         _create_stack(project, name)
         yield stage
+    _delete_objects(stage)
+
+
+def _delete_objects(stage: Stage) -> None:
+    """Delete the PangolinResources of a stage, because each later run of pic would list them."""
+    for namespace in stage.namespaces:
+        # The test may have removed the CRD.
+        with suppress(ControlPlaneError):
+            stage.cluster.api.request("DELETE", APIS["PangolinResource"].format(namespace))
