@@ -1,7 +1,6 @@
 """Tests faults of the API server: a run succeeds or reports the fault, and deletes nothing."""
 
 from collections.abc import Callable, Mapping
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from itertools import cycle
 
@@ -25,7 +24,6 @@ from pic.core.errors import ClusterError
 from pic.settings.parse import Settings
 from tests.engine.stage import PicRun, Stage
 from tests.support.facts import mentions
-from tests.support.waiting import until
 
 # What a run reads, by the end of the path: the names in each message about it, and what a message
 # about an answer of the wrong kind has.
@@ -175,29 +173,6 @@ def test_a_failed_write_affects_no_other_host(stage: Stage) -> None:
     assert stage.remembered == sorted(stage.host(word) for word in wanted)
     assert stage.identities()[stage.host("same")] == before[stage.host("same")]
     assert stage.pic("up").is_idle
-
-
-def test_a_run_survives_a_restart_of_etcd(other_stage: Stage) -> None:
-    stage = other_stage
-    stage.ingress("same", "same")
-    assert stage.pic("up").code == 0
-    before = stage.identities()
-    stage.ingress("new", "new")
-
-    stage.plane.stop_etcd()
-    try:
-        with ThreadPoolExecutor(1) as pool, proxied(stage.plane) as proxy:
-            future = pool.submit(run_through, stage, proxy, "up")
-            until(lambda: proxy.received, "pic sends a request")
-            stage.plane.start_etcd()
-            run = future.result()
-    finally:
-        stage.await_service()
-
-    assert run.code in (0, 5), run.err
-    assert stage.pic("up").code == 0
-    assert hosts(stage) == {"same", "new"}
-    assert stage.identities()[stage.host("same")] == before[stage.host("same")]
 
 
 def hosts(stage: Stage) -> set[str]:

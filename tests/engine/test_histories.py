@@ -32,11 +32,13 @@ def test_a_history_breaks_no_invariant(plane, tools, way, seed):
 
 
 @pytest.mark.parametrize(
-    "then",
-    [[Up(), Up(full=True)], [Lose("state"), Up()]],
-    ids=["with state", "without state"],
+    ("way", "then"),
+    [
+        pytest.param("pic up", [Lose("state"), Up()], id="pic up without state"),
+        pytest.param("pulumi up", [Up(), Up(full=True)], id="pulumi up with state"),
+        pytest.param("component", [Lose("state"), Up()], id="component without state"),
+    ],
 )
-@pytest.mark.parametrize("way", WAYS)
 def test_a_block_from_the_dashboard_stays(plane, tools, way, then):
     history = [Apply("red/a"), Up(), Edit("a", "blocked", value=True), *then]
     with open_site(way, plane, tools) as site:

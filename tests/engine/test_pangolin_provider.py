@@ -130,7 +130,8 @@ VICTIMS = [
 ]
 
 
-@pytest.mark.parametrize("victims", VICTIMS if REAL else VICTIMS[:1])
+@pytest.mark.skipif(not REAL, reason="test_killed_public.py covers the simulated Pangolin")
+@pytest.mark.parametrize("victims", VICTIMS)
 def test_a_run_that_is_killed_is_healed_by_the_next_one(
     publisher: Publisher, victims: Sequence[Callable[[Publisher], Sequence[int]]]
 ) -> None:

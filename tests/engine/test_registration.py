@@ -2,8 +2,6 @@
 
 import json
 
-import pytest
-
 from tests.engine.component_project import open_project
 
 PUBLIC = {"PIC_FAST_REGISTRATION": "false"}
@@ -20,19 +18,16 @@ def hosts(state_file):
     }
 
 
-@pytest.mark.parametrize(("first", "then"), [({}, PUBLIC), (PUBLIC, {})], ids=["fast", "public"])
-def test_a_component_that_one_way_has_deployed_shows_no_change_with_the_other(
-    plane, tools, first, then
-):
+def test_a_component_that_one_way_has_deployed_shows_no_change_with_the_other(plane, tools):
     with open_project(plane, tools, ("pangolin-api", "pihole")) as project:
         project.write('expose(ingresses=[ingress("web", "www", login=True)])')
-        assert project.preview(**first).warnings == ()
-        assert (project.up(**first).code, project.published) == (0, {"www": "login"})
+        assert project.preview().warnings == ()
+        assert (project.up().code, project.published) == (0, {"www": "login"})
         # The second run adds the id of each live object to the state.
-        assert project.up(**first).code == 0
+        assert project.up().code == 0
         before = hosts(project.state_file)
 
-        again = project.up("--expect-no-changes", **then)
+        again = project.up("--expect-no-changes", **PUBLIC)
 
         assert (again.code, again.steps, again.warnings) == (0, (), ()), again.printed
         assert (hosts(project.state_file), len(before)) == (before, 2)

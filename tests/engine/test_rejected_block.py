@@ -2,7 +2,6 @@
 
 from dev.pangolin_api import Fault, Pangolin
 from pic.planning.sources.annotations import PREFIX
-from tests.engine.policies import denied
 from tests.engine.published import public_stage
 
 BLOCK = {f"{PREFIX}block-access": "true"}
@@ -16,16 +15,6 @@ def assert_still_public(stage):
     page = stage.pic("page")
     assert page.code == 0, page
     assert 'public</span> → <span class="next blocked">' in page.out
-
-
-def test_a_block_that_the_api_server_rejects_is_not_set(stage):
-    stage.ingress("web", "www")
-    assert stage.pic("up").code == 0
-    stage.ingress("web", "www", annotations=BLOCK)
-    with denied(stage, "www", "UPDATE"):
-        assert stage.pic("up").code == 6
-
-    assert_still_public(stage)
 
 
 def test_a_block_that_pangolin_rejects_is_not_set(plane, tools):

@@ -22,10 +22,7 @@ from tests.support.waiting import until
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
 
 
-@pytest.mark.parametrize("owner_first", [True, False], ids=["owner first", "claimant first"])
-def test_a_host_with_a_login_goes_to_another_stack_only_by_a_digest(
-    plane, tools, stage, owner_first
-):
+def test_a_host_with_a_login_goes_to_another_stack_only_by_a_digest(plane, tools, stage):
     with open_stage(plane, tools) as other:
         other.settings(registerNamespace=stage.name, tunnelNamespace=stage.name)
         spec = stage.ingress("web", "www", annotations=LOGIN)["spec"]
@@ -33,10 +30,9 @@ def test_a_host_with_a_login_goes_to_another_stack_only_by_a_digest(
         stage.delete_ingress("web")
         stage.ingress("web", "www", namespace=other.name)
 
-        if not owner_first:
-            early = other.pic("up")
-            assert (early.code, other.objects()) == (0, []), early
-            assert mentions(early.err, "HostConflict", stage.label)
+        early = other.pic("up")
+        assert (early.code, other.objects()) == (0, []), early
+        assert mentions(early.err, "HostConflict", stage.label)
         assert stage.pic("up").code == 0
         held = other.pic("up")
 
@@ -80,7 +76,7 @@ def test_two_stacks_that_create_one_host_in_pangolin_at_once_settle_on_one(plane
         race(one.stage, other.stage, lambda: [it["niceId"] for it in rows.values()])
 
 
-@pytest.fixture(params=["pangolin", "pangolin-api"])
+@pytest.fixture
 def pair(request, plane, tools):
     """Yield two stacks with one register namespace, and a function that lists what is live."""
     with Pangolin() as pangolin, ExitStack() as stack:
@@ -112,6 +108,7 @@ def pair(request, plane, tools):
         yield old, new, live
 
 
+@pytest.mark.parametrize("pair", ["pangolin-api"], indirect=True)
 def test_a_namespace_moves_between_two_watchers_before_any_resync(pair, record_property):
     old, new, live = pair
     moving, host = old.add_namespace(), old.host("shop")
@@ -139,7 +136,11 @@ def test_a_namespace_moves_between_two_watchers_before_any_resync(pair, record_p
     record_property("outage", round(seen[-1][0] - last, 1))
 
 
-@pytest.mark.parametrize("has_register", [True, False], ids=["register", "no register"])
+@pytest.mark.parametrize(
+    ("pair", "has_register"),
+    [("pangolin", False), ("pangolin-api", False), ("pangolin-api", True)],
+    indirect=["pair"],
+)
 def test_the_hosts_of_an_abandoned_stack_are_adopted_or_destroyed(pair, has_register):
     old, new, live = pair
     rest, wanted = old.add_namespace(), old.host("www")

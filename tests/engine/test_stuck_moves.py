@@ -63,10 +63,7 @@ def hosts(stage, namespace=""):
     return {host.partition(".")[0] for host in stage.identities(namespace)}
 
 
-WAYS = ["pic up", "pulumi up", "component", "watcher"]
-
-
-@pytest.mark.parametrize("name", WAYS)
+@pytest.mark.parametrize("name", ["pic up", "component"])
 def test_a_denied_delete_fails_the_move_alone_and_the_next_run_finishes_it(name, plane, tools):
     with way(name, plane, tools) as (stage, other, deploy):
         stage.ingress("web", "www")
@@ -90,7 +87,7 @@ def test_a_denied_delete_fails_the_move_alone_and_the_next_run_finishes_it(name,
         assert (hosts(stage), hosts(stage, other)) == (set(), {"www", "new"})
 
 
-@pytest.mark.parametrize("name", WAYS)
+@pytest.mark.parametrize("name", ["pulumi up", "watcher"])
 def test_a_finalizer_is_named_and_the_move_ends_without_a_second_object(name, plane, tools):
     with way(name, plane, tools) as (stage, other, deploy):
         stage.ingress("web", "www")

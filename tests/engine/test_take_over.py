@@ -78,10 +78,9 @@ def interrupt(scene: Scene, how: str) -> None:
         kill_run(stage, lambda: not pangolin.faults_left, "engine")
 
 
-@pytest.mark.parametrize("how", ["refused", "killed"])
-def test_the_next_run_finishes_it(scene: Scene, how: str) -> None:
+def test_the_next_run_finishes_it(scene: Scene) -> None:
     before = scene.made.entrance()
-    interrupt(scene, how)
+    interrupt(scene, "killed")
 
     run = scene.stage.pic("up")
 

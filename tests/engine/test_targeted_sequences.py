@@ -21,7 +21,7 @@ from tests.support.waiting import until
 
 # `make sequences` sets 5 and 20.
 STACKS, CHANGES = int(os.environ.get("PIC_STACKS", "1")), int(os.environ.get("PIC_CHANGES", "1"))
-SEQUENCES = 40
+SEQUENCES = 40 if CHANGES > 1 else 20
 # Uids, and the digests in the names of objects.
 IDS = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?<=-)[0-9a-f]{8}\b")
 

@@ -47,7 +47,7 @@ class Way:
         return [host.partition(".")[0] for it in records for host in it.unconfirmed]
 
 
-@pytest.fixture(params=["plain", "component"])
+@pytest.fixture
 def way(request, plane, tools):
     if request.param == "plain":
         with serve() as pangolin, public_stage(plane, tools, pangolin) as public:
@@ -61,6 +61,7 @@ def way(request, plane, tools):
         yield Way(project.stage, project.pangolin, lambda name: project.write(program.format(name)))
 
 
+@pytest.mark.parametrize("way", ["component"], indirect=True)
 def test_a_password_from_the_dashboard_is_replaced_and_a_skipped_host_stays_unconfirmed(way):
     secret(way.stage, "first-word")
     way.ask("www", LOCKED)
@@ -83,6 +84,7 @@ def test_a_password_from_the_dashboard_is_replaced_and_a_skipped_host_stays_unco
     assert (way.unconfirmed, way.row("www")["passwordId"]) == ([], None)
 
 
+@pytest.mark.parametrize("way", ["plain", "component"], indirect=True)
 def test_a_block_and_a_host_name_from_the_dashboard_are_repaired_without_a_refresh(way):
     way.ask("www", BLOCK)
     way.ask("shop")
@@ -98,6 +100,7 @@ def test_a_block_and_a_host_name_from_the_dashboard_are_repaired_without_a_refre
     assert (way.reach("www"), way.row("shop")["resourceId"]) == ("blocked", shop["resourceId"])
 
 
+@pytest.mark.parametrize("way", ["plain"], indirect=True)
 def test_a_withheld_list_stops_no_other_host_and_fails_what_it_leaves_open(way):
     way.ask("inside", PRIVATE)
     way.ask("www")
@@ -121,6 +124,7 @@ def test_a_withheld_list_stops_no_other_host_and_fails_what_it_leaves_open(way):
     assert (way.reach("old"), way.reach("new")) == ("nothing", "nothing")
 
 
+@pytest.mark.parametrize("way", ["component"], indirect=True)
 def test_the_register_moves_with_the_hosts_that_are_gone(way):
     way.ask("www", {"sso": "true"})
     way.ask("blog")
