@@ -71,6 +71,7 @@ def test_a_missing_certificate_file_is_named(tmp_path: Path) -> None:
 
 def test_four_requests_are_in_flight_at_most() -> None:
     with Pangolin(pace=0.002) as server, ThreadPoolExecutor(12) as pool:
+        server.watch = lambda _: until(lambda: server.most_at_once >= 4, "four requests overlap")
         one = connection(server)
         assert {a.status for a in pool.map(lambda _: one.send("GET", SITES), range(40))} == {200}
         assert server.most_at_once == 4
