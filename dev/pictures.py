@@ -54,7 +54,8 @@ pre { background: #eef1f5; padding: 8px; }
 table { border-collapse: collapse; }
 th, td { border: 1px solid #d5dae0; padding: 4px 10px; text-align: left; }
 blockquote { border-left: 4px solid #b07800; margin: 12px 0; padding-left: 12px; }
-hr { border: 0; border-top: 1px solid #d5dae0; margin: 16px 0; }
+details { margin: 6px 0; }
+sub { color: #57606a; }
 """
 
 
