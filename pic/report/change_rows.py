@@ -78,7 +78,7 @@ def verdict(review: Review) -> str:
     clauses = _worst(_every_change(review))
     if clauses:
         if review.partial and not summary.unknowns(review):
-            clauses[-1] += " in what was read"
+            clauses.append("but not everything was read")
         clauses += summary.unknowns(review)
     else:
         clauses = summary.counts(review)
