@@ -1,19 +1,20 @@
 """Makes two clusters of files alone: one with the base applied, and one with the branch on top."""
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from pic.core.errors import ManifestError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
-from pic.model.files import FilesRead
+from pic.model.files import Change, FilesRead, Misspelt, Unrendered
 from pic.model.notices import Ref
 from pic.model.plan import OutsideExposure
-from pic.settings.kinds import CONFIG_MAP, RESOURCE
+from pic.settings.kinds import CONFIG_MAP, RESOURCE, SERVICE
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files import branch, outside, overlay, unrendered
+from pic.snapshot.files.feeds import FILE
 from pic.snapshot.files.unfilled import variable_of
 
 # The oldest source wins a contested host, so those of the base need an age. Any date will do.
@@ -61,22 +62,25 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
     before = _aged(overlay.lay_over(empty, old), origins)
     after = overlay.lay_over(overlay.remove(before, old, new), new, old)
 
+    unshown = unrendered.compared(new_files.producers, old_files.producers)
     files = replace(
         new_files,
         partial=not complete,
         compared=True,
-        absent=frozenset(olds.keys() - news.keys()),
-        unrendered=unrendered.compared(new_files.producers, old_files.producers),
+        absent=_absent(olds.keys() - news.keys(), unshown, Change.ADDED, Change.CHANGED),
+        namespaces=_whole_namespaces(new_files),
+        unrendered=unshown,
         unfilled=tuple(sorted(unfilled)),
     )
+    old_mistakes, old_unused = set(map(_mistake, old_files.misspelt)), set(old_files.unused)
     # A review always says what it could not read, so the base must not make that an old notice.
     base_files = FilesRead(
         partial=not complete,
         compared=True,
-        absent=frozenset(news.keys() - olds.keys()),
-        namespaces=old_files.namespaces,
-        misspelt=old_files.misspelt,
-        unused=old_files.unused,
+        absent=_absent(news.keys() - olds.keys(), unshown, Change.REMOVED),
+        namespaces=_whole_namespaces(old_files),
+        misspelt=tuple(it for it in new_files.misspelt if _mistake(it) in old_mistakes),
+        unused=tuple(it for it in new_files.unused if it in old_unused),
         secrets=old_files.secrets,
         unquoted=old_files.unquoted,
     )
@@ -87,6 +91,23 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
         outside.exposures(RawSnapshot(), new=new, old=old, removed=RawSnapshot()),
         new_files.usable_secrets - old_files.usable_secrets,
     )
+
+
+def _whole_namespaces(files: FilesRead) -> frozenset[str]:
+    """Return the namespaces whose Services are all in the files. A chart may add one to any."""
+    return frozenset() if files.unrendered else files.namespaces
+
+
+def _absent(missing: set[Ref], unshown: Iterable[Unrendered], *changes: Change) -> frozenset[Ref]:
+    """Return what a side surely lacks. A chart with one of these changes may have its Services."""
+    if any(it.change in changes and it.about.kind != FILE for it in unshown):
+        return frozenset(it for it in missing if it.kind != SERVICE)
+    return frozenset(missing)
+
+
+def _mistake(it: Misspelt) -> Misspelt:
+    """Return a finding without its place, which differs between the sides."""
+    return replace(it, problem=it.problem.removeprefix(it.where), where="")
 
 
 def _refuse_unread_changes(side: FilesRead, other: FilesRead) -> None:

@@ -68,6 +68,9 @@ class Layout:
             namespace = self._kustomizations.get(place) or inner
             applied = {it or namespace for it in _at(self._targets, place)}
             applied.update(namespace or it for it in _at(self._defaults, place))
+            # No tool applies an object without a namespace, so a patch or a replacement sets one.
+            # That is most likely the namespace of the folders above.
+            applied.discard("")
             found.update(applied)
             if place in self._including:
                 waiting.extend((folder, namespace) for folder in self._including[place])

@@ -40,6 +40,8 @@ DEFAULT_NAMESPACE = "default"
 _Raw = Mapping[str, object]
 _KINDS = {kind.name: kind for kind in KINDS}
 _INGRESS = _KINDS[INGRESS]
+# kustomize renames a Namespace, so repositories give it a name that no cluster takes.
+_PLACEHOLDER = "_"
 _OF_KUSTOMIZE = "kustomize.config.k8s.io"
 # The controllers of the last two make a Secret, of the same name unless they say another.
 _SECRETS = ("Secret", "SealedSecret", "ExternalSecret")
@@ -215,7 +217,8 @@ def _laid_out(files: Sequence[_File], filter_: FileFilter) -> Iterator[_File]:
         elif layout and (namespace := layout.namespace_of(file.content.path)):
             yield replace(file, objects=[_in_namespace(it, namespace) for it in file.objects])
         else:
-            yield file
+            named = [it for it in file.objects if _created_namespace(it.body) != _PLACEHOLDER]
+            yield replace(file, objects=named)
 
 
 def _in_namespace(document: Document, namespace: str) -> Document:
@@ -223,8 +226,7 @@ def _in_namespace(document: Document, namespace: str) -> Document:
     is_bare_secret = body["kind"] in _SECRETS and not metadata.get("namespace")
     if _lacks_namespace(document) or is_bare_secret:
         return replace(document, body={**body, "metadata": {**metadata, "namespace": namespace}})
-    # kustomize renames a Namespace, so repositories give it a placeholder that no cluster takes.
-    if _created_namespace(body) == "_":
+    if _created_namespace(body) == _PLACEHOLDER:
         return replace(document, body={**body, "metadata": {**metadata, "name": namespace}})
     return document
 

@@ -20,6 +20,7 @@ OVERLAYS = {f"{it}/kustomization.yaml": f"namespace: {it}\nresources: [../shop]"
         ({**INNER, "kustomization.yaml": "namespace: outer\nresources: [shop]"}, "outer"),
         (OF_FLUX, "flux"),
         (INNER | OF_FLUX, "flux"),
+        ({"ks.yaml": FLUX + "{path: deploy/shop}", "kustomization.yaml": "namespace: up"}, "up"),
         (OF_ARGO, "argo"),
         (INNER | OF_ARGO, "inner"),
         (INNER | OVERLAYS, "default"),
@@ -98,3 +99,27 @@ def test_placeholders_that_no_host_depends_on_need_no_flag(repo):
     report = repo.report(QUIET, "--config=sources=ingress,httproute", "--config=gateways=*/*")
 
     assert "InvalidObject" not in {it["reason"] for it in report["notices"]}
+
+
+def test_a_service_that_moves_into_a_chart_and_back_keeps_its_hosts(repo):
+    named = "metadata: {name: web, namespace: apps}"
+    service = f"apiVersion: v1\nkind: Service\n{named}\nspec: {{ports: [port: 80]}}"
+    repo.write("deploy/ns.yaml", "apiVersion: v1\nkind: Namespace\nmetadata: {name: apps}")
+    repo.write("deploy/web.yaml", service)
+    repo.commit()
+    repo.write("deploy/web.yaml", f"apiVersion: helm.cattle.io/v1\nkind: HelmChart\n{named}")
+    assert repo.changes() == {}
+    assert "BackendNotFound" not in {it["reason"] for it in repo.report()["notices"]}
+
+    repo.commit()
+    repo.write("deploy/web.yaml", service)
+    assert repo.changes() == {}
+
+
+@pytest.mark.parametrize("kind", ["ingress", "Deployment"])
+def test_an_ignored_object_is_news_only_once(repo, kind):
+    repo.write("deploy/odd.yaml", {**ingress("odd", sso="true"), "kind": kind})
+    assert repo.report()["notices"]
+
+    repo.commit()
+    assert repo.report()["notices"] == []
