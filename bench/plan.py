@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from tabulate import tabulate
 
+from bench import offline_review
 from pic.model.ingress import (
     Ingress,
     IngressPath,
@@ -176,6 +177,7 @@ def main() -> None:
     print("\nCPU seconds for Ingresses of a controller, of which 1 % have a default backend:")
     rows = [default_backend_row("/", rounds=5), default_backend_row("/app", rounds=1)]
     print(tabulate(rows, headers="keys", floatfmt=".2f"))
+    offline_review.main()
 
 
 if __name__ == "__main__":

@@ -16,6 +16,7 @@ from pic.run.offline.side_settings import Choice, SideSettings
 from pic.snapshot.files import applied, branch, sides, variable_files
 from pic.snapshot.files.applied import Applied
 from pic.snapshot.files.sides import Sides
+from pic.snapshot.files.yaml_reader import DocumentCache
 
 
 def review(options: argparse.Namespace, environment: Mapping[str, str]) -> Review:
@@ -59,7 +60,7 @@ def _check(options: argparse.Namespace) -> None:
 def _read(
     options: argparse.Namespace, environment: Mapping[str, str], both: Sides
 ) -> tuple[Applied, SideSettings]:
-    how = replace(file_flags.without_variables(options), compared=True)
+    how = replace(file_flags.without_variables(options), compared=True, cache=DocumentCache())
     before, after = _variables(options, both)
     choice = Choice(
         stack=options.stack or "",

@@ -632,7 +632,8 @@ def differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]
 
 def _published_differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]:
     """Yield what differs in Pangolin itself, which has no labels and no owners."""
-    if not (live.shallow and _agrees_with_list(resource.spec, live.spec)):
+    is_listed_alike = live.shallow and _agrees_with_list(resource.spec, live.spec)
+    if not is_listed_alike and resource.spec != live.spec:
         new, old = in_pangolin(resource.spec, live.spec, shallow=live.shallow)
         for path, (planned, found) in unequal(new, old, "spec"):
             # pic neither reads nor writes the lists under a shared policy, so it cannot empty one.

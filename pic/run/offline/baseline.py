@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 
-from pic.model.access import Access
 from pic.model.notices import acknowledging
 from pic.model.plan import LiveRecord, LiveResource, Plan, Resource, Snapshot
 from pic.model.register import Register, RegisterStatus
@@ -10,9 +9,6 @@ from pic.model.resource_id import ResourceId
 from pic.run import planning
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
-
-# Pangolin has these lists for each host, so a branch that asks for an empty one changes nothing.
-_EMPTY_LISTS = Access(roles=(), users=(), emails=(), rules=())
 
 
 class Baseline:
@@ -50,6 +46,6 @@ def _live(resource: Resource, number: int, settings: Settings) -> LiveResource:
     if not settings.capabilities.direct:
         owners = resource.owners if settings.owner_references else ()
         return replace(live, owners=owners, managed=True)
-    spec = replace(resource.spec, access=resource.spec.access.over(_EMPTY_LISTS))
-    published = ResourceId.of_private(number) if spec.access.private else ResourceId(number)
-    return replace(live, spec=spec, published=published)
+    if resource.spec.access.private:
+        return replace(live, published=ResourceId.of_private(number))
+    return replace(live, published=ResourceId(number))

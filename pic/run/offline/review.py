@@ -47,14 +47,16 @@ def compare(applied: Applied, settings: SideSettings) -> Comparison:
     after = baseline.under(new, assemble.snapshot(applied.after))
     situation = _without_digests(gather(new, Reading(after, observed=True), FullTrail))
     known = set(map(_without_remedy, baseline.plan.notices))
-    if any(it.host and it not in known for it in situation.plan.notices):
+    untouched = (it for it in situation.plan.notices if it.about not in applied.touched)
+    if any(it.host and it not in known for it in untouched):
         # Some notices have other words once their host is deployed.
         again = planning.plan_for(old, baseline.under(old, before))
         known.update(map(_without_remedy, again.notices))
     # An old problem may be the reason why a change of the branch has no effect.
     hidden = frozenset(it for it in known if it.about not in applied.touched)
     plan = stack_config.with_remarks(situation.plan, settings.notices)
-    return Comparison(settings.stack, replace(situation, plan=plan), hidden, applied.outside)
+    situation = replace(situation, plan=plan, changes=_without_empty_lists(situation.changes))
+    return Comparison(settings.stack, situation, hidden, applied.outside)
 
 
 def review_of(comparison: Comparison, settings: SideSettings) -> Review:
@@ -76,6 +78,16 @@ def _config(sides: SideSettings, settings: Settings) -> StackConfig:
     # Both sides are one stack, and no digest of a real cluster approves anything here.
     settings = replace(settings, stack_id=sides.branch.stack_id, acknowledge="")
     return stack_config.of(sides.stack, settings)
+
+
+def _without_empty_lists(changes: Changes) -> Changes:
+    """Leave out that a list becomes empty which the base has never filled, such as the roles."""
+    updated = []
+    for update in changes.updated:
+        fields = tuple(it for it in update.fields if (it.old, it.new) != (None, []))
+        if fields:
+            updated.append(replace(update, fields=fields))
+    return replace(changes, updated=tuple(updated))
 
 
 def _without_digests(situation: Situation) -> Situation:

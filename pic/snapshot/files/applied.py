@@ -55,7 +55,8 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
     _refuse_unread_changes(old_files, new_files)
     olds, news = _by_ref(old), _by_ref(new)
     touched = frozenset(it for it in olds.keys() | news.keys() if olds.get(it) != news.get(it))
-    unfilled = {*_unfilled(new, news, touched, settings), *_unfilled(old, olds, touched, settings)}
+    gone = {ref: body for ref, body in olds.items() if ref in touched}
+    unfilled = {*_unfilled(new, news, touched, settings), *_unfilled(old, gone, touched, settings)}
     empty = RawSnapshot({it.kind: () for it in (*olds, *news)}, schema=old.schema)
     # A notice names its file. With the branch's files, a notice of both sides is the same on both.
     origins = {ref: new.origins.get(id(body), "") for ref, body in news.items()}

@@ -31,7 +31,7 @@ from pic.snapshot.files.manifest_files import FileFilter, Renderer
 from pic.snapshot.files.misspelt import near_misses
 from pic.snapshot.files.rendering import Rendering, Tool
 from pic.snapshot.files.substitution import Substitution
-from pic.snapshot.files.yaml_reader import ParsedDocument, TextError, documents
+from pic.snapshot.files.yaml_reader import DocumentCache, ParsedDocument, TextError, documents
 from pic.snapshot.loose import part, word
 
 NAMESPACE_HINT = "write metadata.namespace, or pass --namespace NAME"
@@ -64,6 +64,7 @@ class FileOptions:
         also: The kinds that the stack reads whatever its sources are, to judge a proxy.
         compared: Whether the files are one of two commits, with no cluster to place their objects.
             Their `Layout` then counts, and the caller must judge `FilesRead.skipped`.
+        cache: Lets two commits share the work for the files that they have in common.
     """
 
     namespace: str = ""
@@ -76,6 +77,7 @@ class FileOptions:
     release: str = ""
     also: Sequence[str] = ()
     compared: bool = False
+    cache: DocumentCache | None = None
 
 
 @frozen
@@ -185,6 +187,8 @@ def _files(
     options: FileOptions,
     misspelt: list[Misspelt],
 ) -> Iterator[_File]:
+    # Variables are filled in within the documents, so those cannot be shared.
+    cache = None if options.variables else options.cache
     for where, content in manifest_files.contents(
         paths, stdin, files=filter_, renderer=_renderer(options)
     ):
@@ -194,7 +198,7 @@ def _files(
         plain = PlainFile(_name(where, paths), path, hashlib.sha256(data).hexdigest(), values)
         try:
             # The whole file, so that a broken one leaves nothing behind.
-            objects = list(parse(content, where, misspelt, values))
+            objects = list(parse(content, where, misspelt, values, cache))
         except ManifestError as error:
             if options.compared:
                 yield _File(plain, (), error)
@@ -308,6 +312,7 @@ def parse(
     source: str,
     misspelt: list[Misspelt] | None = None,
     values: list[object] | None = None,
+    cache: DocumentCache | None = None,
 ) -> Iterator[Document]:
     """Yield the objects in a text, and those in lists such as `kind: List`.
 
@@ -320,13 +325,15 @@ def parse(
         source: The name of the file, for messages.
         misspelt: Gets what is nearly of a kind that pic reads.
         values: Gets each document, whether it is an object or not.
+        cache: Has the texts that were parsed before.
 
     Raises:
         ManifestError: The text cannot be read; the message names file and line.
     """
     decoded = encodings.decoded(text, source)
+    documents_of = cache.documents if cache else documents
     try:
-        for document in documents(decoded):
+        for document in documents_of(decoded):
             if values is not None:
                 values.append(document.value)
             yield from _objects(document, source, [] if misspelt is None else misspelt)

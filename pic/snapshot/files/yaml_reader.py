@@ -96,6 +96,24 @@ def documents(text: str) -> Iterable[ParsedDocument]:
     return _yaml_documents(text)
 
 
+class DocumentCache:
+    """Parses each text only once. Its callers share the documents, and must not change them."""
+
+    def __init__(self) -> None:
+        self._by_text: dict[str, list[ParsedDocument]] = {}
+
+    def documents(self, text: str) -> Iterator[ParsedDocument]:
+        """Yield the documents of a text, up to its first mistake."""
+        if text in self._by_text:
+            yield from self._by_text[text]
+            return
+        parsed = []
+        for document in documents(text):
+            parsed.append(document)
+            yield document
+        self._by_text[text] = parsed
+
+
 def _json_documents(text: str) -> list[ParsedDocument]:
     """Parse a sequence of JSON values, which is much faster than parsing it as YAML."""
     decoder = json.JSONDecoder(
