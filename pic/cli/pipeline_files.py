@@ -7,6 +7,7 @@ requirements.txt names. Where the forge can fetch pic's own repository, they cal
 import os
 import re
 from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from pathlib import Path
 
 from pic.cli import shipped
@@ -20,10 +21,13 @@ _COPIES = {
     "github": (".github/actions/pic", ("action.yml", *_SCRIPTS)),
     "gitlab": (".gitlab/pic", ("templates/pic.yml", *_SCRIPTS)),
 }
+# The workflows of the full pipeline that do the work of each choice of --only.
+_FULL_WORKFLOWS = {"review": "pic-preview.yml", "schedule": "pic-up.yml"}
 FORGES = tuple(_COPIES)
 _ON_GITHUB = re.compile(r"(?:https://|ssh://git@)github\.com/([\w.-]+/[\w.-]+?)(?:\.git)?/?")
 _REQUIREMENT = re.compile(r"^[^#\n]*pangolin.ingress.controller.*", re.IGNORECASE | re.MULTILINE)
 _ONLY_PIC = re.compile(r"include:\s*(?:- local: pic[\w.-]*\.gitlab-ci\.yml\s*)*")
+_AS_WRITTEN = re.compile(r"include:\n(?:  - local: pic[\w.-]*\.gitlab-ci\.yml\n)+")
 _STACK = re.compile(r"""^ +stack: ["']?([\w.-]+)""", re.MULTILINE)
 
 
@@ -33,8 +37,42 @@ def write(root: Path, stack: str, forge: str) -> Iterator[str]:
     Raises:
         SettingsError: A file cannot be read or written.
     """
-    try:
+    with explained_errors():
         yield from _write(root, stack, forge)
+
+
+def single_path(forge: str, part: str, stack: str) -> str:
+    """Return the file of a stack's review or schedule, as `--only` writes it."""
+    if forge == "github":
+        return f"{_WORKFLOWS}/pic-{part}-{stack}.yml"
+    return f"pic-{part}-{stack}.gitlab-ci.yml"
+
+
+def refuse_duplicates(root: Path, stack: str, forge: str, only: str | None) -> None:
+    """Refuse to give a stack one job twice. The two would differ in their comment or state.
+
+    Raises:
+        SettingsError: The full pipeline would stand beside a workflow of `--only`.
+    """
+    name = stack.rpartition("/")[2]
+    with explained_errors():
+        if only:
+            full = f"{_WORKFLOWS}/{_FULL_WORKFLOWS[only]}" if forge == "github" else _PIPELINE
+            paths = [Path(full), Path(full).with_name(_named(Path(full).name, name))]
+            found = [str(it) for it in paths if name in _STACK.findall(_text(root / it))]
+        else:
+            singles = (single_path(forge, part, name) for part in _FULL_WORKFLOWS)
+            found = [it for it in singles if (root / it).exists()]
+    if found:
+        problem = f"stack {name} already has such a job, and would run it twice"
+        raise SettingsError([f"{problem}. To replace it, first delete {' and '.join(found)}"])
+
+
+@contextmanager
+def explained_errors() -> Iterator[None]:
+    """Turn an error of the file system into a SettingsError that names the file."""
+    try:
+        yield
     except OSError as error:
         problem = (
             f"{error.filename}: {error.strerror}. Correct that, and run {wording.for_stack('init')}"
@@ -45,20 +83,20 @@ def write(root: Path, stack: str, forge: str) -> Iterator[str]:
 
 def _write(root: Path, stack: str, forge: str) -> Iterator[str]:
     organization, _, name = stack.rpartition("/")
-    pin, is_second = _pin(), _is_second(root, name, forge)
-    files = (_github if forge == "github" else _gitlab)(name if is_second else "", pin)
+    pin, second = _pin(), is_second(root, name, forge)
+    files = (_github if forge == "github" else _gitlab)(name if second else "", pin)
     inputs = rf'\1stack: "{name}"' + (
         rf'\n\1organization: "{organization}"' if organization else ""
     )
     is_new = not all(os.path.lexists(root / path) for path in files)
     for path, text in files.items():
         grouped = re.sub(r"(group: pic-\w+)-prod", rf"\1-{name}", text)
-        yield _create(root, path, re.sub(r'( +)stack: "prod"', inputs, grouped))
+        yield create(root, path, re.sub(r'( +)stack: "prod"', inputs, grouped))
     if forge == "gitlab":
-        yield from _include(root, next(iter(files)))
+        yield from include(root, next(iter(files)))
     if is_new:
         yield from _source(root, forge, pin)
-    yield _secrets(forge, name if is_second else "")
+    yield _secrets(forge, name if second else "")
     yield (
         f"For the next steps, see {wording.command('help')} pipelines and"
         f" {wording.command('help')} pipelines#secrets"
@@ -71,7 +109,7 @@ def _secrets(forge: str, second: str) -> str:
         " needs it"
     )
     if forge == "github":
-        own = f". For this stack, all their names end with {_ending(second)}" if second else ""
+        own = f". For this stack, all their names end with {ending(second)}" if second else ""
         names = "KUBECONFIG_READ and KUBECONFIG_WRITE"
         return f"Before you merge, store the secrets {names}, {others}{own}"
     prefix = f"pic-{second}" if second else "pic"
@@ -88,7 +126,7 @@ def _pin() -> tuple[str, str] | None:
     return (match[1], found.commit) if match and found.commit and not found.subdirectory else None
 
 
-def _is_second(root: Path, stack: str, forge: str) -> bool:
+def is_second(root: Path, stack: str, forge: str) -> bool:
     """Say whether the files need the stack in their names, because another stack came first."""
     if forge == "github":
         plain = [root / _WORKFLOWS / source.name for source in _workflows()]
@@ -97,7 +135,9 @@ def _is_second(root: Path, stack: str, forge: str) -> bool:
     if any((path.parent / _named(path.name, stack)).exists() for path in plain):
         return True
     stacks = {it for path in plain for it in _STACK.findall(_text(path))}
-    return bool(stacks) and stack not in stacks
+    if stacks:
+        return stack not in stacks
+    return any(root.glob(single_path(forge, "schedule", "*")))
 
 
 def _workflows() -> list[Path]:
@@ -108,7 +148,8 @@ def _named(file: str, second: str) -> str:
     return file.replace(".", f"-{second}.", 1) if second else file
 
 
-def _ending(stack: str) -> str:
+def ending(stack: str) -> str:
+    """Return what ends the names of the secrets of a second stack, on GitHub."""
     return "_" + re.sub(r"\W", "_", stack).upper()
 
 
@@ -120,7 +161,7 @@ def _github(second: str, pin: tuple[str, str] | None) -> Mapping[str, str]:
             text = text.replace("./.github/actions/pic", f"{'@'.join(pin)} # a commit of pic")
         if second:
             # Not every plan has environments, so only its name keeps a secret to one stack.
-            text = re.sub(r"(\{\{ (?:secrets|vars)\.\w+)", rf"\1{_ending(second)}", text)
+            text = re.sub(r"(\{\{ (?:secrets|vars)\.\w+)", rf"\1{ending(second)}", text)
             text = re.sub(r'(?m)((?:^name: |workflows: \[")pic \w+)', rf"\1 {second}", text)
             text = re.sub(r"\b(pic-[a-z]+)\.yml", rf"\1-{second}.yml", text)
         files[f"{_WORKFLOWS}/{_named(source.name, second)}"] = text
@@ -143,10 +184,17 @@ def _gitlab(second: str, pin: tuple[str, str] | None) -> Mapping[str, str]:
     return {_named(_PIPELINE, second): text}
 
 
-def _include(root: Path, file: str) -> Iterator[str]:
+def include(root: Path, file: str, *, may_append: bool = False) -> Iterator[str]:
+    """Make GitLab read a file, or say how. A main file that the user has edited stays as it is."""
     if not os.path.lexists(root / _MAIN):
-        yield _create(root, _MAIN, f"include:\n  - local: {file}\n")
-    elif file not in _text(root / _MAIN):
+        yield create(root, _MAIN, f"include:\n  - local: {file}\n")
+    elif file in _text(root / _MAIN):
+        return
+    elif may_append and _AS_WRITTEN.fullmatch(_text(root / _MAIN)):
+        with (root / _MAIN).open("a", encoding="utf-8") as main:
+            main.write(f"  - local: {file}\n")
+        yield f"added {file} to {_MAIN}"
+    else:
         yield f"Add `- local: {file}` to the list `include` of {_MAIN}"
         if not _ONLY_PIC.fullmatch(_text(root / _MAIN)):
             yield (
@@ -166,27 +214,32 @@ def _source(root: Path, forge: str, pin: tuple[str, str] | None) -> Iterator[str
         return
     folder, names = _COPIES[forge]
     for name in names:
-        yield _create(root, f"{folder}/{name}", (shipped.ROOT / name).read_text(encoding="utf-8"))
+        yield create(root, f"{folder}/{name}", (shipped.ROOT / name).read_text(encoding="utf-8"))
+    yield installed_pic(root)
+
+
+def installed_pic(root: Path) -> str:
+    """Say which pic a job gets from the requirements of the project."""
     line = _REQUIREMENT.search(_text(root / "requirements.txt"))
     if (root / "pic/__main__.py").exists():
-        yield "The jobs run the pic in this folder"
-    elif line and not re.search(r"file://|ssh://", line[0]):
-        yield "The jobs install the pic that requirements.txt names"
-    else:
-        yield (
-            "The jobs cannot install pic yet. Give requirements.txt an address that they can"
-            f" reach, in the line `{origin.DISTRIBUTION} @ git+https://HOST/PATH@COMMIT`"
-        )
+        return "The jobs run the pic in this folder"
+    if line and not re.search(r"file://|ssh://", line[0]):
+        return "The jobs install the pic that requirements.txt names"
+    return (
+        "The jobs cannot install pic yet. Give requirements.txt an address that they can"
+        f" reach, in the line `{origin.DISTRIBUTION} @ git+https://HOST/PATH@COMMIT`"
+    )
 
 
 def _text(path: Path) -> str:
     return path.read_text(encoding="utf-8", errors="replace") if path.is_file() else ""
 
 
-def _create(root: Path, name: str, text: str) -> str:
+def create(root: Path, name: str, content: str | bytes) -> str:
+    """Write a file unless it exists, and return a line that says which happened."""
     path = root / name
     if os.path.lexists(path):
         return f"kept {name}, which exists already"
     path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(text, encoding="utf-8")
+    path.write_bytes(content.encode() if isinstance(content, str) else content)
     return f"wrote {name}"

@@ -81,7 +81,11 @@ class Gitea(GitHub):
             with Path(self._environment.get("PIC_INPUT_OUT", ""), REPORT).open("rb") as file:
                 return Report(file.read(LONGEST_REPORT))
         except OSError:
-            return Report(failed_run=f"{text(_at(self._event, 'repository', 'html_url'))}/actions")
+            return Report(failed_run=self.own_run())
+
+    def own_run(self) -> str:
+        """Return the address of the list of runs."""
+        return f"{text(_at(self._event, 'repository', 'html_url'))}/actions"
 
     def comments(self, number: int) -> Iterator[Comment]:
         """Yield the comments of a pull request, the oldest first. This list has no pages."""

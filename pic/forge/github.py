@@ -100,6 +100,25 @@ class GitHub:
             if pull["head"]["sha"] == run["head_sha"]:
                 yield PullRequest(pull["number"], run["head_sha"])
 
+    def own_pull_request(self) -> PullRequest | None:
+        """Return the pull request that started this job; None if it has a newer commit by now.
+
+        Raises:
+            SettingsError: Another event started the job.
+        """
+        own = self._event.get("pull_request")
+        if not own or self._environment.get("GITHUB_EVENT_NAME") == "pull_request_target":
+            raise SettingsError(["a job can post its own report only on the event pull_request"])
+        commit = own["head"]["sha"]
+        if self._api.get(f"pulls/{own['number']}")["head"]["sha"] != commit:
+            return None
+        return PullRequest(own["number"], commit)
+
+    def own_run(self) -> str:
+        """Return the address of the page with the log of this job."""
+        run = variable(self._environment, "GITHUB_RUN_ID")
+        return f"{self._event['repository']['html_url']}/actions/runs/{run}"
+
     def report(self, pull: PullRequest, stack: str) -> Report:
         """Return what the run that has ended left."""
         run = self._run

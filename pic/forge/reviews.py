@@ -51,6 +51,26 @@ def post(forge: Forge, stack: str) -> Iterator[str]:
         raise ForgeError("; ".join(problems))
 
 
+def post_own(forge: Forge, stack: str, content: bytes) -> str:
+    """Post the report that this job has written, or that it has none; return what happened.
+
+    Raises:
+        SettingsError: This is not the job of a pull request, or the report is of another stack.
+        DeniedError: The token may not write comments.
+    """
+    if not isinstance(forge, GitHub):
+        problem = "on GitLab, a branch could read the token of a job that posts its own report"
+        raise SettingsError([f"{problem}. Leave out --report, and post from a schedule"])
+    pull = forge.own_pull_request()
+    if pull is None:
+        return "The report is not posted, because the pull request has a newer commit."
+    outcome = _show(forge, stack, pull, Report(content, failed_run=forge.own_run()))
+    if content and not content.startswith(offer.marker(stack).encode()):
+        problem = f"the file of --report is not a review of stack {stack}"
+        raise SettingsError([f"{problem}. Write it with --stack {stack} --output markdown"])
+    return f"#{pull.number}: {outcome}"
+
+
 def _post(forge: Forge, stack: str, pull: PullRequest) -> str:
     try:
         report = forge.report(pull, stack)

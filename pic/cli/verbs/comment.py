@@ -6,7 +6,10 @@ from pathlib import Path
 
 from pic.cli import common
 from pic.core import wording
+from pic.core.errors import SettingsError
 from pic.forge import gitea, reviews
+from pic.forge.http import DeniedError
+from pic.forge.interface import LONGEST_REPORT
 from pic.run import stack_config
 from pic.settings.stack_file import short_name
 
@@ -23,7 +26,15 @@ def add(verbs: common.Verbs) -> None:
         " then posts the file comment.md.\n\n"
         "pic reads the report as plain text from the artifacts of the pull request. It needs"
         " neither the cluster nor a checkout. If the review failed, the comment says so.",
-        f"  {pic} comment --stack prod",
+        f"  {pic} comment --stack prod\n  {pic} comment --stack prod --report comment.md",
+    )
+    verb.add_argument(
+        "--report",
+        type=Path,
+        metavar="FILE",
+        help="post this file from the job of the pull request itself, except on GitLab. A missing"
+        " file means that the review failed. If the token may not write, pic prints the report,"
+        " and exits with code 0",
     )
     verb.set_defaults(run=run)
 
@@ -31,6 +42,9 @@ def add(verbs: common.Verbs) -> None:
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Post the reports."""
     stack = short_name(options.stack or stack_config.only_stack(Path.cwd()))
+    if options.report:
+        _post_file(options.report, stack, environment)
+        return 0
     if gitea.runs(environment):
         print(gitea.LIMITS)
     line = ""
@@ -40,3 +54,22 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if not line:
         print("No open pull request has a report for its last commit.")
     return 0
+
+
+def _post_file(path: Path, stack: str, environment: Mapping[str, str]) -> None:
+    try:
+        with path.open("rb") as file:
+            content = file.read(LONGEST_REPORT)
+    except FileNotFoundError:
+        content = b""
+    except OSError as error:
+        raise SettingsError([f"{path} cannot be read: {error.strerror}"]) from error
+    try:
+        print(reviews.post_own(reviews.forge_of(environment), stack, content))
+    except DeniedError:
+        # GitHub shows this line next to the check. Gitea has no summary, so the log has the report.
+        print(
+            "::notice::pic posted no comment, because the token of this job may not write one."
+            " That is normal for a fork. Read the review in the summary or the log of the job."
+        )
+        print(content.decode("utf-8", "replace"))

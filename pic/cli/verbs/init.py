@@ -9,7 +9,7 @@ from pathlib import Path
 
 from pic.backend import location
 from pic.backend.command import Command
-from pic.cli import bind, common, foreign, pipeline_files, scaffold, screen
+from pic.cli import bind, common, foreign, pipeline_files, scaffold, screen, single_workflows
 from pic.cli.setup import backend, questions, remedies, tenants, tools
 from pic.core import logs, wording
 from pic.core.errors import ClusterError, EngineError, RefusedError, SettingsError
@@ -58,6 +58,7 @@ def add(verbs: common.Verbs) -> None:
         f"  {pic} init          asks for what it cannot find out\n"
         f"  {pic} init --pangolin-url https://api.example.com --pangolin-org home"
         " --install-pulumi\n"
+        f"  {pic} init --ci github --only review\n"
         f"  {pic} init --stack prod --tunnel-namespace pangolin --config context=prod-cluster",
     )
     verb.add_argument(
@@ -109,6 +110,13 @@ def add(verbs: common.Verbs) -> None:
         help="also write pipelines that review pull requests, and deploy on a schedule",
     )
     verb.add_argument(
+        "--only",
+        choices=(single_workflows.REVIEW, single_workflows.SCHEDULE),
+        help="with --ci, write just one workflow. The review compares two commits, and needs no"
+        " cluster, project or secret. The schedule deploys what the Ingresses in the cluster ask"
+        " for",
+    )
+    verb.add_argument(
         "--plugins",
         action="store_true",
         help="only install pic's two Pulumi providers. On a new machine, pulumi destroy and"
@@ -126,24 +134,52 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Write the project and the stack file, and print what is still missing."""
+    if options.only and not options.ci:
+        raise SettingsError(["--only needs --ci github or --ci gitlab"])
     if options.plugins:
         return _install_plugins(options, environment)
     if options.from_chart:
         return _set_up_pod(options, environment)
     root = Path.cwd()
+    if options.only == single_workflows.REVIEW:
+        return _write_review(root, options, environment)
     _offer_component(root)
     if above := other_sources.project_above(root):
         raise SettingsError([f"{above}. A second project needs a folder outside of it"])
-    stack = options.stack or (
-        stack_config.only_stack(root, environment) if stacks(root) else DEFAULT_STACK
-    )
+    stack = _stack(root, options, environment)
     with remedies.naming_stack(root, stack):
         return _set_up(StackFile(root, stack), options, environment)
+
+
+def _stack(root: Path, options: argparse.Namespace, environment: Mapping[str, str]) -> str:
+    if options.stack:
+        return str(options.stack)
+    return stack_config.only_stack(root, environment) if stacks(root) else DEFAULT_STACK
+
+
+def _write_review(root: Path, options: argparse.Namespace, environment: Mapping[str, str]) -> int:
+    _refuse_flags(options, "--only review writes no stack")
+    # This checks the name, which becomes part of a path and of a script.
+    file = StackFile(root, _stack(root, options, environment))
+    pipeline_files.refuse_duplicates(root, file.stack, options.ci, options.only)
+    _print(single_workflows.review(root, file.stack, options.ci))
+    return 0
+
+
+def _write_pipelines(
+    file: StackFile, options: argparse.Namespace, environment: Mapping[str, str]
+) -> Iterable[str]:
+    if not options.only:
+        return pipeline_files.write(file.root, file.stack, options.ci)
+    settings = stack_config.load(file.root, file.stack, (), environment).settings
+    return single_workflows.schedule(file.root, file.stack, options.ci, settings, environment)
 
 
 def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     root, stack, ask = file.root, file.stack, partial(questions.ask, options)
     _refuse_foreign(file, environment)
+    if options.ci:
+        pipeline_files.refuse_duplicates(root, stack, options.ci, options.only)
     overrides = _overrides(options, file)
     url = backend.choose(root, options.backend, environment, ask)
     common.progress(options, "checking the cluster")
@@ -157,10 +193,12 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
     if url:
         _print(backend.record(root, url))
     if options.ci and file.path.exists():
-        _print(pipeline_files.write(root, stack, options.ci))
-    _print(backend.advice(root, environment, has_pipeline=bool(options.ci)))
+        _print(_write_pipelines(file, options, environment))
+    _print(backend.advice(root, environment, has_pipeline=bool(options.ci and not options.only)))
     try:
-        _print(tools.provide(environment, ask, agreed=options.install_pulumi))
+        # The job of a schedule installs Pulumi itself.
+        if options.install_pulumi or not options.only:
+            _print(tools.provide(environment, ask, agreed=options.install_pulumi))
     finally:
         _print([result.text])
     _warn_script(stack, result)
@@ -178,13 +216,13 @@ def _warn_script(stack: str, result: bind.BindResult) -> None:
 
 
 def _refuse_flags(options: argparse.Namespace, why: str, *more: str) -> None:
-    flags = (*SETTINGS, "tenants", "backend", "install_pulumi", "ci", "config", *more)
+    flags = (*SETTINGS, "tenants", "backend", "install_pulumi", "config", *more)
     if given := [f"--{it.replace('_', '-')}" for it in flags if getattr(options, it)]:
         raise SettingsError([f"{why}. Leave out {given[0]}"])
 
 
 def _set_up_pod(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
-    _refuse_flags(options, "--from-chart takes all settings from its file")
+    _refuse_flags(options, "--from-chart takes all settings from its file", "ci")
     from pic.cli.setup import pod  # noqa: PLC0415 - only the chart's pod needs it
 
     file = StackFile(Path.cwd(), options.stack or DEFAULT_STACK)
@@ -193,7 +231,7 @@ def _set_up_pod(options: argparse.Namespace, environment: Mapping[str, str]) -> 
 
 
 def _install_plugins(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
-    _refuse_flags(options, "--plugins only installs the providers", "from_chart")
+    _refuse_flags(options, "--plugins only installs the providers", "ci", "from_chart")
     from pic.backend import plugins  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
 
     plugins.install(PLUGINS, environment)

@@ -1,0 +1,31 @@
+# Exposes what the Ingresses in the cluster ask for. See pic help run-on-a-schedule.
+# This job applies no manifests. Something else must do that, such as Flux, Argo CD or kubectl.
+name: pic schedule __NAME__
+on:
+  schedule:
+    - cron: "7,37 * * * *"
+  workflow_dispatch:
+    inputs:
+      acknowledge:
+        description: To approve held changes, their digests, separated by commas
+permissions: {contents: read}
+concurrency: {group: pic-up-__NAME__, cancel-in-progress: false}
+jobs:
+  up:
+    if: github.event_name == 'schedule' || github.ref_name == github.event.repository.default_branch
+    runs-on: ubuntu-24.04 # It must reach the cluster and Pangolin.
+    timeout-minutes: 60
+    environment: pic-write
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false}
+      - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
+        with: {pulumi-version: 3.274.1}
+      - run: |
+          python3 -I -m venv .venv
+          .venv/bin/python -m pip install -q -r requirements.txt
+          .venv/bin/python -m pip install -q --no-deps --require-hashes -r __BACKENDS__
+      - run: exec .venv/bin/python -m pic.cli.schedule __FLAGS__
+        env:
+          PIC_ACKNOWLEDGE: ${{ inputs.acknowledge }}
+          # __SECRETS__

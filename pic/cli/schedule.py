@@ -1,0 +1,125 @@
+"""Runs `pic up` in the job of `pic init --only schedule`, whose runner keeps no files.
+
+Written workflows start this module by its name, so its name and flags must keep working.
+"""
+
+import argparse
+import hashlib
+import os
+import sys
+import tempfile
+from collections.abc import Iterator, MutableMapping, Sequence
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+
+from pic.backend import location, stores
+from pic.cli import common, main
+from pic.cluster import listing
+from pic.cluster.stored_state import StoredState
+from pic.core import wording
+from pic.core.errors import PicError, SettingsError
+from pic.run import stack_config
+from pic.settings.stack_file import PROJECT, short_name
+
+# On GitHub, a secret is a text and never a file.
+KUBECONFIG = "KUBECONFIG_WRITE"
+BACKEND = "PULUMI_BACKEND_URL"
+_REFUSED_OR_HELD = (3, 8)
+
+
+def run(words: Sequence[str], environment: MutableMapping[str, str]) -> int:
+    """Deploy, and return the exit code. Flags that this module does not know go to `pic up`."""
+    parser = argparse.ArgumentParser(prog="python -m pic.cli.schedule", allow_abbrev=False)
+    parser.add_argument("--stack", required=True)
+    parser.add_argument("--state-namespace", type=common.namespace, default="")
+    options, flags = parser.parse_known_args(words)
+    try:
+        with ExitStack() as held:
+            folder = Path(held.enter_context(tempfile.TemporaryDirectory(prefix="pic-")))
+            _write_kubeconfig(folder, environment)
+            _check_backend(options.state_namespace, environment)
+            if options.state_namespace:
+                stored = _stored_state(options.stack, options.state_namespace, environment)
+                held.enter_context(_restored(stored, options.stack, folder, environment))
+            code = main.main(["up", f"--stack={options.stack}", "--yes", *flags], environment)
+    except PicError as error:
+        print(f"pic: {error}", file=sys.stderr)
+        return error.exit_code
+    if code in _REFUSED_OR_HELD:
+        place = "variable PIC_ACKNOWLEDGE" if environment.get("GITLAB_CI") else "input acknowledge"
+        print(f"To approve a digest in this job, start it by hand with the digest in the {place}.")
+    return code
+
+
+def _write_kubeconfig(folder: Path, environment: MutableMapping[str, str]) -> None:
+    content = environment.pop(KUBECONFIG, None)
+    if content is None:
+        return
+    if not content.strip():
+        problem = f"{KUBECONFIG} is empty. Store a kubeconfig in the secret that the workflow names"
+        raise SettingsError([f"{problem} ({wording.command('help')} run-on-a-schedule)"])
+    file = folder / "kubeconfig"
+    file.touch(0o600)
+    file.write_text(content, encoding="utf-8")
+    environment["KUBECONFIG"] = str(file)
+
+
+def _check_backend(namespace: str, environment: MutableMapping[str, str]) -> None:
+    """Refuse a job that would lose its state, or that would ignore the state of the team."""
+    url = location.backend_url(Path.cwd(), environment)
+    is_folder = url.startswith(stores.FILE)
+    if namespace and url and not is_folder:
+        problem = "this stack has a shared state backend"
+        raise SettingsError([f"{problem}. Remove --state-namespace from the job"])
+    if is_folder and not namespace:
+        problem = "the state is in a folder, which this job would lose"
+        raise SettingsError([f"{problem}. Store the secret {BACKEND}, or pass --state-namespace"])
+
+
+def _stored_state(stack: str, namespace: str, environment: MutableMapping[str, str]) -> StoredState:
+    settings = stack_config.load(Path.cwd(), stack, (), environment).settings
+    # Two stacks may share a name, and not every name of a stack is valid for a ConfigMap.
+    digest = hashlib.sha256(f"{short_name(stack)}/{settings.stack_id}".encode()).hexdigest()
+    transport = listing.connect(settings, environment)
+    return StoredState(transport, namespace, f"pic-state-{digest[:12]}")
+
+
+@contextmanager
+def _restored(
+    stored: StoredState, stack: str, folder: Path, environment: MutableMapping[str, str]
+) -> Iterator[None]:
+    """Make the folder a state backend with the stored state, and store what the run leaves.
+
+    A run without its state would write each password again, which signs all visitors out. It
+    would also lack the copy from which pic restores a deleted register.
+    """
+    name = f"stacks/{PROJECT}/{short_name(stack)}.json"
+    before = stored.read()
+    if before is None:
+        print(f"{stored} does not exist yet. It will keep the state between runs.", flush=True)
+        before = _committed(name, environment)
+    file = folder / ".pulumi" / name
+    if before is not None:
+        file.parent.mkdir(parents=True)
+        file.write_bytes(before)
+    environment[BACKEND] = f"{stores.FILE}{folder}"
+    # With these, Pulumi would give the checkpoint another name.
+    for compression in ("PULUMI_DIY_BACKEND_GZIP", "PULUMI_DIY_BACKEND_ZSTD"):
+        environment.pop(compression, None)
+    try:
+        yield
+    finally:
+        if file.exists() and file.read_bytes() != before:
+            stored.write(file.read_bytes())
+
+
+def _committed(name: str, environment: MutableMapping[str, str]) -> bytes | None:
+    """Return the checkpoint of a stack that was deployed from the project's folder so far."""
+    store = stores.folder(location.backend_url(Path.cwd(), environment), Path.cwd())
+    if store and (store.root / name).is_file():
+        return (store.root / name).read_bytes()
+    return None
+
+
+if __name__ == "__main__":
+    sys.exit(run(sys.argv[1:], os.environ))
