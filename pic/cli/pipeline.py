@@ -17,17 +17,13 @@ from pic.cli import main, reporting
 from pic.cluster import access, endpoint
 from pic.core.errors import PicError, SettingsError
 from pic.core.frozen import frozen
-from pic.forge import gitea, offer, reviews
+from pic.forge import gitea, reviews
 from pic.forge.interface import REPORT, SNAPSHOT, variable
 from pic.settings.stack_file import StackFile
 
 REVIEWED = "reviewed"
 ENGINE_VERBS = ("preview", "up", "drift")
-NO_SNAPSHOT = (
-    "> [!WARNING]\n> This review has no snapshot of the cluster, so it uses only the files."
-    " It cannot show removals, lost logins, held changes, conflicts and the verdict of the"
-    " guard."
-)
+NO_SNAPSHOT = "This job has no snapshot of the cluster."
 NO_KUBECONFIG = (
     "No preview ran, because this job has no kubeconfig. The report uses only the files."
     " Store the secret that the input kubeconfig names. See pic help pipelines#secrets"
@@ -126,29 +122,33 @@ def _base(job: Job) -> str:
 @contextlib.contextmanager
 def _in_base(job: Job) -> Iterator[list[str]]:
     """Work in a checkout of the target branch, and yield the flags that name the branch's files."""
-    branch = Path.cwd()
+    flags = _reading_flags(job)
+    paths = [str(Path.cwd() / it) for it in _manifests(job) if os.path.lexists(it)]
     with tempfile.TemporaryDirectory(prefix="pic-") as folder:
         base = f"{folder}/base"
         _git("worktree", "add", "--detach", "--", base, _base(job))
         try:
             with contextlib.chdir(base):
-                yield _file_flags(job, branch)
+                # A project may have settings and no manifests.
+                Path("../empty.yaml").touch()
+                yield [*flags, "--manifests", *(paths or ["../empty.yaml"])]
         finally:
             _git("worktree", "remove", "--force", base)
 
 
-def _manifests(job: Job, branch: Path) -> list[str]:
-    """Return those that the branch has. A new project has none, and a branch may delete them."""
+def _manifests(job: Job) -> list[str]:
+    """Return those that either side has. A new project has none, and a branch may delete them."""
     found = []
     for path in job.lines("manifests"):
-        if os.path.lexists(branch / path):
-            found.append(str(branch / path))
-        elif not os.path.lexists(path):
+        if os.path.lexists(path) or _git("ls-tree", "--end-of-options", _base(job), path):
+            found.append(path)
+        else:
             note = (
                 f"Neither branch has `{path}` of the input manifests, so pic reads no file there."
             )
-            print(note, file=sys.stderr)
-            job.notes.append(note)
+            if note not in job.notes:
+                print(note, file=sys.stderr)
+                job.notes.append(note)
     return found
 
 
@@ -160,14 +160,12 @@ def _inside(branch: Path, path: str) -> Path:
     return file
 
 
-def _file_flags(job: Job, branch: Path) -> list[str]:
-    # A project may have settings and no manifests.
-    Path("../empty.yaml").touch()
-    paths = _manifests(job, branch) or ["../empty.yaml"]
+def _reading_flags(job: Job) -> list[str]:
+    branch = Path.cwd()
     flags = [f"--{name}={job.input(name)}" for name in ("namespace", "render") if job.input(name)]
     flags += [f"--substitute={value}" for value in job.lines("substitute")]
     flags += [f"--substitute-from={_inside(branch, it)}" for it in job.lines("substitute_from")]
-    return [*flags, "--manifests", *paths]
+    return flags
 
 
 def _base_flags(job: Job) -> list[str]:
@@ -182,22 +180,48 @@ def _stack_file(job: Job) -> Path:
 def _diff(job: Job) -> int:
     forge = reviews.forge_of(job.environment)
     snapshot = forge.snapshot(job.stack)
+    if snapshot is None:
+        job.notes.append(f"{NO_SNAPSHOT} {forge.absence}")
+        code = _diff_offline(job)
+    else:
+        code = _diff_snapshot(job, snapshot)
+    _add_notes(job)
+    return code
+
+
+def _report_flags(job: Job) -> list[str]:
+    return ["--output=markdown", f"--out={job.out / REPORT}"]
+
+
+def _diff_snapshot(job: Job, snapshot: bytes) -> int:
     # The branch's settings do no harm in a job without secrets. git follows no link.
     settings = _git("show", f"HEAD:{_stack_file(job)}")
     with _in_base(job) as files:
         _stack_file(job).parent.mkdir(exist_ok=True)
         _stack_file(job).write_bytes(settings)
-        if snapshot is None:
-            code = _plan_offline(job, files, f"{NO_SNAPSHOT} {forge.absence}")
-        else:
-            Path("..", SNAPSHOT).write_bytes(snapshot)
-            report = ("--output=markdown", f"--out={job.out / REPORT}")
-            code = job.pic("diff", f"--snapshot=../{SNAPSHOT}", *report, *files, *_base_flags(job))
+        Path("..", SNAPSHOT).write_bytes(snapshot)
+        flags = (*_report_flags(job), *files, *_base_flags(job))
+        return job.pic("diff", f"--snapshot=../{SNAPSHOT}", *flags)
+
+
+def _diff_offline(job: Job) -> int:
+    settings = _stack_file(job)
+    # An error may quote the file, so a link must not lead to one of the runner.
+    if settings.is_symlink() or settings.parent.is_symlink():
+        raise SettingsError([f"{settings} is a link, which a review does not follow"])
+    # Without manifests, a change of the settings is still reviewed.
+    paths = _manifests(job) or [str(settings.parent)]
+    flags = (f"--base={_base(job)}", f"--settings={settings}", *_reading_flags(job))
+    return job.pic("diff", "--offline", *flags, *_report_flags(job), "--manifests", *paths)
+
+
+def _add_notes(job: Job) -> None:
     # A mistyped folder must not pass for a branch without changes.
+    text = "".join(f"\n{note}\n" for note in job.notes)
     if (job.out / REPORT).exists():
         with (job.out / REPORT).open("a", encoding="utf-8") as file:
-            file.writelines(f"\n{note}\n" for note in job.notes)
-    return code
+            file.write(text)
+        job.summarise(text)
 
 
 def _diff_and_post(job: Job) -> int:
@@ -210,16 +234,6 @@ def _diff_and_post(job: Job) -> int:
             print((job.out / REPORT).read_text(encoding="utf-8"))
 
 
-def _plan_offline(job: Job, files: list[str], warning: str) -> int:
-    with contextlib.redirect_stdout(io.StringIO()) as plan:
-        code = job.pic("plan", "--offline", "--output=markdown", *files)
-    if code == 0:
-        report = f"{offer.marker(job.stack)}{warning}\n\n{plan.getvalue()}"
-        reporting.write(report, str(job.out / REPORT))
-        job.summarise(report)
-    return code
-
-
 def _preview(job: Job) -> int:
     # The target's settings count: a branch could name a kubeconfig that runs a program.
     with _in_base(job) as files:
@@ -228,11 +242,14 @@ def _preview(job: Job) -> int:
                 f"The target branch has no stack {job.stack} yet, so there is nothing to preview."
             )
             return 0
-        if not _names_cluster(job):
-            # GitHub shows this line next to the green check.
-            print(f"::warning::{NO_KUBECONFIG}")
-            return _plan_offline(job, files, f"> [!WARNING]\n> {NO_KUBECONFIG}")
-        return job.pic("preview", *files, *_base_flags(job))
+        if _names_cluster(job):
+            return job.pic("preview", *files, *_base_flags(job))
+    # GitHub shows this line next to the green check.
+    print(f"::warning::{NO_KUBECONFIG}")
+    job.notes.append(NO_KUBECONFIG)
+    code = _diff_offline(job)
+    _add_notes(job)
+    return code
 
 
 def _names_cluster(job: Job) -> bool:

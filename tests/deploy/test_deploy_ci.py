@@ -275,6 +275,15 @@ def test_all_pipelines_pin_the_same_commit_of_an_action() -> None:
     assert len({action.partition("@")[0] for action in used}) == len(used)
 
 
+def test_the_single_workflows_pin_what_the_full_pipeline_pins():
+    pin = re.compile(r"uses: \S+|pulumi-version: [\d.]+|python[\d.-]*:[\w.-]+")
+    singles = [*ROOT.glob("deploy/ci/review/*"), *ROOT.glob("deploy/ci/schedule/*")]
+    used = set(pin.findall("".join(it.read_text() for it in singles)))
+
+    assert used
+    assert used <= set(pin.findall("".join(it.read_text() for it in FILES)))
+
+
 def test_the_rules_that_the_manual_gives_other_jobs_are_valid(tmp_path: Path) -> None:
     page = (ROOT / "docs/pipelines.md").read_text()
     (rules,) = re.findall(r"(?s)```yaml\n(\.not-for-pic:.*?)```", page)

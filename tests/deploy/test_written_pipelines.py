@@ -12,10 +12,11 @@ import yaml
 
 from dev.programs import actionlint
 from dev.workspace import ROOT
-from pic.cli import pipeline_files
+from pic.cli import pipeline_files, single_workflows
 from pic.core import origin
 from pic.core.errors import SettingsError
 from pic.core.origin import Origin
+from pic.settings.parse import parse
 from tests.support.deployed import write_executable
 from tests.support.forge import KINDS, commit
 from tests.support.installed import required
@@ -36,6 +37,13 @@ def write(root: Path, forge: str, *stacks: str) -> str:
     return "\n".join(line for it in stacks for line in pipeline_files.write(root, it, forge))
 
 
+def write_singles(root, forge):
+    settings, _ = parse({"targets": "pangolin-api", "registerNamespace": "pic"}, {})
+    for stack, url in (("2.10", "file://state"), ("acme/lab", "s3://states")):
+        list(single_workflows.review(root, stack, forge))
+        list(single_workflows.schedule(root, stack, forge, settings, {"PULUMI_BACKEND_URL": url}))
+
+
 def lines_with(fact: str, text: str) -> list[str]:
     return [line for line in text.splitlines() if fact in line]
 
@@ -48,6 +56,8 @@ def texts(root: Path) -> dict[str, str]:
 def test_actionlint_finds_nothing(tmp_path: Path) -> None:
     program = required(actionlint)
     write(tmp_path, "github", "prod", "acme/1.10")
+    if origin.origin() == PUBLIC:
+        write_singles(tmp_path, "github")
     (tmp_path / ".github/workflows/release.yml").symlink_to(ROOT / ".github/workflows/release.yml")
     commit(tmp_path)
 
@@ -66,6 +76,7 @@ def test_actionlint_finds_nothing(tmp_path: Path) -> None:
 def test_the_files_are_valid_against_the_public_schema(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, forge: str, schema: list[str], pattern: str
 ) -> None:
+    write_singles(tmp_path / "single", forge)
     write(tmp_path / "pinned", forge, "prod", "acme/1.10")
     monkeypatch.setattr(origin, "origin", lambda: WHEEL)
     write(tmp_path / "copied", forge, "prod", "acme/1.10")

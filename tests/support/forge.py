@@ -50,7 +50,7 @@ class FakeForge:
         maintainer: Only a Maintainer deletes files of packages.
         packages: The copies of the snapshot in GitLab's generic package, by their ids.
         commands: The quick actions that GitLab took from notes.
-        target: On Gitea, the commit of the target branch. With it, the event is pull_request.
+        target: The commit of the target branch. With it, the event is pull_request.
     """
 
     kind: str
@@ -106,15 +106,17 @@ class FakeForge:
         if self.kind == "gitea":
             del run["head_branch"]
             run["event"] = "pull_request_sync" if self.comments else "pull_request"
+            event = {"workflow_run": run}
+        if self.target:
             pull = {"number": 7, "head": {"sha": run["head_sha"]}, "base": {"sha": self.target}}
-            own = {"pull_request": pull, "repository": {"html_url": "https://forge.example.com"}}
-            event = own if self.target else {"workflow_run": run}
+            event = {"pull_request": pull, "repository": {"html_url": "https://forge.example.com"}}
         self.event.write_text(json.dumps(event))
         return {
             **({"GITEA_ACTIONS": "true"} if self.kind == "gitea" else {}),
             "GITHUB_ACTIONS": "true",
             "GITHUB_API_URL": self.url,
             "GITHUB_REPOSITORY": "acme/apps",
+            "GITHUB_RUN_ID": "2",
             "GITHUB_REF_NAME": "main",
             "GITHUB_EVENT_PATH": str(self.event),
             "PIC_COMMENT_TOKEN": token,
@@ -179,6 +181,7 @@ class FakeForge:
             f"{HUB}/actions/artifacts/1/zip": "snapshot.json",
             f"{HUB}/actions/artifacts/2/zip": "comment.md",
             f"{HUB}/pulls?state=open&head=fork:a%26b": opened,
+            f"{HUB}/pulls/7": pull,
             f"{HUB}/pulls?state=closed&base=main&sort=updated&direction=desc": closed,
             f"{HUB}/issues/7/comments": self.comments,
             f"{HUB}/issues/7/events": [{"event": "merged"}, *self.labels],

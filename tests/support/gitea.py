@@ -123,7 +123,7 @@ class Gitea:
     def environment(self, job: Job, event: Path) -> dict[str, str]:
         """Write the event of a job, and return the variables that Gitea's runner sets."""
         event.write_text(json.dumps(job.context["event"]))
-        names = ("api_url", "repository", "event_name", "ref_name")
+        names = ("api_url", "repository", "event_name", "ref_name", "base_ref")
         return {
             **{f"GITHUB_{name.upper()}": job.context[name] for name in names},
             **dict.fromkeys(("GITHUB_ACTIONS", "GITEA_ACTIONS"), "true"),

@@ -12,7 +12,7 @@ jobs:
       - run: | # With -I, Python imports nothing from the pull request.
           python3 -I -m venv "$RUNNER_TEMP/pic"
           "$RUNNER_TEMP/pic/bin/pip" install -q --no-deps "__PIC__"
-          "$RUNNER_TEMP/pic/bin/pip" install -q --require-hashes -r "$RUNNER_TEMP"/pic/lib/*/site-packages/pic_files/requirements.txt
+          "$RUNNER_TEMP/pic/bin/pip" install -q --no-compile --require-hashes -r "$RUNNER_TEMP"/pic/lib/*/site-packages/pic_files/requirements.txt
       - run: >
           "$RUNNER_TEMP/pic/bin/pic" diff --offline --stack=__NAME__ --base "origin/$GITHUB_BASE_REF"
           --manifests . --namespace default --output markdown --out "$RUNNER_TEMP/comment.md"

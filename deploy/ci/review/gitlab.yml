@@ -7,7 +7,7 @@
   before_script: # With -I, Python imports nothing from the merge request.
     - venv=$(mktemp -d) && python3 -I -m venv "$venv" && PATH="$venv/bin:$PATH"
     - pip install -q --no-deps "__PIC__"
-    - pip install -q --require-hashes -r "$venv"/lib/*/site-packages/pic_files/requirements.txt
+    - pip install -q --no-compile --require-hashes -r "$venv"/lib/*/site-packages/pic_files/requirements.txt
 
 # The merge request links to the report. This job posts no comment, because a branch could read its token.
 pic-diff-__NAME__:

@@ -23,7 +23,7 @@ jobs:
         with: {pulumi-version: 3.274.1}
       - run: |
           python3 -I -m venv .venv
-          .venv/bin/python -m pip install -q -r requirements.txt
+          .venv/bin/python -m pip install -q --no-compile -r requirements.txt
           .venv/bin/python -m pip install -q --no-deps --require-hashes -r __BACKENDS__
       - run: exec .venv/bin/python -m pic.cli.schedule __FLAGS__
         env:

@@ -17,6 +17,6 @@ pic-up-__NAME__:
   environment: {name: __ENVIRONMENT__}
   script:
     - python3 -I -m venv .venv
-    - .venv/bin/python -m pip install -q -r requirements.txt
+    - .venv/bin/python -m pip install -q --no-compile -r requirements.txt
     - .venv/bin/python -m pip install -q --no-deps --require-hashes -r __BACKENDS__
     - .venv/bin/python -m pic.cli.schedule __FLAGS__

@@ -68,7 +68,7 @@ def weakened(api: Api, root: Path, engines: UseEngine) -> None:
 
 
 @on_both
-def test_the_first_pull_request_gets_a_plan_that_says_what_it_lacks(
+def test_the_first_pull_request_gets_a_review_that_says_what_it_lacks(
     forge: FakeForge, root: Path
 ) -> None:
     commit(root)
@@ -77,6 +77,19 @@ def test_the_first_pull_request_gets_a_plan_that_says_what_it_lacks(
     assert [job(forge, verb) for verb in ("diff", "preview", "comment")] == [0, 0, 0]
     assert pipeline.NO_SNAPSHOT in forge.comments[0]["body"]
     assert "`new.example.com`" in forge.comments[0]["body"]
+
+
+@pytest.mark.parametrize("is_deleted", [False, True])
+def test_a_review_without_a_snapshot_names_the_host_that_goes(forge, root, is_deleted):
+    push("old.example.com")
+    if is_deleted:
+        shutil.rmtree("deploy")
+        commit(root, "deploy")
+    else:
+        push("new.example.com")
+
+    assert job(forge, "diff") == 0
+    assert b"`old.example.com`" in forge.files["comment.md"]
 
 
 @pytest.mark.parametrize("source", ["", "variable", "setting", "home"])
@@ -108,7 +121,7 @@ def test_only_a_preview_that_nothing_leads_to_a_cluster_plans_from_the_files(
         patch.setattr(pipeline.main, "main", run)
         code = pipeline.run(environment)
 
-    assert (code, calls) == ((5, ["preview"]) if source else (0, ["plan"]))
+    assert (code, calls) == ((5, ["preview"]) if source else (0, ["diff"]))
     if not source:
         assert f"::warning::{pipeline.NO_KUBECONFIG}" in capsys.readouterr().out
         summary = (root / "summary").read_text()
@@ -201,8 +214,10 @@ def test_a_folder_is_rendered(
     (root / "helm").write_text('#!/bin/sh\nsed "s/app.example/$4.example/" "$2/web.json"')
     monkeypatch.setenv("PATH", str(root), prepend=os.pathsep)
 
+    push("app.example.org")
+
     assert job(forge, "diff", render="helm", namespace="shop") == 0
-    assert b"`shop.example.com`" in forge.files["comment.md"]
+    assert b"`shop.example.org`" in forge.files["comment.md"]
 
 
 @pytest.mark.usefixtures("weakened")
@@ -213,7 +228,7 @@ def test_a_project_without_manifests_gets_a_report(forge: FakeForge) -> None:
 @pytest.mark.usefixtures("weakened")
 def test_a_base_that_was_not_fetched_is_an_error(forge: FakeForge, capsys: Capture) -> None:
     assert job(forge, "diff", base="HEAD~5") == 2
-    assert says(capsys.readouterr().err, "base", varying={"(?<=pic: ).*HEAD~5": "<git>"})
+    assert says(capsys.readouterr().err, "base")
 
 
 @pytest.mark.usefixtures("weakened")

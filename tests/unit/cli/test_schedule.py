@@ -1,0 +1,107 @@
+"""Tests what the job of a schedule does before and after `pic up`."""
+
+import json
+import random
+from pathlib import Path
+
+import pytest
+
+from pic.cli import schedule
+from pic.cluster.stored_state import LARGEST
+from tests.support.api import Answer, kubeconfig
+from tests.support.wording import says
+
+CHECKPOINT = ".pulumi/stacks/pic/prod.json"
+
+
+class Job:
+    """Runs the job with a stand-in for `pic up`, which notes the state that it finds."""
+
+    def __init__(self, api):
+        self.api, self.found, self.leaves, self.code = api, [], b"state", 0
+
+    def up(self, _words, environment):
+        self.kubeconfig = Path(environment["KUBECONFIG"])
+        assert self.kubeconfig.stat().st_mode & 0o077 == 0
+        assert "KUBECONFIG_WRITE" not in environment
+        file = Path(environment["PULUMI_BACKEND_URL"].removeprefix("file://"), CHECKPOINT)
+        self.found.append(file.read_bytes() if file.exists() else None)
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_bytes(self.leaves)
+        self.path = self.api.requests[-1].path
+        self.api.answers.setdefault(self.path, [Answer({})])
+        return self.code
+
+    def run(self, namespace="pic", **variables):
+        environment = {
+            "KUBECONFIG_WRITE": json.dumps(kubeconfig(self.api.server)),
+            "PULUMI_BACKEND_URL": "file://state",
+        }
+        words = ["--stack=prod", f"--state-namespace={namespace}"]
+        code = schedule.run(words, environment | variables)
+        for request in self.writes():
+            self.api.set_answers(self.path, Answer(request.body))
+        return code
+
+    def writes(self):
+        return [it for it in self.api.requests if it.method == "PATCH"]
+
+
+@pytest.fixture
+def job(api, root, monkeypatch):
+    job = Job(api)
+    monkeypatch.chdir(root)
+    monkeypatch.setattr(schedule.main, "main", job.up)
+    return job
+
+
+@pytest.mark.parametrize("code", [0, 6, 8])
+def test_the_next_run_gets_the_state_however_this_one_ends(job, code, capsys):
+    job.code = code
+
+    assert [job.run(), job.run()] == [code, code]
+    assert (job.found, len(job.writes())) == ([None, b"state"], 1)
+    assert ("acknowledge" in capsys.readouterr().out) == (code == 8)
+    assert not job.kubeconfig.exists()
+
+
+def test_only_the_first_run_starts_from_the_committed_state(job):
+    file = Path("state", CHECKPOINT)
+    file.parent.mkdir(parents=True)
+    file.write_bytes(b"committed")
+
+    assert [job.run(), job.run()] == [0, 0]
+    assert job.found == [b"committed", b"state"]
+
+
+@pytest.mark.parametrize(
+    "answer",
+    [Answer({"message": "forbidden"}, 403), Answer({}), Answer({"binaryData": []})],
+    ids=["forbidden", "empty", "malformed"],
+)
+def test_an_unread_state_is_not_an_empty_one(job, api, answer, capsys):
+    job.run()
+    api.set_answers(job.path, answer)
+
+    assert (job.run(), len(job.found)) == (5, 1)
+    assert says(capsys.readouterr().err, "pic/pic-state-")
+
+
+@pytest.mark.parametrize("size", [10, LARGEST])
+def test_a_state_that_is_not_saved_fails_the_job(job, api, size, capsys):
+    job.run()
+    api.answers[job.path].append(Answer({"message": "forbidden"}, 403))
+    job.leaves = random.Random(0).randbytes(size)  # noqa: S311 - data that does not compress
+
+    assert job.run() == 5
+    assert says(capsys.readouterr().err, "pic/pic-state-", varying={r"[\d,]+ bytes": "<size>"})
+
+
+@pytest.mark.parametrize(
+    "given",
+    [{"KUBECONFIG_WRITE": ""}, {"PULUMI_BACKEND_URL": "s3://states"}, {"namespace": ""}],
+    ids=["no kubeconfig", "two states", "no state"],
+)
+def test_a_job_that_is_set_up_wrongly_deploys_nothing(job, given, capsys):
+    assert (job.run(**given), job.found) == (2, [])
+    assert says(capsys.readouterr().err)
