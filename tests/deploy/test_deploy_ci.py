@@ -72,10 +72,9 @@ def test_each_job_runs_its_verb_with_inputs_that_exist() -> None:
 
 
 def test_each_input_is_used_and_explained() -> None:
-    page = (ROOT / "docs/pipelines.md").read_text()
     for path, header in ((ACTION, load(ACTION)), (COMPONENT, load(COMPONENT)["spec"])):
         assert set(re.findall(r"inputs\.([\w-]+)", path.read_text())) == set(header["inputs"])
-        assert [name for name in header["inputs"] if f"`{name}`" not in page] == []
+        assert [name for name, it in header["inputs"].items() if not it["description"]] == []
 
 
 def test_the_pipelines_of_earlier_releases_give_all_inputs_that_are_needed() -> None:
