@@ -41,6 +41,7 @@ nav:
           - install-with-helm.md
           - deploying.md
           - pulumi-operator.md
+          - run-on-a-schedule.md
           - pipelines.md
           - component.md
           - monitoring.md

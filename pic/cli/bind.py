@@ -26,6 +26,7 @@ from pic.targets import registry
 from pic.targets.base.setup import Ask, Line, Rerun, Review, setting
 from pic.targets.registry import permissions_for_up
 
+NEXT_VERBS = ("diff", "up")
 _SITE = "defaultTunnel"
 
 
@@ -43,7 +44,7 @@ class BindResult:
     is_ready: bool = False
 
 
-def bind_stack(  # noqa: PLR0913 - the last two are optional
+def bind_stack(  # noqa: PLR0913 - the last three are optional
     root: Path,
     stack: str,
     overrides: Mapping[str, object],
@@ -51,6 +52,7 @@ def bind_stack(  # noqa: PLR0913 - the last two are optional
     ask: Ask = lambda _: "",
     *,
     is_asked: bool = False,
+    next_verbs: Sequence[str] = NEXT_VERBS,
 ) -> BindResult:
     """Write the stack file of a stack, and check its cluster.
 
@@ -61,6 +63,7 @@ def bind_stack(  # noqa: PLR0913 - the last two are optional
         environment: Selects the cluster, with KUBECONFIG.
         ask: Asks the user a question; an empty answer leaves it open.
         is_asked: A user answers the questions. Then no new stack is written that exposes nothing.
+        next_verbs: What to suggest if the stack is ready.
 
     Raises:
         SettingsError: The settings are invalid, or the stack belongs to another cluster.
@@ -92,7 +95,14 @@ def bind_stack(  # noqa: PLR0913 - the last two are optional
     overrides = {**overrides, **proxies}
     settings, _ = parse({**stored, **overrides}, environment)
     result = write_stack_file(
-        file, overrides, settings, transport, ask, review=review, is_asked=is_asked
+        file,
+        overrides,
+        settings,
+        transport,
+        ask,
+        review=review,
+        is_asked=is_asked,
+        next_verbs=next_verbs,
     )
     advice = [
         *target.advice(settings),
@@ -141,7 +151,7 @@ def _target(
     return target.offer(given, ask, has_operator=has_operator)
 
 
-def write_stack_file(  # noqa: PLR0913 - the last three are optional
+def write_stack_file(  # noqa: PLR0913 - the last four are optional
     file: StackFile,
     overrides: Mapping[str, object],
     settings: Settings,
@@ -150,6 +160,7 @@ def write_stack_file(  # noqa: PLR0913 - the last three are optional
     *,
     review: Review | None = None,
     is_asked: bool = False,
+    next_verbs: Sequence[str] = NEXT_VERBS,
 ) -> BindResult:
     """Write the stack file for a connected cluster, and check that cluster.
 
@@ -204,7 +215,7 @@ def write_stack_file(  # noqa: PLR0913 - the last three are optional
         # A stack that was bound before may have hosts, and moving those is a migration.
         needed = [*needed, *_other_target()]
     awaited = () if found is None else tunnels.awaited(found, settings)
-    return _result(lines, missing, needed or awaited, review)
+    return _result(lines, missing, needed or awaited, review, next_verbs)
 
 
 def _other_target() -> Sequence[str]:
@@ -287,7 +298,11 @@ def _missing_register(transport: Transport, settings: Settings) -> Iterator[str]
 
 
 def _result(
-    done: Sequence[str], missing: Sequence[str], needed: Sequence[Line], review: Review
+    done: Sequence[str],
+    missing: Sequence[str],
+    needed: Sequence[Line],
+    review: Review,
+    next_verbs: Sequence[str],
 ) -> BindResult:
     lines = list(done)
     if review.notes:
@@ -301,7 +316,7 @@ def _result(
         lines += ["", "The stack is not ready.", *map(str, reasons)]
     else:
         lines += ["", "The cluster has everything that pic needs. Next:"]
-        lines += [f"  {wording.for_stack(verb)}" for verb in ("diff", "up")]
+        lines += [f"  {wording.for_stack(verb)}" for verb in next_verbs]
     code = ClusterError.exit_code if problems else 0
     return BindResult("\n".join(lines), code, is_ready=not reasons)
 

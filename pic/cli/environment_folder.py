@@ -77,6 +77,8 @@ def _make(folder: Path) -> None:
     }
     try:
         venv.create(folder, symlinks=True)
+        # A repository that had a .gitignore keeps it, and that file may not name this folder.
+        (folder / ".gitignore").write_text("*\n", encoding="ascii")
         packages = Path(sysconfig.get_path("purelib", "venv", own))
         (packages / "pic-init.pth").write_text("".join(sorted(lines)), encoding="ascii")
         for name in (naming.FIRST, naming.SECOND):

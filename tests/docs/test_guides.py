@@ -18,7 +18,6 @@ HOSTS = {
     "add-a-login": {"wiki.example.com"},
     "add-a-password": {"photos.example.com"},
     "open-a-port": {"tcp:15432"},
-    "review-a-pull-request": {"billing.example.com", "blog.example.com"},
     "approve-a-held-change": {"news.example.com"},
     "take-over-a-host": {"legacy.example.com"},
 }

@@ -11,7 +11,6 @@ GUIDES = (
     "add-a-login",
     "add-a-password",
     "open-a-port",
-    "review-a-pull-request",
     "approve-a-held-change",
     "take-over-a-host",
 )

@@ -166,13 +166,12 @@ def _write_review(root: Path, options: argparse.Namespace, environment: Mapping[
     return 0
 
 
-def _write_pipelines(
-    file: StackFile, options: argparse.Namespace, environment: Mapping[str, str]
-) -> Iterable[str]:
-    if not options.only:
-        return pipeline_files.write(file.root, file.stack, options.ci)
+def _write_schedule(file: StackFile, forge: str, environment: Mapping[str, str]) -> None:
+    if not file.path.exists():
+        return
     settings = stack_config.load(file.root, file.stack, (), environment).settings
-    return single_workflows.schedule(file.root, file.stack, options.ci, settings, environment)
+    print()
+    _print(single_workflows.schedule(file.root, file.stack, forge, settings, environment))
 
 
 def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[str, str]) -> int:
@@ -185,22 +184,31 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
     common.progress(options, "checking the cluster")
     try:
         result = bind.bind_stack(
-            root, stack, overrides, environment, ask, is_asked=questions.can_ask(options)
+            root,
+            stack,
+            overrides,
+            environment,
+            ask,
+            is_asked=questions.can_ask(options),
+            next_verbs=("diff",) if options.only else bind.NEXT_VERBS,
         )
     except ClusterError as error:
         raise ClusterError(f"{error}\n{NO_CLUSTER}") from error
     _print(scaffold.write(root))
     if url:
         _print(backend.record(root, url))
-    if options.ci and file.path.exists():
-        _print(_write_pipelines(file, options, environment))
-    _print(backend.advice(root, environment, has_pipeline=bool(options.ci and not options.only)))
+    is_full_pipeline = bool(options.ci and not options.only)
+    if is_full_pipeline and file.path.exists():
+        _print(pipeline_files.write(root, stack, options.ci))
+    _print(backend.advice(root, environment, has_pipeline=is_full_pipeline))
     try:
         # The job of a schedule installs Pulumi itself.
         if options.install_pulumi or not options.only:
             _print(tools.provide(environment, ask, agreed=options.install_pulumi))
     finally:
         _print([result.text])
+    if options.only:
+        _write_schedule(file, options.ci, environment)
     _warn_script(stack, result)
     return result.exit_code
 

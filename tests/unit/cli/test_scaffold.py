@@ -111,6 +111,7 @@ def test_the_environment_is_a_folder_with_the_packages_of_pic(tmp_path: Path) ->
     list(scaffold.write(tmp_path))
 
     assert ((tmp_path / ".venv").is_symlink(), runs_pic(tmp_path)) == (False, True)
+    assert (tmp_path / ".venv/.gitignore").read_text() == "*\n"
 
 
 def test_a_deleted_environment_is_made_again(tmp_path: Path) -> None:

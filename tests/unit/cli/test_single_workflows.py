@@ -12,6 +12,7 @@ from pic.cli.main import main
 from pic.core import origin
 from pic.core.origin import Origin
 from pic.settings.parse import parse
+from tests.support.api import Answer
 from tests.support.fakes import ENVIRONMENT
 from tests.support.forge import KINDS
 from tests.support.wording import says
@@ -153,8 +154,11 @@ def test_the_full_pipeline_is_not_added_beside_a_single_job(capsys):
     assert says(capsys.readouterr().err, str(REVIEW))
 
 
-@pytest.mark.usefixtures("api", "root")
-def test_init_writes_the_schedule_with_the_namespace_of_the_register():
+@pytest.mark.usefixtures("root")
+def test_init_writes_the_schedule_with_the_namespace_of_the_register(api):
+    allowed = Answer({"status": {"allowed": True}})
+    api.set_answers("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", allowed)
+
     main(["init", "--ci=github", "--only=schedule"], {**ENVIRONMENT, "HOME": str(Path.cwd())})
 
     (file,) = Path(".github").rglob("*.yml")
