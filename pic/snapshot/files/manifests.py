@@ -214,7 +214,9 @@ def _laid_out(files: Sequence[_File], filter_: FileFilter) -> Iterator[_File]:
     """Yield the readable files, with the roles and namespaces that other files give them."""
     layout = Layout({it.content.path: it.content.values for it in files})
     for file in files:
-        if layout.is_input(file.content.path):
+        # A patch of another kind, such as a Deployment, can stay: no plan reads it.
+        matters = file.error or any(_kind(it.body) for it in file.objects)
+        if matters and layout.is_input(file.content.path):
             yield _File(file.content, ())
         elif file.error:
             filter_.refuse(file.error, file.content.digest)

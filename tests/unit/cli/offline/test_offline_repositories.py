@@ -123,3 +123,11 @@ def test_an_ignored_object_is_news_only_once(repo, kind):
 
     repo.commit()
     assert repo.report()["notices"] == []
+
+
+def test_a_patch_of_a_workload_changes_no_host(repo):
+    repo.write("deploy/kustomization.yaml", "patches: [{path: image.yaml}]")
+    repo.commit()
+    repo.write("deploy/image.yaml", "apiVersion: apps/v1\nkind: Deployment")
+
+    assert repo.diff(QUIET).code == 0
