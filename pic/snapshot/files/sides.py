@@ -15,7 +15,7 @@ from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
 from pic.snapshot.files import git
 from pic.snapshot.files.git import Repository
-from pic.snapshot.files.manifest_files import STDIN
+from pic.snapshot.files.manifest_files import EXTENSIONS, STDIN
 
 _SHORT_COMMIT = 10
 
@@ -66,13 +66,40 @@ def opened(base: Sequence[str], manifests: Sequence[str]) -> Iterator[Sides]:
     with tempfile.TemporaryDirectory(prefix="pic-") as scratch:
         exported = repository.export(commit, _real(scratch))
         twins = [_twin(path, repository, exported) for path in manifests]
+        bare = set(_bare_folders(twins, manifests, repository))
         yield Sides(
-            [path for path in twins if _exists(path)],
-            [path for path in manifests if _exists(path)],
+            [path for path in twins if _exists(path) and path not in bare],
+            [path for path in manifests if _exists(path) and path not in bare],
             exported,
             repository.root,
             commit[:_SHORT_COMMIT],
         )
+
+
+def _bare_folders(
+    twins: Sequence[str], manifests: Sequence[str], repository: Repository
+) -> Iterator[str]:
+    """Yield the folders whose first manifest the branch adds, or whose last one it deletes."""
+    for twin, named in zip(twins, manifests, strict=True):
+        before, after = _possible_manifests(twin), _possible_manifests(named)
+        # Untracked files may be rendered, and then the base lacks them only for that reason.
+        if not before and any(repository.tracks(_real(it.parent) / it.name) for it in after):
+            yield twin
+        elif before and not after:
+            yield named
+
+
+def _possible_manifests(named: str) -> list[Path]:
+    """Return the manifests at a path, and the links and unreadable folders that may hide some."""
+    path = Path(named)
+    if path.is_symlink() or path.is_file():
+        return [path]
+    found: list[Path] = []
+    errors: list[OSError] = []
+    for folder, folders, files in os.walk(path, onerror=errors.append):
+        found.extend(Path(folder, it) for it in files if it.endswith(EXTENSIONS))
+        found.extend(Path(folder, it) for it in folders if Path(folder, it).is_symlink())
+    return [path] if errors else found
 
 
 def _names_paths(base: Sequence[str], manifests: Sequence[str], repository: Repository) -> bool:

@@ -131,3 +131,17 @@ def test_a_patch_of_a_workload_changes_no_host(repo):
     repo.write("deploy/image.yaml", "apiVersion: apps/v1\nkind: Deployment")
 
     assert repo.diff(QUIET).code == 0
+
+
+def test_the_first_and_the_last_manifest_of_a_folder_are_reviewed(repo):
+    repo.write("apps/.gitkeep", "")
+    repo.commit()
+    assert ".yaml" in repo.error(manifests="apps")
+    repo.write("apps/shop.yaml", ingress("shop"))
+    assert ".yaml" in repo.error(manifests="apps"), "an untracked file may be rendered"
+
+    repo.git("add", "apps")
+    assert repo.changes(manifests="apps") == {"created": ["shop"]}
+    repo.commit()
+    repo.git("rm", "apps/shop.yaml")
+    assert repo.changes(manifests="apps") == {"removed": ["shop"]}
