@@ -9,6 +9,8 @@ from pic.core import wording
 from pic.core.remedies import Approve, Remedy
 from pic.core.wording import CHART_VARIABLE, WATCHER_VARIABLE, Renderer
 
+# The job of a schedule sets this for its `pic up`.
+SCHEDULE_VARIABLE = "PIC_SCHEDULE"
 _STACK_ID = re.compile(r"(pic:)?stackId=\w+")
 
 
@@ -20,6 +22,34 @@ class PullRequest(Renderer):
         if isinstance(remedy, Approve):
             return f"approve the digest {remedy.digest} ({self.command('help', 'pipelines')})"
         return super().step(remedy)
+
+
+class Schedule(Renderer):
+    """Advises the reader of a scheduled job's log, whose own `pic up` would share no lock."""
+
+    place = "input acknowledge"
+
+    def how_to_approve(self, digest: str) -> str:
+        """Name the manual start of the job."""
+        return f"start this job by hand, with {digest} in the {self.place}"
+
+    def step(self, remedy: Remedy) -> str:
+        """Approve through the job."""
+        if isinstance(remedy, Approve):
+            return self.how_to_approve(remedy.digest)
+        return super().step(remedy)
+
+
+class GitLabSchedule(Schedule):
+    """The same on GitLab, where a manual start takes variables."""
+
+    place = "variable PIC_ACKNOWLEDGE"
+
+
+def _kind(environment: Mapping[str, str]) -> type[Renderer]:
+    if environment.get(SCHEDULE_VARIABLE):
+        return GitLabSchedule if environment.get("GITLAB_CI") else Schedule
+    return PullRequest if environment.get("PIC_INPUT_VERB") == "diff" else Renderer
 
 
 def choose(
@@ -35,7 +65,7 @@ def choose(
     Raises:
         SettingsError: The chart's variable is damaged.
     """
-    kind = PullRequest if environment.get("PIC_INPUT_VERB") == "diff" else Renderer
+    kind = _kind(environment)
     program = environment.get(wording.PROGRAM_VARIABLE) or naming.FIRST
     renderer = kind(program=program, stack_flags=_stack_flags(options))
     if environment.get(WATCHER_VARIABLE) or environment.get(CHART_VARIABLE):

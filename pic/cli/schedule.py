@@ -13,7 +13,7 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from pic.backend import location, stores
-from pic.cli import common, main
+from pic.cli import common, main, renderers
 from pic.cluster import listing
 from pic.cluster.stored_state import StoredState
 from pic.core import wording
@@ -24,7 +24,6 @@ from pic.settings.stack_file import PROJECT, short_name
 # On GitHub, a secret is a text and never a file.
 KUBECONFIG = "KUBECONFIG_WRITE"
 BACKEND = "PULUMI_BACKEND_URL"
-_REFUSED_OR_HELD = (3, 8)
 
 
 def run(words: Sequence[str], environment: MutableMapping[str, str]) -> int:
@@ -33,6 +32,7 @@ def run(words: Sequence[str], environment: MutableMapping[str, str]) -> int:
     parser.add_argument("--stack", required=True)
     parser.add_argument("--state-namespace", type=common.namespace, default="")
     options, flags = parser.parse_known_args(words)
+    environment[renderers.SCHEDULE_VARIABLE] = "true"
     try:
         with ExitStack() as held:
             folder = Path(held.enter_context(tempfile.TemporaryDirectory(prefix="pic-")))
@@ -41,14 +41,10 @@ def run(words: Sequence[str], environment: MutableMapping[str, str]) -> int:
             if options.state_namespace:
                 stored = _stored_state(options.stack, options.state_namespace, environment)
                 held.enter_context(_restored(stored, options.stack, folder, environment))
-            code = main.main(["up", f"--stack={options.stack}", "--yes", *flags], environment)
+            return main.main(["up", f"--stack={options.stack}", "--yes", *flags], environment)
     except PicError as error:
         print(f"pic: {error}", file=sys.stderr)
         return error.exit_code
-    if code in _REFUSED_OR_HELD:
-        place = "variable PIC_ACKNOWLEDGE" if environment.get("GITLAB_CI") else "input acknowledge"
-        print(f"To approve a digest in this job, start it by hand with the digest in the {place}.")
-    return code
 
 
 def _write_kubeconfig(folder: Path, environment: MutableMapping[str, str]) -> None:

@@ -2,13 +2,15 @@
 
 import json
 import random
+import re
 from pathlib import Path
 
 import pytest
 
 from pic.cli import schedule
 from pic.cluster.stored_state import LARGEST
-from tests.support.api import Answer, kubeconfig
+from tests.support.api import Answer, fill_cluster, ingress, kubeconfig, live_object
+from tests.support.fakes import ENVIRONMENT, FakeEngine
 from tests.support.wording import says
 
 CHECKPOINT = ".pulumi/stacks/pic/prod.json"
@@ -56,12 +58,11 @@ def job(api, root, monkeypatch):
 
 
 @pytest.mark.parametrize("code", [0, 6, 8])
-def test_the_next_run_gets_the_state_however_this_one_ends(job, code, capsys):
+def test_the_next_run_gets_the_state_however_this_one_ends(job, code):
     job.code = code
 
     assert [job.run(), job.run()] == [code, code]
     assert (job.found, len(job.writes())) == ([None, b"state"], 1)
-    assert ("acknowledge" in capsys.readouterr().out) == (code == 8)
     assert not job.kubeconfig.exists()
 
 
@@ -105,3 +106,20 @@ def test_a_state_that_is_not_saved_fails_the_job(job, api, size, capsys):
 def test_a_job_that_is_set_up_wrongly_deploys_nothing(job, given, capsys):
     assert (job.run(**given), job.found) == (2, [])
     assert says(capsys.readouterr().err)
+
+
+@pytest.mark.parametrize("forge", ["GITHUB_ACTIONS", "GITLAB_CI"])
+def test_a_held_change_is_approved_only_by_a_manual_start(api, root, engines, forge, capsys):
+    live = live_object("app.example.com")
+    live["spec"]["httpConfig"]["sso"] = True
+    fill_cluster(api, [ingress("web", "app.example.com")], live)
+    engines(FakeEngine(root, None))
+    environment = {**ENVIRONMENT, "HOME": str(root), forge: "true"}
+
+    assert schedule.run(["--stack=prod"], environment) == 8
+
+    said = "".join(capsys.readouterr())
+    (digest,) = re.findall(r"\b[0-9a-f]{16}\b", said)
+    assert "--acknowledge" not in said
+    assert says(said, "by hand", varying={digest: "<digest>"})
+    assert schedule.run(["--stack=prod"], {**environment, "PIC_ACKNOWLEDGE": digest}) == 0
