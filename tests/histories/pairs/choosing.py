@@ -3,10 +3,10 @@
 from dataclasses import dataclass, replace
 from random import Random
 
-from tests.histories import choosing, steps
+from tests.histories import choosing, objects, steps
 from tests.histories.asks import MISSPELT, UNREADABLE
 from tests.histories.filters import MIDDLEWARES
-from tests.histories.pairs.commits import Drop, RenameSource
+from tests.histories.pairs.commits import Drop, Put, RenameSource
 from tests.histories.steps import NAMESPACES, RECORDS
 from tests.histories.world import SETTINGS
 
@@ -38,10 +38,12 @@ CHANGES = (
     *("nothing", "setting", "add", "delete", "open", "annotate", "protect", "widen", "move"),
     *("rename", "claim", "spoil", "switch", "filter", "neighbour", "gateway", "share", "ports"),
     *("dns", "namespace", "service", "secret", "middleware", "empty", "retarget", "scope"),
+    *("label", "default_class"),
 )
 _ONLY_WITH_API = {"widen", "ports", "secret"}
 _WITH_PROXY = {"switch", "filter", "neighbour", "middleware"}
 _BEYOND_ROUTES = {*_WITH_PROXY, "gateway", "share", "ports", "namespace", "service", "secret"}
+_BEYOND_ROUTES |= {"label", "default_class"}
 
 
 @dataclass(frozen=True)
@@ -234,6 +236,22 @@ class _Chooser:
         name = steps.gateway_of("red/b", route)
         changed = steps.Gateway(name, self._pick(None, *_ACCESS[1:]), self._chance(0.7))
         self._either(steps.Gateway(name, {}), changed)
+
+    def _label(self):
+        """Change the label of a Namespace by which a Gateway admits routes."""
+        self._have(steps.Apply("blue/c", self._access(), route="routes"))
+        self._base.append(steps.Gateway(steps.PLATFORM, {}, admits=False))
+        labelled = objects.namespace() | {"metadata": {"labels": {"team": "none"}}}
+        self._either(Put("Namespace", "/blue", labelled), steps.Namespace("blue", {}))
+
+    def _default_class(self):
+        """Add or delete an Ingress without a class, where pic's class is or becomes the default."""
+        metadata = {"annotations": {"ingressclass.kubernetes.io/is-default-class": "true"}}
+        body = {"metadata": metadata, "spec": {"controller": "example.com/pic"}}
+        self._base.append(steps.Set({"ingressClasses": ("pangolin", "")}))
+        self._pick(self._base, self._branch).append(Put("IngressClass", "/pangolin", body))
+        self._base.append(steps.Local("blue", "d", self._pick("gone", "plain")))
+        self._branch.append(steps.Local("blue", "d", self._pick("gone", "plain", "plain")))
 
     def _share(self):
         first, second = self._random.sample(NAMESPACES, 2)

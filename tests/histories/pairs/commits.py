@@ -19,6 +19,15 @@ _OTHER = "{apiVersion: v1, kind: ServiceAccount, metadata: {name: web, namespace
 
 
 @steps.step
+class Put(steps.Step):
+    """Create or replace an object of any kind."""
+
+    kind: str
+    name: str
+    body: dict
+
+
+@steps.step
 class Drop(steps.Step):
     """Delete an object of any kind."""
 
@@ -60,6 +69,8 @@ class Commit:
             case steps.Dns():
                 self.settings |= world.pihole_settings(self.settings)
                 self._manifests.dns(step)
+            case Put():
+                self.put(step.kind, *step.name.split("/"), step.body)
             case Drop():
                 self.delete(step.kind, *step.name.split("/"))
             case RenameSource():
