@@ -18,13 +18,12 @@ from pic.component.wire import UNKNOWN
 from pic.core.json_values import Raw
 from pic.engine.declare import registration, scope, stack_outputs, stack_resources
 from pic.engine.declare.batches import Place
+from pic.engine.declare.plan_messages import PlanView
 from pic.engine.drive import selection
 from pic.engine.prepare import kept_resources
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.plan import READS_SECRETS
-from pic.planning.changes import Changes
 from pic.report import hosts_output
-from pic.report import text as text_report
 from pic.run import situation as situations
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
@@ -105,8 +104,12 @@ class Children:
             situation = await asyncio.to_thread(stack_resources.begun, situation, self.warn)
         declared = repairing.counted(scope.declarations(situation), situation, request.past)
         outputs = {**stack_outputs.of(situation), **stack_outputs.hosts(situation, ())}
+        view = PlanView(
+            may_skip=selection.may_skip(outside.command_line(), outside.environment),
+            details=not any(it.has_secret for it in (*request.objects, *request.awaited)),
+        )
         checks = stack_resources.Checks(
-            report=self._report,
+            plan_view=view,
             notes_failures=True,
             may_skip=may_skip,
             export=outputs.update,
@@ -151,15 +154,6 @@ class Children:
         readers = (it.provider.package for it in declared if READS_SECRETS in it.provider.inputs)
         reaching = dict.fromkeys(("kubernetes", *readers), inputs)
         return Place(self._component, prefix, reaching, version)
-
-    def _report(self, changes: Changes) -> None:
-        # The engine shows only the name of an input that changes.
-        for it in changes.weakened:
-            is_lost = it.field in ("sso", "blockAccess")
-            what = f"loses {it.field}" if is_lost else f"is opened wider: {it.field}"
-            self.warn(f"with this run, {it.host} {what}")
-        if changes.held:
-            self.warn(text_report.render_held(changes.held))
 
 
 def _observed(situation: Situation, environment: Mapping[str, str]) -> Mapping[str, object]:

@@ -60,6 +60,7 @@ class Object:
         body: As the engine has it; empty where only the name is known, as for a Helm release.
         provider: The URN of its provider.
         is_alone: Whether the program names it by itself, and not as a part of a chart.
+        has_secret: Whether the program has marked a part of it as a secret.
     """
 
     urn: str
@@ -67,6 +68,7 @@ class Object:
     body: Raw
     provider: str
     is_alone: bool = False
+    has_secret: bool = False
 
 
 @dataclass
@@ -254,7 +256,9 @@ def _add_object(given: Given, kind: str, found: Raw, *, is_alone: bool) -> None:
         given.unknown.append(urn.rpartition("::")[2])
     if is_named:
         ref = Ref(kind, *names)
-        given.objects.append(Object(urn, ref, body if is_known else {}, _provider(found), is_alone))
+        has_secret = body != found.get("state")
+        known = body if is_known else {}
+        given.objects.append(Object(urn, ref, known, _provider(found), is_alone, has_secret))
     elif kind in SOURCE_KINDS:
         given.is_complete = False
     elif kind == SERVICE:

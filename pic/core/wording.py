@@ -118,7 +118,7 @@ class PlainPulumi(Renderer):
 
     def approval(self, digest: str) -> str:
         """Return the command with the digest in its environment, since Pulumi has no such flag."""
-        return f"PIC_ACKNOWLEDGE={digest} pulumi up"
+        return f"PIC_ACKNOWLEDGE={digest} pulumi up {self.stack_flags}".rstrip()
 
 
 # Not a context variable, because threads make messages too.

@@ -5,7 +5,7 @@ It holds all that concerns the whole process: the configuration, the command lin
 
 import gc
 import os
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from typing import TypeAlias
@@ -26,6 +26,7 @@ from pic.core.errors import (
 )
 from pic.engine.declare import registration, stack_outputs
 from pic.engine.declare.hooks import Hooks
+from pic.engine.declare.plan_messages import PlanView
 from pic.engine.declare.stack_resources import Checks, begun, bind, declare, release
 from pic.engine.drive import migration, selection
 from pic.engine.drive.engine import Engine
@@ -33,11 +34,9 @@ from pic.engine.prepare import kept_resources, unread, unread_register
 from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
 from pic.model.names import BUCKET_TYPE
 from pic.model.register import Register
-from pic.planning.changes import Changes
 from pic.planning.depths import Focus, Purpose
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership import twins
-from pic.report import text as text_report
 from pic.run import reading, settling, stack_config
 from pic.run import situation as situations
 from pic.run.situation import Situation
@@ -53,6 +52,8 @@ ONLY_DESTROY = (
     f"{RELEASE}=1 is only for pulumi destroy. With that variable, an update would remove every"
     f" host. Nothing was changed. Unset {RELEASE}, and run again"
 )
+# The Pulumi Kubernetes Operator names itself to the CLI with this flag, followed by its version.
+_OPERATOR = "--exec-agent=pulumi-kubernetes-operator/"
 NewEngine: TypeAlias = Callable[[Path, str, Mapping[str, str]], Engine]
 
 
@@ -76,7 +77,8 @@ def run(
     """
     # A run is short and frees little memory, so garbage collection only costs time.
     gc.disable()
-    wording.choose(wording.PlainPulumi())
+    words = processes.command_line()
+    wording.choose(wording.PlainPulumi(stack_flags=selection.stack_flags(words)))
     _record_cli(environment)
     hooks = Hooks()
     try:
@@ -88,7 +90,7 @@ def run(
         )
         cluster = resolve()
         transport = listing.connect_to(cluster)
-        operation = selection.operation(words := processes.command_line())
+        operation = selection.operation(words)
         if environment.get(RELEASE) == "1" or operation == "destroy":
             _destroy(config, transport, hooks, environment, new_engine)
         else:
@@ -100,19 +102,27 @@ def run(
                 situation = settling.settle(situation, environment, Clock(pulumi.log.info))
             final = finalize(situation, _find_state(new_engine), Way.PULUMI)
             bind(final, hooks)
-            checks = Checks(
-                lambda: cluster.check_unchanged(resolve()),
-                _report_held,
-                notes_failures=True,
-                may_skip=selection.may_skip(words, environment),
-                is_refresh=operation == "refresh",
-            )
+            checks = _checks(lambda: cluster.check_unchanged(resolve()), words, environment)
             final, shown = _for_operation(final, checks)
             declare(final, hooks, checks, shown)
             for failure in kept_resources.failures(final.withheld):
                 pulumi.log.warn(f"{failure.host}: {failure.message}")
     except PicError as error:
         raise pulumi.RunError(str(error)) from error
+
+
+def _checks(
+    check_cluster: Callable[[], None], words: Sequence[str] | None, environment: Mapping[str, str]
+) -> Checks:
+    may_skip = selection.may_skip(words, environment)
+    is_refresh = selection.operation(words) == "refresh"
+    return Checks(
+        check_cluster,
+        plan_view=None if is_refresh else PlanView(may_skip),
+        notes_failures=True,
+        may_skip=may_skip,
+        is_refresh=is_refresh,
+    )
 
 
 def _destroy(
@@ -202,6 +212,11 @@ def _prune(settings: Settings, environment: Mapping[str, str]) -> None:
     # A preview has no lock. The history of another project is not pic's, even if it runs this.
     if pulumi.runtime.is_dry_run() or pulumi.get_project() != PROJECT:
         return
+    # Users of Pulumi expect their history to stay. The operator adds an entry every few minutes.
+    is_asked = CONFIG.get().get(f"{PROJECT}:keepHistory") is not None
+    is_operator = any(word.startswith(_OPERATOR) for word in processes.command_line() or ())
+    if not is_asked and not is_operator:
+        return
     backend = location.backend_url(Path.cwd(), environment)
     keep = max(settings.keep_history - 1, 0)
     history.prune(backend, PROJECT, pulumi.get_stack(), keep, pulumi.log.warn)
@@ -232,12 +247,6 @@ async def _refuse_update(settings: Settings) -> None:
     await pulumi.CustomResource(BUCKET_TYPE, "release", inputs, options).urn.future()
     if is_update:
         raise pulumi.RunError(ONLY_DESTROY)
-
-
-def _report_held(changes: Changes) -> None:
-    """Warn, last of all, about what waits for an acknowledgement."""
-    if changes.held:
-        pulumi.log.warn(text_report.render_held(changes.held))
 
 
 def _config(environment: Mapping[str, str], service_account: Path) -> StackConfig:

@@ -561,7 +561,11 @@ class Settings:
     keep_history: int = setting(
         50,
         _WHOLE_NUMBER,
-        "The number of entries that pic keeps in the stack's history.",
+        lambda: (
+            f"The number of history entries and backups that {wording.command('up')}, the watcher"
+            " and runs under the Pulumi Kubernetes Operator keep. Any other pulumi up deletes"
+            " older ones only if you set this."
+        ),
         not_in_component=(
             "the history belongs to your own stack, and pic does not prune it. Remove this setting"
         ),

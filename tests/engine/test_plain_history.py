@@ -1,4 +1,4 @@
-"""The real engine keeps a short history under a plain `pulumi up`, as Pulumi's operator runs it."""
+"""The real engine keeps a short history under a plain `pulumi up` with pic:keepHistory."""
 
 from tests.engine.stage import Stage
 

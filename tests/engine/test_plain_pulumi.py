@@ -5,6 +5,7 @@ import secrets
 
 from pic.engine.declare.stack_resources import preview_stops
 from pic.planning.sources.annotations import PREFIX
+from pic.report.engine_plan import PLANNED
 from tests.engine.policies import denied
 from tests.engine.pulumi_service import busy_service
 from tests.support.facts import mentions
@@ -41,9 +42,10 @@ def test_plain_commands_show_what_matters_and_store_only_what_is_deployed(stage)
     shown = pulumi("preview", "--diff")
     assert shown.index("sso: false => true") < shown.index("register-")
     assert "--outputs:--" not in shown
+    assert mentions(shown, PLANNED, "public → login")
 
     stage.ingress("shop", "shop")
-    pulumi("refresh", "--run-program", "--yes", "--skip-preview")
+    assert PLANNED not in pulumi("refresh", "--run-program", "--yes", "--skip-preview")
     assert outputs(stage) == deployed
 
     with denied(stage, "www", "UPDATE"):
@@ -53,7 +55,7 @@ def test_plain_commands_show_what_matters_and_store_only_what_is_deployed(stage)
         pulumi(*preview_stops().rpartition("pulumi ")[2].split(), "--yes", check=False)
     assert accesses(stage) == {"www": "public", "shop": "public"}
 
-    pulumi("destroy", "--run-program", "--yes", "--skip-preview")
+    assert PLANNED not in pulumi("destroy", "--run-program", "--yes", "--skip-preview")
     assert stage.objects() == []
 
 

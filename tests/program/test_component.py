@@ -109,6 +109,29 @@ def test_exactly_the_given_ingresses_are_exposed(stack):
     assert list(outcome.outputs["hosts"]) == [A]
 
 
+@pytest.mark.parametrize("command", ["preview", "up"])
+def test_the_plan_shows_the_access_of_a_host(stack, command):
+    [(_, plan)] = stack.pulumi(command, one_host).plans
+
+    assert says(plan, A, "PUBLIC", "prod/web")
+
+
+@pytest.mark.parametrize("command", ["refresh --run-program", "destroy --run-program"])
+def test_only_a_deployment_has_a_plan(deployed, command):
+    assert deployed.pulumi(command, lambda: expose(ingresses=[ingress("web", A, B)])).plans == []
+
+
+def test_the_plan_shows_no_path_that_is_a_secret(stack):
+    def program():
+        body = apis.ingress("web", A)
+        body["spec"]["rules"][0]["http"]["paths"][0]["path"] = Output.secret("/hidden")
+        expose(ingresses=[resource(INGRESS, "web", body)])
+
+    [(_, plan)] = stack.pulumi("preview", program).plans
+
+    assert (A in plan, "hidden" in plan) == (True, False)
+
+
 def test_without_ingresses_it_reads_the_cluster_after_what_it_depends_on(stack):
     def program():
         expose(opts={"depends_on": [ingress("web", A), resource("acme:index:Thing", "thing")]})

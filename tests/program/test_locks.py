@@ -24,7 +24,7 @@ def test_a_program_without_a_cli_above_it_records_nothing(
 def test_a_backend_that_cannot_be_read_stops_no_program(api: Api, run: RunProgram) -> None:
     fill_cluster(api, [ingress("web", "a.example.com")])
 
-    registered = run(PULUMI_BACKEND_URL="s3://[secret")
+    registered = run({"pic:keepHistory": "2"}, PULUMI_BACKEND_URL="s3://[secret")
 
     [(level, text), (_, about_history)] = registered.log
     assert (registered.error, level, "secret" in text + about_history) == (None, "INFO", False)

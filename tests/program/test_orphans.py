@@ -22,6 +22,8 @@ def test_an_object_that_the_state_does_not_have_causes_a_warning(
     [(level, text)] = registered.log
     assert level == "WARNING"
     assert says(text, "UntrackedOrphan", f"prod/pic-{C}", "pic up")
+    [(_, plan)] = registered.plans
+    assert (B in plan, C in plan) == (True, False)
 
 
 def test_a_failing_engine_does_not_stop_the_run(

@@ -72,6 +72,7 @@ def test_a_record_is_a_resource_of_a_provider_without_a_secret(
     registered = up({"pic:targets": "pihole"})
 
     assert (registered.error, registered.log, registered.outputs["resources"]) == (None, [], 0)
+    assert says(registered.plans[0][1], "1 DNS record to add")
     assert registered.order == ["pihole", "cluster", "register-7", f"{A}/A"]
     # The register is in the cluster, so its provider is declared as well.
     assert [resource for resource in registered.resources if resource["name"] != "cluster"] == [

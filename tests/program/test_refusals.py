@@ -59,9 +59,7 @@ def test_a_preview_of_a_refused_run_declares_everything_and_warns(
     assert registered.error is None
 
 
-def test_what_is_held_is_the_last_warning_and_the_rest_is_declared(
-    api: Api, run: RunProgram
-) -> None:
+def test_what_is_held_is_one_warning_and_the_rest_is_declared(api: Api, run: RunProgram) -> None:
     protected = live_object(A)
     protected["spec"]["httpConfig"]["sso"] = True
     fill_cluster(api, [ingress("web", A, B)], protected)
@@ -69,8 +67,8 @@ def test_what_is_held_is_the_last_warning_and_the_rest_is_declared(
     registered = run()
 
     assert (registered.error, registered.names) == (None, ["cluster", A, B])
-    first, last = registered.log
-    assert says(first[1], "Held", "prod/web", A)
+    [last] = registered.log
+    assert says(last[1], "Held", "prod/web", A)
     assert last[0] == "WARNING"
     assert re.search(r"PIC_ACKNOWLEDGE=\w+ pulumi up", last[1])
 

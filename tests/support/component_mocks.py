@@ -19,6 +19,7 @@ from pic.core.errors import EngineError
 from pic.model.names import BUCKET_TYPE
 from tests.support.api import REGISTER, Api
 from tests.support.deployed import TYPE
+from tests.support.engine import keep_message
 
 INGRESS = "kubernetes:networking.k8s.io/v1:Ingress"
 # Where the fake API server lists the objects that a deployment has written.
@@ -41,6 +42,7 @@ class Outcome:
     entries: dict = field(default_factory=dict)
     hooks: list = field(default_factory=list)
     log: list = field(default_factory=list)
+    plans: list = field(default_factory=list)
     error: str = ""
 
     @property
@@ -118,7 +120,7 @@ class _Log(logging.Handler):
         self.outcome = outcome
 
     def emit(self, record):
-        self.outcome.log.append((record.levelname, record.getMessage()))
+        keep_message(self.outcome, record)
 
 
 @dataclass

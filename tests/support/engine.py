@@ -15,6 +15,7 @@ from pulumi.runtime import config, mocks, settings, stack
 from pulumi.runtime.proto import resource_pb2 as proto
 
 from pic.model.names import BUCKET_TYPE
+from pic.report import engine_plan
 
 # The hooks that every program registers. States store their names, so they never change.
 HOOKS = [
@@ -129,6 +130,7 @@ class ProgramRun:
     outputs: dict[str, Any] = field(default_factory=dict)
     hooks: list[str] = field(default_factory=list)
     log: list[tuple[str, str]] = field(default_factory=list)
+    plans: list[tuple[str, str]] = field(default_factory=list)
     error: Exception | None = None
 
     @property
@@ -143,7 +145,14 @@ class _Log(logging.Handler):
         self.result = result
 
     def emit(self, record: logging.LogRecord) -> None:
-        self.result.log.append((record.levelname, record.getMessage()))
+        keep_message(self.result, record)
+
+
+def keep_message(result, record):
+    """Add a block of changes to the `plans` of a result, and any other message to its `log`."""
+    is_plan = record.getMessage().startswith((engine_plan.PLANNED, engine_plan.REFUSED))
+    kept = result.plans if is_plan else result.log
+    kept.append((record.levelname, record.getMessage()))
 
 
 def run(

@@ -23,17 +23,17 @@ from pic.core.frozen import frozen
 from pic.engine.declare import finalizers, registration, revocations, scope, stack_outputs, taints
 from pic.engine.declare.batches import STACK, Batch, Place
 from pic.engine.declare.hooks import EventShares, Hooks, event_shares
+from pic.engine.declare.plan_messages import PlanView, messages
 from pic.engine.declare.registration import Order
 from pic.engine.outcome.events import UNREGISTERED
 from pic.engine.prepare import last_run, unread
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.names import BUCKET_TYPE
-from pic.model.notices import Level, Notice
+from pic.model.notices import Level
 from pic.model.plan import RECORD_TYPE
 from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
-from pic.report import event_texts, shares
-from pic.report import text as text_report
+from pic.report import event_texts
 from pic.run import failing
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
@@ -55,7 +55,7 @@ class Checks:
 
     Attributes:
         check_cluster: Raises an error if the engine may have reached another cluster.
-        report: Gets the changes at the end, and warns about those that are held.
+        plan_view: How to log the changes; None where pic prints them itself, and in a refresh.
         notes_failures: Whether the program keeps the record of writes; then it calls `begun` first.
         may_skip: Whether the engine may answer a step that it skips like one that it has done.
             The run then stores no digest, and confirms no host.
@@ -67,7 +67,7 @@ class Checks:
     """
 
     check_cluster: Callable[[], None] = lambda: None
-    report: Callable[[Changes], None] = lambda _: None
+    plan_view: PlanView | None = None
     notes_failures: bool = False
     may_skip: bool = False
     is_refresh: bool = False
@@ -185,9 +185,11 @@ def declare(
 def guarded(
     situation: FinalPlan, declared: Sequence[Declarations], hooks: Hooks, checks: Checks
 ) -> list[Batch]:
-    """Show the notices and any refusal, and declare the providers; raises as `declare` does."""
+    """Show the plan and any refusal, and declare the providers; raises as `declare` does."""
     settings = situation.settings
-    _log_notices([*situation.config.remarks, *situation.plan.notices], checks)
+    for level, message in messages(situation, checks.plan_view):
+        log = checks.warn if level is Level.WARNING else checks.info
+        log(message)
     _stop_if_refused(situation, checks)
     if not checks.is_refresh:
         taints.refuse(declared, situation.state)
@@ -236,7 +238,6 @@ async def register(
         return
     if pulumi.runtime.is_dry_run():
         await _preview(order, checks)
-        checks.report(situation.changes)
         return
     if checks.may_skip or situation.refused:
         # The next run must not take the plan, or the serials of its register, for deployed.
@@ -256,7 +257,6 @@ async def register(
     checks.check_cluster()
     if checks.notes_failures:
         await asyncio.to_thread(_end, situation, failed, checks)
-    checks.report(situation.changes)
     await _conclude(situation, failed, checks)
 
 
@@ -350,17 +350,6 @@ async def _warn(situation: Situation, hooks: Hooks, checks: Checks) -> None:
         event_texts.unreported(situation.warnings, situation.reported_warnings)
     ):
         checks.info(f"{unposted} warnings could not be posted as Events at their Ingresses")
-
-
-def _log_notices(notices: Sequence[Notice], checks: Checks) -> None:
-    """Show notices in the engine's log, warnings first. If there are many, namespaces share it."""
-    ordered = sorted(notices, key=lambda notice: (notice.level is not Level.WARNING, notice.order))
-    most = text_report.SHOWN_NOTICES
-    for notice in shares.shared_out(ordered, most, lambda notice: notice.about.namespace):
-        log = checks.warn if notice.level is Level.WARNING else checks.info
-        log(text_report.notice_text(notice))
-    if len(ordered) > most:
-        checks.warn(text_report.more_notices(len(ordered) - most))
 
 
 def _stop_if_refused(final: FinalPlan, checks: Checks) -> None:

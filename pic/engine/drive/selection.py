@@ -63,6 +63,14 @@ def operation(words: Sequence[str] | None) -> str:
     return ""
 
 
+def stack_flags(words: Sequence[str] | None) -> str:
+    """Return the flag with which a command line of the CLI names its stack; empty without one."""
+    for before, word in pairwise(("", *(words or ()))):
+        if before in ("-s", "--stack") or word.startswith("--stack="):
+            return f"--stack {word.removeprefix('--stack=')}"
+    return ""
+
+
 def may_skip(words: Sequence[str] | None, environment: Mapping[str, str]) -> bool:
     """Say whether a plain `pulumi up` may skip steps.
 

@@ -1,0 +1,99 @@
+"""Chooses what a program logs about its plan: the notices, the changes, and what is held."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+
+from pic.core.frozen import frozen
+from pic.engine.prepare.final_plan import FinalPlan
+from pic.engine.prepare.repair import Strays
+from pic.model.notices import Level, Notice
+from pic.model.plan import record_id
+from pic.planning.changes import Changes
+from pic.report import engine_plan, groups, shares
+from pic.report import review as reviews
+from pic.report import text as text_report
+from pic.run import stack_config
+from pic.settings.stack_file import PROJECT
+
+Message = tuple[Level, str]
+
+
+@frozen
+class PlanView:
+    """How a program shows its changes.
+
+    Attributes:
+        may_skip: Whether the engine may leave out some of them.
+        details: Whether the values of the sources may be shown.
+    """
+
+    may_skip: bool = False
+    details: bool = True
+
+
+def messages(final: FinalPlan, view: PlanView | None) -> list[Message]:
+    """Return what to log, in its order. Without a view, these are only the notices."""
+    notices = [*final.config.remarks, *final.plan.notices]
+    if view is None:
+        found = list(_of_notices(notices))
+    else:
+        found = [
+            *_of_notices(groups.besides(final.changes.held, notices)),
+            _of_changes(final, view),
+            (Level.WARNING, text_report.render_held(final.changes.held)),
+        ]
+    return [(level, _literal(text)) for level, text in found if text]
+
+
+def _literal(text: str) -> str:
+    """Escape the start of Pulumi's colour codes. A path with one would hide all that follows."""
+    return text.replace("<{%", r"\u003c{%")
+
+
+def _of_notices(notices: Iterable[Notice]) -> Iterator[Message]:
+    """Yield notices, warnings first. If there are many, namespaces share the log."""
+    ordered = sorted(notices, key=lambda notice: (notice.level is not Level.WARNING, notice.order))
+    most = text_report.SHOWN_NOTICES
+    for notice in shares.shared_out(ordered, most, lambda notice: notice.about.namespace):
+        yield notice.level, text_report.notice_text(notice)
+    if len(ordered) > most:
+        yield Level.WARNING, text_report.more_notices(len(ordered) - most)
+
+
+def _of_changes(final: FinalPlan, view: PlanView) -> Message:
+    plan = stack_config.with_remarks(final.plan, final.config.remarks)
+    changes = _without_strays(final, _without_waiting(final))
+    review = reviews.build(reviews.StackRef(PROJECT, changes.stack), plan, changes)
+    text = engine_plan.render(
+        reviews.of_stack(review, final.settings),
+        engine_plan.PLANNED if final.may_deploy else engine_plan.REFUSED,
+        may_skip=view.may_skip,
+        details=view.details,
+    )
+    return Level.WARNING if changes.weakened else Level.NORMAL, text
+
+
+def _without_waiting(final: FinalPlan) -> Changes:
+    """Return the changes without the hosts that this run leaves out of its plan."""
+    changes, planned = final.changes, {it.host for it in final.plan.resources}
+    return replace(
+        changes,
+        created=tuple(it for it in changes.created if it.host in planned),
+        updated=tuple(it for it in changes.updated if it.resource.host in planned),
+        moved=tuple(it for it in changes.moved if it.resource.host in planned),
+        weakened=tuple(it for it in changes.weakened if it.host in planned),
+    )
+
+
+def _without_strays(final: FinalPlan, changes: Changes) -> Changes:
+    """Leave out what the engine cannot delete because the state lacks it. A warning names it."""
+    if not final.has_state:
+        return changes
+    strays = Strays.of(changes, final.state, final.settings)
+    hosts, records = {it.identity for it in strays.resources}, set(map(record_id, strays.records))
+    removed_records = tuple(it for it in changes.records.removed if record_id(it) not in records)
+    return replace(
+        changes,
+        removed=tuple(it for it in changes.removed if it.identity not in hosts),
+        records=replace(changes.records, removed=removed_records),
+    )
