@@ -38,6 +38,7 @@ nav:
           - take-over-a-host.md
           - keep-your-ingress-controller.md
       - Running pic:
+          - pulumi-up.md
           - install-with-helm.md
           - deploying.md
           - pulumi-operator.md

@@ -7,6 +7,7 @@ PIC_TUTORIAL_GUIDES=1 types the seven guides too.
 
 import os
 import shlex
+import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -20,7 +21,36 @@ from tests.support.typed_pages import GUIDES, Command, File, steps
 
 CHECKOUT = Command(f"cd {shlex.quote(str(ROOT))}")
 PAGES = ("tutorial", *(GUIDES if os.environ.get("PIC_TUTORIAL_GUIDES") else ()))
+# A copy of these stands for the clone, which would lack edits that are not committed.
+PROJECT = "Pulumi.yaml __main__.py pic plugins stacks/Pulumi.example.yaml"
+# What the page on `pulumi up` tells a script to add, and shortcuts for its slow steps.
+IN_CLONE = {
+    "git clone REPOSITORY": f"mkdir pic && tar -cC {shlex.quote(str(ROOT))} {PROJECT} | tar -xC",
+    "pulumi install": f"ln -s {shlex.quote(sys.prefix)} .venv",
+    "pulumi up": "pulumi stack init prod && pulumi up --yes --skip-preview",
+    "pulumi destroy": "pulumi destroy --yes --skip-preview",
+}
+
+
+def _in_clone() -> Iterator[Command]:
+    """Yield the commands of the page on `pulumi up`, in a cluster with the Ingresses it shows."""
+    yield Command('cd "$(mktemp -d)" && export PULUMI_CONFIG_PASSPHRASE=')
+    yield Command("kubectl create namespace apps")
+    for name, flags in (("shop", ""), ("wiki", "--annotation pangolin.ingress.k8s.io/sso=true")):
+        rule = f"--class pangolin --rule '{name}.example.com/*={name}:80'"
+        yield Command(f"kubectl -n apps create service clusterip {name} --tcp=80")
+        yield Command(f"kubectl -n apps create ingress {name} {rule} {flags}")
+    for step in steps("pulumi-up"):
+        assert isinstance(step, Command)
+        text = step.text
+        for old, new in IN_CLONE.items():
+            text = text.replace(old, new)
+        yield Command(text, step.shown)
+    yield Command("kubectl -n apps delete ingress --all && unset PULUMI_CONFIG_PASSPHRASE")
+
+
 STEPS = [
+    *_in_clone(),
     CHECKOUT,
     # The simulated Pangolin serves no visitors, so the pages tell its users to skip curl.
     *(step for page in PAGES for step in steps(page) if not step.text.startswith("curl ")),
