@@ -10,10 +10,11 @@ from pic.core.json_values import Raw
 from pic.model.files import Change, FilesRead, Misspelt, Unrendered
 from pic.model.notices import Ref
 from pic.model.plan import OutsideExposure
-from pic.settings.kinds import CONFIG_MAP, RESOURCE, SERVICE
+from pic.planning.sources.files import DEFAULT_CLASS
+from pic.settings.kinds import CONFIG_MAP, INGRESS_CLASS, RESOURCE, SERVICE
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.files import branch, outside, overlay, unrendered
+from pic.snapshot.files import branch, default_class, outside, overlay, unrendered
 from pic.snapshot.files.feeds import FILE
 from pic.snapshot.files.unfilled import variable_of
 
@@ -68,7 +69,7 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
         new_files,
         partial=not complete,
         compared=True,
-        absent=_absent(olds.keys() - news.keys(), unshown, Change.ADDED, Change.CHANGED),
+        absent=_absent(_existing(olds) - _existing(news), unshown, Change.ADDED, Change.CHANGED),
         namespaces=_whole_namespaces(new_files),
         unrendered=unshown,
         unfilled=tuple(sorted(unfilled)),
@@ -78,7 +79,7 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
     base_files = FilesRead(
         partial=not complete,
         compared=True,
-        absent=_absent(news.keys() - olds.keys(), unshown, Change.REMOVED),
+        absent=_absent(_existing(news) - _existing(olds), unshown, Change.REMOVED),
         namespaces=_whole_namespaces(old_files),
         misspelt=tuple(it for it in new_files.misspelt if _mistake(it) in old_mistakes),
         unused=tuple(it for it in new_files.unused if it in old_unused),
@@ -97,6 +98,13 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
 def _whole_namespaces(files: FilesRead) -> frozenset[str]:
     """Return the namespaces whose Services are all in the files. A chart may add one to any."""
     return frozenset() if files.unrendered else files.namespaces
+
+
+def _existing(bodies: Mapping[Ref, Raw]) -> set[Ref]:
+    """Return the objects of a side. Planning asks for the default class without its name."""
+    if default_class.among(body for ref, body in bodies.items() if ref.kind == INGRESS_CLASS):
+        return {*bodies, Ref(INGRESS_CLASS, "", DEFAULT_CLASS)}
+    return set(bodies)
 
 
 def _absent(missing: set[Ref], unshown: Iterable[Unrendered], *changes: Change) -> frozenset[Ref]:

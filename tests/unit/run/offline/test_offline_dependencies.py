@@ -4,8 +4,18 @@ import json
 
 import pytest
 
-from tests.histories.pairs.commits import Commit, Drop
-from tests.histories.steps import Apply, Backend, Filter, Gateway, Namespace, Secret, UseOperator
+from tests.histories.pairs.commits import Commit, Drop, Put
+from tests.histories.steps import (
+    Apply,
+    Backend,
+    Filter,
+    Gateway,
+    Local,
+    Namespace,
+    Secret,
+    Set,
+    UseOperator,
+)
 from tests.support.commits import stack_file
 
 SSO, PASSWORD = {"sso": "true"}, {"password-secret-ref": "door"}
@@ -44,6 +54,14 @@ def test_an_organisation_without_a_status_hides_no_opening(repo):
 )
 def test_a_host_is_new_once_the_branch_ends_what_kept_it_back(repo, source, lack, remedy):
     branch_off(repo, [source, lack], [remedy])
+
+    assert repo.changes() == {"created": ["a"]}
+
+
+def test_a_new_default_class_exposes_an_ingress_without_a_class(repo):
+    metadata = {"annotations": {"ingressclass.kubernetes.io/is-default-class": "true"}}
+    base = [Set({"ingressClasses": ["pangolin", ""]}), Local("red", "a", "plain")]
+    branch_off(repo, base, [Put("IngressClass", "/pangolin", {"metadata": metadata})])
 
     assert repo.changes() == {"created": ["a"]}
 
