@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from pic.model import names
 from pic.model.notices import acknowledging
 from pic.model.plan import LiveRecord, LiveResource, Plan, Resource, Snapshot
 from pic.model.register import Register, RegisterStatus
@@ -46,6 +47,9 @@ def _live(resource: Resource, number: int, settings: Settings) -> LiveResource:
     if not settings.capabilities.direct:
         owners = resource.owners if settings.owner_references else ()
         return replace(live, owners=owners, managed=True)
+    # Pangolin stores no owners. A deployment finds the source of a host again, but no Gateway.
+    if resource.labels.get(names.KIND_LABEL) == names.GATEWAY:
+        live = replace(live, labels={**live.labels, names.UID_LABEL: ""})
     if resource.spec.access.private:
         return replace(live, published=ResourceId.of_private(number))
     return replace(live, published=ResourceId(number))

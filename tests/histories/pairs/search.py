@@ -51,12 +51,12 @@ def _edits(old, new):
 
 def shortened(pair):
     """Leave out each step without which the reviews still differ in the same way."""
-    difference = reviews.of(pair).differences[0]
+    differences = reviews.of(pair).differences
     for side in ("branch", "base"):
         for at in reversed(range(len(getattr(pair, side)))):
             kept = getattr(pair, side)
             candidate = replace(pair, **{side: kept[:at] + kept[at + 1 :]})
-            if difference in reviews.of(candidate).differences:
+            if reviews.of(candidate).differences == differences:
                 pair = candidate
     return pair
 
@@ -71,5 +71,5 @@ def report(seed, results):
     examples = {found[0][:2]: number for number, found in differing.items()}
     for number in examples.values():
         pair = shortened(choosing.pair(seed, number))
-        yield f"\n# Pair {number}\n{pair}"
+        yield f"\n# Pair {number}, shortened\n{pair}"
         yield from (f"# {' '.join(it)}" for it in reviews.of(pair).differences)
