@@ -2,7 +2,7 @@
 
 PIC_TUTORIAL_PYTHON names the Python to install into (default: `python3` on PATH).
 PIC_TUTORIAL_SOURCE is `wheel`, the default, or `git`: the last commit of this checkout, by its URL.
-PIC_TUTORIAL_GUIDES=1 types the seven guides too.
+PIC_TUTORIAL_GUIDES=1 types the guides too.
 """
 
 import os
