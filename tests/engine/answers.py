@@ -5,6 +5,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from pic.report.engine_plan import PLANNED, REFUSED
+
 QUIET = ("refresh", "same", "read")
 # No run lists the register, nor does an answer.
 UNLISTED = ("pulumi:pulumi:Stack", "kubernetes:core/v1:ConfigMap")
@@ -24,6 +26,7 @@ class Answer:
         complaints: The distinct errors.
         remarks: The distinct messages of level info.
         printed: The whole output, which shows why a test failed.
+        plans: The blocks of changes, which count neither as warnings nor as remarks.
     """
 
     code: int
@@ -32,6 +35,7 @@ class Answer:
     complaints: tuple[str, ...] = ()
     remarks: tuple[str, ...] = ()
     printed: str = field(default="", compare=False, repr=False)
+    plans: tuple[str, ...] = field(default=(), compare=False)
 
     def hosts(self, operation: str) -> set[str]:
         """Return the hosts with an operation."""
@@ -46,13 +50,16 @@ def succeeded(*steps: tuple[str, str]) -> Answer:
 def answer(code: int, printed: str, errors: str) -> Answer:
     """Parse the output of `pulumi … --json`, which has one event per line."""
     events = [json.loads(line) for line in printed.splitlines() if line.startswith('{"sequence"')]
+    warnings, remarks = (dict.fromkeys(_messages(events, it)) for it in ("warning", "info"))
+    plans = tuple(it for it in (*warnings, *remarks) if it.startswith((PLANNED, REFUSED)))
     return Answer(
         code,
         tuple(sorted(_steps(events), key=lambda step: step[1])),
-        tuple(dict.fromkeys(_messages(events, "warning"))),
+        tuple(it for it in warnings if it not in plans),
         tuple(dict.fromkeys(_messages(events, "error"))),
-        tuple(dict.fromkeys(_messages(events, "info"))),
+        tuple(it for it in remarks if it not in plans),
         printed + errors,
+        plans,
     )
 
 

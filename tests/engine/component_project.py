@@ -255,7 +255,7 @@ def deploy(project, **published):
     done = project.up()
     assert (done.code, project.published) == (0, published), done.printed
     again = project.preview("--expect-no-changes")
-    assert (again.code, again.steps) == (0, ()), again.printed
+    assert (again.code, again.steps, again.plans) == (0, (), ()), again.printed
     return done
 
 

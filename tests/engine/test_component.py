@@ -44,6 +44,7 @@ def test_the_life_of_hosts_in_pangolin_and_pihole(public):
     shown = public.preview()
     assert {public.child("www"), public.child("blog")} <= shown.hosts("create"), shown.printed
     assert (public.published, public.records) == ({}, [])
+    assert mentions(shown.plans[0], host, "PUBLIC", "login", "DNS", "/ →")
 
     deploy(public, www="login", blog="open")
     assert public.records == ["blog", "www"]

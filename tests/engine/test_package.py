@@ -40,6 +40,7 @@ def test_two_components_of_the_package_hold_a_dropped_login_and_leave_nothing_be
     assert {public.child("www"), public.child("wiki", "staff")} <= shown.hosts("create"), (
         shown.printed
     )
+    assert mentions("".join(shown.plans), public.stage.host("wiki"), "PUBLIC", "login", "DNS")
     assert deploy(public, www="login", wiki="open").warnings == ()
     assert public.records == ["wiki", "www"]
     assert public.outputs["public"][public.stage.host("www")]["access"] == "login"
