@@ -1,6 +1,7 @@
 """Turns steps into a commit: the objects and the settings that a repository has."""
 
 import json
+from dataclasses import dataclass
 
 from tests.histories import steps, world
 from tests.histories.asks import Tenants
@@ -18,8 +19,8 @@ _VERSIONS = {
 _OTHER = "{apiVersion: v1, kind: ServiceAccount, metadata: {name: web, namespace: red}}"
 
 
-@steps.step
-class Put(steps.Step):
+@dataclass(frozen=True)
+class Put:
     """Create or replace an object of any kind."""
 
     kind: str
@@ -27,16 +28,16 @@ class Put(steps.Step):
     body: dict
 
 
-@steps.step
-class Drop(steps.Step):
+@dataclass(frozen=True)
+class Drop:
     """Delete an object of any kind."""
 
     kind: str
     name: str
 
 
-@steps.step
-class RenameSource(steps.Step):
+@dataclass(frozen=True)
+class RenameSource:
     """Give an Ingress or HTTPRoute another name, and leave its host as it is."""
 
     ingress: str
