@@ -36,7 +36,11 @@ def review(options: argparse.Namespace, environment: Mapping[str, str]) -> Revie
     situation = comparison.situation
     file_summary.say(options, situation.snapshot.files)
     file_summary.say_unselected(options, situation.snapshot, situation.plan, settings.branch)
-    return offline.review_of(comparison, settings)
+    result = offline.review_of(comparison, settings)
+    if both.base:
+        return result
+    hint = "The base has no manifests at these paths. If they have moved, add their old path."
+    return replace(result, caveat=f"{result.caveat} {hint}")
 
 
 def _check(options: argparse.Namespace) -> None:

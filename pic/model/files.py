@@ -94,11 +94,13 @@ class Unrendered:
     Attributes:
         change: Unknown without the files of the target branch.
         through: The titles of its inputs that the branch changes.
+        setting: Set for a source that is no producer: the setting that a review lacks to read it.
     """
 
     about: Ref
     change: Change = Change.UNKNOWN
     through: tuple[str, ...] = ()
+    setting: str = ""
 
 
 @frozen
@@ -125,6 +127,7 @@ class FilesRead:
         unquoted: Each annotation that a variable turns into a number or a boolean, with its object.
         compared: Whether the plan of other files stands in for what is deployed.
         absent: The objects that only the other side has. They do not exist on this side.
+        annotated: The objects with pic's annotations, whether or not the settings select them.
     """
 
     partial: bool = False
@@ -146,6 +149,7 @@ class FilesRead:
     unquoted: tuple[tuple[Ref, str], ...] = ()
     compared: bool = False
     absent: frozenset[Ref] = frozenset()
+    annotated: Mapping[Ref, Mapping[str, object]] = field(default_factory=dict, repr=False)
 
     @property
     def usable_secrets(self) -> frozenset[tuple[str, str]]:

@@ -103,7 +103,15 @@ def no_changes(review: Review) -> str:
 
 def _unrendered(review: Review) -> Iterator[str]:
     unknown = sum(it.change is Change.UNKNOWN for it in review.unrendered)
-    yield _many(len(review.unrendered) - unknown, "change not rendered", "changes not rendered")
+    unselected = sum(bool(it.setting) for it in review.unrendered)
+    yield _many(
+        unselected,
+        "change not reviewed for lack of settings",
+        "changes not reviewed for lack of settings",
+    )
+    yield _many(
+        len(review.unrendered) - unknown - unselected, "change not rendered", "changes not rendered"
+    )
     yield _many(unknown, "object not rendered", "objects not rendered")
 
 

@@ -132,7 +132,14 @@ def _of_variables(files: FilesRead) -> Iterator[Notice]:
 
 def _unrendered(found: Sequence[Unrendered]) -> Iterator[Notice]:
     for it in found:
-        if it.change is not Change.UNCHANGED:
+        if it.setting:
+            message = (
+                "the branch changes this object, which has or had pic's annotations. Without"
+                f" {wording.setting(it.setting)}, this report does not show all of the effect. Pass"
+                " --settings with your stack file or the chart's values"
+            )
+            yield Notice(Reason.NOT_RENDERED, it.about, message)
+        elif it.change is not Change.UNCHANGED:
             yield Notice(
                 Reason.NOT_RENDERED,
                 it.about,

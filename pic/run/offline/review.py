@@ -12,6 +12,7 @@ from pic.planning.trail import FullTrail
 from pic.report.review import Review
 from pic.run import planning, stack_config
 from pic.run.comparison import Comparison
+from pic.run.offline import unselected
 from pic.run.offline.baseline import Baseline
 from pic.run.offline.side_settings import SideSettings
 from pic.run.reading import Reading
@@ -40,6 +41,8 @@ class WithoutDigests(wording.Renderer):
 
 def compare(applied: Applied, settings: SideSettings) -> Comparison:
     """Let the guard judge the branch as if the base were deployed."""
+    if not settings.has_file:
+        applied = unselected.counted(applied, settings.branch)
     old, new = _config(settings, settings.base), _config(settings, settings.branch)
     lacking = dict.fromkeys(applied.new_secrets, Secret(problem="only the branch has the Secret"))
     before = replace(assemble.snapshot(applied.before), secrets=lacking)

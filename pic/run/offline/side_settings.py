@@ -3,6 +3,7 @@
 import os
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field
+from enum import Enum
 from pathlib import Path
 
 from pic.core import wording
@@ -57,6 +58,7 @@ class SideSettings:
 
     Attributes:
         assumption: A sentence on what pic assumes; empty if each side has its own file.
+        has_file: Whether any side has a file with settings.
     """
 
     stack: str
@@ -64,6 +66,7 @@ class SideSettings:
     branch: Settings
     notices: tuple[Notice, ...] = ()
     assumption: str = ""
+    has_file: bool = True
 
 
 def load(sides: Sides, choice: Choice) -> SideSettings:
@@ -77,7 +80,7 @@ def load(sides: Sides, choice: Choice) -> SideSettings:
         settings = _parsed({"targets": TargetName.PANGOLIN_API}, choice)
         assumed = "the Integration API" if settings.capabilities.direct else "the defaults"
         assumption = f"It has no file with settings, and assumes {assumed}."
-        return SideSettings(stack, settings, settings, assumption=assumption)
+        return SideSettings(stack, settings, settings, assumption=assumption, has_file=False)
     if old and os.path.lexists(old) and not os.path.lexists(new):
         settings = _of_base(old, choice)
         return SideSettings(stack, settings, settings, (_only_on("base", old),))
@@ -122,7 +125,8 @@ def _projects(sides: Sides) -> tuple[Path, Path] | None:
             return twin, folder
         if not stacks(folder):
             continue
-        if twin and (sides.commit or (sides.base_root / ".git").exists()):
+        is_whole = sides.commit or folder == start or (sides.base_root / ".git").exists()
+        if twin and is_whole:
             return twin, folder
         # The base may be a copy of the manifests alone, or have them under another name.
         return next(filter(stacks, _upwards(sides.base_root)), folder), folder
@@ -142,7 +146,9 @@ def _of_base(path: Path, choice: Choice) -> Settings:
         values = settings_file.read(path, choice.base_variables or None, path.name)
         return _parsed(values, choice)
     except SettingsError as error:
-        raise SettingsError([f"in the base: {it}" for it in error.problems]) from error
+        problems = [f"in the base: {it}" for it in error.problems]
+        advice = f"To review a repair of {path.name}, pass it as --settings and as --base-settings"
+        raise SettingsError([*problems, advice]) from error
 
 
 def _parsed(values: Mapping[str, object], choice: Choice) -> Settings:
@@ -159,10 +165,14 @@ def _only_on(side: str, path: Path) -> Notice:
 
 def _changed(base: Settings, branch: Settings) -> Iterator[Notice]:
     for row in FIELDS:
-        if getattr(base, row.attribute) == getattr(branch, row.attribute):
+        old, new = getattr(base, row.attribute), getattr(branch, row.attribute)
+        if old == new:
             continue
         is_beyond = row.key in _BEYOND_FILES
         message = f"the branch changes {wording.setting(row.key)}"
+        # Other values may be long, or not meant for a comment.
+        if isinstance(new, int | float | Enum):
+            message += f" to {str(new).lower()}"
         if is_beyond:
             message += ", and files do not show all that follows from that"
         yield Notice(Reason.SETTING_CHANGED, Ref("Setting", "", row.key), message, urgent=is_beyond)

@@ -83,6 +83,7 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
         namespaces=_whole_namespaces(old_files),
         misspelt=tuple(it for it in new_files.misspelt if _mistake(it) in old_mistakes),
         unused=tuple(it for it in new_files.unused if it in old_unused),
+        annotated=old_files.annotated,
         secrets=old_files.secrets,
         unquoted=old_files.unquoted,
     )

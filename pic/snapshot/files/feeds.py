@@ -38,12 +38,14 @@ class PlainFile:
         name: Its path below the folder of its flag, which is the same on both branches.
         path: Its absolute path.
         values: Its documents.
+        is_template: Whether only Helm can tell what it contains.
     """
 
     name: str
     path: str
     digest: str
     values: Sequence[object] = ()
+    is_template: bool = False
 
 
 def about(body: Raw) -> Ref:
@@ -106,7 +108,7 @@ class Feeds:
             name = PurePosixPath(file.path).name
             is_values = _VALUES.search(f"{PurePosixPath(file.path).parent.name}/{file.name}")
             is_input = name in named or _STEERING.fullmatch(name) or is_values
-            counts = is_input or producers.describes_ingress(file.values)
+            counts = is_input or file.is_template or producers.describes_ingress(file.values)
             output = self._output(file, counts=bool(counts))
             yield Producer(Ref(FILE, "", file.name), _file_digest(file), output)
         for body in (it for bodies in self._objects.values() for it in bodies):

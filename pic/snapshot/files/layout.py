@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import PurePath
 
 from pic.core.json_values import Raw
+from pic.snapshot.files.feeds import CHART
 from pic.snapshot.files.manifest_files import KUSTOMIZATIONS
 from pic.snapshot.loose import group_of, maps_at, part, word
 
@@ -23,6 +24,8 @@ class Layout:
         self._including: dict[PurePath, set[PurePath]] = defaultdict(set)
         self._kustomizations: dict[PurePath, str] = {}
         self._inputs: set[PurePath] = set()
+        charts = (PurePath(it).parent for it in files if it.endswith(f"/{CHART}"))
+        self._templates = {chart / "templates" for chart in charts}
         # By paths relative to the top of the repository, which may be any folder above the files.
         self._targets: dict[tuple[str, ...], set[str]] = defaultdict(set)
         self._defaults: dict[tuple[str, ...], set[str]] = defaultdict(set)
@@ -54,6 +57,10 @@ class Layout:
     def is_input(self, path: str) -> bool:
         """Say whether a file is only a patch, or the data of a generated ConfigMap or Secret."""
         return PurePath(path) in self._inputs and PurePath(path) not in self._including
+
+    def is_template(self, path: str) -> bool:
+        """Say whether a file is among the templates of a Helm chart."""
+        return not self._templates.isdisjoint(PurePath(path).parents)
 
     def namespace_of(self, path: str) -> str:
         """Return the namespace of a file's objects; empty if they get none, or several."""

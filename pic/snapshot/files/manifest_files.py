@@ -25,6 +25,8 @@ from pic.snapshot.files.bounded_reading import MIB, read_file, read_stream
 STDIN, STDIN_NAME = "-", "stdin"
 # Like kubectl, pic does not read `web.YAML`.
 EXTENSIONS = (".json", ".yaml", ".yml")
+# The helpers of a Helm chart. Two commits that differ in one may differ in any host.
+HELPERS = ".tpl"
 SMALLER = "pass only the objects that pic reads: Ingresses, Services, and objects of Pangolin"
 # Lines that end or begin a document, and have no content.
 _MARKERS = frozenset({b"", b"---", b"..."})
@@ -45,7 +47,10 @@ class FileFilter:
         kustomizations: The folders with a kustomization, whose files are read as they are.
     """
 
-    def __init__(self, exclude: Sequence[str] = (), *, skip_broken: bool = False) -> None:
+    def __init__(
+        self, exclude: Sequence[str] = (), *, skip_broken: bool = False, helpers: bool = False
+    ) -> None:
+        self.extensions = (*EXTENSIONS, HELPERS) if helpers else EXTENSIONS
         written = [pattern.removeprefix("./").rstrip("/") for pattern in exclude]
         # As elsewhere, `**/x` is also the `x` of the folder itself.
         self._patterns = {*written, *(pattern.removeprefix("**/") for pattern in written)}
@@ -244,7 +249,7 @@ def _names(folder: str, files: FileFilter) -> Iterator[str]:
         manifests = [name for name in members if name.endswith(EXTENSIONS)]
         files.excluded += len(set(manifests).difference(counted))
         files.note(str(Path(path)), counted)
-        yield from (str(Path(path, name)) for name in counted if name.endswith(EXTENSIONS))
+        yield from (str(Path(path, name)) for name in counted if name.endswith(files.extensions))
 
 
 def _is_empty(content: str | bytes) -> bool:

@@ -121,7 +121,7 @@ def read(
             unclear.
     """
     options = options or FileOptions()
-    filter_ = FileFilter(options.exclude, skip_broken=options.skip_broken)
+    filter_ = FileFilter(options.exclude, skip_broken=options.skip_broken, helpers=options.compared)
     misspelt: list[Misspelt] = []
     files = list(_files(paths, stdin, filter_, options, misspelt))
     if options.compared:
@@ -162,6 +162,7 @@ def read(
             unused=tuple(_unused(found, misspelt, options)),
             secrets=dict(_secrets(bodies, options.namespace or DEFAULT_NAMESPACE)),
             unquoted=unquoted,
+            annotated=_annotated(bodies) if options.compared else {},
         ),
     )
 
@@ -214,6 +215,12 @@ def _laid_out(files: Sequence[_File], filter_: FileFilter) -> Iterator[_File]:
     """Yield the readable files, with the roles and namespaces that other files give them."""
     layout = Layout({it.content.path: it.content.values for it in files})
     for file in files:
+        is_helper = file.content.path.endswith(manifest_files.HELPERS)
+        if (file.error or is_helper) and layout.is_template(file.content.path):
+            yield _File(replace(file.content, is_template=True), ())
+            continue
+        if is_helper:
+            continue
         # A patch of another kind, such as a Deployment, can stay: no plan reads it.
         matters = file.error or any(_kind(it.body) for it in file.objects)
         if matters and layout.is_input(file.content.path):
@@ -268,6 +275,10 @@ def _unused(
         )
         if said := unused.of(document.body, namespace, document.where):
             yield said
+
+
+def _annotated(bodies: Iterable[_Raw]) -> dict[Ref, _Raw]:
+    return {feeds.about(it): it for it in bodies if _kind(it) and unused.our_keys(it)}
 
 
 def _secrets(bodies: Iterable[_Raw], default: str) -> Iterator[tuple[tuple[str, str], bool | None]]:

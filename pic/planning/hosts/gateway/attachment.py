@@ -11,6 +11,7 @@ from typing import NamedTuple, assert_never
 
 from pic.core import wording
 from pic.model import names
+from pic.model.files import FilesRead
 from pic.model.ingress import (
     Allowed,
     From,
@@ -108,9 +109,12 @@ class Parents:
         entries: Sequence[GatewayEntry],
         *,
         partial: bool = False,
-        absent: frozenset[Ref] = frozenset(),
+        files: FilesRead | None = None,
     ) -> None:
-        self._partial, self._absent = partial, absent
+        self._partial = partial
+        self._absent = files.absent if files else frozenset()
+        # Without its host, a comparison of two commits would miss that a route loses its login.
+        self._assumes_labels = bool(files and files.compared and files.partial)
         self.assumed: set[Ref] = set()
         self._parents = {(it.head.kind, it.head.namespace, it.head.name): it for it in gateways}
         self._labels = {it.name: it.labels for it in namespaces}
@@ -198,7 +202,11 @@ class Parents:
             case From.SAME:
                 return "" if namespace == own else "admits only its own namespace"
             case From.SELECTOR:
-                return _unselected(allowed, namespace, self._labels.get(namespace))
+                labels = self._labels.get(namespace)
+                if labels is None and self._assumes_labels:
+                    by_name = tuple(it for it in allowed.selector if it.key == _NAME)
+                    allowed = allowed._replace(selector=by_name)
+                return _unselected(allowed, namespace, labels)
             case _:
                 assert_never(allowed.origin)
 

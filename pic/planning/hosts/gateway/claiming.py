@@ -133,7 +133,7 @@ class RouteClaims:
             snapshot.namespaces or (),
             request.settings.gateways,
             partial=bool(snapshot.files and snapshot.files.partial),
-            absent=snapshot.absent,
+            files=snapshot.files,
         )
         self._through = Through(snapshot)
         self._unread = direct.unread_policies(snapshot)

@@ -245,11 +245,11 @@ def _of_http_routes(
     # A Gateway that pic cannot see may exist, and a selector may admit labels that it cannot read.
     partial = bool(snapshot.files and snapshot.files.partial)
     partial = partial or any(it.kind == names.GATEWAY for it in snapshot.all_unreadable)
-    namespaces, absent = snapshot.namespaces or (), snapshot.absent
+    namespaces, files = snapshot.namespaces or (), snapshot.files
     read = {it.name for it in namespaces}
-    exact = Parents(snapshot.gateways, namespaces, [_EVERY_GATEWAY], partial=partial, absent=absent)
+    exact = Parents(snapshot.gateways, namespaces, [_EVERY_GATEWAY], partial=partial, files=files)
     unselective = map(_unselective, snapshot.gateways)
-    lenient = Parents(unselective, (), [_EVERY_GATEWAY], partial=partial, absent=absent)
+    lenient = Parents(unselective, (), [_EVERY_GATEWAY], partial=partial, files=files)
     for source in sources:
         if source.route is None:
             continue
