@@ -17,13 +17,19 @@ from pic.cli import main, reporting
 from pic.cluster import access, endpoint
 from pic.core.errors import PicError, SettingsError
 from pic.core.frozen import frozen
-from pic.forge import gitea, reviews
+from pic.forge import gitea, offer, reviews
 from pic.forge.interface import REPORT, SNAPSHOT, variable
 from pic.settings.stack_file import StackFile
+from pic.snapshot.files.git import Repository
 
 REVIEWED = "reviewed"
 ENGINE_VERBS = ("preview", "up", "drift")
 NO_SNAPSHOT = "This job has no snapshot of the cluster."
+NO_BASE = (
+    "### The changes of this branch are unknown\n\nThe commits of this repository do not contain"
+    " all of the manifests, so pic has no base to compare with. This is the plan of the branch"
+    " alone. It cannot show a removed host or a lost login."
+)
 NO_KUBECONFIG = (
     "No preview ran, because this job has no kubeconfig. The report uses only the files."
     " Store the secret that the input kubeconfig names. See pic help pipelines#secrets"
@@ -211,8 +217,31 @@ def _diff_offline(job: Job) -> int:
         raise SettingsError([f"{settings} is a link, which a review does not follow"])
     # Without manifests, a change of the settings is still reviewed.
     paths = _manifests(job) or [str(settings.parent)]
+    if not all(map(_is_committed, paths)):
+        return _plan_alone(job, [it for it in paths if os.path.lexists(it)])
     flags = (f"--base={_base(job)}", f"--settings={settings}", *_reading_flags(job))
     return job.pic("diff", "--offline", *flags, *_report_flags(job), "--manifests", *paths)
+
+
+def _is_committed(named: str) -> bool:
+    """Say whether git has the past of a path, unlike a submodule or what a step has rendered."""
+    repository, path = Repository(Path.cwd()), Path(os.path.normpath(Path.cwd() / named))
+    if not path.is_relative_to(repository.root):
+        return False
+    if any(it.is_relative_to(path) for it in repository.submodules("HEAD")):
+        return False
+    return not os.path.lexists(path) or repository.tracks(path)
+
+
+def _plan_alone(job: Job, paths: list[str]) -> int:
+    flags = ("--output=markdown", *_reading_flags(job), "--manifests", *paths)
+    with contextlib.redirect_stdout(io.StringIO()) as plan:
+        code = job.pic("plan", "--offline", *flags)
+    if code == 0:
+        report = f"{offer.marker(job.stack)}{NO_BASE}\n\n{plan.getvalue()}"
+        reporting.write(report, str(job.out / REPORT))
+        job.summarise(report)
+    return code
 
 
 def _add_notes(job: Job) -> None:

@@ -125,7 +125,7 @@ def _check_whole(named: str, repository: Repository, commit: str) -> None:
     for submodule in repository.submodules(commit):
         if submodule.is_relative_to(path) or path.is_relative_to(submodule):
             problem = f"the commit of --base lacks the files of the submodule {submodule.name}"
-            raise SettingsError([f"{problem}. {instead}"])
+            raise SettingsError([f"{problem}. {instead}, or name only other --manifests"])
     if repository.not_checked_out(path):
         problem = f"this sparse checkout lacks files of {named}, which would count as deleted"
         raise SettingsError([f"{problem}. Run git sparse-checkout disable"])

@@ -79,6 +79,16 @@ def test_the_first_pull_request_gets_a_review_that_says_what_it_lacks(
     assert "`new.example.com`" in forge.comments[0]["body"]
 
 
+def test_a_job_whose_manifests_an_earlier_step_renders_says_that_it_has_no_base(forge):
+    push()
+    push()
+    Path("rendered.json").write_text(json.dumps(ingress("web", "new.example.com")))
+
+    assert [job(forge, it, manifests="rendered.json") for it in ("diff", "comment")] == [0, 0]
+    assert "The changes of this branch are unknown" in forge.comments[0]["body"]
+    assert "`new.example.com`" in forge.comments[0]["body"]
+
+
 @pytest.mark.parametrize("is_deleted", [False, True])
 def test_a_review_without_a_snapshot_names_the_host_that_goes(forge, root, is_deleted):
     push("old.example.com")
