@@ -13,7 +13,7 @@ from pic.core.errors import RefusedError, SettingsError, TargetError
 from pic.core.text import visible
 from pic.model.plan import Gap, require_read
 from pic.model.serialise import Json
-from pic.report import accounts, markdown, summary
+from pic.report import accounts, change_rows, markdown
 from pic.report import review as reviews
 from pic.report import text as text_report
 from pic.report.review import Review
@@ -237,6 +237,6 @@ def _conclude(review: Review, options: argparse.Namespace) -> int:
         exits.fail(options, f"the guard refuses these changes: {reasons}", code, digest)
         return code
     if options.expect_no_changes and review.has_changes:
-        exits.fail(options, f"there are changes: {summary.totals(review)}", DIFFERENT)
+        exits.fail(options, f"there are changes: {change_rows.verdict(review)}", DIFFERENT)
         return DIFFERENT
     return 0

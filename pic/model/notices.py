@@ -256,6 +256,7 @@ class Held:
         digest: Acknowledges exactly this change.
         meanwhile: The `outcome`, where the verdict and `old` are too coarse for it.
         is_withheld: Whether the host is blocked or unpublished meanwhile, as the reason says.
+        opens: Whether the host would become public, where `new` names only what it loses.
     """
 
     host: str
@@ -267,6 +268,7 @@ class Held:
     digest: str
     meanwhile: str = field(default="", compare=False)
     is_withheld: bool = field(default=False, compare=False)
+    opens: bool = field(default=False, compare=False)
 
     @property
     def outcome(self) -> str:

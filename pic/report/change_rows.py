@@ -143,19 +143,11 @@ def _every_change(review: Review) -> list[Row]:
 
 def of_held(held: Held) -> Row:
     """Return the row of a held change. A deployment computes it again, to check an approval."""
-    effect = Effect.PUBLIC if _opens(held) else Effect[held.verdict.name]
+    effect = Effect.PUBLIC if notice_blocks.opens(held) else Effect[held.verdict.name]
     noun = _noun(held.host)
     meanwhile = () if held.is_withheld else (f"Until approval, the {noun} {held.outcome}.",)
     row = Row(held.host, held.namespace, effect, held.old, held.new, (held.reason,), meanwhile)
     return replace(row, noun=noun, is_held=True, digest=held.digest)
-
-
-def _opens(held: Held) -> bool:
-    if held.verdict is Verdict.MOVED:
-        # The approval of a move includes the loss of the login. Each place names its access.
-        public = f"({AccessLevel.PUBLIC})"
-        return held.new.endswith(public) and not held.old.endswith(public)
-    return notice_blocks.would(held) == notice_blocks.OPENS
 
 
 def _noun(name: str) -> str:

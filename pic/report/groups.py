@@ -39,6 +39,9 @@ def besides(held: Sequence[Held], notices: Iterable[Notice]) -> Iterator[Notice]
 
 def subject(notice: Notice) -> str:
     """Return what a notice is about. A stack has one register, which needs no name."""
+    if (notice.about.kind, notice.about.name) == ("Flag", "--base"):
+        # JSON keeps this name for what is not rendered on both sides, but no flag is at fault.
+        return "unchanged objects"
     return "the register" if notice.about.kind == "Register" else notice.about.title
 
 

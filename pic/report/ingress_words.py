@@ -107,7 +107,7 @@ def ways_in(host: Resource) -> Iterator[str]:
         if values:
             yield f"{title}: {groups.listed(values)}"
     if access.rules:
-        yield f"rules: {len(access.rules):,}"
+        yield f"rules: {groups.listed([str(it) for it in access.rules])}"
 
 
 def name_of(path: str) -> str:

@@ -18,6 +18,8 @@ _LONGEST_END = 120
 # Matches text that is safe between backticks, in a table as well.
 _TAME = re.compile(r"[^\s`|\\]([^`|\\]*[^\s`|\\])?")
 _PLAIN = re.compile(r"[A-Za-z0-9 ]")
+# A list of values, such as rules, stays in one piece although it has spaces.
+_PIECE = re.compile(r'\["[^\[\]]*"\]\S*|\S+')
 _WORD = re.compile(r"[A-Za-z0-9][A-Za-z0-9',-]*|→")
 
 
@@ -60,7 +62,7 @@ def prose(text: str, limit: int = MAX_TEXT) -> str:
         text: Any text.
         limit: How many characters of it to show.
     """
-    words = _shortened(visible(text), limit).split()
+    words = _PIECE.findall(_shortened(visible(text), limit))
     # Neighbours, such as a flag and its value, become one piece of code.
     shown = " ".join(_word(it, limit) for it in words).replace("` `", " ")
     if len(shown) > 2 * limit:

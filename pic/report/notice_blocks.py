@@ -31,8 +31,18 @@ _ENGLISH = frozenset(
 
 def would(held: Held) -> str:
     """Return what an approval would let happen, as the end of a sentence about the host."""
-    is_opened = held.verdict is Verdict.WEAKENED and held.new == AccessLevel.PUBLIC
-    return OPENS if is_opened else WOULD[held.verdict]
+    return OPENS if opens(held) else WOULD[held.verdict]
+
+
+def opens(held: Held) -> bool:
+    """Say whether an approval would let anyone open a host that is not public now."""
+    if held.verdict is Verdict.WEAKENED:
+        return held.opens or held.new == AccessLevel.PUBLIC
+    if held.verdict in (Verdict.MOVED, Verdict.SHADOWING):
+        # The approval of a place includes the access that it names.
+        public = f"({AccessLevel.PUBLIC})"
+        return held.new.endswith(public) and not held.old.endswith(public)
+    return False
 
 
 def of_held(changes: Sequence[Held], approval: Callable[[str], str] | None = None) -> list[Block]:

@@ -194,6 +194,7 @@ def _held(change: Change, digest: str) -> Held:
         digest,
         change.meanwhile,
         change.is_withheld,
+        change.opens,
     )
 
 

@@ -11,10 +11,10 @@ from pic.core.frozen import frozen
 from pic.core.remedies import Deploy
 from pic.model.access import LOCKS
 from pic.model.ingress import UNLISTED, Ingress
-from pic.model.names import GATEWAY
+from pic.model.names import GATEWAY, INGRESS
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import KIND, Resource
-from pic.model.policy import LOGINS, SECRETS, AccessPolicy, Part
+from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part
 from pic.model.widening import BLOCK, LOGIN, Widening, restrict
 from pic.planning.guard.subjects import Change, Difference, Host, Hosts
 from pic.planning.hosts import protections, weakening
@@ -106,10 +106,13 @@ class _Judged:
         """
         whole = {it.is_loss: it.token for it in self._changes(before)}
         is_unmanaged = self._loses_unmanaged(before)
+        opens = before.level is not AccessLevel.PUBLIC and self.wanted.label == AccessLevel.PUBLIC
         for change in self._changes(restrict(before, self.wanted)):
             reason = f"{change.reason}. {_NOT_OURS}" if is_unmanaged else change.reason
             earlier = whole.get(change.is_loss)
-            yield replace(change, reason=reason, earlier=earlier, ignores_limit=is_unmanaged)
+            yield replace(
+                change, reason=reason, earlier=earlier, ignores_limit=is_unmanaged, opens=opens
+            )
 
     def _loses_unmanaged(self, before: AccessPolicy) -> bool:
         """Say whether a new resource would lack protection that no annotation has asked for."""
@@ -141,8 +144,9 @@ class _Judged:
             locks = [SECRET_REFS[it] for it in LOCKS if it in host.entry.access.locks]
             names += [*locks, *([departures.SSO] if host.entry.sso or not locks else [])]
         why = departures.unasked(self.resource, self.ingresses, names).text
+        kinds = " or ".join(sorted({it.about.kind for it in self.resource.owners})) or INGRESS
         reason = departures.dropped(self.resource, self.ingresses, names, host.entry) or (
-            f"no Ingress asks for the {what}{why and '. '}{why}"
+            f"no {kinds} asks for the {what}{why and '. '}{why}"
         )
         reason = departures.of_login(reason, host.entry, host.live) if LOGIN in lost else reason
         meanwhile = ""
@@ -192,6 +196,9 @@ class _Judged:
             # A login for administrators has no roles or users that it could keep.
             members = " or ".join(dict.fromkeys(_STAYS[it.part] for it in found))
             return replace(change, meanwhile=f"lets in no further {members}")
+        if all(it.part is Part.RULES for it in found):
+            # The removal of an allow rule does not wait, so the host may not keep all its rules.
+            return replace(change, meanwhile="gets only the rule changes that keep visitors out")
         return change
 
 

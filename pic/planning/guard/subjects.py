@@ -266,6 +266,7 @@ class Change:
         tokens: For a change of the way through a proxy, what the register notes of its approval.
         meanwhile: As in `Held`.
         is_withheld: As in `Held`.
+        opens: As in `Held`.
     """
 
     verdict: Verdict
@@ -283,6 +284,7 @@ class Change:
     tokens: tuple[str, ...] = ()
     meanwhile: str = ""
     is_withheld: bool = False
+    opens: bool = False
 
     @property
     def is_about_access(self) -> bool:

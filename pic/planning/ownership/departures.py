@@ -11,7 +11,7 @@ from functools import partial
 from pic.core import wording
 from pic.model import names, serialise
 from pic.model.ingress import Ingress
-from pic.model.notices import Ignored, Ref
+from pic.model.notices import Ref
 from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Record, Resource, record_id
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
 from pic.planning.ownership.inventory import Inventory
@@ -21,9 +21,6 @@ from pic.planning.trail import Key, Trail, Why, join
 
 # The annotations that protect a host.
 SSO, BLOCK = "sso", "block-access"
-# Neither the register nor an object names a class.
-OLD_CLASS = " (pic does not know which class it had)"
-_BY_CLASS = frozenset({Ignored.OTHER_CLASS, Ignored.MISSPELT_CLASS, Ignored.NO_CLASS})
 
 
 def record(
@@ -80,6 +77,7 @@ class _Departures:
 
     def __init__(self, request: PlanRequest, trail: Trail) -> None:
         self._namespaces: Collection[str] = request.settings.namespaces
+        self._snapshot = request.snapshot
         self._trail, self._reads = trail, request.settings.reads
         self._ingresses = {ingress.key: ingress for ingress in request.snapshot.ingresses}
 
@@ -113,18 +111,24 @@ class _Departures:
             return Why(f"no route asks for the host through {name} any more")
         if not self._reads(about.kind):
             return Why(f"{wording.setting('sources')} does not list the kind of {name}")
-        gone = (
-            "was deleted, or no longer lists any ports"
-            if about.kind == names.SERVICE
-            else "was deleted"
-        )
-        return Why(f"{name} {change()}", ingress.origin) if ingress else Why(f"{name} {gone}")
+        if ingress:
+            return Why(f"{name} {change()}", ingress.origin)
+        return Why(f"{name} {self._absence(about)}")
+
+    def _absence(self, about: Ref) -> str:
+        """Say why a source is gone. A Service is a source only while it lists ports."""
+        files = self._snapshot.files
+        if about.kind != names.SERVICE or (files and about in files.absent):
+            return "was deleted"
+        place = about.namespace, about.name
+        if any((it.namespace, it.name) == place for it in self._snapshot.services or ()):
+            return "no longer lists any ports"
+        return "was deleted, or no longer lists any ports"
 
     def _change(self, key: Key, live: LiveResource) -> str:
         """Say what an Ingress has to do with a host that is not planned."""
         if stop := self._trail.ignored.get(key):
-            before = OLD_CLASS if stop.reason in _BY_CLASS else ""
-            return f"is ignored: {stop.message}{before}"
+            return f"is ignored: {stop.message}"
         stop = self._trail.against(key, live.host)
         lacks = "no longer lists the port" if live.port else "no longer has a rule for the host"
         noun = "port" if live.port else "host"

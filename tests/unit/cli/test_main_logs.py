@@ -196,7 +196,7 @@ def test_unexpected_changes_are_a_line_of_the_log(capsys: Capture) -> None:
     code, _, err = run_pic(capsys, "diff", *flags)
 
     (last,) = log_lines(err)
-    assert says(last.pop("msg"), "1 to add", "PUBLIC")
+    assert says(last.pop("msg"), "1 host would become public")
     assert (code, last) == (7, {"level": "ERROR", "exit_code": 7})
 
 

@@ -201,7 +201,7 @@ def test_unexpected_changes_are_exit_code_7(capsys: Capture) -> None:
     code, out, err = diff(capsys, *WHOLE, "--expect-no-changes")
 
     assert (code, out) == (7, diff(capsys, *WHOLE)[1])
-    assert says(err, out.splitlines()[-1])
+    assert says(err, "3 hosts would become public")
 
 
 def test_a_report_goes_to_a_file_and_the_summary_of_a_job_gets_the_markdown(

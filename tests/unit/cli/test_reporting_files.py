@@ -43,10 +43,10 @@ def diff(capsys: Capture, *words: str) -> tuple[int, str, str]:
 def test_15_an_exposure_outside_pic_is_a_change(root: Path, capsys: Capture) -> None:
     path = write_manifests(root, resource())
 
-    code, out, err = diff(capsys, "--manifests", path, "--expect-no-changes")
+    code, _, err = diff(capsys, "--manifests", path, "--expect-no-changes")
 
     assert code == 7
-    assert says(err, out.splitlines()[-1], 1)
+    assert says(err, "1 host would become public")
 
 
 def test_15_an_object_without_a_namespace_needs_the_flag_with_removed_files(

@@ -1,0 +1,75 @@
+"""The words of a review, from the manifests to each kind of report."""
+
+import pytest
+
+from tests.support.commits import PREFIX, ingress, stack_file
+
+ALLOW_LIST = "[allow cidr 203.0.113.0/24, deny cidr 0.0.0.0/0, deny cidr ::/0]"
+
+
+def change(repo, before, after):
+    repo.write("deploy/web.yaml", before)
+    repo.commit()
+    repo.write("deploy/web.yaml", after)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "opens"),
+    [
+        ({"visibility": "private"}, {}, True),
+        ({"rules": ALLOW_LIST}, {}, True),
+        ({"sso": "true"}, {"namespace": "other"}, True),
+        ({"visibility": "private"}, {"sso": "true"}, False),
+        ({"rules": "[deny cidr 203.0.113.0/24]"}, {}, False),
+        ({}, {"namespace": "other"}, False),
+    ],
+)
+def test_all_reports_agree_on_whether_a_held_host_would_become_public(repo, before, after, opens):
+    change(repo, ingress("web", **before), ingress("web", **after))
+
+    assert repo.changes()["held"] == ["web"]
+    for output in ("text", "markdown", "html"):
+        result = repo.diff(f"--output={output}", "--expect-no-changes")
+        assert ("host would become public" in result.out.lower()) == opens
+        assert ("there are changes: 1 host would become public" in result.err) == opens
+
+
+def test_a_host_that_loses_an_allow_rule_at_once_is_not_said_to_keep_its_rules(repo):
+    change(repo, ingress("web", rules=ALLOW_LIST), ingress("web"))
+
+    out = repo.diff("--output=markdown").out
+
+    assert "gets only the rule changes that keep visitors out" in out
+    assert '`["allow cidr 203.0.113.0/24",' in out
+
+
+def test_a_new_host_shows_its_rules(repo):
+    repo.write("deploy/web.yaml", ingress("web", rules=ALLOW_LIST))
+
+    assert "rules: allow cidr 203.0.113.0/24, deny" in repo.diff().out
+
+
+@pytest.mark.parametrize(
+    ("name", "why"), [("db", "no longer lists any ports"), ("other", "was deleted")]
+)
+def test_a_removed_port_says_what_became_of_its_service(repo, name, why):
+    service = {"apiVersion": "v1", "kind": "Service", "spec": {"ports": [{"port": 5432}]}}
+    before = {"name": "db", "namespace": "apps", "annotations": {f"{PREFIX}tcp-ports": "5432"}}
+    after = {"name": name, "namespace": "apps"}
+    repo.write("stacks/Pulumi.prod.yaml", stack_file(portPolicy={"apps": ["tcp:5432"]}))
+    change(repo, {**service, "metadata": before}, {**service, "metadata": after})
+
+    assert [it["why"] for it in repo.report()["removed"]] == [f"Service apps/db {why}"]
+
+
+def test_an_unchanged_release_is_not_blamed_on_a_flag(repo):
+    release = {
+        "apiVersion": "helm.toolkit.fluxcd.io/v2",
+        "kind": "HelmRelease",
+        "metadata": {"name": "web", "namespace": "apps"},
+    }
+    change(repo, release, release)
+
+    out = repo.diff().out
+
+    assert ("unchanged objects" in out, "Flag" in out) == (True, False)
