@@ -315,7 +315,8 @@ def _result(
         # Last, and in place of the next steps, which would deploy nothing.
         lines += ["", "The stack is not ready.", *map(str, reasons)]
     else:
-        lines += ["", "The cluster has everything that pic needs. Next:"]
+        ready = "The cluster has everything that pic needs."
+        lines += ["", f"{ready} Next:" if next_verbs else ready]
         lines += [f"  {wording.for_stack(verb)}" for verb in next_verbs]
     code = ClusterError.exit_code if problems else 0
     return BindResult("\n".join(lines), code, is_ready=not reasons)

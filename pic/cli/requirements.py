@@ -54,6 +54,14 @@ def source_of(origin: Origin) -> Source:
     return Source("", f"This pic is not installed as a package. Add its git URL to {FILE}")
 
 
+def source_for_job(origin: Origin) -> Source:
+    """Prefer a wheel to a folder of this machine or to ssh, since a runner can use neither."""
+    is_reachable = origin.requirement and origin.url.startswith(("https://", "http://"))
+    if not is_reachable and wheel.name():
+        return source_of(Origin("wheel"))
+    return source_of(origin)
+
+
 def pins(written: str) -> dict[str, str]:
     """Return the version of each package that the text of a requirements file pins."""
     return dict(_PIN.findall(written))

@@ -19,18 +19,22 @@ _COPIED = (
 )
 
 
-def write(root: Path) -> Iterator[str]:
+def write(root: Path, *, for_job: bool = False) -> Iterator[str]:
     """Write a project unless the folder has one; yield a line for each file.
+
+    With `for_job`, new requirements name a pic that a runner can install.
 
     Raises:
         SettingsError: A file cannot be written.
     """
+    choose = requirements.source_for_job if for_job else requirements.source_of
     try:
+        source = choose(origin())
         if not (root / PROJECT_FILE).exists():
-            yield from _project(root)
+            yield from _project(root, source)
         # A checkout of pic is a project too, and its program imports the folder next to it.
         elif (root / _PROGRAM).exists() and not (root / "pic" / "__init__.py").exists():
-            yield from _requirements(root)
+            yield from _requirements(root, source)
             yield from _environment(root)
     except OSError as error:
         problem = (
@@ -40,9 +44,9 @@ def write(root: Path) -> Iterator[str]:
         raise SettingsError([problem]) from error
 
 
-def _project(root: Path) -> Iterator[str]:
+def _project(root: Path, source: requirements.Source) -> Iterator[str]:
     yield _create(root, ".gitignore", b".venv\n.pulumi/\n__pycache__/\n")
-    yield from _requirements(root)
+    yield from _requirements(root, source)
     for name in _COPIED:
         yield _create(root, name, (shipped.ROOT / name).read_bytes())
     yield from environment_folder.create(root)
@@ -63,11 +67,14 @@ def _environment(root: Path) -> Iterator[str]:
 def _problem(root: Path) -> str:
     installed = origin()
     written = (root / requirements.FILE).read_text(encoding="utf-8", errors="replace")
+    packed = requirements.source_for_job(installed)
+    if packed.is_wheel and packed.line in written:
+        return requirements.problem(written, packed, "")
     return requirements.problem(written, requirements.source_of(installed), installed.commit)
 
 
-def _requirements(root: Path) -> Iterator[str]:
-    source, path = requirements.source_of(origin()), root / requirements.FILE
+def _requirements(root: Path, source: requirements.Source) -> Iterator[str]:
+    path = root / requirements.FILE
     if os.path.lexists(path):
         if problem := _problem(root):
             yield problem

@@ -82,7 +82,7 @@ def _offer(root: Path, ask: Ask) -> str:
     return answer if "://" in answer else checked(ask, URL_QUESTION, _url_problem)
 
 
-def record(root: Path, url: str) -> Iterator[str]:
+def record(root: Path, url: str, *, has_schedule: bool = False) -> Iterator[str]:
     """Write the URL into the project, make its folder if it has one, and yield what was done.
 
     Raises:
@@ -101,7 +101,9 @@ def record(root: Path, url: str) -> Iterator[str]:
         problem = f"{error.filename}: {error.strerror}. Correct that, and repeat this command"
         raise SettingsError([f"{problem} with --backend {url}"]) from error
     yield f"recorded the state backend {url} in {project_file.NAME}"
-    if url == IN_FOLDER:
+    if url == IN_FOLDER and has_schedule:
+        yield "  Only commands on this machine use it. The job has its own state."
+    elif url == IN_FOLDER:
         yield "  The state is in this folder, and has no secrets. Commit it with the project."
         yield f"  A team needs {_shared()}"
 

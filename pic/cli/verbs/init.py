@@ -180,7 +180,9 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
     if options.ci:
         pipeline_files.refuse_duplicates(root, stack, options.ci, options.only)
     overrides = _overrides(options, file)
-    url = backend.choose(root, options.backend, environment, ask)
+    is_schedule = options.only == single_workflows.SCHEDULE
+    # The job of a schedule has a place for its state, so nobody is asked for one.
+    url = backend.choose(root, options.backend, environment, (lambda _: "") if is_schedule else ask)
     common.progress(options, "checking the cluster")
     try:
         result = bind.bind_stack(
@@ -190,24 +192,24 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
             environment,
             ask,
             is_asked=questions.can_ask(options),
-            next_verbs=("diff",) if options.only else bind.NEXT_VERBS,
+            next_verbs=() if is_schedule else bind.NEXT_VERBS,
         )
     except ClusterError as error:
         raise ClusterError(f"{error}\n{NO_CLUSTER}") from error
-    _print(scaffold.write(root))
+    _print(scaffold.write(root, for_job=is_schedule))
     if url:
-        _print(backend.record(root, url))
+        _print(backend.record(root, url, has_schedule=is_schedule))
     is_full_pipeline = bool(options.ci and not options.only)
     if is_full_pipeline and file.path.exists():
         _print(pipeline_files.write(root, stack, options.ci))
     _print(backend.advice(root, environment, has_pipeline=is_full_pipeline))
     try:
         # The job of a schedule installs Pulumi itself.
-        if options.install_pulumi or not options.only:
+        if options.install_pulumi or not is_schedule:
             _print(tools.provide(environment, ask, agreed=options.install_pulumi))
     finally:
         _print([result.text])
-    if options.only:
+    if is_schedule:
         _write_schedule(file, options.ci, environment)
     _warn_script(stack, result)
     return result.exit_code

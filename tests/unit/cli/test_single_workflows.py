@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from pic.cli import pipeline_files, single_workflows, wheel
+from pic.cli import pipeline_files, scaffold, single_workflows, wheel
 from pic.cli.main import main
 from pic.core import origin
 from pic.core.origin import Origin
@@ -163,3 +163,23 @@ def test_init_writes_the_schedule_with_the_namespace_of_the_register(api):
 
     (file,) = Path(".github").rglob("*.yml")
     assert "--stack=prod --state-namespace=pic\n" in file.read_text()
+
+
+@pytest.mark.usefixtures("root")
+@pytest.mark.parametrize("url", ["file:///p", "ssh://h/p", "https://h/p"])
+def test_a_new_project_gives_its_schedule_a_pic_and_one_advice(url, api, monkeypatch, capsys):
+    allowed = Answer({"status": {"allowed": True}})
+    api.set_answers("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", allowed)
+    monkeypatch.setattr(scaffold, "origin", lambda: Origin("git", url, COMMIT))
+    monkeypatch.setattr(wheel, "name", lambda: "pangolin_ingress_controller.whl")
+    monkeypatch.setattr(wheel, "packed", lambda: b"wheel")
+    Path("Pulumi.yaml").unlink(missing_ok=True)
+    words = ["init", "--ci=github", "--only=schedule", "--backend=file://state"]
+
+    main(words, {**ENVIRONMENT, "HOME": str(Path.cwd())})
+
+    out = capsys.readouterr().out
+    assert "The jobs install the pic" in out
+    assert re.findall("A team needs|Only this machine", out) == []
+    assert Path("vendor").exists() != url.startswith("https")
+    assert "requirements.txt" not in str(list(scaffold.write(Path.cwd())))
