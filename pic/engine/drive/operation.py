@@ -108,6 +108,12 @@ class Runner:
         errors = (
             "\n".join(outcome.other_errors()) or stderr or "the engine failed and gave no reason"
         )
+        if "no resource plugin 'pulumi-resource-kubernetes'" in errors:
+            errors = (
+                f"{errors.rstrip()}\nPulumi needs the plugin in the version of the Python package"
+                " pulumi-kubernetes. Run pulumi plugin install resource kubernetes VERSION, or"
+                " install that package in a version that pulumi plugin ls shows"
+            )
         raise EngineError(errors.removeprefix("error: "))
 
     def _locked(self, owners: Sequence[locks.Lock]) -> LockedError:

@@ -348,6 +348,15 @@ def test_an_engine_that_fails_without_a_failed_resource_is_an_error(
     )
 
 
+def test_a_missing_kubernetes_plugin_comes_with_a_remedy() -> None:
+    err = "error: no resource plugin 'pulumi-resource-kubernetes' found at version v4.34.2\n"
+    engine = make_engine(FakeCli(CliAnswer(err=err, code=255)))
+
+    _, message = error_of(lambda: engine.up(empty_program))
+
+    assert says(message, "v4.34.2", "pulumi plugin install")
+
+
 def test_an_engine_that_fails_without_a_word_is_an_error() -> None:
     kind, message = error_of(lambda: make_engine(FakeCli(CliAnswer(code=255))).up(empty_program))
 
