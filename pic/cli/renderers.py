@@ -1,16 +1,20 @@
 """Chooses the renderer that words the advice of a command line."""
 
 import argparse
+import contextlib
 import re
 from collections.abc import Mapping
+from pathlib import Path
 
 from pic.cli import naming
 from pic.core import wording
 from pic.core.remedies import Approve, Remedy
 from pic.core.wording import CHART_VARIABLE, WATCHER_VARIABLE, Renderer
+from pic.settings.stack_file import short_name, stacks
 
 # The job of a schedule sets this for its `pic up`.
 SCHEDULE_VARIABLE = "PIC_SCHEDULE"
+_READING_VERBS = ("plan", "diff", "explain", "status")
 _STACK_ID = re.compile(r"(pic:)?stackId=\w+")
 
 
@@ -25,13 +29,13 @@ class PullRequest(Renderer):
 
 
 class Schedule(Renderer):
-    """Advises the reader of a scheduled job's log, whose own `pic up` would share no lock."""
+    """Advises the user of a scheduled job, whose own `pic up` would share no lock."""
 
     place = "input acknowledge"
 
     def how_to_approve(self, digest: str) -> str:
         """Name the manual start of the job."""
-        return f"start this job by hand, with {digest} in the {self.place}"
+        return f"start the scheduled job by hand, with {digest} in the {self.place}"
 
     def step(self, remedy: Remedy) -> str:
         """Approve through the job."""
@@ -46,10 +50,29 @@ class GitLabSchedule(Schedule):
     place = "variable PIC_ACKNOWLEDGE"
 
 
-def _kind(environment: Mapping[str, str]) -> type[Renderer]:
+def _kind(options: argparse.Namespace, environment: Mapping[str, str]) -> type[Renderer]:
     if environment.get(SCHEDULE_VARIABLE):
         return GitLabSchedule if environment.get("GITLAB_CI") else Schedule
-    return PullRequest if environment.get("PIC_INPUT_VERB") == "diff" else Renderer
+    if environment.get("PIC_INPUT_VERB") == "diff":
+        return PullRequest
+    if getattr(options, "verb", "") in _READING_VERBS:
+        return _by_workflow(getattr(options, "stack", None))
+    return Renderer
+
+
+def _by_workflow(stack: str | None) -> type[Renderer]:
+    """Advise the job if this folder has a schedule for the stack that keeps its own state."""
+    from pic.cli.pipeline_files import single_path  # noqa: PLC0415 - no deployment needs it
+
+    names = [short_name(stack)] if stack else stacks(Path())
+    if len(names) != 1:
+        return Renderer
+    for forge, kind in (("github", Schedule), ("gitlab", GitLabSchedule)):
+        file = Path(single_path(forge, "schedule", names[0]))
+        with contextlib.suppress(OSError):
+            if file.is_file() and b"--state-namespace=" in file.read_bytes():
+                return kind
+    return Renderer
 
 
 def choose(
@@ -65,7 +88,7 @@ def choose(
     Raises:
         SettingsError: The chart's variable is damaged.
     """
-    kind = _kind(environment)
+    kind = _kind(options, environment)
     program = environment.get(wording.PROGRAM_VARIABLE) or naming.FIRST
     renderer = kind(program=program, stack_flags=_stack_flags(options))
     if environment.get(WATCHER_VARIABLE) or environment.get(CHART_VARIABLE):

@@ -2,6 +2,7 @@
 
 import argparse
 import contextlib
+import shutil
 import sys
 from collections.abc import Iterable, Mapping
 from functools import partial
@@ -9,7 +10,16 @@ from pathlib import Path
 
 from pic.backend import location
 from pic.backend.command import Command
-from pic.cli import bind, common, foreign, pipeline_files, scaffold, screen, single_workflows
+from pic.cli import (
+    bind,
+    common,
+    foreign,
+    naming,
+    pipeline_files,
+    scaffold,
+    screen,
+    single_workflows,
+)
 from pic.cli.setup import backend, questions, remedies, tenants, tools
 from pic.core import logs, wording
 from pic.core.errors import ClusterError, EngineError, RefusedError, SettingsError
@@ -211,8 +221,16 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
         _print([result.text])
     if is_schedule:
         _write_schedule(file, options.ci, environment)
+    _explain_command(root, environment)
     _warn_script(stack, result)
     return result.exit_code
+
+
+def _explain_command(root: Path, environment: Mapping[str, str]) -> None:
+    """Say how to run pic in a clone. A `pic` on the path may be groff's, so it proves nothing."""
+    is_installed = shutil.which(naming.SECOND, path=environment.get("PATH", ""))
+    if (root / "pic/__main__.py").exists() and not is_installed:
+        _print(["In this clone, type .venv/bin/python -m pic in place of pic."])
 
 
 def _warn_script(stack: str, result: bind.BindResult) -> None:

@@ -2,14 +2,15 @@
 
 import hashlib
 import re
+from argparse import Namespace
 from pathlib import Path
 
 import pytest
 import yaml
 
-from pic.cli import pipeline_files, scaffold, single_workflows, wheel
+from pic.cli import pipeline_files, renderers, scaffold, single_workflows, wheel
 from pic.cli.main import main
-from pic.core import origin
+from pic.core import origin, wording
 from pic.core.origin import Origin
 from pic.settings.parse import parse
 from tests.support.api import Answer
@@ -183,3 +184,35 @@ def test_a_new_project_gives_its_schedule_a_pic_and_one_advice(url, api, monkeyp
     assert re.findall("A team needs|Only this machine", out) == []
     assert Path("vendor").exists() != url.startswith("https")
     assert "requirements.txt" not in str(list(scaffold.write(Path.cwd())))
+
+
+@pytest.mark.parametrize(
+    ("forge", "verb", "stack", "backend", "advice"),
+    [
+        ("github", "diff", "prod", "", "input acknowledge"),
+        ("gitlab", "status", None, "", "variable PIC_ACKNOWLEDGE"),
+        ("github", "diff", "lab", "", "pic up"),
+        ("github", "diff", "prod", "s3://shared", "pic up"),
+        ("github", "up", "prod", "", "pic up"),
+    ],
+)
+def test_a_job_with_its_own_state_is_the_way_to_approve(forge, verb, stack, backend, advice):
+    Path("stacks").mkdir()
+    Path("stacks/Pulumi.prod.yaml").touch()
+    schedule(forge, PULUMI_BACKEND_URL=backend)
+
+    renderers.choose(Namespace(verb=verb, stack=stack), {})
+
+    assert advice in wording.approval("12")
+
+
+@pytest.mark.usefixtures("root")
+def test_init_says_how_to_run_pic_in_a_clone(api, capsys):
+    allowed = Answer({"status": {"allowed": True}})
+    api.set_answers("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", allowed)
+    Path("pic").mkdir()
+    Path("pic/__main__.py").touch()
+
+    main(["init"], {**ENVIRONMENT, "HOME": str(Path.cwd()), "PATH": ""})
+
+    assert ".venv/bin/python -m pic" in capsys.readouterr().out
