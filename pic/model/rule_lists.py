@@ -70,10 +70,10 @@ def _reordered(old: Rules, new: Rules) -> Iterator[str]:
             yield f"{first} before {second}"
 
 
-def narrowed(old: Rules, new: Rules, *, has_login: bool) -> Rules:
+def narrowed(old: Rules, new: Rules, *, has_login: bool, wants_login: bool) -> Rules:
     """Return the old rules with each edit of the new ones that opens nothing.
 
-    Arguments are as in `openings`.
+    Arguments are as in `openings`. `wants_login` is `has_login` for the new rules.
     """
     rules = old
 
@@ -84,10 +84,25 @@ def narrowed(old: Rules, new: Rules, *, has_login: bool) -> Rules:
         return new
     # An `allow` goes first, since a `pass` above it can only go after it.
     for gone in sorted({*old} - {*new}, key=lambda it: (it.action, old.index(it))):
+        if _has(DENY, old[old.index(gone) :]) and not _has(DENY, new):
+            # The new rules refuse nobody, so a `deny` that waits to go must keep its exceptions.
+            stays = _exception(gone, new, wants_login=wants_login)
+            kept = tuple(dict.fromkeys(stays if it == gone else it for it in rules))
+            if is_safe(kept):
+                rules = kept
+                continue
         rules = next(filter(is_safe, _without(rules, gone, new)), rules)
     for at in (at for at, it in enumerate(new) if it.action != ALLOW):
         rules = next(filter(is_safe, _placed(rules, new[at], new[:at])), rules)
     return rules
+
+
+def _exception(gone: AccessRule, new: Rules, *, wants_login: bool) -> AccessRule:
+    """Return a rule that the new ones lack, so that it skips no login which they would ask for."""
+    is_allowed = any(it.action == ALLOW and it.covers(gone) for it in new)
+    if gone.action == ALLOW and wants_login and not is_allowed:
+        return gone.behind_login
+    return gone
 
 
 def _without(rules: Rules, gone: AccessRule, new: Rules) -> Iterator[Rules]:

@@ -119,7 +119,9 @@ def restrict(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolicy:
         return wanted
     kept = wanted.taking(before, opening - LOGINS)
     if Part.RULES in opening and not before.unread(Part.RULES):
-        rules = rule_lists.narrowed(before.rules, wanted.rules, has_login=before.has_login)
+        rules = rule_lists.narrowed(
+            before.rules, wanted.rules, has_login=before.has_login, wants_login=wanted.has_login
+        )
         kept = _choosing(kept, Part.RULES, rules, before)
     if not opening.isdisjoint(LOGINS):
         kept = kept.taking(_common_login(before, wanted), LOGINS)

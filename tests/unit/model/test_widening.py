@@ -177,6 +177,17 @@ def test_rules_that_close_arrive_while_others_wait(before, wanted, kept):
     assert restrict(old, new).rules == rules(*kept)
 
 
+@pytest.mark.parametrize("had_login", [False, True])
+@pytest.mark.parametrize("wanted", [OPEN, LOGIN])
+def test_rules_that_wait_to_go_let_in_those_who_pass_before_and_after(had_login, wanted):
+    for old in LISTS:
+        before = AccessPolicy(rules=old, sso=had_login)
+        if any(it.action == "deny" for it in old[1:]):
+            both = who("rules", before) & who("rules", wanted)
+
+            assert who("rules", restrict(before, wanted)) == both, before
+
+
 def test_a_rotation_is_no_widening_but_replacing_the_password_of_others_is():
     assert tokens(AccessPolicy(password=STAMP), AccessPolicy(password="apps/other 2 7")) == []  # noqa: S106
     assert tokens(AccessPolicy(password=""), AccessPolicy(password=STAMP)) == ["password replaced"]
