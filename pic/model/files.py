@@ -33,15 +33,20 @@ class Misspelt:
     """An object that is nearly of a kind that pic reads, or has a key that is nearly right.
 
     Attributes:
-        problem: The file, the line, and what to write.
+        mistake: What is wrong, and what to write.
         where: The file and the line.
     """
 
     kind: str
     namespace: str
     name: str
-    problem: str
+    mistake: str
     where: str
+
+    @property
+    def problem(self) -> str:
+        """The mistake with its place."""
+        return f"{self.where}: {self.mistake}"
 
 
 class Output(StrEnum):

@@ -117,7 +117,7 @@ def _absent(missing: set[Ref], unshown: Iterable[Unrendered], *changes: Change) 
 
 def _mistake(it: Misspelt) -> Misspelt:
     """Return a finding without its place, which differs between the sides."""
-    return replace(it, problem=it.problem.removeprefix(it.where), where="")
+    return replace(it, where="")
 
 
 def _refuse_unread_changes(side: FilesRead, other: FilesRead) -> None:

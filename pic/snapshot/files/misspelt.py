@@ -31,7 +31,7 @@ def near_misses(body: object, where: str) -> Iterator[Misspelt]:
     fields = metadata if isinstance(metadata, dict) else {}
     for problem in _problems(body, fields, kind):
         place = text(fields.get("namespace"))[:_LONGEST], text(fields.get("name"))[:_LONGEST]
-        yield Misspelt(kind, *place, f"{where}: {problem}", where)
+        yield Misspelt(kind, *place, problem, where)
 
 
 def _near_kind(written: str, spec: object) -> str:

@@ -34,8 +34,15 @@ def test_all_reports_agree_on_whether_a_held_host_would_become_public(repo, befo
         assert ("there are changes: 1 host would become public" in result.err) == opens
 
 
-def test_a_host_that_loses_an_allow_rule_at_once_is_not_said_to_keep_its_rules(repo):
+def test_a_host_whose_allow_list_is_dropped_stays_as_it_is(repo):
     change(repo, ingress("web", rules=ALLOW_LIST), ingress("web"))
+
+    assert repo.changes() == {"held": ["web"]}
+
+
+def test_a_host_that_loses_an_allow_rule_at_once_is_not_said_to_keep_its_rules(repo):
+    other = ALLOW_LIST.replace("203.0.113", "198.51.100")
+    change(repo, ingress("web", rules=ALLOW_LIST), ingress("web", rules=other))
 
     out = repo.diff("--output=markdown").out
 
