@@ -124,7 +124,7 @@ expected: setup ## Rewrites tests/expected, which holds the wording of all messa
 test-fast: test ## Is another name of test
 
 test-all: toolchain servers ## Runs every test once, with all that they need, and measures the coverage of pic/
-	@PIC_EXAMPLES=4 $(MAKE) --no-print-directory test ARGS="--cov --cov-report=term"
+	@$(MAKE) --no-print-directory test ARGS="--cov --cov-report=term"
 	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY)" $(HEAVY_FOLDERS) tests/toolchain
 	@$(MAKE) --no-print-directory --jobs 2 tutorial test-newest
 

@@ -1,4 +1,4 @@
-"""Says how many random examples a property gets: `make test-all` asks for more than `make test`."""
+"""Says how many random examples a property gets. `PIC_EXAMPLES=4 make test` searches longer."""
 
 import os
 
