@@ -4,10 +4,11 @@ import json
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from pic.core import credentials
 from pic.core.dataclass_json import restore
 from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
-from pic.core.json_values import MalformedError
+from pic.core.json_values import MalformedError, mapping
 from pic.core.remedies import (
     Approve,
     CreateSite,
@@ -48,15 +49,19 @@ class Chart:
     """A release of the chart whose pod writes the stack file from the values.
 
     Attributes:
-        secret: The name of the Secret with the API key.
+        secret: The name of the Secret with the API key; empty without the Integration API.
         sites: The sites that the pod creates.
         workload: What `kubectl exec` takes to reach the watcher; empty for a CronJob.
+        pihole_secret: The name of the Secret with the password of Pi-hole.
+        claim: The name of the PersistentVolumeClaim with the state; empty if there is none.
     """
 
     namespace: str
     secret: str
     sites: tuple[str, ...] = ()
     workload: str = ""
+    pihole_secret: str = ""
+    claim: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -66,20 +71,32 @@ class Pod(Renderer):
     Attributes:
         watcher: The namespace in which a watcher takes approvals; empty if none does.
         chart: None if the user has written the stack file, as for the kustomize overlays.
+        has_key_file: The API key comes from a mounted Secret, so a new one needs no restart.
     """
 
     watcher: str = ""
     chart: Chart | None = None
+    has_key_file: bool = False
 
     def setting(self, key: str) -> str:
         """Return the chart's value, if the stack file comes from the values."""
         if self.chart is None:
             return super().setting(key)
-        return _VALUES.get(key, f"settings.{key}")
+        if key in _VALUES and self.chart.secret:
+            return _VALUES[key]
+        return f"settings.{key}"
 
     def api_key(self) -> str:
         """Return the Secret, if its name is known."""
-        return f"the Secret {self.chart.secret}" if self.chart else super().api_key()
+        if self.chart and self.chart.secret:
+            return f"the Secret {self.chart.secret}"
+        return "the mounted Secret" if self.has_key_file else super().api_key()
+
+    def pihole_password(self) -> str:
+        """Return the entry of the Secret, if its name is known."""
+        if self.chart and self.chart.pihole_secret:
+            return f"the entry password of the Secret {self.chart.pihole_secret}"
+        return super().pihole_password()
 
     def command(self, verb: str, arguments: str = "") -> str:
         """Return a command line that works on the user's machine."""
@@ -128,12 +145,10 @@ class Pod(Renderer):
                 return super().step(remedy)
 
     def _new_key(self) -> str:
-        # The user may have stored a new key already, and then only the restart is missing.
         step = f"put a valid key into {self.api_key()}"
-        if self.chart is None:
+        # The user may have stored a new key already, and then only the restart is missing.
+        if self.chart is None and not self.has_key_file:
             step += ", and then restart the watcher, which keeps the key that it started with"
-        elif self.chart.workload:
-            step += ", and then delete the watcher's pod, which keeps the key that it started with"
         return f"{step}. You can create a key {KEY_PAGE}"
 
     def _with_values(self, remedy: Remedy, chart: Chart) -> str:
@@ -175,14 +190,31 @@ def for_pod(base: Renderer, environment: Mapping[str, str], namespace: str) -> R
     Raises:
         SettingsError: The chart's variable is damaged.
     """
-    chart = None
-    if described := environment.get(CHART_VARIABLE):
-        try:
-            chart = restore(Chart, json.loads(described))
-        except (MalformedError, ValueError) as error:
-            problem = f"{CHART_VARIABLE} cannot be read ({error}). Only the Helm chart may set it"
-            raise SettingsError([problem]) from error
+    chart = described_chart(environment)
     watcher = namespace if environment.get(WATCHER_VARIABLE) == "true" else ""
     if not watcher and chart is None:
         return base
-    return Pod(program=base.program, stack_flags=base.stack_flags, watcher=watcher, chart=chart)
+    return Pod(
+        program=base.program,
+        stack_flags=base.stack_flags,
+        watcher=watcher,
+        chart=chart,
+        has_key_file=bool(credentials.file_of(credentials.API_KEY, environment)),
+    )
+
+
+def described_chart(environment: Mapping[str, str]) -> Chart | None:
+    """Return the release that the chart's variable describes; None if it is not set.
+
+    Raises:
+        SettingsError: The variable is damaged.
+    """
+    described = environment.get(CHART_VARIABLE)
+    if not described:
+        return None
+    try:
+        values = mapping(json.loads(described), "its value")
+        return restore(Chart, {**values, "pihole_secret": values.get("piholeSecret", "")})
+    except (MalformedError, ValueError) as error:
+        problem = f"{CHART_VARIABLE} cannot be read ({error}). Only the Helm chart may set it"
+        raise SettingsError([problem]) from error

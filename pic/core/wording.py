@@ -61,6 +61,10 @@ class Renderer:
         """Return where the user keeps Pangolin's API key."""
         return "PANGOLIN_API_KEY"
 
+    def pihole_password(self) -> str:
+        """Return where the user keeps the password of Pi-hole."""
+        return "PIHOLE_PASSWORD"
+
     def command(self, verb: str, arguments: str = "") -> str:
         """Return a command line of pic."""
         # A command with flags is there to be copied, so it must not change another stack.
@@ -165,6 +169,11 @@ def setting(key: str) -> str:
 def api_key() -> str:
     """Return the place of Pangolin's API key, such as `PANGOLIN_API_KEY`."""
     return _renderer.api_key()
+
+
+def pihole_password() -> str:
+    """Return the place of Pi-hole's password, such as `PIHOLE_PASSWORD`."""
+    return _renderer.pihole_password()
 
 
 def command(verb: str, arguments: str = "") -> str:

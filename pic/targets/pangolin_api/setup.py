@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime
 
-from pic.core import wording
+from pic.core import credentials, wording
 from pic.core.errors import PangolinError
 from pic.model.plan import listed_sites
 from pic.model.published import Site
@@ -30,7 +30,7 @@ def review(
         return Review(problems=unset, is_open=True)
     # In a migration, the setting also names the tunnel of the operator's hosts.
     chooses = not has_site and not settings.capabilities.objects
-    if not environment.get(KEY):
+    if not credentials.is_given(KEY, environment):
         site = checked(ask, SITE_QUESTION, lambda _: "", needed=NEEDED) if chooses else ""
         is_open = chooses and not site
         return Review(site, is_open=is_open, unchecked=list(_unchecked(lacks_site=is_open)))

@@ -183,10 +183,12 @@ def _password_kind(session: Mapping[str, object] | None) -> str:
 def _rights(session: Session, password: str) -> Iterator[Finding]:
     problem = ""
     if password == CLI:
-        problem = answers.CLI_SESSION_READS_ONLY
+        problem = answers.cli_session_reads_only()
     elif password == APP and not _setting(session, "app_sudo"):
         by_variable = _setting(session, "app_sudo", "flags", "env_var") is True
-        problem = answers.APP_SUDO_BY_VARIABLE if by_variable else answers.APP_SESSION_READS_ONLY
+        problem = (
+            answers.app_sudo_by_variable() if by_variable else answers.app_session_reads_only()
+        )
     if problem:
         yield failed(RIGHTS, problem, exit_code=USAGE)
         return

@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pic.backend.state import StackState
-from pic.core import wording
+from pic.core import credentials, wording
 from pic.core.errors import PiholeError
 from pic.model.plan import LiveRecord, Plan, Snapshot, Unanswered, record_id
 from pic.planning.changes import Changes
@@ -28,9 +28,6 @@ from pic.targets.pihole.live import observed, observed_in_state, own_records
 
 if TYPE_CHECKING:
     from pic.targets.base.doctor_context import DoctorContext
-
-# Either variable may hold the password.
-PASSWORDS = ("PIHOLE_PASSWORD", "PIHOLE_API_TOKEN")
 
 
 class Pihole(Target):
@@ -101,9 +98,10 @@ class Pihole(Target):
                 " gets the address of its ingress controller",
             ),
             (
-                any(environment.get(name) for name in PASSWORDS),
-                f"the password of Pi-hole is not set: set {' or '.join(PASSWORDS)} in the"
-                " environment; an app password needs webserver.api.app_sudo",
+                credentials.is_given(connect.PASSWORD, environment)
+                or environment.get(connect.TOKEN),
+                f"the password of Pi-hole is not set: set {connect.PASSWORD} or {connect.TOKEN} in"
+                " the environment; an app password needs webserver.api.app_sudo",
             ),
         )
         return [

@@ -11,6 +11,7 @@ from tests.support.wording import says
 
 HELM = Pod(watcher="edge", chart=Chart("edge", "the-key", ("own",), "deployment/a-watch"))
 CRONJOB = Pod(chart=Chart("edge", "the-key"))
+OPERATOR = Pod(chart=Chart("edge", ""))
 KUSTOMIZE = Pod(watcher="pic", stack_flags="--stack prod")
 STEPS = {
     "approve": (HELM, Approve("0a"), "pic acknowledge --watcher edge 0a"),
@@ -23,9 +24,11 @@ STEPS = {
     "derived value": (HELM, Set("pangolinCa", "a file"), "pangolin.ca"),
     "setting": (KUSTOMIZE, Set("maxMoves"), "pic:maxMoves"),
     "init": (HELM, Init("stackId"), "settings.stackId"),
-    "key": (HELM, NewKey(), "delete the watcher's pod"),
+    "key": (HELM, NewKey(), "Secret the-key"),
     "key of a job": (CRONJOB, NewKey(), "Secret the-key"),
     "key in a variable": (KUSTOMIZE, NewKey(), "restart"),
+    "key in a file": (Pod(watcher="pic", has_key_file=True), NewKey(), "mounted Secret"),
+    "tunnel of an operator": (OPERATOR, Set("defaultTunnel"), "settings.defaultTunnel"),
     "site of the chart": (HELM, CreateSite("own"), "newt"),
     "site of the user": (HELM, CreateSite("other"), "dashboard"),
     "site without the chart": (KUSTOMIZE, CreateSite("own"), "dashboard"),
@@ -37,6 +40,12 @@ STEPS = {
 @pytest.mark.parametrize(("pod", "remedy", "fact"), STEPS.values(), ids=STEPS)
 def test_a_remedy_fits_the_pod(pod, remedy, fact):
     assert says(pod.step(remedy), fact)
+
+
+def test_the_password_of_pihole_is_named_by_its_secret():
+    described = '{"namespace": "pic", "secret": "", "piholeSecret": "the-password"}'
+
+    assert says(pod_wording.inherited({"PIC_CHART": described}).pihole_password(), "the-password")
 
 
 def test_a_watcher_without_a_register_takes_no_approvals():

@@ -14,14 +14,14 @@ from dataclasses import field
 from threading import Lock, Semaphore
 from urllib.parse import urlencode, urlsplit
 
-from pic.core import http, wording
+from pic.core import credentials, http, wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.core.remedies import Set
 from pic.targets.pangolin_api.client.errors import GivenUpError
 
-KEY = "PANGOLIN_API_KEY"
+KEY = credentials.API_KEY
 IN_FLIGHT = 4
 _PREFIX = "/v1"
 _DOWN = (502, 503, 504)  # what a proxy answers in place of a dead Pangolin
@@ -105,11 +105,15 @@ def api_key(environment: Mapping[str, str]) -> str:
     """Return the key, without a line break at its end.
 
     Raises:
-        PangolinError: The variable is not set, or its value cannot be a key.
+        PangolinError: There is no key, or it has the wrong form.
     """
-    # A file that a secret is read from often ends with a line break.
-    key = environment.get(KEY, "").strip()
     place, where = wording.api_key(), wording.KEY_PAGE
+    try:
+        # A file that a secret is read from often ends with a line break.
+        key = credentials.read(KEY, environment).strip()
+    except credentials.UnreadableError as error:
+        problem = f"pic cannot read the API key ({error}), so put it into {place}"
+        raise PangolinError(problem, kind=FailureClass.AUTH) from error
     if not key:
         raise PangolinError(f"{place} is not set: create a key {where}", kind=FailureClass.AUTH)
     name, dot, secret = key.partition(".")

@@ -2,6 +2,7 @@
 
 import re
 
+from pic.core import wording
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.json_values import Raw, text
 from pic.targets.pihole.client.http import Response
@@ -14,28 +15,6 @@ _LINE_NUMBER = re.compile(r"dns\.hosts\[([0-9]+)\]")
 _HOW_TO_CREATE_ONE = (
     "To create one, open the web interface of Pi-hole, go to Settings, Web interface / API, switch"
     " to expert mode, and choose Configure app password"
-)
-WRONG_PASSWORD = (
-    "Pi-hole does not accept the password. Set PIHOLE_PASSWORD to its web password or to an app"
-    f" password. {_HOW_TO_CREATE_ONE}"
-)
-SECOND_FACTOR = (
-    "Pi-hole asks for a second factor, which a program cannot give. Set PIHOLE_PASSWORD to an app"
-    f" password, which needs no second factor. {_HOW_TO_CREATE_ONE}"
-)
-APP_SESSION_READS_ONLY = (
-    "Pi-hole allows app passwords to read only. Switch on webserver.api.app_sudo in Settings, All"
-    " settings (or in FTLCONF_webserver_api_app_sudo, if its container has that variable), or set"
-    " PIHOLE_PASSWORD to the web password"
-)
-APP_SUDO_BY_VARIABLE = (
-    "Pi-hole allows app passwords to read only, since the variable FTLCONF_webserver_api_app_sudo"
-    " of its container says so. Set the variable to true and restart the container, or set"
-    " PIHOLE_PASSWORD to the web password"
-)
-CLI_SESSION_READS_ONLY = (
-    "Pi-hole never allows its CLI password to write. Set PIHOLE_PASSWORD to the web password or to"
-    " an app password"
 )
 READ_ONLY = (
     "Pi-hole is read-only: misc.readOnly is set in its pihole.toml, so it loses every change at its"
@@ -56,6 +35,49 @@ SEATS = (
 RATE = "Pi-hole refuses the login because too many logins came within a second"
 
 
+def wrong_password() -> str:
+    """Return the message for a password that Pi-hole rejects."""
+    return (
+        f"Pi-hole does not accept the password. Set {wording.pihole_password()} to its web password"
+        f" or to an app password. {_HOW_TO_CREATE_ONE}"
+    )
+
+
+def second_factor() -> str:
+    """Return the message for a login that needs a second factor."""
+    return (
+        "Pi-hole asks for a second factor, which a program cannot give. Set"
+        f" {wording.pihole_password()} to an app password, which needs no second factor."
+        f" {_HOW_TO_CREATE_ONE}"
+    )
+
+
+def app_session_reads_only() -> str:
+    """Return the message for an app password that may not write."""
+    return (
+        "Pi-hole allows app passwords to read only. Switch on webserver.api.app_sudo in Settings,"
+        " All settings (or in FTLCONF_webserver_api_app_sudo, if its container has that variable),"
+        f" or set {wording.pihole_password()} to the web password"
+    )
+
+
+def app_sudo_by_variable() -> str:
+    """Return the same message for a Pi-hole whose container is known to have the variable."""
+    return (
+        "Pi-hole allows app passwords to read only, since the variable"
+        " FTLCONF_webserver_api_app_sudo of its container says so. Set the variable to true and"
+        f" restart the container, or set {wording.pihole_password()} to the web password"
+    )
+
+
+def cli_session_reads_only() -> str:
+    """Return the message for the password of Pi-hole's own command line."""
+    return (
+        f"Pi-hole never allows its CLI password to write. Set {wording.pihole_password()} to the"
+        " web password or to an app password"
+    )
+
+
 def refusal(answer: Response, action: str) -> PiholeError:
     """Return the error that an unsuccessful answer stands for.
 
@@ -68,7 +90,7 @@ def refusal(answer: Response, action: str) -> PiholeError:
             return _invalid(answer, action)
         case 401:
             # The session has already logged in again, so this is not an expired session id.
-            return PiholeError(WRONG_PASSWORD, kind=FailureClass.AUTH)
+            return PiholeError(wrong_password(), kind=FailureClass.AUTH)
         case 403:
             return _forbidden(answer, action)
         case 429:
@@ -119,8 +141,8 @@ def _forbidden(answer: Response, action: str) -> PiholeError:
     hint, message = text(_error(answer).get("hint")), error_message(answer)
     # A 403 has three causes, and only the English text of the answer tells them apart.
     for applies, remedy in (
-        ("app_sudo" in hint, APP_SESSION_READS_ONLY),
-        ("CLI session" in hint, CLI_SESSION_READS_ONLY),
+        ("app_sudo" in hint, app_session_reads_only()),
+        ("CLI session" in hint, cli_session_reads_only()),
         ("read-only mode" in message, READ_ONLY),
     ):
         if applies:

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import field
 
-from pic.core import wording
+from pic.core import credentials, wording
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.frozen import frozen
 from pic.model.plan import LiveRecord
@@ -20,7 +20,7 @@ from pic.targets.pihole.client.protocol import Hosts
 from pic.targets.pihole.client.v6 import V6
 from pic.targets.pihole.client.v6_session import Session
 
-PASSWORD = "PIHOLE_PASSWORD"  # noqa: S105 - the name of a variable
+PASSWORD = credentials.PIHOLE_PASSWORD
 TOKEN = "PIHOLE_API_TOKEN"  # noqa: S105 - the name of a variable
 
 Environment = Mapping[str, str]
@@ -43,13 +43,19 @@ def password(environment: Environment) -> str:
     """Return the password or token of Pi-hole, without a line break at its end.
 
     Raises:
-        PiholeError: Neither variable is set, or they differ.
+        PiholeError: There is none, or the two variables differ.
     """
+    place = wording.pihole_password()
+    try:
+        given = credentials.read(PASSWORD, environment)
+    except credentials.UnreadableError as error:
+        problem = f"pic cannot read the password of Pi-hole ({error}), so set {place}"
+        raise PiholeError(problem, kind=FailureClass.AUTH) from error
     # A file that a secret is read from often ends with a line break.
-    secrets = {environment.get(name, "").rstrip("\r\n") for name in (PASSWORD, TOKEN)} - {""}
+    secrets = {it.rstrip("\r\n") for it in (given, environment.get(TOKEN, ""))} - {""}
     if not secrets:
         raise PiholeError(
-            f"{PASSWORD} is not set: set it (or {TOKEN}) to a password of Pi-hole, preferably an"
+            f"{place} is not set: set it (or {TOKEN}) to a password of Pi-hole, preferably an"
             " app password; a Pi-hole without a password accepts any text",
             kind=FailureClass.AUTH,
         )

@@ -140,7 +140,7 @@ class Session:
 
     def _refusal(self, answer: Response) -> PiholeError:
         if "2FA" in answers.error_message(answer):
-            return PiholeError(answers.SECOND_FACTOR, kind=FailureClass.AUTH)
+            return PiholeError(answers.second_factor(), kind=FailureClass.AUTH)
         if answer.status in (401, 403, 429) or answer.status >= 500:
             return answers.refusal(answer, "logging in")
         reason = answers.error_message(answer) or answer.text or "no message"

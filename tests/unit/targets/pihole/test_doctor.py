@@ -160,8 +160,8 @@ def test_a_certificate_is_accepted_or_rejected_or_ignored(checkout: FakeCheckout
 @pytest.mark.parametrize(
     ("server", "password", "problem"),
     [
-        (PiHole, "wrong", answers.WRONG_PASSWORD),
-        (lambda: PiHole(totp="123456"), None, answers.SECOND_FACTOR),
+        (PiHole, "wrong", answers.wrong_password()),
+        (lambda: PiHole(totp="123456"), None, answers.second_factor()),
     ],
     ids=["wrong", "second factor"],
 )
@@ -186,9 +186,9 @@ def test_a_missing_password_is_a_failure(checkout: FakeCheckout) -> None:
 @pytest.mark.parametrize(
     ("server", "password", "problem"),
     [
-        (lambda: PiHole(app_password=APP), APP, answers.APP_SESSION_READS_ONLY),
+        (lambda: PiHole(app_password=APP), APP, answers.app_session_reads_only()),
         (lambda: PiHole(app_password=APP, app_sudo=True), APP, ""),
-        (lambda: PiHole(cli_password=CLI), CLI, answers.CLI_SESSION_READS_ONLY),
+        (lambda: PiHole(cli_password=CLI), CLI, answers.cli_session_reads_only()),
         (lambda: PiHole(read_only=True), None, answers.READ_ONLY),
         (
             lambda: PiHole(read_only=True, environment=["misc.readOnly"]),
@@ -198,7 +198,7 @@ def test_a_missing_password_is_a_failure(checkout: FakeCheckout) -> None:
         (
             lambda: PiHole(app_password=APP, environment=["webserver.api.app_sudo"]),
             APP,
-            answers.APP_SUDO_BY_VARIABLE,
+            answers.app_sudo_by_variable(),
         ),
         (lambda: PiHole(env_hosts=True), None, answers.ENVIRONMENT),
     ],

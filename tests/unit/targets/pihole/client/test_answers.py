@@ -2,16 +2,16 @@ import pytest
 
 from pic.core.errors import FailureClass
 from pic.targets.pihole.client.answers import (
-    APP_SESSION_READS_ONLY,
-    CLI_SESSION_READS_ONLY,
     ENVIRONMENT,
     RATE,
     READ_ONLY,
     SEATS,
-    WRONG_PASSWORD,
+    app_session_reads_only,
+    cli_session_reads_only,
     complaint,
     position,
     refusal,
+    wrong_password,
 )
 from pic.targets.pihole.client.http import Response
 from tests.support.pihole_fakes import Details, details, is_error
@@ -30,9 +30,9 @@ APP = "The current app session is not allowed to … (webserver.api.app_sudo is 
 @pytest.mark.parametrize(
     ("answer", "expected"),
     [
-        (error(401, "unauthorized", "Unauthorized"), (FailureClass.AUTH, None, WRONG_PASSWORD)),
-        (error(403, "forbidden", READ, APP), (FailureClass.AUTH, None, APP_SESSION_READS_ONLY)),
-        (error(403, "forbidden", READ, CLI), (FailureClass.AUTH, None, CLI_SESSION_READS_ONLY)),
+        (error(401, "unauthorized", "Unauthorized"), (FailureClass.AUTH, None, wrong_password())),
+        (error(403, "forbidden", READ, APP), (FailureClass.AUTH, None, app_session_reads_only())),
+        (error(403, "forbidden", READ, CLI), (FailureClass.AUTH, None, cli_session_reads_only())),
         (
             error(403, "forbidden", "The config is currently in read-only mode"),
             (FailureClass.AUTH, None, READ_ONLY),

@@ -31,8 +31,8 @@ from tests.support.pihole_v6 import APP_PASSWORD, FOREIGN, logged_in, pihole
     [
         ({"env_hosts": True}, FailureClass.INVALID, answers.ENVIRONMENT),
         ({"read_only": True}, FailureClass.AUTH, answers.READ_ONLY),
-        ({"app_password": APP_PASSWORD}, FailureClass.AUTH, answers.APP_SESSION_READS_ONLY),
-        ({"cli_password": APP_PASSWORD}, FailureClass.AUTH, answers.CLI_SESSION_READS_ONLY),
+        ({"app_password": APP_PASSWORD}, FailureClass.AUTH, answers.app_session_reads_only()),
+        ({"cli_password": APP_PASSWORD}, FailureClass.AUTH, answers.cli_session_reads_only()),
     ],
 )
 def test_nothing_is_written_if_pihole_does_not_allow_it(

@@ -1,0 +1,42 @@
+"""Reads a secret of a target from a variable, or from the file that `VARIABLE_FILE` names.
+
+Kubernetes updates a mounted Secret, but never a variable. So each connection reads the file again.
+"""
+
+from collections.abc import Mapping
+from pathlib import Path
+
+API_KEY = "PANGOLIN_API_KEY"
+PIHOLE_PASSWORD = "PIHOLE_PASSWORD"  # noqa: S105 - the name of a variable
+
+
+class UnreadableError(Exception):
+    """The file of a secret cannot be read. The text never quotes its content."""
+
+
+def file_of(variable: str, environment: Mapping[str, str]) -> str:
+    """Return the path of the file that stands in for a variable; empty if there is none."""
+    return environment.get(f"{variable}_FILE", "")
+
+
+def is_given(variable: str, environment: Mapping[str, str]) -> bool:
+    """Say whether the user has set the variable, or named its file."""
+    return bool(environment.get(variable) or file_of(variable, environment))
+
+
+def read(variable: str, environment: Mapping[str, str]) -> str:
+    """Return the content of the file if one is named, and otherwise the variable.
+
+    Raises:
+        UnreadableError: The file is missing, or is no text.
+    """
+    path = file_of(variable, environment)
+    if not path:
+        return environment.get(variable, "")
+    try:
+        return Path(path).read_text(encoding="utf-8-sig")
+    except OSError as error:
+        raise UnreadableError(f"{variable}_FILE is {path}: {error.strerror}") from error
+    except UnicodeDecodeError:
+        # That error would show a part of the secret.
+        raise UnreadableError(f"{variable}_FILE is {path}: it is not text in UTF-8") from None
