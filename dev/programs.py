@@ -1,6 +1,7 @@
 """Finds the programs that some tests need, or installs them from conda-forge or Debian."""
 
 import os
+import string
 import subprocess
 import tempfile
 from dataclasses import dataclass
@@ -42,6 +43,14 @@ class Program:
 
     def _install(self, context: Context) -> None:
         conda.install(context, [self.package])
+
+
+class OlderProgram(Program):
+    """An older version of a program. Its name is that of the program, with the major version."""
+
+    def _installed(self, context: Context) -> Path | None:
+        folder = conda.installed(context, [self.package])
+        return folder / self.name.rstrip(string.digits) if folder else None
 
 
 class DebianProgram(Program):
@@ -86,6 +95,7 @@ def _run(context: Context, folder: str, *command: str) -> None:
 
 _SKIPPED = "its tests are skipped, or fail in make ci"
 helm = Program("helm", "kubernetes-helm=4.2.0", "the tests of the chart are skipped")
+helm3 = OlderProgram("helm3", "kubernetes-helm=3.19.0", _SKIPPED)
 actionlint = Program("actionlint", "actionlint=1.7.12", _SKIPPED)
 flux = Program("flux", "flux=2.8.8", _SKIPPED)
 garage = Program("garage", "garage=2.2.0", _SKIPPED)
@@ -95,5 +105,5 @@ traefik = Program("traefik", "traefik=3.7.1", _SKIPPED)
 promtool = DebianProgram("promtool", "prometheus", _SKIPPED)
 
 if __name__ == "__main__":
-    for program in (helm, traefik, actionlint, flux, garage, gitea, promtool):
+    for program in (helm, helm3, traefik, actionlint, flux, garage, gitea, promtool):
         program.fetch(Context())

@@ -2,7 +2,7 @@
 # the values with each release.
 
 # With these three, the pod creates its own stack and site, and the chart runs newt. The API key is
-# in the Secret pangolinApi.secret, under the entry key. Leave them empty to bring your own stack.
+# in the Secret pangolinApi.secret, under the entry key.
 pangolin:
   # The URL of the dashboard, such as https://pangolin.example.com.
   url: ""
@@ -13,7 +13,11 @@ pangolin:
   # The certificate of a private authority that has signed both: --set-file pangolin.ca=ca.crt.
   ca: ""
 
-# The settings of docs/settings.md, without "pic:", such as defaultLogin: true. They need pangolin.url.
+# The settings of docs/settings.md, without "pic:", such as defaultLogin: true. With pangolin.url or
+# any setting, the pod creates its own stack. With neither, you bring the stack: see stackFile.
+# Without pangolin.url, the settings choose the targets, unless you list them in targets:
+#   tunnelNamespace and defaultTunnel   an operator of Pangolin
+#   piholeUrl and piholeTargetIp        Pi-hole, with the password in the Secret pihole.secret
 # For a single team, set both tenants: one and maxWeakened: 0, or a lost login needs no approval.
 # The permissions, the open ports and the IngressClasses follow from the settings.
 settings: {}
@@ -70,7 +74,7 @@ state:
   postgres: false
   # Keeps the state in a volume, which stays after `helm uninstall`.
   volume:
-    # auto is true if pangolin.url is set and state.url is not.
+    # auto is true if the pod creates its own stack and state.url is not set.
     enabled: auto
     size: 2Gi
     storageClass: ""
@@ -138,19 +142,21 @@ rbac:
   # For pic:readSecrets. It grants get on every Secret in appNamespaces, or else in the cluster.
   readSecrets: false
 
-# For pihole in pic:targets. The Secret has the keys url and password.
+# For pihole in pic:targets. The Secret has the keys url and password. With settings.piholeUrl, it
+# needs only password. A new password takes effect without a restart.
 pihole:
   enabled: false
   secret: pic-pihole
 
 # For pangolin-api in pic:targets. The Secret has the keys url, org and key. With pangolin.url,
-# it needs only key.
+# it needs only key. A new key takes effect without a restart.
 pangolinApi:
   enabled: false
   secret: pic-pangolin
 
-# The list of IngressClasses to create. Leave out those that exist. With pangolin.url, auto means
-# those that settings.ingressClasses names, or else pangolin. Otherwise it means none.
+# The list of IngressClasses to create. Leave out those that exist. If the pod creates its own stack,
+# auto means those that settings.ingressClasses names, or else pangolin. For Pi-hole alone, and if you
+# bring the stack, it means none.
 ingressClasses: auto
 
 networkPolicy:

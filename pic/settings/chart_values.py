@@ -11,6 +11,7 @@ from pic.core.errors import SettingsError
 from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
 from pic.settings.other_sources import PREFIX
 from pic.settings.stack_file import settings_in
+from pic.settings.targets import TargetName
 
 # The top of the chart's schema. Helm refuses any other key.
 KEYS = frozenset(
@@ -80,7 +81,6 @@ def _of_stack(values: Raw, release: str) -> dict[str, object]:
         raise SettingsError(["the chart does not take stackFile with pangolin.url or settings"])
     if stack_file:
         return settings_in(stack_file, "stackFile")
-    # People often pass Pangolin's address with --set, and keep only the settings in the file.
     if pangolin.get("url") or values.get("settings"):
         return _derived(values, pangolin, release)
     raise SettingsError(
@@ -93,9 +93,17 @@ def _of_stack(values: Raw, release: str) -> dict[str, object]:
 
 def _derived(values: Raw, pangolin: Raw, release: str) -> dict[str, object]:
     site = mapping(values.get("site"), "site")
+    given = mapping(values.get("settings"), "settings")
+    has_pihole = bool(mapping(values.get("pihole"), "pihole").get("enabled"))
+    others = _targets_without_address(given, has_pihole=has_pihole)
+    # People often pass Pangolin's address with --set, and keep only the other values in the file.
+    # That must be so if the chart would refuse the file alone.
+    needs_address = any(pangolin.values()) or site.get("name") or text(site.get("count")) == "2"
+    if others and TargetName.PANGOLIN_API not in others and not needs_address:
+        return {"targets": others, **given}
     name = text(site.get("name")) or release
     targets = ["pangolin-api"]
-    if mapping(values.get("pihole"), "pihole").get("enabled"):
+    if has_pihole:
         targets.append("pihole")
     defaults = {
         "targets": targets,
@@ -104,8 +112,18 @@ def _derived(values: Raw, pangolin: Raw, release: str) -> dict[str, object]:
         "defaultTunnel": f"{name},{name}-2" if text(site.get("count")) == "2" else name,
         "ingressStatus": _host(text(pangolin.get("url"))),
     }
-    given = mapping(values.get("settings"), "settings")
     return {**{key: value for key, value in defaults.items() if value}, **given}
+
+
+def _targets_without_address(given: Raw, *, has_pihole: bool) -> list[str]:
+    if given.get("targets"):
+        return [text(it) for it in sequence(given["targets"], "settings.targets")]
+    targets = []
+    if given.get("tunnelNamespace"):
+        targets.append("pangolin")
+    if has_pihole or given.get("piholeUrl"):
+        targets.append("pihole")
+    return targets
 
 
 def _host(url: str) -> str | None:

@@ -53,16 +53,22 @@ def expected(plane: ControlPlane, folder: Path) -> dict[str, Object]:
 
 @pytest.mark.parametrize("name", sorted(path.name for path in (DEPLOY / "overlays").iterdir()))
 def test_each_overlay_has_values_that_give_its_objects(
-    control_plane: ControlPlane, name: str
+    control_plane: ControlPlane, name: str, tmp_path: Path
 ) -> None:
     objects = render(yaml.safe_load((CHART / "examples" / f"{name}.yaml").read_text()))
+    kustomization = {"resources": [f"deploy/overlays/{name}"]}
+    if name == "watch-pihole":
+        kustomization["components"] = ["deploy/components/pihole/password-file"]
+    (tmp_path / "deploy").symlink_to(DEPLOY)
+    (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(kustomization))
 
-    assert in_order(objects) == expected(control_plane, DEPLOY / "overlays" / name)
+    assert in_order(objects) == expected(control_plane, tmp_path)
 
 
 def test_every_other_component_has_its_value(control_plane: ControlPlane, tmp_path: Path) -> None:
     in_overlays = {"file-state", "namespaced", "two-replicas"}
     components = {path.name for path in (DEPLOY / "components").iterdir()} - in_overlays
+    components |= {"pangolin-api/key-file", "pihole/password-file"}
     resources = ("overlays/watch", "roles/up", "roles/preview", "classes", "monitoring")
     kustomization = {
         "resources": [f"deploy/{name}" for name in resources],

@@ -19,6 +19,15 @@ pytestmark = needs_helm
 URL = "https://pangolin.example.com"
 PANGOLIN = {"url": URL, "apiUrl": "https://api.example.com", "org": "acme"}
 WATCHER, NEWT = "Deployment/pic/pic-watch", "Deployment/pic/newt-pic"
+OPERATOR = {"tunnelNamespace": "tunnels"}
+PIHOLE = {"piholeUrl": "http://pi.hole:8081", "piholeTargetIp": "192.0.2.1"}
+OF_OWN_STACK = (
+    "ConfigMap/pic/pic-setup",
+    "ConfigMap/pic/pic-backend",
+    "PersistentVolumeClaim/pic/pic-state",
+    "Role/pic/pic-setup",
+    "RoleBinding/pic/pic-setup",
+)
 
 
 def install(**values):
@@ -40,6 +49,33 @@ def rules_in(objects, namespace):
 def ports_of(objects, name):
     (rule,) = objects[f"NetworkPolicy/pic/pic-{name}"]["spec"]["egress"]
     return [it["port"] for it in rule["ports"]]
+
+
+def secret_files(pod):
+    """Return the Secret and the entry behind each variable that names a mounted file."""
+    (container,) = pod["containers"]
+    secrets = {it["name"]: it["secret"] for it in pod["volumes"] if "secret" in it}
+    files = {}
+    for mount in container["volumeMounts"]:
+        if secret := secrets.get(mount["name"]):
+            assert "subPath" not in mount, "Kubernetes would not update the file"
+            (item,) = secret["items"]
+            files[f"{mount['mountPath']}/{item['path']}"] = (secret["secretName"], item["key"])
+    return {it["name"]: files[it["value"]] for it in container["env"] if "_FILE" in it["name"]}
+
+
+def lacking_permissions(objects):
+    parsed, _ = parse(setup_of(objects)["settings"], {})
+    return [
+        str(it)
+        for it in (*permissions_for_up(parsed), *watch_permissions(parsed, "pic"))
+        if not any(
+            it.group in rule["apiGroups"]
+            and it.resource in rule["resources"]
+            and it.verb in rule["verbs"]
+            for rule in rules_in(objects, it.namespace)
+        )
+    ]
 
 
 def advice_in(workload):
@@ -67,8 +103,8 @@ def test_a_review_derives_the_same_settings_as_the_chart(values):
 def test_the_pod_knows_the_objects_that_its_advice_names():
     objects = install(site={"count": 2}, pangolinApi={"secret": "key"})
 
-    chart = Chart("pic", "key", ("pic", "pic-2"), "deployment/pic-watch")
-    assert advice_in(objects[WATCHER]) == Pod(watcher="pic", chart=chart)
+    chart = Chart("pic", "key", ("pic", "pic-2"), "deployment/pic-watch", "pic-pihole", "pic-state")
+    assert advice_in(objects[WATCHER]) == Pod(watcher="pic", chart=chart, has_key_file=True)
     assert advice_in(render({})[WATCHER]) == Pod(watcher="pic")
 
 
@@ -108,8 +144,8 @@ def test_the_pod_writes_its_stack_first_and_needs_only_the_key(workload):
     assert {"name": "stacks", "mountPath": "/app/stacks"} in setup["volumeMounts"]
     assert setup["volumeMounts"] == container["volumeMounts"]
     sources = [it.get("valueFrom", {}).get("secretKeyRef") for it in container["env"]]
-    needed = [it for it in sources if it and not it.get("optional")]
-    assert needed == [{"name": "pic-pangolin", "key": "key"}]
+    assert [it for it in sources if it and not it.get("optional")] == []
+    assert secret_files(pod) == {"PANGOLIN_API_KEY_FILE": ("pic-pangolin", "key")}
 
 
 @pytest.mark.parametrize(
@@ -130,20 +166,63 @@ def test_the_pod_writes_its_stack_first_and_needs_only_the_key(workload):
     ids=lambda it: next(iter(it), "none"),
 )
 def test_the_roles_follow_from_the_settings(settings):
-    objects = install(settings=settings)
+    assert lacking_permissions(install(settings=settings)) == []
 
-    parsed, _ = parse(setup_of(objects)["settings"], {})
-    lacking = [
-        str(it)
-        for it in (*permissions_for_up(parsed), *watch_permissions(parsed, "pic"))
-        if not any(
-            it.group in rule["apiGroups"]
-            and it.resource in rule["resources"]
-            and it.verb in rule["verbs"]
-            for rule in rules_in(objects, it.namespace)
-        )
-    ]
-    assert lacking == []
+
+@pytest.mark.parametrize(
+    ("values", "targets"),
+    [
+        ({"settings": {**OPERATOR, "defaultTunnel": "home"}}, ["pangolin"]),
+        ({"settings": {**OPERATOR, "tunnelNamespaces": ["edge", "."]}}, ["pangolin"]),
+        (
+            {"settings": {**OPERATOR, "tunnelNamespaces": "edge, .", "namespaces": ["shop"]}},
+            ["pangolin"],
+        ),
+        ({"settings": {"targets": ["pangolin"]}}, ["pangolin"]),
+        ({"settings": {**OPERATOR, **PIHOLE}}, ["pangolin", "pihole"]),
+        ({"settings": PIHOLE}, ["pihole"]),
+        ({"settings": {"piholeTargetIp": "192.0.2.1"}, "pihole": {"enabled": True}}, ["pihole"]),
+    ],
+)
+def test_without_an_address_the_settings_choose_the_targets(values, targets):
+    objects = render(values)
+
+    setup = setup_of(objects)
+    real = {"targets": targets, **values["settings"]}
+    assert setup == {
+        "settings": {**real, "registerNamespace": "pic", "lockTimeout": "10s"},
+        "endpoint": "",
+        "sites": [],
+        "keySecret": "",
+    }
+    assert settings_of(values) == real
+    assert lacking_permissions(objects) == []
+
+
+def test_an_operator_gets_a_volume_a_class_and_only_its_own_tunnels():
+    before, objects = render({}), render({"settings": OPERATOR})
+
+    assert objects.keys() - before.keys() == {
+        *OF_OWN_STACK,
+        "IngressClass//pangolin",
+        "RoleBinding/tunnels/pic-watch-tunnels",
+    }
+    assert before.keys() - objects.keys() == {"ClusterRoleBinding//pic-watch-tunnels"}
+    assert secret_files(pod_of(objects[WATCHER])) == {}
+
+
+def test_pihole_alone_gets_its_port_and_its_password_and_nothing_of_pangolin():
+    before, objects = render({}), render({"settings": PIHOLE})
+
+    assert objects.keys() - before.keys() == {
+        *OF_OWN_STACK,
+        "NetworkPolicy/pic/pic-pihole",
+        *(f"{it}//pic-pihole" for it in ("ClusterRole", "ClusterRoleBinding")),
+    }
+    assert "pangolin" not in json.dumps(objects).lower()
+    assert ports_of(objects, "pihole") == [8081]
+    files = secret_files(pod_of(objects[WATCHER]))
+    assert files == {"PIHOLE_PASSWORD_FILE": ("pic-pihole", "password")}
 
 
 def test_the_account_reads_no_secret_but_those_of_its_newts():
@@ -225,7 +304,7 @@ def test_the_schema_knows_every_setting_that_no_other_value_sets():
     }
 
     assert unknown == {
-        *("pangolinUrl", "pangolinOrg", "pangolinCa", "defaultTunnel"),
+        *("pangolinUrl", "pangolinOrg", "pangolinCa"),
         *("registerNamespace", "context", "kubeconfig"),
     }
 
@@ -239,7 +318,10 @@ def test_the_schema_knows_every_setting_that_no_other_value_sets():
         ({"pangolin": {**PANGOLIN, "apiUrl": "https://me:x@api.example.com"}}, "pangolin/apiUrl"),
         ({"pangolin": {"url": URL}}, "also needs pangolin.apiUrl"),
         ({"pangolin": {**PANGOLIN, "url": ""}}, "need pangolin.url"),
-        ({"pangolin": {}, "settings": {"tenants": "one"}}, "need pangolin.url"),
+        ({"pangolin": {}, "settings": {"tenants": "one"}}, "url.*tunnelNamespace.*piholeUrl"),
+        ({"pangolin": {}, "settings": {"targets": ["pangolin-api"]}}, "need pangolin.url"),
+        ({"pangolin": {}, "settings": PIHOLE, "mode": "pipeline"}, "watch or cronjob"),
+        ({"settings": {"defaultTunnel": "home"}}, "set site.name"),
         ({"mode": "pipeline"}, "watch or cronjob"),
         ({"stackFile": "config: {}"}, "move the settings"),
         ({"site": {"name": "My Site"}}, "cannot create a site"),

@@ -63,6 +63,7 @@ def variables(stage: Stage, container: Object) -> dict[str, str]:
     return cleared | {
         it["name"]: it.get("value") or from_secret(stage, it["valueFrom"]["secretKeyRef"])
         for it in container["env"]
+        if "fieldRef" not in it.get("valueFrom", {})
     }
 
 

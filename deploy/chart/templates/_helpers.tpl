@@ -32,19 +32,30 @@ and for a StatefulSet of at most 52 characters.
 {{ regexReplaceAll "-+$" (regexReplaceAll "[_.]" $name "-" | trunc 42) "" }}
 {{- end }}
 
-{{/* The variables of the targets, which must come from Secrets. */}}
-{{- define "pic.secrets" -}}
-{{- if .Values.pihole.enabled }}
-{{- if not (.Values.settings).piholeUrl }}
+{{/* The addresses of the targets that come from Secrets, by variable. */}}
+{{- define "pic.addresses" -}}
+{{- if and (include "pic.uses" (list . "pihole")) (not (.Values.settings).piholeUrl) }}
 PIHOLE_URL: {name: {{ quote .Values.pihole.secret }}, key: url}
 {{- end }}
-PIHOLE_PASSWORD: {name: {{ quote .Values.pihole.secret }}, key: password}
-{{- end }}
-{{- if .Values.pangolinApi.enabled }}
-{{- if not (include "pic.endpoint" .) }}
+{{- if and (include "pic.keySecret" .) (not (include "pic.endpoint" .)) }}
 PANGOLIN_URL: {name: {{ quote .Values.pangolinApi.secret }}, key: url}
 PANGOLIN_ORG: {name: {{ quote .Values.pangolinApi.secret }}, key: org}
 {{- end }}
-PANGOLIN_API_KEY: {name: {{ quote .Values.pangolinApi.secret }}, key: key}
+{{- end }}
+
+{{/* The password and the key of the targets, by variable. */}}
+{{- define "pic.credentials" -}}
+{{- if include "pic.uses" (list . "pihole") }}
+PIHOLE_PASSWORD: {name: {{ quote .Values.pihole.secret }}, key: password, volume: pihole}
+{{- end }}
+{{- with include "pic.keySecret" . }}
+PANGOLIN_API_KEY: {name: {{ quote . }}, key: key, volume: pangolin}
+{{- end }}
+{{- end }}
+
+{{/* The PersistentVolumeClaim with the state; empty if there is none. */}}
+{{- define "pic.claim" -}}
+{{- if .Values.state.volume.enabled }}
+{{- .Values.state.volume.existingClaim | default (printf "%s-state" .Release.Name) }}
 {{- end }}
 {{- end }}

@@ -35,7 +35,7 @@ enableServiceLinks: false
 volumes:
   - name: tmp
     emptyDir: {sizeLimit: 1Gi}
-  {{- if include "pic.endpoint" . }}
+  {{- if include "pic.writesStack" . }}
   - name: stacks
     emptyDir: {sizeLimit: 10Mi}
   - name: setup
@@ -52,11 +52,16 @@ volumes:
   {{- end }}
   {{- if .Values.state.volume.enabled }}
   - name: state
-    persistentVolumeClaim: {claimName: {{ .Release.Name }}-state}
+    persistentVolumeClaim: {claimName: {{ include "pic.claim" . | quote }}}
   {{- end }}
-{{- if include "pic.endpoint" . }}
+  {{- range include "pic.credentials" . | fromYaml }}
+  # It is optional, so that pic itself can say what is missing.
+  - name: {{ .volume }}
+    secret: {secretName: {{ quote .name }}, optional: true, items: [{key: {{ .key }}, path: {{ .key }}}]}
+  {{- end }}
+{{- if include "pic.writesStack" . }}
 initContainers:
-  # Writes the stack file, checks Pangolin, and creates the sites.
+  # Writes the stack file, checks the values, and creates the sites.
   - name: setup
     args: [init, "--stack={{ .Values.stack }}", --from-chart=/etc/pic/setup.json, --log-format=json]
     terminationMessagePolicy: FallbackToLogsOnError
@@ -69,31 +74,37 @@ initContainers:
 image: {{ include "pic.image" . | quote }}
 env:
   {{- include "pic.passphrase" . | nindent 2 }}
-  {{- range $name, $source := include "pic.secrets" . | fromYaml }}
+  {{- range $name, $source := include "pic.addresses" . | fromYaml }}
   - name: {{ $name }}
     valueFrom:
       secretKeyRef: {{ toJson $source }}
+  {{- end }}
+  {{- range $name, $source := include "pic.credentials" . | fromYaml }}
+  # Kubernetes updates a file when its Secret changes, but never a variable.
+  - {name: {{ $name }}_FILE, value: /etc/pic-{{ $source.volume }}/{{ $source.key }}}
   {{- end }}
   - name: PULUMI_BACKEND_URL
     valueFrom:
       secretKeyRef: {name: {{ quote .Values.secret }}, key: backend, optional: true}
   - {name: GOMEMLIMIT, value: {{ quote .Values.pod.goMemoryLimit }}}
   - {name: GOGC, value: "100"}
+  - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+  - {name: POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
   {{- $watches := eq .Values.mode "watch" }}
   {{- if and $watches (not (has "--no-publish" (.Values.pod.extraArgs | default list))) }}
   # A command that you run in this pod gives the same advice as the watcher.
   - {name: PIC_WATCHER, value: "true"}
   {{- end }}
-  {{- if include "pic.endpoint" . }}
+  {{- if include "pic.writesStack" . }}
   # Lets messages name the values and the objects of this release.
   - name: PIC_CHART
     value: {{ dict
       "namespace" .Release.Namespace
-      "secret" .Values.pangolinApi.secret
+      "secret" (include "pic.keySecret" .)
+      "piholeSecret" .Values.pihole.secret
+      "claim" (include "pic.claim" .)
       "sites" (include "pic.ownSites" . | fromJsonArray)
       "workload" (ternary (printf "deployment/%s-watch" .Release.Name) "" $watches) | toJson | quote }}
-  - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-  - {name: POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
   # Each pod has a new stack file, so the salt of a passphrase is in the state alone.
   - {name: PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER, value: "true"}
   {{- end }}
@@ -107,7 +118,7 @@ securityContext:
   capabilities: {drop: [ALL]}
 volumeMounts:
   - {name: tmp, mountPath: /tmp}
-  {{- if include "pic.endpoint" . }}
+  {{- if include "pic.writesStack" . }}
   - {name: stacks, mountPath: /app/stacks}
   - {name: setup, mountPath: /etc/pic, readOnly: true}
   {{- else }}
@@ -115,5 +126,8 @@ volumeMounts:
   {{- end }}
   {{- if .Values.state.volume.enabled }}
   - {name: state, mountPath: /state}
+  {{- end }}
+  {{- range include "pic.credentials" . | fromYaml }}
+  - {name: {{ .volume }}, mountPath: /etc/pic-{{ .volume }}, readOnly: true}
   {{- end }}
 {{- end }}

@@ -79,7 +79,7 @@ ingress-status:
 read-secrets:
   - {apiGroups: [""], resources: [secrets], verbs: [get]}
 {{- end }}
-{{- if .Values.pihole.enabled }}
+{{- if include "pic.uses" (list . "pihole") }}
 pihole:
   - {apiGroups: [networking.k8s.io], resources: [ingresses], verbs: [patch]}
 {{- end }}

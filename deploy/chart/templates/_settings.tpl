@@ -1,6 +1,39 @@
-{{/* The URL of Pangolin's dashboard. It is empty if the user brings the stack. */}}
+{{/* The URL of Pangolin's dashboard. It is empty if the pod creates no site. */}}
 {{- define "pic.endpoint" -}}
 {{ (.Values.pangolin).url | default "" | trimSuffix "/" }}
+{{- end }}
+
+{{/* Not empty if the pod writes its stack file from the values. Otherwise the user brings the stack. */}}
+{{- define "pic.writesStack" -}}
+{{ if or (include "pic.endpoint" .) .Values.settings }}true{{ end }}
+{{- end }}
+
+{{/* The targets of a stack that the pod writes, as a list in JSON. */}}
+{{- define "pic.targets" -}}
+{{- $settings := .Values.settings | default dict }}
+{{- $targets := list }}
+{{- if include "pic.endpoint" . }}
+{{- $targets = list "pangolin-api" }}
+{{- else if $settings.tunnelNamespace }}
+{{- $targets = list "pangolin" }}
+{{- end }}
+{{- if or .Values.pihole.enabled (and $settings.piholeUrl (not (include "pic.endpoint" .))) }}
+{{- $targets = append $targets "pihole" }}
+{{- end }}
+{{- $settings.targets | default $targets | toJson }}
+{{- end }}
+
+{{/* Not empty if the pod needs a target. Takes the root, and pihole or pangolin-api. */}}
+{{- define "pic.uses" -}}
+{{- $root := first . }}
+{{- if include "pic.writesStack" $root }}
+{{- if has (last .) (include "pic.targets" $root | fromJsonArray) }}true{{ end }}
+{{- else if (ternary $root.Values.pihole $root.Values.pangolinApi (eq (last .) "pihole")).enabled }}true{{ end }}
+{{- end }}
+
+{{/* Not empty if the pod writes a stack that exposes no host. */}}
+{{- define "pic.piholeAlone" -}}
+{{ if and (include "pic.writesStack" .) (eq (include "pic.targets" .) `["pihole"]`) }}true{{ end }}
 {{- end }}
 
 {{/* The names of the sites, with commas. */}}
@@ -26,14 +59,15 @@
 
 {{/* The settings of a stack that the pod creates, as JSON. */}}
 {{- define "pic.settings" -}}
-{{- $settings := dict
-  "targets" (ternary (list "pangolin-api" "pihole") (list "pangolin-api") .Values.pihole.enabled)
+{{- $settings := dict "targets" (include "pic.targets" . | fromJsonArray) "registerNamespace" .Release.Namespace }}
+{{- if include "pic.endpoint" . }}
+{{- $settings = merge $settings (dict
   "pangolinUrl" .Values.pangolin.apiUrl
   "pangolinOrg" .Values.pangolin.org
-  "registerNamespace" .Release.Namespace
   "defaultTunnel" (include "pic.siteNames" .)
-  "ingressStatus" (urlParse .Values.pangolin.url).hostname }}
-{{- if .Values.pangolin.ca }}
+  "ingressStatus" (urlParse .Values.pangolin.url).hostname) }}
+{{- end }}
+{{- if (.Values.pangolin).ca }}
 {{- $_ := set $settings "pangolinCa" "/etc/pic/ca.crt" }}
 {{- end }}
 {{- /* Only the holder of the Lease writes to the volume, so a lock of another pod is left over. */}}
@@ -46,41 +80,61 @@
 {{- toJson $settings }}
 {{- end }}
 
+{{/* The Secret with the API key; empty if the pod needs none. */}}
+{{- define "pic.keySecret" -}}
+{{ if include "pic.uses" (list . "pangolin-api") }}{{ .Values.pangolinApi.secret }}{{ end }}
+{{- end }}
+
+{{/* The namespaces in which the operator's tunnels may be, as a list in JSON. Empty means all. */}}
+{{- define "pic.tunnelNamespaces" -}}
+{{- $more := .tunnelNamespaces | default list }}
+{{- if kindIs "string" $more }}
+{{- $more = regexFindAll "[a-z0-9.-]+" $more -1 }}
+{{- end }}
+{{- $places := prepend $more .tunnelNamespace }}
+{{- if has "." $places }}
+{{- $places = concat (without $places ".") (.namespaces | default (list "")) }}
+{{- end }}
+{{- if or (not .tunnelNamespace) (has "" $places) }}[]{{ else }}{{ uniq $places | toJson }}{{ end }}
+{{- end }}
+
 {{/* What the init container reads. */}}
 {{- define "pic.setup" -}}
 {{ dict
   "settings" (include "pic.settings" . | fromJson)
   "endpoint" (include "pic.endpoint" .)
   "sites" (include "pic.ownSites" . | fromJsonArray)
-  "keySecret" .Values.pangolinApi.secret | toPrettyJson }}
+  "keySecret" (include "pic.keySecret" .) | toPrettyJson }}
 {{- end }}
 
 {{/*
 Sets the values that follow from others, in place. Helm promises no order of files, so each file that
-reads such a value includes this first. Without pangolin.url, every "auto" means "off".
+reads such a value includes this first. If the user brings the stack, every "auto" means "off".
 */}}
 {{- define "pic.derive" -}}
 {{- $volume := false }}
 {{- $classes := list }}
-{{- if include "pic.endpoint" . }}
+{{- if include "pic.writesStack" . }}
 {{- $settings := include "pic.settings" . | fromJson }}
 {{- $patterns := $settings.ingressClasses | default (list "pangolin") }}
 {{- range $name, $needed := dict
   "defaultClass" (has "" $patterns)
   "gatewayApi" (has "httproute" ($settings.sources | default list))
   "traefik" $settings.controllers
-  "ingressStatus" (not (has (toString $settings.ingressStatus | lower) (list "" "off" "false")))
+  "ingressStatus" (not (has ($settings.ingressStatus | default "" | toString | lower) (list "" "off" "false")))
   "readSecrets" $settings.readSecrets }}
 {{- if $needed }}
 {{- $_ := set $.Values.rbac $name true }}
 {{- end }}
 {{- end }}
 {{- $_ := set .Values.rbac "appNamespaces" (.Values.rbac.appNamespaces | default $settings.namespaces | default list) }}
-{{- $_ := set .Values.pihole "enabled" (has "pihole" $settings.targets) }}
-{{- $_ := set .Values.pangolinApi "enabled" true }}
+{{- if has "pangolin" $settings.targets }}
+{{- $tunnels := include "pic.tunnelNamespaces" $settings | fromJsonArray }}
+{{- $_ := set .Values.rbac "tunnelNamespaces" (.Values.rbac.tunnelNamespaces | default $tunnels) }}
+{{- end }}
 {{- $volume = not .Values.state.url }}
 {{- range $patterns }}
-{{- if regexMatch "^[a-z0-9][a-z0-9.-]*$" . }}
+{{- if and (regexMatch "^[a-z0-9][a-z0-9.-]*$" .) (not (include "pic.piholeAlone" $)) }}
 {{- $classes = append $classes . }}
 {{- end }}
 {{- end }}

@@ -11,9 +11,18 @@ metadata: {{- include "pic.named" (list $ $account) | nindent 2 }}
   annotations: {{ toJson $.Values.serviceAccount.annotations }}
 {{- end }}
 {{- range $scope, $rules := include "pic.rules" $account | fromYaml }}
+{{- $needed := list }}
+{{- range $rules }}
+{{- $ofOperator := has (first .apiGroups) (list "tunnel.pangolin.io" "apiextensions.k8s.io") }}
+{{- if not (and $ofOperator (include "pic.piholeAlone" $)) }}
+{{- $needed = append $needed . }}
+{{- end }}
+{{- end }}
+{{- if $needed }}
 {{- include "pic.role" (dict
-  "release" $.Release "name" (printf "%s-%s" $account $scope) "rules" $rules "accounts" (list $account)
+  "release" $.Release "name" (printf "%s-%s" $account $scope) "rules" $needed "accounts" (list $account)
   "local" (has $scope (list "register" "lease")) "namespaces" (get $namespaces $scope)) }}
+{{- end }}
 {{- end }}
 {{- end }}
 

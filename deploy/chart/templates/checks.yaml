@@ -1,26 +1,43 @@
 {{- include "pic.derive" . }}
 {{- /* Refuses values that contradict each other. The schema checks each value alone. */}}
 {{- $pangolin := .Values.pangolin | default dict }}
+{{- $settings := .Values.settings | default dict }}
+{{- $targets := include "pic.targets" . | fromJsonArray }}
+{{- if and (not $pangolin.url) (or $pangolin.apiUrl $pangolin.org $pangolin.ca (.Values.site).name (eq (int (.Values.site).count) 2)) }}
+{{- fail "the values pangolin and site need pangolin.url, the URL of Pangolin's dashboard" }}
+{{- end }}
+{{- if include "pic.writesStack" . }}
+{{- if not $targets }}
+{{- fail "the values name no target: set pangolin.url for Pangolin's Integration API, settings.tunnelNamespace for an operator of Pangolin, or settings.piholeUrl for Pi-hole alone" }}
+{{- end }}
+{{- if and (not $pangolin.url) (or (has "pangolin-api" $targets) .Values.pangolinApi.enabled) }}
+{{- fail "with settings, the target pangolin-api and pangolinApi.enabled need pangolin.url, the URL of Pangolin's dashboard" }}
+{{- end }}
+{{- if eq .Release.Namespace "default" }}
+{{- fail "the namespace default is open to too many people for pic's secrets and its state: add --namespace pic" }}
+{{- end }}
+{{- if not (has .Values.mode (list "watch" "cronjob")) }}
+{{- fail "pangolin.url and settings need the mode watch or cronjob, since the pod creates the stack" }}
+{{- end }}
+{{- if .Values.stackFile }}
+{{- fail "with pangolin.url or settings the pod writes the stack file: move the settings of stackFile, with its stackId, to the value settings" }}
+{{- end }}
+{{- end }}
 {{- if $pangolin.url }}
 {{- if not (and $pangolin.apiUrl $pangolin.org) }}
 {{- fail "pangolin.url also needs pangolin.apiUrl, the URL of the Integration API, and pangolin.org, the id of the organisation" }}
 {{- end }}
-{{- if eq .Release.Namespace "default" }}
-{{- fail "the namespace default is open to too many people for the API key and newt's secret: add --namespace pic" }}
+{{- if not (has "pangolin-api" $targets) }}
+{{- fail "with pangolin.url, settings.targets must contain pangolin-api" }}
 {{- end }}
-{{- if not (has .Values.mode (list "watch" "cronjob")) }}
-{{- fail "pangolin.url needs the mode watch or cronjob, since the pod creates the stack" }}
-{{- end }}
-{{- if .Values.stackFile }}
-{{- fail "with pangolin.url the pod writes the stack file: move the settings of stackFile, with its stackId, to the value settings" }}
+{{- if hasKey $settings "defaultTunnel" }}
+{{- fail "with pangolin.url the tunnel is a site: set site.name in place of settings.defaultTunnel" }}
 {{- end }}
 {{- range include "pic.ownSites" . | fromJsonArray }}
 {{- if not (regexMatch "^[a-z0-9]([a-z0-9-]{0,40}[a-z0-9])?$" .) }}
 {{- fail (printf "pic cannot create a site called %q: give site.name up to 40 small letters, digits and hyphens, or set site.create to false" .) }}
 {{- end }}
 {{- end }}
-{{- else if or $pangolin.apiUrl $pangolin.org $pangolin.ca .Values.settings (.Values.site).name (eq (int (.Values.site).count) 2) }}
-{{- fail "the values pangolin, site and settings need pangolin.url, the URL of Pangolin's dashboard" }}
 {{- end }}
 {{- $volume := .Values.state.volume.enabled }}
 {{- if and $volume (gt (int .Values.watch.replicas) 1) }}

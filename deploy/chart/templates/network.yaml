@@ -31,8 +31,8 @@ spec:
 {{- $pihole = list (include "pic.port" .) }}
 {{- end }}
 {{- range $name, $ports := dict
-  "pihole" (ternary $pihole list .Values.pihole.enabled)
-  "pangolin-api" (ternary $pangolin list .Values.pangolinApi.enabled)
+  "pihole" (ternary $pihole list (ne (include "pic.uses" (list . "pihole")) ""))
+  "pangolin-api" (ternary $pangolin list (ne (include "pic.keySecret" .) ""))
   "postgres" (ternary (list 5432) list $postgres)
   "extra" .Values.networkPolicy.extraPorts }}
 {{- if $ports }}

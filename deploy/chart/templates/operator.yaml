@@ -56,10 +56,10 @@ spec:
   stack: {{ quote $stack }}
   backend: {{ required "the mode operator needs state.url" .Values.state.url | quote }}
   envRefs:
-    {{- range $name, $source := include "pic.secrets" . | fromYaml }}
+    {{- range $name, $source := print (include "pic.addresses" .) (include "pic.credentials" .) | fromYaml }}
     {{ $name }}:
       type: Secret
-      secret: {{ toJson $source }}
+      secret: {{ pick $source "name" "key" | toJson }}
     {{- end }}
     # The guards run before the engine refreshes its state: see docs/commands.md.
     PULUMI_RUN_PROGRAM:

@@ -1,11 +1,11 @@
 {{- include "pic.derive" . }}
-{{- if include "pic.endpoint" . }}
+{{- if include "pic.writesStack" . }}
 apiVersion: v1
 kind: ConfigMap
 metadata: {{- include "pic.named" (list $ "setup") | nindent 2 }}
 data:
   setup.json: | {{- include "pic.setup" . | nindent 4 }}
-  {{- with .Values.pangolin.ca }}
+  {{- with (.Values.pangolin).ca }}
   ca.crt: {{ quote . }}
   {{- end }}
 {{- $rules := list (dict "apiGroups" (list "") "resources" (list "events") "verbs" (list "create")) }}

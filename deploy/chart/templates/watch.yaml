@@ -19,8 +19,8 @@ spec:
     metadata:
       labels: {{ include "pic.podLabels" . }}
       {{- $setup := "" }}
-      {{- if include "pic.endpoint" . }}
-      {{- $setup = print (include "pic.setup" .) .Values.pangolin.ca }}
+      {{- if include "pic.writesStack" . }}
+      {{- $setup = print (include "pic.setup" .) ((.Values.pangolin).ca | default "") }}
       {{- end }}
       {{- with print .Values.stackFile .Values.state.url $setup }}
       # A changed setting restarts the watcher.

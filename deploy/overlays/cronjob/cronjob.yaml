@@ -55,6 +55,8 @@ spec:
                 # lets them use more memory to run faster.
                 - {name: GOMEMLIMIT, value: 300MiB}
                 - {name: GOGC, value: "100"}
+                - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+                - {name: POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
               envFrom:
                 - configMapRef: {name: pic-backend, optional: true}
                 # For example AWS_ACCESS_KEY_ID or PGPASSWORD.

@@ -46,6 +46,8 @@ spec:
             - {name: GOGC, value: "100"}
             # A command that you run in this pod gives the same advice as the watcher.
             - {name: PIC_WATCHER, value: "true"}
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
           envFrom:
             - configMapRef: {name: pic-backend, optional: true}
             # For example AWS_ACCESS_KEY_ID or PGPASSWORD.
