@@ -103,7 +103,8 @@ gitea = Program("gitea", "gitea=1.25.5", _SKIPPED)
 traefik = Program("traefik", "traefik=3.7.1", _SKIPPED)
 # The prometheus of conda-forge lacks it.
 promtool = DebianProgram("promtool", "prometheus", _SKIPPED)
+lua = DebianProgram("lua5.1", "lua5.1", _SKIPPED)
 
 if __name__ == "__main__":
-    for program in (helm, helm3, traefik, actionlint, flux, garage, gitea, promtool):
+    for program in (helm, helm3, traefik, actionlint, flux, garage, gitea, promtool, lua):
         program.fetch(Context())
