@@ -12,7 +12,7 @@ from pic.cluster.listing import Timeouts
 from pic.core import wording
 from pic.core.errors import ClusterError, FailureClass, PiholeError
 from pic.core.frozen import frozen
-from pic.core.json_values import mapping, sequence
+from pic.core.json_values import Raw, mapping, sequence
 from pic.core.remedies import Deploy
 from pic.model.plan import LiveRecord, record_id
 from pic.model.register import Register
@@ -163,14 +163,34 @@ def _v6(connection: _Connection) -> Iterator[Finding]:
 def _session(
     session: Session, settings: Settings, environment: Mapping[str, str]
 ) -> Iterator[Finding]:
-    content = session.get(SESSIONS, "reading its sessions")
+    answer = session.request("GET", SESSIONS)
+    if answer.status == 200:
+        yield from _with_sessions(session, answer.data)
+    elif answer.status == 403:
+        # FTL 6.9 refuses the list to a password that may only read. The login has worked.
+        yield passed(LOGIN, "Pi-hole accepts the password")
+        yield from run_check(RIGHTS, lambda: _rights_without_sessions(session))
+        yield skipped(SEATS, "Pi-hole does not show its sessions to this password")
+    else:
+        raise answers.refusal(answer, "reading its sessions")
+    yield from run_check(RECORDS, lambda: _records(session, settings, environment))
+
+
+def _with_sessions(session: Session, content: Raw) -> Iterator[Finding]:
     entries = [mapping(entry, "session") for entry in sequence(content.get("sessions"), "sessions")]
     own = next((entry for entry in entries if entry.get("current_session") is True), None)
     password = _password_kind(own)
     yield passed(LOGIN, f"Pi-hole accepts {password}")
     yield from run_check(RIGHTS, lambda: _rights(session, password))
     yield from run_check(SEATS, lambda: _seats(session, len(entries) - (own is not None)))
-    yield from run_check(RECORDS, lambda: _records(session, settings, environment))
+
+
+def _rights_without_sessions(session: Session) -> Iterator[Finding]:
+    if _setting(session, "app_sudo"):
+        # An app password could list them now, so this is the CLI password, or a proxy refuses.
+        yield skipped(RIGHTS, "Pi-hole does not show which kind of password this is")
+    else:
+        yield from _rights(session, APP)
 
 
 def _password_kind(session: Mapping[str, object] | None) -> str:

@@ -349,6 +349,21 @@ def test_no_finding_contains_the_password(checkout: FakeCheckout) -> None:
             assert password not in repr(findings(checkout, settings(server), password))
 
 
+@pytest.mark.parametrize(
+    ("app_sudo", "password", "rights"),
+    [(False, APP, (RIGHTS, "fail", 2)), (True, CLI, (RIGHTS, "skipped", 0))],
+)
+def test_a_refused_list_of_sessions_is_no_failed_login(checkout, app_sudo, password, rights):
+    with PiHole(app_password=APP, cli_password=CLI, app_sudo=app_sudo) as server:
+        server.inject(Fault("answer", path="/auth/sessions", status=403, body={"error": {}}))
+
+        results = findings_after_login(checkout, server, password)
+
+    assert verdicts(results) == [*passing(LOGIN), rights, *skipping(SEATS), *passing(RECORDS)]
+    assert ("app_sudo" in results[1].message) is not app_sudo
+    assert says(words(*results))
+
+
 def test_the_target_examines_its_plugin_and_its_pi_hole(checkout: FakeCheckout) -> None:
     with PiHole() as server:
         context = checkout.context({"PIHOLE_PASSWORD": server.password})
