@@ -10,10 +10,10 @@ import signal
 from threading import Event
 
 from dev.controlplane.echo import echo
-from dev.pangolin_api import MEASURED, NEWEST, PROFILES, V1_15, V1_16, Moment, Pangolin, label
+from dev.pangolin_api import MEASURED, NEWEST, PROFILES, V1_16, V1_17, Moment, Pangolin, label
 from dev.pangolin_api.server import ORG
 
-_VERSIONS = {label(version): version for version in (V1_15, V1_16, *PROFILES)}
+_VERSIONS = {label(version): version for version in (V1_16, V1_17, *PROFILES)}
 
 
 def main() -> None:

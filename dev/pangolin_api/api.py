@@ -13,7 +13,7 @@ from dev.pangolin_api.kinds.private import Private
 from dev.pangolin_api.listing import Listing
 from dev.pangolin_api.messages import Answer, Refusal, Request, no_route, success
 from dev.pangolin_api.openapi import document
-from dev.pangolin_api.profiles import V1_19, V1_22, Version
+from dev.pangolin_api.profiles import V1_17, V1_19, V1_22, Version
 from dev.pangolin_api.resources import Resources
 from dev.pangolin_api.sites import Sites
 from dev.pangolin_api.store import Key
@@ -50,7 +50,9 @@ class Api:
 
     def is_public(self, request: Request) -> bool:
         """Say whether a request needs no key, and so costs no argon2."""
-        return request.path in {"/v1", "/v1/", "/v1/openapi.json"}
+        if request.path == "/v1/openapi.json":
+            return self._version >= V1_17
+        return request.path in {"/v1", "/v1/"}
 
     def answer(self, request: Request) -> Answer:
         """Answer a request.

@@ -25,12 +25,13 @@ _SSH: Fields = {
     "authDaemonMode": Field("string", choices=("site", "remote", "native")),
     "authDaemonPort": _NUMBER,
 }
+_THRESHOLDS = ("hcHealthyThreshold", "hcUnhealthyThreshold")
 HEALTH: Fields = {
     "hcEnabled": _FLAG,
     **dict.fromkeys(("hcPath", "hcMethod"), Field("string", nullable=True, least=1)),
     **dict.fromkeys(("hcScheme", "hcMode", "hcHostname", "hcTlsServerName"), _OPTIONAL),
     **dict.fromkeys(("hcPort", "hcInterval", "hcUnhealthyInterval", "hcTimeout"), _NUMBER),
-    **dict.fromkeys(("hcHealthyThreshold", "hcUnhealthyThreshold"), _NUMBER),
+    **dict.fromkeys(_THRESHOLDS, _NUMBER),
     "hcHeaders": _LIST,
     "hcFollowRedirects": Field("boolean", nullable=True),
     "hcStatus": Field("number", nullable=True),
@@ -111,6 +112,9 @@ def target(version: Version, *, is_update: bool) -> Fields:
     """Return the body of a target."""
     kinds = ("exact", "prefix", "regex")
     plain = replace(_OPTIONAL, accepts=lambda it: not re.search(r"[`\x00-\x1f\x7f]", it))
+    health = {
+        name: it for name, it in HEALTH.items() if version >= V1_18 or name not in _THRESHOLDS
+    }
     return {
         "siteId": Field("number", required=True, least=1),
         "ip": Field("string", required=True, accepts=_ADDRESS.fullmatch),
@@ -122,7 +126,7 @@ def target(version: Version, *, is_update: bool) -> Fields:
         "pathMatchType": replace(_OPTIONAL, choices=kinds),
         "rewritePath": _OPTIONAL,
         "rewritePathType": replace(_OPTIONAL, choices=(*kinds, "stripPrefix")),
-        **HEALTH,
+        **health,
         "hcEnabled": replace(_FLAG, nullable=is_update),
         **_since(V1_19, version, {"mode": Field("string", nullable=is_update, choices=_MODES)}),
     }

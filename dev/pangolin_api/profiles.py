@@ -6,9 +6,9 @@ about shared policies, which need a licence, follow Pangolin's source alone.
 
 Version = tuple[int, int]
 
-V1_15: Version = (1, 15)  # too old for pic: all lists page with limit and offset
-V1_16: Version = (1, 16)  # sites and resources have pages, roles and users not yet; as 1.17
-V1_18: Version = (1, 18)  # roles and users have pages
+V1_16: Version = (1, 16)  # too old for pic: it has no openapi.json
+V1_17: Version = (1, 17)  # sites and resources have pages, roles and users not yet
+V1_18: Version = (1, 18)  # roles and users have pages; niceId of a new site; private hosts
 V1_19: Version = (1, 19)  # policies and modes; the flags of the list are numbers
 V1_22: Version = (1, 22)  # public resources, strict queries, countries; a host may exist twice
 V1_24: Version = (1, 24)  # two fields for headers; the users of a resource can be read again

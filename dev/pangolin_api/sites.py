@@ -3,11 +3,12 @@
 from dev.pangolin_api import schema
 from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.messages import Answer, Refusal, Request, success
+from dev.pangolin_api.profiles import V1_18
 from dev.pangolin_api.schema import Field, Fields
 
+_NICE: Fields = {"niceId": Field("string", least=1, most=255)}
 _CREATE: Fields = {
     "name": Field("string", required=True, least=1, most=255),
-    "niceId": Field("string", least=1, most=255),
     "type": Field("string", required=True, choices=("newt", "wireguard", "local")),
     "exitNodeId": Field("number", least=1),
     **dict.fromkeys(("pubKey", "subnet", "newtId", "secret", "address"), Field("string")),
@@ -28,7 +29,8 @@ class Sites:
 
     def create(self, org: str, request: Request) -> Answer:
         """Insert a site, and then its newt. On SQLite, the site stays if the newt's id is taken."""
-        body, store = schema.check(request.json, _CREATE), self._store
+        fields = {**_CREATE, **_NICE} if self._installation.version >= V1_18 else _CREATE
+        body, store = schema.check(request.json, fields), self._store
         nice = body.get("niceId") or f"site-{store.next_id('niceId')}"
         if any((it["orgId"], it["niceId"]) == (org, nice) for it in store.sites.values()):
             raise Refusal(409, f"Nice ID {nice} already exists. Please choose a different one.")

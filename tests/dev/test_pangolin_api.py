@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from dev.pangolin_api import V1_15, V1_16, V1_18, V1_22, V1_24, V1_27, Pangolin, Version, each_row
+from dev.pangolin_api import V1_16, V1_17, V1_18, V1_22, V1_24, V1_27, Pangolin, Version, each_row
 from tests.support.pangolin_api import HOST, Caller
 from tests.support.pangolin_server import serve
 
@@ -89,13 +89,15 @@ def test_lists_have_pages_of_20_and_rubbish_is_a_silent_default(call: Caller) ->
     assert sizes == [(20, 25), (20, 25), (25, 25), (5, 25)]
 
 
-def test_before_1_16_limit_and_offset_were_the_paging() -> None:
-    with Pangolin(version=V1_15) as server:
-        call = Caller(server)
-        for index in range(3):
-            call.create(f"app-{index}")
-        data = call("GET", "/org/home/resources?limit=2&offset=2&pageSize=1")[1]
-    assert len(data["resources"]) == 1
+@pytest.mark.parametrize(
+    ("version", "statuses"), [(V1_16, [404, 400]), (V1_17, [200, 400]), (V1_18, [200, 201])]
+)
+def test_the_document_came_in_1_17_and_the_nice_id_of_a_site_in_1_18(
+    version: Version, statuses: list[int]
+) -> None:
+    server, site = Pangolin(version=version), {"name": "a", "niceId": "a", "type": "newt"}
+    answers = [server.ask("GET", "/openapi.json"), server.ask("PUT", "/org/home/site", site)]
+    assert [it.status for it in answers] == statuses
 
 
 def test_a_delete_removes_all_and_the_second_one_finds_nothing(call: Caller) -> None:
@@ -159,7 +161,7 @@ def test_from_1_22_until_1_27_a_host_can_exist_twice(version: Version, status: i
         assert call("PUT", "/org/home/public-resource", body)[0] == status
 
 
-@pytest.mark.parametrize(("version", "statuses"), [(V1_16, [200, 400]), (V1_18, [400, 200])])
+@pytest.mark.parametrize(("version", "statuses"), [(V1_17, [200, 400]), (V1_18, [400, 200])])
 def test_before_1_18_users_page_by_limit_and_offset(version: Version, statuses: list[int]) -> None:
     with Pangolin(version=version) as server:
         queries = ("limit=5&offset=0", "page=1&pageSize=5")

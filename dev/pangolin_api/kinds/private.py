@@ -1,7 +1,8 @@
 """Creates, lists, updates and deletes private (site) resources, and sets who may reach them.
 
 Neither a host nor a niceId is unique among them, and a public resource may have the same host.
-By the source, before 1.22 the mode http needs a licence, and an update must name all members.
+By the source, the mode http came in 1.18. Before 1.22 it needs a licence, and an update must name
+all members.
 """
 
 import re
@@ -14,7 +15,7 @@ from dev.pangolin_api.domains import full_domain
 from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.listing import numbered_page
 from dev.pangolin_api.messages import Answer, Refusal, Request, Row, success
-from dev.pangolin_api.profiles import V1_19, V1_22
+from dev.pangolin_api.profiles import V1_18, V1_19, V1_22
 from dev.pangolin_api.schema import Field, Fields
 
 _TEXT, _FLAG, _IDS = Field("string"), Field("boolean"), Field("array")
@@ -35,6 +36,10 @@ _COMMON: Fields = {
 CREATE: Fields = {
     **_COMMON,
     **{it: replace(_COMMON[it], required=True) for it in ("name", "mode", *_MEMBERS)},
+}
+_FIRST_CREATE: Fields = {
+    **CREATE,
+    "mode": replace(CREATE["mode"], choices=("host", "cidr", "port")),
 }
 UPDATE: Fields = {
     **_COMMON,
@@ -68,7 +73,7 @@ class Private:
 
     def create(self, org: str, request: Request) -> Answer:
         """Create one. An unknown member fails the request, and leaves the resource behind."""
-        body = schema.check(request.json, CREATE)
+        body = schema.check(request.json, CREATE if self._version >= V1_18 else _FIRST_CREATE)
         _check({"siteIds": [], **body})
         if body.get("domainId") and body.get("alias"):
             raise Refusal(

@@ -24,6 +24,7 @@ from pic.targets.pangolin_api.client.reading import Reader
 TIMEOUTS = Timeouts(connect=5.0, retries=1)
 _LARGEST = 2**20
 _GET_SITE = "getSite"
+_UNKNOWN_NICE_ID = 'Unrecognized key: "niceId"'
 
 
 def connect(settings: Settings, environment: Mapping[str, str]) -> Reader:
@@ -181,10 +182,16 @@ def _create(reader: Reader, name: str, credentials: Credentials) -> Site:
         "newtId": credentials.id,
         "secret": credentials.secret,
     }
-    answer = answers.wordless(reader.connection.send("PUT", path, body))
+    answer = reader.connection.send("PUT", path, body)
+    if answer.status == 400 and _UNKNOWN_NICE_ID in answers.message_of(answer):
+        raise PangolinError(
+            "this Pangolin is too old for pic to create a site, so update it to 1.18 or later, or"
+            f" create the site in the dashboard and {wording.step(UseSite())}",
+            kind=FailureClass.INVALID,
+        )
     # Another pod, or a request of a killed one, may have created it with the same credentials.
     with suppress(ConflictError):
-        answers.data(answer, f"PUT {path}", "createSite")
+        answers.data(answers.masked(answer, credentials.secret), f"PUT {path}", "createSite")
     if site := _named(reader.sites(), name):
         return site
     raise PangolinError(f"Pangolin does not list the new site {name}, so see the log of Pangolin")

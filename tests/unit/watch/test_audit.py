@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import pytest
 
 from dev.faults import Fault
-from dev.pangolin_api.profiles import PROFILES, V1_16
+from dev.pangolin_api.profiles import PROFILES, V1_17
 from pic.core.errors import TargetError
 from pic.model.published import Depth
 from pic.watch import handover
@@ -225,7 +225,7 @@ def move_path(stack, path="/old", host=HOST):
         target.update(path=path, pathMatchType="prefix")
 
 
-@pytest.mark.parametrize("version", sorted({V1_16, *PROFILES}))
+@pytest.mark.parametrize("version", sorted({V1_17, *PROFILES}))
 def test_each_version_of_pangolin_is_repaired_and_then_left_alone(tmp_path, version):
     with publishing(tmp_path, version) as stack:
         stack.server.store.role("home", "Devs")

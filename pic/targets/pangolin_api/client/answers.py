@@ -18,6 +18,10 @@ from pic.targets.pangolin_api.client.errors import (
 
 _LONGEST_QUOTE = 200  # characters of a message of Pangolin
 _LACKS_ACTION = "permission"  # a word of the message
+_PLAIN_SECRET = re.compile(r"[A-Za-z0-9]{32,}")
+_PIECE = 4  # characters; fewer give nothing away, and occur in ordinary words
+_LONGEST_WORD = 40  # characters; a longer word may be the secret in base64, in hex or as a hash
+_HIDDEN = "[hidden]"
 
 # The actions that the dashboard does not label with their own words.
 _LABELS = {
@@ -72,13 +76,34 @@ def wordless(answer: Answer) -> Answer:
     return replace(answer, body={"message": message, "data": {}})
 
 
+def masked(answer: Answer, secret: str) -> Answer:
+    """Return the answer to a request with a random secret, with only those words hidden.
+
+    Quotes and escapes leave letters and digits as they are, so an echo of such a secret has pieces
+    of it, even if it is cut short. Any other secret could come back in too many forms.
+    """
+    if _lacks_action(answer) or not _PLAIN_SECRET.fullmatch(secret):
+        return wordless(answer)
+    pieces = {secret[at : at + _PIECE].lower() for at in range(len(secret) - _PIECE + 1)}
+
+    def shown(word: str) -> str:
+        if len(word) > _LONGEST_WORD or any(piece in word.lower() for piece in pieces):
+            return _HIDDEN
+        return word
+
+    message = " ".join(map(shown, _words(answer)[:_LONGEST_QUOTE]))
+    if answer.body is None:
+        return replace(answer, text=message)
+    return replace(answer, body={"message": message, "data": {}})
+
+
 def refuses_route(answer: Answer) -> bool:
     """Say whether the same request would fail for every other resource too."""
     return _lacks_action(answer) or _lacks_route(answer)
 
 
 def _lacks_action(answer: Answer) -> bool:
-    return answer.status == 403 and _LACKS_ACTION in _message(answer)
+    return answer.status == 403 and _LACKS_ACTION in message_of(answer)
 
 
 def _lacks_route(answer: Answer) -> bool:
@@ -102,13 +127,20 @@ def _error(answer: Answer, request: str, action: str) -> PangolinError:
             " version of Pangolin",
             kind=FailureClass.INVALID,
         )
-    message = _message(answer)
+    message = message_of(answer)
     if answer.status == 401:
         return PangolinError(
             f"Pangolin does not accept the key in {wording.api_key()} ({message})."
             f" {wording.sentence(NewKey())}",
             kind=FailureClass.AUTH,
             remedy=NewKey(),
+        )
+    if answer.status == 402:
+        # Only Pangolin Cloud answers so, to every request that creates or changes something.
+        return PangolinError(
+            "the organisation is over a limit of its plan, so Pangolin refuses every change, even a"
+            f" login or a block (402: {message}). Upgrade the plan, or delete what is too much",
+            kind=FailureClass.INVALID,
         )
     if answer.status == 403:
         return _forbidden(message, action)
@@ -151,9 +183,16 @@ def _forbidden(message: str, action: str) -> PangolinError:
             f" {wording.setting('pangolinOrg')} to the organisation of the key, or use another key"
         )
         return PangolinError(remedy, kind=FailureClass.AUTH)
-    return NotOfferedError(f"Pangolin refuses {action}: {message}", kind=FailureClass.INVALID)
+    refused = NotOfferedError(f"Pangolin refuses {action}: {message}", kind=FailureClass.INVALID)
+    refused.quote = message
+    return refused
 
 
-def _message(answer: Answer) -> str:
+def message_of(answer: Answer) -> str:
+    """Return the beginning of what Pangolin says, on one line."""
+    return " ".join(_words(answer))[:_LONGEST_QUOTE] or "no message"
+
+
+def _words(answer: Answer) -> list[str]:
     message = text(answer.body.get("message")) if answer.body else answer.text
-    return " ".join(message.split())[:_LONGEST_QUOTE] or "no message"
+    return message.split()

@@ -32,7 +32,7 @@ class RejectedError(PangolinError):
     """Pangolin lives, and rejects this very request. Others may succeed.
 
     Attributes:
-        quote: Pangolin's own message about a wrong or failed request; otherwise empty.
+        quote: Pangolin's message about a wrong, refused or failed request; otherwise empty.
     """
 
     quote = ""

@@ -1,9 +1,9 @@
 """Reads from openapi.json which routes and fields this Pangolin has.
 
-The document names no version. Since 1.16, lists have `page` and `pageSize`; an older Pangolin would
-take each list for one page. Newer versions have every path a second time as `public-resource`, and
-tag the old ones as legacy. pic sends only fields that the document lists, because a Pangolin
-refuses a whole body for one field that it does not know.
+Pangolin serves the document since 1.17, and it names no version. Without `page` and `pageSize`, a
+server would take each list for one page. Newer versions have every path a second time as
+`public-resource`, and tag the old ones as legacy. pic sends only fields that the document lists,
+because a Pangolin refuses a whole body for one field that it does not know.
 """
 
 from collections.abc import Iterator
@@ -13,7 +13,7 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 
-OLDEST = "1.16"
+OLDEST = "1.17"
 WORDS = ("public-resource", "resource")  # the newest first
 
 
@@ -56,7 +56,7 @@ def read(document: object, url: str) -> Dialect:
         listing = _map(_map(paths.get(f"/org/{{orgId}}/{word}s")).get("get"))
         if listing:
             if "pageSize" not in _query(listing):
-                break
+                raise too_old(url, "its lists have no pages")
             one = f"/{word}/{{resourceId}}"
             return Dialect(
                 word,
@@ -65,14 +65,17 @@ def read(document: object, url: str) -> Dialect:
                 _body(paths, f"{one}/target", "put"),
                 frozenset(_choices(_schema(paths, f"{one}/rule", "put"), "match")),
             )
-    else:
-        raise PangolinError(
-            f"{url} is not the Integration API of Pangolin, because its openapi.json lists no"
-            f" resources. Check {wording.setting('pangolinUrl')}",
-            kind=FailureClass.INVALID,
-        )
     raise PangolinError(
-        f"the Pangolin at {url} is older than {OLDEST}, the oldest version that pic supports."
+        f"{url} is not the Integration API of Pangolin, because its openapi.json lists no"
+        f" resources. Check {wording.setting('pangolinUrl')}",
+        kind=FailureClass.INVALID,
+    )
+
+
+def too_old(url: str, sign: str) -> PangolinError:
+    """Return the error for a Pangolin that shows a sign of being too old."""
+    return PangolinError(
+        f"pic needs Pangolin {OLDEST} or later, and the one at {url} seems older, because {sign}."
         " Update Pangolin, or list pangolin instead of pangolin-api in"
         f" {wording.setting('targets')}",
         kind=FailureClass.INVALID,

@@ -4,6 +4,7 @@ A request that fails may have changed the backend and not the members, so member
 """
 
 import contextlib
+import re
 from collections.abc import Iterator
 
 from pic.core import wording
@@ -15,6 +16,7 @@ from pic.targets.pangolin_api.client.errors import (
     ConflictError,
     GoneError,
     NotOfferedError,
+    RejectedError,
     UnfinishedError,
 )
 from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, Live, Wanted
@@ -22,6 +24,7 @@ from pic.targets.pangolin_api.client.reading import Reader
 
 # A create cannot switch a resource off, so one that has to be off leads nowhere until it is.
 _NOWHERE = "closed.invalid"
+_MISSING_MEMBERS = re.compile(r'at "(role|user|client)Ids"')
 
 
 def create(reader: Reader, wanted: Wanted) -> ResourceId:
@@ -67,8 +70,18 @@ def _create(reader: Reader, body: Raw) -> ResourceId:
     except MalformedError as error:
         raise answers.broken(f"PUT {path}", str(error)) from error
     except NotOfferedError as error:
+        if "not included" not in error.quote:
+            raise
         raise NotOfferedError(
             f"{error}. Without a licence, a private host needs Pangolin 1.22 or newer",
+            kind=error.kind,
+        ) from error
+    except RejectedError as error:
+        # A Pangolin that is older than the mode refuses it as a wrong value.
+        if 'at "mode"' not in error.quote:
+            raise
+        raise NotOfferedError(
+            "this Pangolin is too old for private hosts. Update it to 1.22 or newer",
             kind=error.kind,
         ) from error
 
@@ -87,7 +100,7 @@ def update(reader: Reader, live: Live, wanted: Wanted) -> None:
             reader.request("POST", private.path(live.id), private.UPDATE, body)
         gaps = ", ".join(_gaps(_live(reader, live.id, wanted), wanted))
     except PangolinError as error:
-        problem = error
+        problem = _explained(error)
     else:
         if not gaps:
             return
@@ -97,6 +110,17 @@ def update(reader: Reader, live: Live, wanted: Wanted) -> None:
         )
     close(reader, live.id, wanted)
     raise UnfinishedError(live.id, problem) from problem
+
+
+def _explained(error: PangolinError) -> PangolinError:
+    # An older Pangolin wants all members in each update, and pic leaves some to the dashboard.
+    if isinstance(error, RejectedError) and _MISSING_MEMBERS.search(error.quote):
+        return RejectedError(
+            "this Pangolin is too old for pic to change or block a private host. Update it to 1.22"
+            " or newer",
+            kind=error.kind,
+        )
+    return error
 
 
 def _narrowing(live: Live, wanted: Wanted) -> Iterator[Raw]:

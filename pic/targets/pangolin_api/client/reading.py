@@ -45,6 +45,8 @@ def dialect(connection: Connection) -> Dialect:
             f" {wording.setting('pangolinUrl')} to the URL of that API, and not of the dashboard",
             kind=FailureClass.INVALID,
         )
+    if answer.status == 404 and connection.send("GET", "/").body == {"message": "Healthy"}:
+        raise openapi.too_old(connection.url, "it does not serve /v1/openapi.json")
     if answer.status >= 400 or answer.body is None:
         answers.data(answer, "GET /openapi.json", "")
     return openapi.read(answer.body, connection.url)

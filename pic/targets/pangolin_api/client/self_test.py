@@ -423,10 +423,7 @@ class _Private(_Subject):
             raise _LackingError(
                 "this Pangolin does not support private resources. Update Pangolin"
             ) from error
-        except RejectedError as error:
-            # A Pangolin that is older than the mode refuses it as a wrong value.
-            if not isinstance(error, NotOfferedError) and 'at "mode"' not in error.quote:
-                raise
+        except NotOfferedError as error:
             raise _LackingError(str(error)) from error
 
     def _read(self, wanted: Wanted) -> Live | None:

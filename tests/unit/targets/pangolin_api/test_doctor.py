@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from dev.pangolin_api import V1_15, Fault, Pangolin
+from dev.pangolin_api import V1_16, Fault, Pangolin
 from pic.report.findings import CheckStatus, Finding
 from pic.targets.pangolin_api.client.connection import KEY
 from pic.targets.pangolin_api.target import PangolinApi
@@ -132,10 +132,10 @@ def test_private_resources_that_cannot_be_listed_fail_no_stack_without_them(
 
 
 def test_an_old_pangolin_is_named(checkout: FakeCheckout) -> None:
-    with Pangolin(version=V1_15) as server:
+    with Pangolin(version=V1_16) as server:
         found = findings(checkout, server)
 
-    assert says(found["pangolin api"].message, "1.16")
+    assert says(found["pangolin api"].message, "1.17")
     assert found["pangolin key"].verdict is CheckStatus.SKIPPED
 
 

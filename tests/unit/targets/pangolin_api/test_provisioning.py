@@ -1,10 +1,12 @@
 """Tests that a site is created once, and that no failure loses the credentials of its newt."""
 
 import base64
+import json
+import re
 
 import pytest
 
-from dev.pangolin_api import Fault, Pangolin
+from dev.pangolin_api import V1_17, Fault, Pangolin
 from pic.cluster import listing
 from pic.cluster.newt_secrets import NewtSecret
 from pic.core.errors import ClusterError, PangolinError, SettingsError
@@ -180,14 +182,71 @@ def test_a_secret_without_credentials_is_not_overwritten(world):
     assert world.server.writes == []
 
 
-def test_an_answer_that_quotes_the_secret_is_not_shown(world):
-    secret = world.secret.create().secret
-    world.server.inject(Fault("answer", method="PUT", status=400, body={"message": secret}))
+RANDOM = "k3v9x0q7w2m5z8j1c4b6n0d3f7g9h2l5p8r1s4t6u0y3a7e9"
+ECHOES = {
+    "whole": RANDOM,
+    "quoted twice": json.dumps(json.dumps({"secret": RANDOM}, separators=(",", ":"))),
+    "in a URL": f"secret%3D%22{RANDOM[:20]}%22",
+    "in HTML": f"&quot;{RANDOM[:20]}&quot;",
+    "cut short": f"{RANDOM[:6]}...",
+    "its end": f"...{RANDOM[-4:]}",
+    "in capitals": RANDOM[:30].upper(),
+    "on several lines": f"{RANDOM[:17]}\n{RANDOM[17:34]}\n{RANDOM[34:]}",
+    "in base64": base64.b64encode(RANDOM.encode()).decode(),
+    "in hex": RANDOM.encode().hex(),
+}
 
-    with pytest.raises(PangolinError, match="400") as raised:
+
+def refusal(world, secret, **answer):
+    world.secret.create()
+    world.body["data"]["secret"] = base64.b64encode(secret.encode()).decode()
+    world.server.inject(Fault("answer", method="PUT", **answer))
+    with pytest.raises(PangolinError) as raised:
+        world.provide()
+    assert secret not in repr(world.secret.read())
+    return str(raised.value)
+
+
+@pytest.mark.parametrize("is_json", [True, False])
+def test_a_refusal_is_shown_without_any_echo_of_the_secret(world, is_json):
+    for name, echo in ECHOES.items():
+        text = f"bad value {echo} in the body"
+
+        message = refusal(world, RANDOM, status=400, body={"message": text} if is_json else text)
+
+        assert re.search(r"400: bad value (\[hidden\] )+in the body$", message), name
+
+
+@pytest.mark.parametrize("secret", ["a b", 'pass"wörd' * 5])
+def test_no_refusal_is_shown_if_the_secret_could_come_back_in_another_form(world, secret):
+    message = refusal(world, secret, status=400, body={"message": f"bad {json.dumps(secret)}"})
+
+    assert says(message, 400)
+    assert "bad" not in message
+
+
+def test_the_limit_on_sites_of_a_plan_is_shown(world):
+    reason = "Site limit exceeded. Please upgrade your plan."
+
+    assert says(refusal(world, RANDOM, status=403, body={"message": reason}), reason)
+
+
+def test_a_key_that_may_not_create_sites_is_named(world):
+    world.server.forbid("createSite")
+
+    with pytest.raises(PangolinError, match="Create Site"):
         world.provide()
 
-    assert secret not in f"{raised.value} {world.secret.read()}"
+
+def test_a_pangolin_before_1_18_is_too_old_to_create_a_site_but_its_sites_can_be_used(tmp_path):
+    with serving() as api, Pangolin(version=V1_17) as server:
+        world = World(api, server, tmp_path)
+        with pytest.raises(PangolinError) as raised:
+            world.provide()
+        provisioning.require(world.reader, "home")
+
+    assert says(raised.value, "1.18")
+    assert len(server.store.sites) == 1
 
 
 def test_a_site_that_is_accepted_but_not_listed_is_an_error(world):

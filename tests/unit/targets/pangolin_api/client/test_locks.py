@@ -281,6 +281,30 @@ def test_no_change_of_logins_lets_anyone_else_pass_even_if_pic_is_killed(target,
         assert [it - allowed for it in moments if it - allowed] == [], (before, after)
 
 
+@pytest.mark.parametrize(
+    ("want", "fate"),
+    [
+        (wanted(sso=True), "Its login may not be in force"),
+        (wanted(sso=False, block=True), "Its block may not be in force"),
+        (locked("password"), "The host still has no login"),
+    ],
+    ids=["login", "block", "password"],
+)
+def test_an_organisation_over_its_limit_is_told_that_the_host_has_no_protection(want, fate):
+    body = {"message": "Organization has exceeded its usage limits."}
+    with pangolin() as (server, client):
+        resource = client.create(wanted(sso=False))
+        for method in ("PUT", "POST"):
+            server.inject(Fault("answer", method=method, status=402, body=body, times=99))
+
+        with fails(FailureClass.INVALID, 402, "plan", fate):
+            bring(server, client, resource, want)
+
+        assert server.reach(HOST) == "open"
+        client.delete(resource)
+        assert server.reach(HOST) == "nothing"
+
+
 @pytest.mark.parametrize("status", [403, 400])
 def test_only_a_rotation_that_is_forbidden_lifts_its_block_again(status):
     with pangolin() as (server, client):

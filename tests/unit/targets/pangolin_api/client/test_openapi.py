@@ -2,7 +2,7 @@
 
 import pytest
 
-from dev.pangolin_api import NEWEST, V1_15, V1_16, V1_18, V1_19, V1_22
+from dev.pangolin_api import NEWEST, V1_17, V1_18, V1_19, V1_22
 from dev.pangolin_api.openapi import document
 from pic.core.errors import FailureClass
 from pic.targets.pangolin_api.client import openapi
@@ -14,7 +14,7 @@ URL = "https://api.example.com"
 @pytest.mark.parametrize(
     ("version", "word", "has_mode"),
     [
-        (V1_16, "resource", False),
+        (V1_17, "resource", False),
         (V1_18, "resource", False),
         (V1_19, "resource", True),
         (V1_22, "public-resource", True),
@@ -32,11 +32,6 @@ def test_the_newest_word_and_the_fields_are_read(
     assert {"ip", "hcEnabled"} < dialect.target
 
 
-def test_a_version_without_pages_is_too_old() -> None:
-    with fails(FailureClass.INVALID, "1.16"):
-        openapi.read(document(V1_15), URL)
-
-
 @pytest.mark.parametrize("other", [None, [], {}, {"paths": []}, {"paths": {"/pets": {}}}])
 def test_another_server_is_no_pangolin(other: object) -> None:
     with fails(FailureClass.INVALID, URL):
@@ -50,5 +45,5 @@ def test_a_document_of_another_form_has_no_fields() -> None:
     dialect = openapi.read({"paths": paths}, URL)
     assert dialect == openapi.Dialect("resource", frozenset(), frozenset(), frozenset())
     paths[path] = {"get": {"parameters": "none"}}
-    with fails(FailureClass.INVALID, "1.16"):
+    with fails(FailureClass.INVALID, "1.17"):
         openapi.read({"paths": paths}, URL)

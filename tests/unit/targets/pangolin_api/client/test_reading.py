@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from dev.pangolin_api import V1_15, Fault, Pangolin, Version
+from dev.pangolin_api import V1_16, Fault, Pangolin, Version
 from pic.core.errors import FailureClass
 from pic.model.published import BaseDomain, PublicTarget, Role, Site, User
 from pic.targets.pangolin_api.client.client import Server, connect
@@ -122,16 +122,16 @@ def test_the_name_of_an_organisation_is_quoted() -> None:
         assert client.reader.org_path == "/org/a%2Fb"
 
 
-def test_a_server_that_is_too_old_is_refused_with_one_request() -> None:
-    with Pangolin(version=V1_15) as server:
-        with fails(FailureClass.INVALID, "1.16"):
+def test_a_server_that_is_too_old_is_told_apart_from_a_wrong_address() -> None:
+    with Pangolin(version=V1_16) as server:
+        with fails(FailureClass.INVALID, "1.17"):
             client_of(server)
-        assert [str(entry) for entry in server.log] == ["GET /openapi.json"]
+        assert [str(entry) for entry in server.log] == ["GET /openapi.json", "GET /"]
 
 
 def test_a_server_without_the_document_is_no_integration_api() -> None:
     with serve() as server:
-        server.inject(Fault("answer", status=404, body="<html>"))
+        server.inject(Fault("answer", status=404, body="<html>", times=2))
         with fails(FailureClass.INVALID, "GET /openapi.json"):
             client_of(server)
 

@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from dev.pangolin_api import Fault
+from dev.pangolin_api import Fault, Pangolin
 from pic.core.errors import FailureClass, PangolinError
 from pic.model.backends import HealthCheck
 from pic.model.resource_id import ResourceId
 from pic.targets.base.partial import PartialError
 from pic.targets.base.values import plain
-from pic.targets.pangolin_api.client import policies, private
+from pic.targets.pangolin_api.client import policies, private, private_writing
 from pic.targets.pangolin_api.client.errors import GoneError
 from pic.targets.pangolin_api.client.model import Credentials
 from pic.targets.pangolin_api.provider import inputs, operations, resource
@@ -251,6 +251,29 @@ def test_what_was_imported_from_others_is_deleted_only_once_it_is_marked(server)
 def test_an_older_pangolin_without_a_licence_says_what_a_private_host_needs():
     with serve(version=(1, 19)) as server, fails(FailureClass.INVALID, "1.22"):
         operations.create(link(server), properties(PRIVATE))
+
+
+def test_a_pangolin_before_1_18_is_too_old_for_a_private_host():
+    with Pangolin(version=(1, 17)) as server, fails(FailureClass.INVALID, "too old", "1.22"):
+        operations.create(link(server), properties(PRIVATE))
+
+
+def test_an_older_pangolin_with_a_licence_says_that_a_private_host_cannot_change():
+    with Pangolin(version=(1, 19), licensed=True) as server:
+        client, want = client_of(server), wanted(private=True)
+        live = private.live(client.reader, private_writing.create(client.reader, want), want)
+
+        with fails(FailureClass.INVALID, "too old", "1.22"):
+            private_writing.update(client.reader, live, wanted(private=True, block=True))
+
+
+def test_the_limit_of_a_plan_on_private_hosts_is_not_blamed_on_the_version():
+    body = {"message": "Private resource limit exceeded. Please upgrade your plan."}
+    with Pangolin() as server:
+        server.inject(Fault("answer", method="PUT", status=403, body=body))
+
+        with pytest.raises(PangolinError, match=r"limit exceeded\. Please upgrade your plan\.$"):
+            private_writing.create(client_of(server).reader, wanted(private=True))
 
 
 def test_members_that_the_key_may_not_read_are_unread_and_never_confirmed(server):

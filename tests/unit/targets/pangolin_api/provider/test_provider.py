@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from dev.pangolin_api import V1_15, Fault, Pangolin
+from dev.pangolin_api import V1_16, Fault, Pangolin
 from dev.pangolin_api.messages import plain
 from pic.core import wording
 from pic.targets.base import NOT_CONFIGURED
@@ -297,8 +297,8 @@ def test_a_server_that_is_too_old_or_another_one_is_named() -> None:
         said: str = with_provider(server, lambda calls: failure(calls.create(properties())))
         return said
 
-    with Pangolin(version=V1_15) as server:
-        assert says(message(server), "1.16")
+    with Pangolin(version=V1_16) as server:
+        assert says(message(server), "1.17")
     with serve() as server:
         html = "<html>not here</html>"
         server.inject(Fault("answer", times=99, status=404, body=html))
