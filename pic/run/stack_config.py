@@ -1,5 +1,6 @@
 """Loads the settings of one run: the stack file, then the flags. Reports all problems at once."""
 
+import hashlib
 import os
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
@@ -46,6 +47,14 @@ class StackConfig:
 def stack_label(stack: str) -> str:
     """Return the value of the stack label of a stack of this project."""
     return label_value(f"{PROJECT}.{short_name(stack)}")
+
+
+def derived_id(cluster_id: str, namespace: str, stack: str) -> str:
+    """Return the id of a stack that a pod has created. Its hosts and records carry this id.
+
+    It is stored nowhere, so no lost volume and no upgrade can change it.
+    """
+    return hashlib.sha256(f"{cluster_id}/{namespace}/{short_name(stack)}".encode()).hexdigest()[:16]
 
 
 def only_stack(root: Path, environment: Mapping[str, str] = os.environ) -> str:

@@ -1,20 +1,30 @@
-"""Sets up a pod of the Helm chart: writes the stack file, checks Pangolin, and creates the sites.
+"""Sets up a pod of the Helm chart: writes the stack file, checks the values, and creates the sites.
 
 This runs in an init container before each start of the pod. If it fails, the pod stays not ready,
 and Kubernetes tries again with the API key that the Secret has by then.
 """
 
-import hashlib
 import socket
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 
 from pic.backend.command import Command
+from pic.cli.setup import pod_checks
 from pic.cluster import events, listing, newt_secrets
 from pic.cluster.listing import StatusError, Transport
-from pic.core import logs, wording, yaml_text
-from pic.core.errors import ClusterError, PicError, RefusedError, SettingsError
+from pic.core import logs, pod_wording, wording, yaml_text
+from pic.core.errors import (
+    ClusterError,
+    FailureClass,
+    PangolinError,
+    PicError,
+    PiholeError,
+    RefusedError,
+    SettingsError,
+    TargetError,
+)
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
 from pic.core.pod_wording import Chart, Pod
@@ -26,8 +36,9 @@ from pic.model.notices import Level
 from pic.planning.guard import refusals as guard
 from pic.run import stack_config
 from pic.settings.parse import Settings
-from pic.settings.stack_file import StackFile, short_name
+from pic.settings.stack_file import StackFile
 from pic.targets.pangolin_api import provisioning
+from pic.targets.pihole import setup as pihole
 
 FAILED = "SetupFailed"
 
@@ -38,7 +49,7 @@ class Values:
 
     Attributes:
         settings: The settings of the stack, without the prefix `pic:`.
-        endpoint: The URL of Pangolin's dashboard.
+        endpoint: The URL of Pangolin's dashboard; empty without the Integration API.
         sites: The sites to create.
         key_secret: The name of the Secret with the API key.
     """
@@ -55,32 +66,35 @@ class Values:
 
 
 def set_up(file: StackFile, path: Path, environment: Mapping[str, str]) -> None:
-    """Write the stack file from the chart's values, and provide what the stack needs in Pangolin.
+    """Write the stack file from the chart's values, and provide what the stack needs.
 
     Raises:
         PicError: A value is wrong, or a server does not answer. An Event of the pod says so too.
     """
     values = _read(path)
-    wording.choose(Pod(chart=Chart(values.namespace, values.key_secret, tuple(values.sites))))
+    chart = pod_wording.described_chart(environment) or Chart(values.namespace, values.key_secret)
+    # No advice may lead into this pod, which does not run yet.
+    wording.choose(Pod(chart=replace(chart, sites=tuple(values.sites), workload="")))
     transport = listing.connect(Settings(), environment)
     try:
+        pod_checks.check_volume(file.root, chart.claim, environment)
         settings = _write_stack(file, values, transport, environment)
-        _provide_sites(settings, values, transport, environment)
+        unavailable = _prepare_targets(settings, values, transport, environment)
     except PicError as error:
-        # An Event and the status of a container show one line.
-        *first, last = str(error).split("\n")
-        failure = PicError(". ".join([*(it.removesuffix(".") for it in first), last]))
+        failure = PicError(_in_one_line(error))
         failure.exit_code = error.exit_code
         _tell_pod(transport, values.namespace, str(failure), environment)
         raise failure from error
+    if unavailable:
+        message = f"{_in_one_line(unavailable)}. The pod starts for its other target"
+        logs.log(logs.WARN, message)
+        _tell_pod(transport, values.namespace, message, environment)
 
 
-def stack_id(cluster_id: str, namespace: str, stack: str) -> str:
-    """Return the id of a stack that a pod has created. Its hosts in Pangolin carry this id.
-
-    It is derived and stored nowhere, so no lost volume and no upgrade can change it.
-    """
-    return hashlib.sha256(f"{cluster_id}/{namespace}/{short_name(stack)}".encode()).hexdigest()[:16]
+def _in_one_line(error: PicError) -> str:
+    """Join the problems of an error, since an Event and the status of a container show one line."""
+    *first, last = str(error).split("\n")
+    return ". ".join([*(it.removesuffix(".") for it in first), last])
 
 
 def _read(path: Path) -> Values:
@@ -100,7 +114,7 @@ def _write_stack(
     file: StackFile, values: Values, transport: Transport, environment: Mapping[str, str]
 ) -> Settings:
     cluster_id = listing.read_cluster_id(transport, Settings())
-    derived = stack_id(cluster_id, values.namespace, file.stack)
+    derived = stack_config.derived_id(cluster_id, values.namespace, file.stack)
     given = {"clusterId": cluster_id, "stackId": derived, **values.settings}
     settings = stack_config.deployable(given, file.stack, environment).settings
     guard.check_cluster(cluster_id, settings)
@@ -123,18 +137,89 @@ def _refuse_other_cluster(file: StackFile, cluster_id: str, environment: Mapping
         )
 
 
+def _prepare_targets(
+    settings: Settings, values: Values, transport: Transport, environment: Mapping[str, str]
+) -> TargetError | None:
+    """Return the error of a target for which the other one need not wait.
+
+    Raises:
+        PicError: The pod could do nothing, or its site is not known to exist.
+    """
+    can = settings.capabilities
+    outage = None
+    if can.objects:
+        pod_checks.check_tunnels(transport, settings)
+    if can.direct:
+        outage = _provide_sites(settings, values, transport, environment)
+    if outage and not (can.records and _has_sites(values, transport)):
+        raise outage
+    if can.records:
+        try:
+            pihole.log_in(settings, environment)
+        except PiholeError as error:
+            # Nothing about Pi-hole may keep a block or a login from reaching a host.
+            if not can.hosts:
+                raise
+            return outage or error
+    return outage
+
+
 def _provide_sites(
     settings: Settings, values: Values, transport: Transport, environment: Mapping[str, str]
-) -> None:
+) -> PangolinError | None:
+    """Create the missing sites, or return the error that shows Pangolin to be down.
+
+    Raises:
+        PicError: A value is wrong.
+    """
+    silent_dashboard = None
     if values.sites:
         # First, so that the key does not go to the dashboard if the two addresses are swapped.
-        provisioning.check_endpoint(values.endpoint, settings.pangolin_ca, "pangolin.url")
+        silent_dashboard = _outage_of(
+            lambda: provisioning.check_endpoint(
+                values.endpoint, settings.pangolin_ca, "pangolin.url"
+            )
+        )
+    if not silent_dashboard:
+        return _outage_of(lambda: _create_sites(settings, values, transport, environment))
+    if not _has_sites(values, transport):
+        raise silent_dashboard
+    if _outage_of(lambda: provisioning.connect(settings, environment)):
+        return silent_dashboard
+    # The API answers, so Pangolin is up, and the address of the dashboard is wrong.
+    raise silent_dashboard
+
+
+def _outage_of(step: Callable[[], object]) -> PangolinError | None:
+    """Run a step, and return its error if a later try may succeed with the same values."""
+    try:
+        step()
+    except PangolinError as error:
+        if error.kind not in (FailureClass.TEMPORARY, FailureClass.RATE_LIMITED):
+            raise
+        return error
+    return None
+
+
+def _create_sites(
+    settings: Settings, values: Values, transport: Transport, environment: Mapping[str, str]
+) -> None:
     reader = provisioning.connect(settings, environment)
     for name in values.sites:
-        secret = newt_secrets.NewtSecret(transport, values.namespace, newt_secrets.name_for(name))
+        secret = _secret(transport, values, name)
         if provisioning.provide(reader, name, secret):
             logs.log(logs.INFO, f"created the site {name}, whose credentials are in the {secret}")
     provisioning.require(reader, settings.default_tunnel)
+
+
+def _has_sites(values: Values, transport: Transport) -> bool:
+    """Say whether an earlier pod has seen each site that the setup is to create."""
+    found = (_secret(transport, values, name).read() for name in values.sites)
+    return all(credentials and credentials.site for credentials in found)
+
+
+def _secret(transport: Transport, values: Values, site: str) -> newt_secrets.NewtSecret:
+    return newt_secrets.NewtSecret(transport, values.namespace, newt_secrets.name_for(site))
 
 
 def _tell_pod(

@@ -4,6 +4,7 @@ The credentials of its newt are stored first, and the site is created with them.
 deletes a site, because Pangolin would drop every target on it, whoever has made them.
 """
 
+import ssl
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from urllib.parse import urlsplit
@@ -63,14 +64,16 @@ def check_endpoint(url: str, ca: str, setting: str) -> None:
         response = http.send(http.pool(context), http.Policy(TIMEOUTS, _LARGEST), request)
     except http.NoAnswerError as error:
         problem = f"does not answer ({error.root})"
+        is_down = not isinstance(error.root, ssl.SSLCertVerificationError)
     else:
         if response.object_or_quote()[0] == {"message": "Healthy"}:
             return
         problem = f"does not answer as Pangolin's dashboard does (status {response.status})"
+        is_down = response.status >= 500
     raise PangolinError(
         f"{url} {problem}, so check that Pangolin runs, and that {setting} is the URL at which you"
         " open the dashboard",
-        kind=FailureClass.INVALID,
+        kind=FailureClass.TEMPORARY if is_down else FailureClass.INVALID,
     )
 
 

@@ -1,14 +1,19 @@
 """Tests the init container of the chart, with a fake cluster and a simulated Pangolin."""
 
+import errno
 import json
+import os
 import socket
 
 import pytest
 
 from dev.pangolin_api import Pangolin
-from pic.cli.setup import pod
+from dev.pihole import PiHole
+from pic.cli.setup import pod_checks
+from pic.cluster.listing import PANGOLIN
+from pic.run import stack_config
 from pic.settings.stack_file import StackFile
-from tests.support.api import CLUSTER, Answer, serving
+from tests.support.api import CLUSTER, Answer, serving, tunnel
 from tests.support.command_line import OS_ERRORS
 from tests.support.fakes import run_pic
 from tests.support.stored import Stored
@@ -18,6 +23,7 @@ from tests.support.wording import says
 class Pod:
     def __init__(self, api, server, folder, capsys):
         self.server, self.stored, self.capsys = server, Stored(api), capsys
+        self.api, self.variables = api, {}
         self.file, self.key = StackFile(folder, "prod"), server.key
         self.settings = {
             "targets": ["pangolin-api"],
@@ -36,7 +42,7 @@ class Pod:
         words = ("init", "--from-chart=setup.json", "--log-format=json", *flags)
         variables = {"PANGOLIN_API_KEY": self.key, "POD_NAME": "pic-watch-1", "POD_UID": "uid-1"}
         variables |= {"PULUMI_BACKEND_URL": f"file://{self.file.root}", "PATH": str(self.file.root)}
-        code, out, err = run_pic(self.capsys, *words, **variables)
+        code, out, err = run_pic(self.capsys, *words, **variables | self.variables)
         assert out == ""
         return code, [json.loads(line)["msg"] for line in err.splitlines()]
 
@@ -68,6 +74,30 @@ def chart(tmp_path, monkeypatch, capsys):
         yield Pod(api, server, tmp_path, capsys)
 
 
+@pytest.fixture
+def pihole(chart):
+    with PiHole() as server:
+        chart.settings |= {"piholeUrl": server.url, "piholeTargetIp": "192.168.1.10"}
+        chart.settings["targets"].append("pihole")
+        described = {"namespace": "pic", "secret": "pic-key", "piholeSecret": "pic-pihole"}
+        chart.variables |= {"PIHOLE_PASSWORD": server.password, "PIC_CHART": json.dumps(described)}
+        yield server
+
+
+@pytest.fixture
+def down():
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        yield f"http://127.0.0.1:{closed.getsockname()[1]}"
+
+
+def leave_out_pangolin(chart, **settings):
+    for key in ("pangolinUrl", "pangolinOrg", "defaultTunnel"):
+        del chart.settings[key]
+    chart.settings |= settings
+    chart.values, chart.key = {"endpoint": "", "sites": [], "keySecret": ""}, ""
+
+
 def test_each_pod_writes_the_same_stack_and_only_the_first_creates_sites(chart):
     code, lines = chart.start()
     first = chart.file.settings()
@@ -83,9 +113,9 @@ def test_each_pod_writes_the_same_stack_and_only_the_first_creates_sites(chart):
 
 def test_the_id_of_a_stack_never_changes_and_differs_between_installations():
     # Hosts in Pangolin carry the id. With another one, an upgrade would disown them all.
-    assert pod.stack_id(CLUSTER, "pic", "acme/prod") == "e6ca77014bd216ae"
+    assert stack_config.derived_id(CLUSTER, "pic", "acme/prod") == "e6ca77014bd216ae"
     others = [("other", "pic", "prod"), (CLUSTER, "edge", "prod"), (CLUSTER, "pic", "lab")]
-    assert len({pod.stack_id(*it) for it in [(CLUSTER, "pic", "prod"), *others]}) == 4
+    assert len({stack_config.derived_id(*it) for it in [(CLUSTER, "pic", "prod"), *others]}) == 4
 
 
 def test_an_existing_stack_and_site_can_be_brought_along(chart):
@@ -131,16 +161,13 @@ def test_a_key_that_may_not_create_sites_names_the_permission(chart):
 
 @pytest.mark.parametrize("value", ["pangolin.apiUrl", "pangolin.url"])
 @pytest.mark.parametrize("answers", [True, False], ids=["swapped", "down"])
-def test_a_wrong_address_is_named(chart, value, answers):
-    with socket.socket() as closed:
-        closed.bind(("127.0.0.1", 0))
-        down = f"http://127.0.0.1:{closed.getsockname()[1]}"
-        if value == "pangolin.url":
-            chart.values["endpoint"] = chart.server.url if answers else down
-        else:
-            chart.settings["pangolinUrl"] = chart.values["endpoint"] if answers else down
+def test_a_wrong_address_is_named(chart, down, value, answers):
+    if value == "pangolin.url":
+        chart.values["endpoint"] = chart.server.url if answers else down
+    else:
+        chart.settings["pangolinUrl"] = chart.values["endpoint"] if answers else down
 
-        code, message = chart.complaint()
+    code, message = chart.complaint()
 
     assert code == 5
     assert says(message, value, varying=OS_ERRORS)
@@ -186,3 +213,104 @@ def test_the_file_is_the_only_source(chart, flag):
 
     assert code == 2
     assert says(lines, flag.partition("=")[0], varying=OS_ERRORS)
+
+
+def test_pihole_alone_needs_no_pangolin(chart, pihole):
+    leave_out_pangolin(chart, targets=["pihole"])
+
+    assert chart.start()[0] == 0
+    assert chart.file.settings()["targets"] == ["pihole"]
+    assert (chart.stored.objects, pihole.writes, pihole.sessions) == ({}, 0, 0)
+
+
+@pytest.mark.parametrize("fact", ["pic-pihole", "settings.piholeUrl"])
+def test_a_wrong_value_for_pihole_alone_is_named(chart, pihole, down, fact):
+    leave_out_pangolin(chart, targets=["pihole"])
+    if fact == "pic-pihole":
+        pihole.change_password("another")
+    else:
+        chart.settings["piholeUrl"] = down
+
+    code, message = chart.complaint()
+
+    assert code == 5
+    assert says(message, fact, varying=OS_ERRORS)
+
+
+def test_a_wrong_password_of_pihole_does_not_stop_the_hosts(chart, pihole):
+    pihole.change_password("another")
+
+    code, message = chart.complaint()
+
+    assert (code, len(chart.server.writes)) == (0, 2)
+    assert says(message, "pic-pihole")
+
+
+@pytest.mark.usefixtures("pihole")
+@pytest.mark.parametrize(
+    ("has_sites", "silent", "code"),
+    [
+        (True, ("pangolin.url", "pangolin.apiUrl"), 0),
+        (True, ("pangolin.apiUrl",), 0),
+        (True, ("pangolin.url",), 5),
+        (False, ("pangolin.url", "pangolin.apiUrl"), 5),
+        (False, ("pangolin.apiUrl",), 5),
+    ],
+)
+def test_pihole_waits_for_pangolin_only_until_the_sites_exist(chart, down, has_sites, silent, code):
+    if has_sites:
+        assert chart.start()[0] == 0
+    if "pangolin.url" in silent:
+        chart.api.set_answers("/api/v1/", Answer({}, status=502))
+    if "pangolin.apiUrl" in silent:
+        chart.settings["pangolinUrl"] = down
+
+    result = chart.complaint()
+
+    assert (result[0], silent[0] in result[1]) == (code, True)
+
+
+@pytest.mark.parametrize(
+    ("settings", "names", "facts"),
+    [
+        ({"tunnelNamespace": "edge"}, ["default"], ()),
+        ({"tunnelNamespace": "edge", "tunnelClassMapping": {"pangolin": "home"}}, ["home"], ()),
+        ({"tunnelNamespaces": ["."]}, [], ()),
+        ({"tunnelNamespace": "edge"}, ["home"], ("settings.defaultTunnel", "home")),
+        ({"tunnelNamespace": "edge"}, [], ("settings.tunnelNamespace", "edge")),
+        ({}, [], ("settings.tunnelNamespace",)),
+    ],
+    ids=["default", "mapped", "of tenants", "other name", "no tunnel", "no namespace"],
+)
+def test_an_operator_needs_its_tunnel(chart, settings, names, facts):
+    leave_out_pangolin(chart, targets=["pangolin"], **settings)
+    items = [tunnel("edge", it) for it in names]
+    tunnels = Answer({"kind": "PangolinTunnelList", "metadata": {}, "items": items})
+    chart.api.set_answers(f"{PANGOLIN}/namespaces/edge/pangolintunnels", tunnels)
+
+    if facts:
+        code, message = chart.complaint()
+        assert code == 2
+        assert says(message, *facts)
+    else:
+        assert (chart.start()[0], chart.stored.objects) == (0, {})
+
+
+def test_a_volume_that_cannot_be_written_is_named_before_anything_is_created(chart):
+    # Even root cannot write below a file.
+    chart.variables["PULUMI_BACKEND_URL"] = "file:///dev/null"
+    chart.variables["PIC_CHART"] = '{"namespace": "pic", "secret": "", "claim": "pic-state"}'
+
+    code, message = chart.complaint()
+
+    assert (code, chart.server.writes) == (5, [])
+    assert says(message, "pic-state", varying={r"user \d+": "user <id>", **OS_ERRORS})
+
+
+@pytest.mark.parametrize(
+    ("number", "fact"), [(errno.EACCES, "pod.user"), (errno.ENOSPC, "state.volume.size")]
+)
+def test_the_remedy_for_a_volume_fits_the_cause(number, fact):
+    remedy = pod_checks.volume_remedy(OSError(number, os.strerror(number)))
+
+    assert says(remedy, fact, varying={r"-R \d+": "-R <id>"})
