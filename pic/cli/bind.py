@@ -138,12 +138,20 @@ def _review(
         it.review(file, settings, environment, partial(setting, ask, key=_SITE), has_site=has_site)
         for it in registry.active(settings)
     )
-    return next(filter(None, reviews), Review())
+    first, *others = [*filter(None, reviews), Review()]
+    # Only the first target asks questions.
+    return replace(
+        first,
+        notes=[*first.notes, *(line for it in others for line in it.notes)],
+        unchecked=[*first.unchecked, *(line for it in others for line in it.unchecked)],
+    )
 
 
 def _target(
     given: Mapping[str, object], settings: Settings, transport: Transport, ask: Ask
 ) -> Mapping[str, object]:
+    if pihole := target.offer_pihole(settings, ask):
+        return pihole
     has_operator = not any(_missing_crds(transport))
     # The operator may have hosts of a stack that is bound already: moving them is a migration.
     if settings.cluster_id and has_operator:
@@ -179,11 +187,10 @@ def write_stack_file(  # noqa: PLR0913 - the last four are optional
         )
     found = tunnels.read(transport, settings)
     chosen, review = tunnels.choose(found or {}, settings, ask), review or Review()
-    crds = [] if settings.capabilities.direct else list(_missing_crds(transport))
+    crds = list(_missing_crds(transport)) if settings.capabilities.objects else []
     with_tunnels = _with_chosen(settings, chosen)
     needed = () if found is None else tunnels.still_needed(found, with_tunnels)
-    # A stack for Pi-hole alone needs no operator.
-    lacks_target = bool(crds) and settings.capabilities.objects
+    lacks_target = bool(crds)
     is_asked = is_asked and not file.path.exists()
     if is_asked and (lacks_target or needed or review.is_open):
         of_target = review.problems or review.unchecked

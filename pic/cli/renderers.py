@@ -9,7 +9,7 @@ from pathlib import Path
 from pic.cli import naming
 from pic.core import wording
 from pic.core.remedies import Approve, Remedy
-from pic.core.wording import CHART_VARIABLE, WATCHER_VARIABLE, Renderer
+from pic.core.wording import CHART_VARIABLE, VARIABLES_VARIABLE, WATCHER_VARIABLE, Renderer
 from pic.settings.stack_file import short_name, stacks
 
 # The job of a schedule sets this for its `pic up`.
@@ -91,7 +91,7 @@ def choose(
     kind = _kind(options, environment)
     program = environment.get(wording.PROGRAM_VARIABLE) or naming.FIRST
     renderer = kind(program=program, stack_flags=_stack_flags(options))
-    if environment.get(WATCHER_VARIABLE) or environment.get(CHART_VARIABLE):
+    if any(map(environment.get, (WATCHER_VARIABLE, CHART_VARIABLE, VARIABLES_VARIABLE))):
         from pic.core import pod_wording  # noqa: PLC0415 - only a pod needs it
 
         if namespace is None:

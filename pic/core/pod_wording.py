@@ -24,6 +24,7 @@ from pic.core.wording import (
     CHART_VARIABLE,
     KEY_PAGE,
     PROGRAM_VARIABLE,
+    VARIABLES_VARIABLE,
     WATCHER_VARIABLE,
     Quote,
     Renderer,
@@ -41,6 +42,12 @@ _VALUES = {
     "pangolinOrg": "pangolin.org",
     "pangolinCa": "pangolin.ca",
     "defaultTunnel": "site.name",
+}
+_VARIABLES = {
+    "piholeUrl": "PIHOLE_URL",
+    "piholeTargetIp": "DEFAULT_TARGET_IP",
+    "namespaces": "WATCH_NAMESPACE",
+    "logLevel": "LOG_LEVEL",
 }
 
 
@@ -173,6 +180,18 @@ class Pod(Renderer):
                 return super().step(remedy)
 
 
+class FromVariables(Pod):
+    """Advises the user of a watcher that has no stack file."""
+
+    def setting(self, key: str) -> str:
+        """Return the variable, or else the flag."""
+        return _VARIABLES.get(key, f"--config {key}")
+
+    def pihole_password(self) -> str:
+        """Return the variable that goes with the other two."""
+        return "PIHOLE_API_TOKEN"
+
+
 def inherited(environment: Mapping[str, str]) -> Renderer:
     """Return the renderer of a provider, whose engine has passed on the variables of the run."""
     base = Renderer(program=environment.get(PROGRAM_VARIABLE) or Renderer.program)
@@ -192,6 +211,8 @@ def for_pod(base: Renderer, environment: Mapping[str, str], namespace: str) -> R
     """
     chart = described_chart(environment)
     watcher = namespace if environment.get(WATCHER_VARIABLE) == "true" else ""
+    if environment.get(VARIABLES_VARIABLE):
+        return FromVariables(program=base.program, stack_flags=base.stack_flags, watcher=watcher)
     if not watcher and chart is None:
         return base
     return Pod(

@@ -121,7 +121,8 @@ class _Parsing:
             if self._values.get(row.key) is not None:
                 self._from_stack(row, self._values[row.key], variable)
             elif variable is not None:
-                self._read(row, self._environment[variable], f" (from {variable})")
+                origin = "" if wording.setting(row.key) == variable else f" (from {variable})"
+                self._read(row, self._environment[variable], origin)
         if not capabilities(self.parsed.get("targets", ())).named_sites:
             self._refuse_names_of_sites()
         self._refuse_ambiguous_classes()

@@ -17,8 +17,11 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.engine.stage import PicRun, Stage
+from dev.pihole import PiHole
+from tests.engine.records import IP, MANUAL, Registry
+from tests.engine.stage import SECONDS, PicRun, Stage
 from tests.support.containerfile import CONTAINERFILE, ROOT, copied_paths
+from tests.support.waiting import until
 
 PIC_USER = ("--map-user=65532", "--map-group=65532", "--keep-caps")
 UNSHARE = ("unshare", "--user", *PIC_USER, "--mount")
@@ -186,3 +189,46 @@ def test_the_commands_of_the_operator_expose_a_host_without_a_passphrase(
     assert Path(imported.out.strip()).resolve() == tmp_path / "app" / "pic"
     assert (source / "plugins" / "pihole" / "pulumi-resource-pihole").is_file()
     assert not (source / "requirements.txt").exists()
+
+
+@pytest.fixture
+def pihole():
+    with PiHole(records=MANUAL) as server:
+        yield server
+
+
+def test_three_variables_keep_records_although_each_start_loses_the_state(stage, pihole, tmp_path):
+    registry = Registry(stage, pihole)
+    environment = lay_out(tmp_path, stage) | {
+        "PIHOLE_URL": pihole.url,
+        "PIHOLE_API_TOKEN": pihole.password,
+        "DEFAULT_TARGET_IP": IP,
+        "WATCH_NAMESPACE": stage.name,
+        "PULUMI_BACKEND_URL": "",
+    }
+    (tmp_path / "app" / "stacks" / f"Pulumi.{stage.name}.yaml").unlink()
+    (entry_point,) = re.findall(r"^ENTRYPOINT (.*)", CONTAINERFILE, re.MULTILINE)
+    watch = (*placed(tmp_path, json.loads(entry_point)), "watch", "--listen=")
+    command = (*UNSHARE, "sh", "-c", READ_ONLY, "sh", *watch)
+
+    def has_only(*words):
+        ours = [it.partition("#")[0].strip() for it in pihole.lines if it not in MANUAL]
+        return sorted(ours) == registry.lines(*words)
+
+    def watch_until(*words):
+        with subprocess.Popen(command, cwd=tmp_path / "app", env=environment) as process:
+            try:
+                until(lambda: has_only(*words) or process.poll(), f"records for {words}", SECONDS)
+            finally:
+                process.terminate()
+        assert process.returncode == 0
+
+    registry.register("web", "www")
+    registry.register("old", "old")
+    watch_until("old", "www")
+    stage.cluster.delete("Ingress", stage.name, "old")
+    registry.register("new", "new")
+    watch_until("new", "www")
+
+    assert set(MANUAL) <= set(pihole.lines)
+    assert not list((tmp_path / "tmp").glob("pic-project-*"))

@@ -1,4 +1,4 @@
-"""Chooses the target of a new stack: the operator of the cluster, or Pangolin itself."""
+"""Chooses the target of a new stack: the operator of the cluster, Pangolin itself, or Pi-hole."""
 
 from collections.abc import Iterator, Mapping, Sequence
 
@@ -16,8 +16,30 @@ NO_OPERATOR = "pic exposes hosts through Pangolin's Integration API.\n"
 URL_QUESTION = "URL of the Integration API, such as https://api.example.com: "
 OR_OPERATOR = "To use the operator after all, leave the URL empty.\n"
 ORG_QUESTION = "Id of your organisation, as in the URL of Pangolin's dashboard: "
+PIHOLE_QUESTION = """pic can keep DNS records in the Pi-hole at {}.
+Should this stack do only that, and expose nothing through Pangolin? [Y/n] """
 _AGAIN = "Correct the answer, or press Enter to keep it."
 FLAGS = "--pangolin-url URL --pangolin-org ID"
+
+
+def offer_pihole(settings: Settings, ask: Ask) -> dict[str, object]:
+    """Return the settings for Pi-hole alone, if a new stack names no other server than that."""
+    names_pangolin = (
+        settings.pangolin_url
+        or settings.pangolin_org
+        or settings.tunnel_namespace
+        or settings.tunnel_namespaces
+        or settings.default_tunnel != Settings().default_tunnel
+    )
+    if settings.cluster_id or names_pangolin or not settings.pihole_url:
+        return {}
+    if not confirm(ask, PIHOLE_QUESTION.format(settings.pihole_url), default=True):
+        return {}
+    # Both may come from variables, which the next run need not have.
+    values: dict[str, object] = {"targets": ["pihole"], "piholeUrl": settings.pihole_url}
+    if settings.pihole_target_ip:
+        values["piholeTargetIp"] = settings.pihole_target_ip
+    return values
 
 
 def offer(given: Mapping[str, object], ask: Ask, *, has_operator: bool) -> dict[str, object]:
@@ -56,3 +78,7 @@ def advice(settings: Settings) -> Iterator[str]:
             f" {wording.setting('targets')} has pangolin-api. See"
         )
         yield f"  {wording.command('help')} migrating#from-the-operator-to-the-integration-api"
+    if settings.pihole_url and not settings.capabilities.records:
+        targets = ",".join([*settings.targets, "pihole"])
+        yield f"To keep DNS records in the Pi-hole at {settings.pihole_url} too, run:"
+        yield f"  {wording.for_stack('init')} --config targets={targets}"

@@ -8,12 +8,13 @@ import shlex
 import socket
 import sys
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
 from pic.cli import common
+from pic.cli.setup import variables
 from pic.cluster import listing
 from pic.cluster.listing import ClusterAccess
 from pic.core import logs, wording
@@ -52,7 +53,9 @@ def add(verbs: common.Verbs) -> None:
         " limits its requests, pic waits at least 60 s. A run that was refused, or that had"
         " invalid settings, is retried only after a change.\n\n"
         "On SIGTERM, the watcher stops its run cleanly and exits with code 0. When the stack file"
-        " changes, the watcher restarts with the new settings.",
+        " changes, the watcher restarts with the new settings.\n\n"
+        "In a project without a stack file, such as pic's image, the variables PIHOLE_URL,"
+        " PIHOLE_API_TOKEN and DEFAULT_TARGET_IP are enough to keep records in Pi-hole.",
         f"  {pic} watch --stack prod\n"
         f"  {pic} watch --stack prod --listen 127.0.0.1:9090 --log-format json\n"
         f"  {pic} watch --stack prod --no-leader-elect --listen ''     on a workstation",
@@ -141,11 +144,22 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     # The runs inherit this, and so they advise the same way to approve.
     publishes = "true" if _publishes(options, environment) else ""
     environment = {**environment, wording.WATCHER_VARIABLE: publishes}
-    with stop_on_signals() as wakeup:
+    with stop_on_signals() as wakeup, _project(options, environment) as environment:
         while _watch(options, environment, wakeup) is StopReason.SETTINGS:
             logs.log(logs.INFO, "the settings have changed: restarting with the new settings")
     logs.log(logs.INFO, "stopped")
     return 0
+
+
+def _project(
+    options: argparse.Namespace, environment: Mapping[str, str]
+) -> AbstractContextManager[Mapping[str, str]]:
+    """Enter the folder that has the stack, and yield the environment for it."""
+    if options.stack or not variables.are_the_stack(Path.cwd(), environment):
+        return nullcontext(environment)
+    options.stack = variables.STACK
+    namespace = _namespace(options) if _is_elected(options, environment) else ""
+    return variables.project(Path.cwd(), namespace, options.config, environment)
 
 
 def _watch(

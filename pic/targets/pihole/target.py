@@ -27,7 +27,9 @@ from pic.targets.pihole.hooks import HOOKS
 from pic.targets.pihole.live import observed, observed_in_state, own_records
 
 if TYPE_CHECKING:
+    from pic.settings.stack_file import StackFile
     from pic.targets.base.doctor_context import DoctorContext
+    from pic.targets.base.setup import Ask, Review
 
 
 class Pihole(Target):
@@ -109,6 +111,21 @@ class Pihole(Target):
             for value, problem in needed
             if not value
         ]
+
+    def review(
+        self,
+        file: "StackFile",
+        settings: Settings,
+        environment: Mapping[str, str],
+        ask: "Ask",
+        *,
+        has_site: bool,
+    ) -> "Review | None":
+        """Check that pic can log in to Pi-hole. Nothing changes there."""
+        del file, ask, has_site
+        from pic.targets.pihole import setup  # noqa: PLC0415 - only `pic init` needs it
+
+        return setup.review(settings, environment, self.problems(settings, environment))
 
     def conditions(self, settings: Settings) -> Mapping[str, str]:
         """Return the URL of Pi-hole and the API that pic uses."""
