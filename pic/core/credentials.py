@@ -8,6 +8,7 @@ from pathlib import Path
 
 API_KEY = "PANGOLIN_API_KEY"
 PIHOLE_PASSWORD = "PIHOLE_PASSWORD"  # noqa: S105 - the name of a variable
+PIHOLE_TOKEN = "PIHOLE_API_TOKEN"  # noqa: S105 - the name of a variable
 
 
 class UnreadableError(Exception):

@@ -189,7 +189,7 @@ class FromVariables(Pod):
 
     def pihole_password(self) -> str:
         """Return the variable that goes with the other two."""
-        return "PIHOLE_API_TOKEN"
+        return credentials.PIHOLE_TOKEN
 
 
 def inherited(environment: Mapping[str, str]) -> Renderer:

@@ -37,8 +37,9 @@ from pic.planning.guard import refusals as guard
 from pic.run import stack_config
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
+from pic.settings.targets import TargetName
+from pic.targets import registry
 from pic.targets.pangolin_api import provisioning
-from pic.targets.pihole import setup as pihole
 
 FAILED = "SetupFailed"
 
@@ -79,7 +80,7 @@ def set_up(file: StackFile, path: Path, environment: Mapping[str, str]) -> None:
     try:
         pod_checks.check_volume(file.root, chart.claim, environment)
         settings = _write_stack(file, values, transport, environment)
-        unavailable = _prepare_targets(settings, values, transport, environment)
+        unavailable = _prepare_targets(file, settings, values, transport, environment)
     except PicError as error:
         failure = PicError(_in_one_line(error))
         failure.exit_code = error.exit_code
@@ -138,7 +139,11 @@ def _refuse_other_cluster(file: StackFile, cluster_id: str, environment: Mapping
 
 
 def _prepare_targets(
-    settings: Settings, values: Values, transport: Transport, environment: Mapping[str, str]
+    file: StackFile,
+    settings: Settings,
+    values: Values,
+    transport: Transport,
+    environment: Mapping[str, str],
 ) -> TargetError | None:
     """Return the error of a target for which the other one need not wait.
 
@@ -153,15 +158,21 @@ def _prepare_targets(
         outage = _provide_sites(settings, values, transport, environment)
     if outage and not (can.records and _has_sites(values, transport)):
         raise outage
-    if can.records:
-        try:
-            pihole.log_in(settings, environment)
-        except PiholeError as error:
-            # Nothing about Pi-hole may keep a block or a login from reaching a host.
-            if not can.hosts:
-                raise
-            return outage or error
-    return outage
+    of_pihole = _pihole_error(file, settings, environment) if can.records else None
+    # Nothing about Pi-hole may keep a block or a login from reaching a host.
+    if of_pihole and not can.hosts:
+        raise of_pihole
+    return outage or of_pihole
+
+
+def _pihole_error(
+    file: StackFile, settings: Settings, environment: Mapping[str, str]
+) -> PiholeError | None:
+    target = registry.load(TargetName.PIHOLE)
+    review = target.review(file, settings, environment, lambda _: "", has_site=False)
+    if review and review.unchecked:
+        return PiholeError("\n".join(map(str, review.unchecked)))
+    return None
 
 
 def _provide_sites(

@@ -15,12 +15,11 @@ from pic.core.errors import SettingsError
 from pic.run import stack_config
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import FOLDER, StackFile, stacks
-from pic.targets.pihole.client import connect
 
 STACK = "pihole"
 _PURPOSES = {
     "PIHOLE_URL": "the URL of Pi-hole, such as http://192.168.1.2",
-    connect.TOKEN: "a password of Pi-hole, preferably an app password",
+    credentials.PIHOLE_TOKEN: "a password of Pi-hole, preferably an app password",
     "DEFAULT_TARGET_IP": "the address for the records, such as that of your ingress controller",
 }
 _OF_PANGOLIN = ("PANGOLIN_URL", "PANGOLIN_ORG", credentials.API_KEY)
@@ -84,10 +83,10 @@ def _values(
 
 
 def _missing(settings: Settings, environment: Mapping[str, str]) -> Iterator[str]:
-    has_password = credentials.is_given(connect.PASSWORD, environment)
+    has_password = credentials.is_given(credentials.PIHOLE_PASSWORD, environment)
     given = (
         settings.pihole_url,
-        has_password or environment.get(connect.TOKEN),
+        has_password or environment.get(credentials.PIHOLE_TOKEN),
         settings.pihole_target_ip,
     )
     for (name, purpose), value in zip(_PURPOSES.items(), given, strict=True):

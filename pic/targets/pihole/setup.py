@@ -12,23 +12,14 @@ from pic.targets.pihole.client.http import HttpTimeouts
 _TIMEOUTS = connect.SessionTimeouts(http=HttpTimeouts(connect=5.0))
 
 
-def log_in(settings: Settings, environment: Mapping[str, str]) -> None:
-    """Log in to Pi-hole, and read its records.
-
-    Raises:
-        PiholeError: The address or the password is wrong, or Pi-hole is down.
-    """
-    # Reading needs no cluster id, but a session asks for one.
-    connect.read(settings, settings.cluster_id or "unknown", environment, _TIMEOUTS)
-
-
 def review(settings: Settings, environment: Mapping[str, str], missing: Sequence[str]) -> Review:
     """Return what a login shows, or else which settings or secrets are missing for one."""
     if missing:
         return Review(unchecked=missing)
     try:
-        log_in(settings, environment)
+        # Reading needs no cluster id, but a session asks for one.
+        connect.read(settings, settings.cluster_id or "unknown", environment, _TIMEOUTS)
     except PiholeError as error:
         # Not among the problems, whose exit code would stop scripts that set up Pi-hole later.
-        return Review(unchecked=[f"pic cannot read Pi-hole: {error}"])
+        return Review(unchecked=[str(error)])
     return Review(notes=[f"The Pi-hole at {settings.pihole_url} accepts the password."])

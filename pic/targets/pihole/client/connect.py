@@ -21,7 +21,7 @@ from pic.targets.pihole.client.v6 import V6
 from pic.targets.pihole.client.v6_session import Session
 
 PASSWORD = credentials.PIHOLE_PASSWORD
-TOKEN = "PIHOLE_API_TOKEN"  # noqa: S105 - the name of a variable
+TOKEN = credentials.PIHOLE_TOKEN
 
 Environment = Mapping[str, str]
 
