@@ -6,7 +6,7 @@ A test compares the pages with what this module generates, so they cannot go out
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
-from dev import capabilities, keywords
+from dev import capabilities, chart, keywords
 from dev.gateway_api import conformance, reference
 from dev.toolchain import gateway_api
 from pic.model import operators
@@ -368,12 +368,15 @@ def _cell(text: str) -> str:
 
 
 def main() -> None:
-    """Write the generated pages, and the keywords of the component."""
+    """Write the generated pages, the keywords of the component, and parts of the chart."""
     for name, text in {**pages(), "httproute-conformance.md": conformance_page()}.items():
         (DOCS / name).write_text(text, encoding="utf-8")
         print(f"docs/{name}")
     keywords.EXPOSURE.write_text(keywords.exposure(), encoding="utf-8")
     print(keywords.EXPOSURE.relative_to(DOCS.parent))
+    for path, text in chart.files().items():
+        path.write_text(text, encoding="utf-8")
+        print(path.relative_to(DOCS.parent))
 
 
 if __name__ == "__main__":

@@ -32,6 +32,7 @@ def name_repository(root: Path, url: str) -> None:
     url = url.removesuffix("/").removesuffix(".git")
     if not _URL.fullmatch(url):
         raise SystemExit("name the repository as https://HOST/OWNER/NAME, without credentials")
+    alert = r"^( +)(runbook: pic help (\w+)(#\w+))\n( +runbook_url: .*\n)?"
     runbook = rf"\1\2\n\1runbook_url: {url}/blob/main/docs/\3.md\4\n"
     # Each pattern also takes the link of an earlier call.
     for name, pattern, replacement in (
@@ -42,11 +43,8 @@ def name_repository(root: Path, url: str) -> None:
             rf'\1urls.Documentation = "{url}"\n',
         ),
         ("deploy/chart/Chart.yaml", r"^(appVersion: .*\n)(home: .*\n)?", rf"\1home: {url}\n"),
-        (
-            "deploy/monitoring/rules.yaml",
-            r"^( +)(runbook: pic help (\w+)(#\w+))\n( +runbook_url: .*\n)?",
-            runbook,
-        ),
+        ("deploy/monitoring/rules.yaml", alert, runbook),
+        ("deploy/chart/files/rules.yaml", alert, runbook),
     ):
         path = root / name
         path.write_text(re.sub(pattern, replacement, path.read_text(), flags=re.MULTILINE))
@@ -67,6 +65,9 @@ def name_image(root: Path, image: str) -> None:
     if count != 1:
         raise SystemExit(f"{path} has no image.repository to set")
     path.write_text(text)
+    # The chart warns of an image that differs from its default and that no pod uses.
+    path = root / "deploy/chart/templates/_unused.tpl"
+    path.write_text(re.sub(r"(?m)^( +image\.repository: ).*", rf'\1["{image}"]', path.read_text()))
 
 
 def _sbom(project: Mapping[str, str], lock: str) -> dict[str, object]:

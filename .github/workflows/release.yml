@@ -87,13 +87,16 @@ jobs:
             docker run --rm --pull always --platform "$platform" --network none --volume "$PWD/dev:/mnt:ro" \
               --entrypoint sh "$IMAGE:${GITHUB_REF_NAME#v}" /mnt/image/check.sh
           done
+      # A repository that is not public can attest only on GitHub Enterprise Cloud.
       - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+        if: github.event.repository.visibility == 'public' || vars.ATTEST_PRIVATE == 'true'
         with:
           subject-name: ${{ inputs.image }}
           subject-digest: ${{ steps.image.outputs.digest }}
           push-to-registry: true
           create-storage-record: false
       - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+        if: github.event.repository.visibility == 'public' || vars.ATTEST_PRIVATE == 'true'
         with:
           subject-path: dist/*
       - name: Draft the release

@@ -19,6 +19,9 @@ spec:
     - ports:
         - {protocol: UDP, port: 53}
         - {protocol: TCP, port: 53}
+        # The DNS pods of OpenShift listen here.
+        - {protocol: UDP, port: 5353}
+        - {protocol: TCP, port: 5353}
     - ports:
         - {protocol: TCP, port: 443}
         # A policy sees the port of the API server itself, not that of its Service.

@@ -1,10 +1,15 @@
 # docs/install-with-helm.md and docs/deploying.md explain the chart. Put no secret here: Helm stores
-# the values with each release.
+# the values with each release. If a value has no effect with your other values, the chart refuses it,
+# or names it in a warning at the end of Helm's output.
+
+# For `condition: pic.enabled` in a chart that depends on this one.
+enabled: true
 
 # With these three, the pod creates its own stack and site, and the chart runs newt. The API key is
 # in the Secret pangolinApi.secret, under the entry key.
 pangolin:
-  # The URL of the dashboard, such as https://pangolin.example.com.
+  # The URL of the dashboard, such as https://pangolin.example.com. Its host name becomes the address
+  # of each Ingress, except on Pangolin Cloud. settings.ingressStatus sets another address.
   url: ""
   # The URL of the Integration API, such as https://api.example.com.
   apiUrl: ""
@@ -30,15 +35,24 @@ site:
   # With 2, each host also gets the site NAME-2, and stays up while one newt restarts.
   count: 1
 
+# The tunnel of each site. Kubernetes restarts a newt whose tunnel stays down for five minutes, or
+# does not come up within eleven.
 newt:
   image:
     repository: fosrl/newt
-    tag: 1.15.0
+    tag: 1.16.0
     digest: ""
+    # As image.pullPolicy.
+    pullPolicy: ""
   # More variables, such as LOG_LEVEL. Without private hosts, you can set DISABLE_CLIENTS: "true".
+  # They win over the chart's PANGOLIN_ENDPOINT, SSL_CERT_FILE and DISABLE_SSH: "true".
+  # NEWT_ID, NEWT_SECRET, CONFIG_FILE and HEALTH_FILE belong to the chart.
   env: {}
+  # More labels and annotations for newt's pods.
+  labels: {}
+  annotations: {}
   resources:
-    requests: {cpu: 10m, memory: 128Mi}
+    requests: {cpu: 50m, memory: 128Mi}
     limits: {memory: 256Mi}
 
 # watch: a resident watcher. cronjob: `pic up` on a schedule. operator: a Stack for the Pulumi
@@ -51,6 +65,9 @@ image:
   repository: pic
   tag: ""
   digest: ""
+  # Always, IfNotPresent or Never. Empty leaves it to Kubernetes, which pulls a tag only once, unless
+  # it is latest. So give each build a new tag, or set Always.
+  pullPolicy: ""
 
 # NAME, or ORG/NAME in Pulumi Cloud.
 stack: prod
@@ -74,18 +91,23 @@ state:
   postgres: false
   # Keeps the state in a volume, which stays after `helm uninstall`.
   volume:
-    # auto is true if the pod creates its own stack and state.url is not set.
+    # auto is true if the pod creates its own stack and state.url is not set, or with existingClaim.
     enabled: auto
     size: 2Gi
     storageClass: ""
+    # A PersistentVolumeClaim of your own, in place of RELEASE-state. pod.user must be able to write to it.
+    existingClaim: ""
 
 watch:
   # One watcher acts. The others wait for the Lease.
   replicas: 1
   resources:
-    requests: {cpu: 10m, memory: 32Mi}
+    # The requests cover the idle watcher, and the limits a run, both with 1,000 hosts.
+    requests: {cpu: 100m, memory: 96Mi}
     limits: {cpu: "2", memory: 1Gi}
 
+# If the pod creates its own stack, each install and upgrade also starts a Job that checks the values and
+# creates the sites. Helm waits for it with --wait --wait-for-jobs. Hosts come with the first scheduled run.
 cronjob:
   schedule: "*/10 * * * *"
   resources:
@@ -110,19 +132,26 @@ serviceAccount:
   # For the account of the mode, such as eks.amazonaws.com/role-arn for workload identity.
   annotations: {}
 
-# The mode operator ignores extraArgs and goMemoryLimit.
+# The pods of pic, in every mode that has one.
 pod:
   # More labels, such as azure.workload.identity/use: "true".
   labels: {}
-  # The uid and gid. With auto the cluster chooses them, as OpenShift does.
+  annotations: {}
+  # The uid and gid. With auto the cluster chooses them, as OpenShift does, and those of newt too.
   user: 65532
-  # More flags for pic, such as --allow-held.
+  # More flags for pic, such as --allow-held. Not for the mode operator.
   extraArgs: []
-  # A third of the memory limit.
+  # A third of the memory limit. Not for the mode operator.
   goMemoryLimit: 300MiB
+  # The rest are fields of a pod's spec, and also apply to newt.
   imagePullSecrets: []
   nodeSelector: {}
   tolerations: []
+  # Two watchers, or two newts, prefer different nodes, unless you give a podAntiAffinity.
+  affinity: {}
+  priorityClassName: ""
+  # For example: [{ip: 192.0.2.10, hostnames: [pangolin.example.com]}].
+  hostAliases: []
 
 rbac:
   # More accounts, for pipelines: preview, up.
@@ -162,7 +191,8 @@ ingressClasses: auto
 networkPolicy:
   enabled: true
   # Outgoing TCP ports besides 443, 6443, 8443 and 16443: that of your API server, of your own S3
-  # server, or of the node's agent for workload identity.
+  # server, or of the node's agent for workload identity. If a server is reached through a Service or
+  # an ingress controller of this cluster, list the port of its pod.
   extraPorts: []
   # The namespaces that may read health and metrics. Empty means all.
   metricsNamespaces: []

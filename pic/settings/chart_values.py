@@ -38,6 +38,7 @@ KEYS = frozenset(
         "ingressClasses",
         "networkPolicy",
         "monitoring",
+        "enabled",
         "global",
     }
 )
@@ -47,6 +48,7 @@ _PARTS = {
     "pihole": {"enabled", "secret"},
 }
 _CONFIG = "--config"
+_CLOUD = "app.pangolin.net"
 
 
 def settings_of(values: Mapping[str, object], release: str = "pic") -> dict[str, object]:
@@ -110,7 +112,7 @@ def _derived(values: Raw, pangolin: Raw, release: str) -> dict[str, object]:
         "pangolinUrl": pangolin.get("apiUrl"),
         "pangolinOrg": pangolin.get("org"),
         "defaultTunnel": f"{name},{name}-2" if text(site.get("count")) == "2" else name,
-        "ingressStatus": _host(text(pangolin.get("url"))),
+        "ingressStatus": _address_of_hosts(text(pangolin.get("url"))),
     }
     return {**{key: value for key, value in defaults.items() if value}, **given}
 
@@ -126,11 +128,13 @@ def _targets_without_address(given: Raw, *, has_pihole: bool) -> list[str]:
     return targets
 
 
-def _host(url: str) -> str | None:
+def _address_of_hosts(url: str) -> str | None:
     try:
-        return urlsplit(url).hostname
+        host = urlsplit(url).hostname
     except ValueError as error:
         raise SettingsError(["pangolin.url is not a URL"]) from error
+    # Pangolin Cloud gives each domain an address of its own.
+    return None if host == _CLOUD else host
 
 
 def _of_flags(values: Raw) -> dict[str, object]:

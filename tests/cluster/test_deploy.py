@@ -119,8 +119,7 @@ def test_a_state_on_a_volume_allows_only_one_watcher(plane: ControlPlane) -> Non
     objects = {item["kind"]: item for item in build(plane, DEPLOY / "overlays" / "watch-file")}
 
     spec = objects["Deployment"]["spec"]
-    rolling = {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
-    assert (spec["replicas"], spec["strategy"]) == (1, rolling)
+    assert (spec["replicas"], spec["strategy"]) == (1, {"type": "Recreate"})
     assert objects["PersistentVolumeClaim"]["spec"]["accessModes"] == ["ReadWriteOnce"]
     assert objects["ConfigMap"]["data"] == {"PULUMI_BACKEND_URL": "file:///state"}
 

@@ -1,5 +1,7 @@
 """Checks the chart with the real helm: lint, what it refuses, and values that no overlay has."""
 
+import json
+import shutil
 import tomllib
 from functools import reduce
 from operator import getitem
@@ -7,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from dev import chart, programs
 from pic.cli import main
 from tests.support.helm import CHART, DEPLOY, HelmError, Object, helm, needs_helm, pod_of, render
 
@@ -20,7 +23,7 @@ def test_helm_lint_finds_nothing() -> None:
     assert "1 chart(s) linted, 0 chart(s) failed" in helm("lint", "--strict", CHART)
 
 
-def test_the_package_has_the_version_of_pic_and_the_linked_files(tmp_path: Path) -> None:
+def test_the_package_has_the_version_of_pic_and_the_dashboard(tmp_path: Path) -> None:
     version = tomllib.loads((DEPLOY.parent / "pyproject.toml").read_text())["project"]["version"]
     helm("package", CHART, "--destination", tmp_path)
 
@@ -32,9 +35,36 @@ def test_the_package_has_the_version_of_pic_and_the_linked_files(tmp_path: Path)
     }
 
 
+def test_the_generated_files_are_current_and_none_is_a_link():
+    stale = [path.name for path, text in chart.files().items() if path.read_text() != text]
+
+    assert stale == [], "run make docs"
+    assert [path for path in CHART.rglob("*") if path.is_symlink()] == []
+
+
+@pytest.mark.parametrize("program", [programs.helm, programs.helm3], ids=lambda it: it.name)
+def test_a_copy_is_a_conditional_dependency_under_an_alias(program, tmp_path):
+    shutil.copytree(CHART, tmp_path / "charts/pic", symlinks=True)
+    dependency = {"name": "pic", "version": "*", "alias": "edge", "condition": "edge.enabled"}
+    parent = {"apiVersion": "v2", "name": "home", "version": "1.0.0", "dependencies": [dependency]}
+    (tmp_path / "Chart.yaml").write_text(json.dumps(parent))
+    own = {"settings": {"tunnelNamespace": "tunnels"}, "monitoring": {"enabled": True}}
+
+    def rendered(enabled):
+        values = {"global": {"domain": "example.com"}, "edge": {**own, "enabled": enabled}}
+        return render(values, tmp_path, program)
+
+    assert rendered(enabled=True) == render(own)
+    assert rendered(enabled=False) == {}
+
+
 @pytest.mark.parametrize(
     ("values", "message"),
     [
+        ({"enabled": False}, "only in a chart that depends"),
+        ({"pod": {"annotations": {"checksum/stack": "x"}}}, "checksum/stack"),
+        ({"state": {"volume": {"existingClaim": "a", "enabled": False}}}, "existingClaim would"),
+        ({"state": {"volume": {"existingClaim": "a"}, "url": "s3://s"}}, "the state has one place"),
         ({"mode": "daemon"}, "mode.*must be one of"),
         ({"pihole": {"password": "x"}}, "password.*not allowed"),
         ({"state": {"url": "postgres://pic:x@db/pic"}}, "contains a password"),
@@ -184,3 +214,26 @@ def test_secrets_are_granted_only_on_request_in_the_app_namespaces_and_not_to_pr
         {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"]}
     ]
     assert [it["name"] for it in granted[binding]["subjects"]] == ["pic-up", "pic-watch"]
+
+
+def test_helm_3_waits_for_every_watcher():
+    # Helm 3 subtracts maxUnavailable from the pods that it waits for.
+    alone, two = (render(it)[WATCHER] for it in ({"state": VOLUME}, {"watch": {"replicas": 2}}))
+
+    assert alone["spec"]["strategy"] == {"type": "Recreate"}
+    assert two["spec"]["strategy"]["rollingUpdate"] == {"maxSurge": 1, "maxUnavailable": 0}
+
+
+def test_an_existing_claim_holds_the_state():
+    objects = render({"state": {"volume": {"existingClaim": "mine"}}})
+
+    claim = {"name": "state", "persistentVolumeClaim": {"claimName": "mine"}}
+    assert claim in pod_of(objects[WATCHER])["volumes"]
+    assert objects.keys() - render({}).keys() == {"ConfigMap/pic/pic-backend"}
+
+
+def test_names_resolve_on_openshift_too():
+    dns, _ = render({})["NetworkPolicy/pic/pic"]["spec"]["egress"]
+
+    ports = [(it["protocol"], it["port"]) for it in dns["ports"]]
+    assert ports == [("UDP", 53), ("TCP", 53), ("UDP", 5353), ("TCP", 5353)]

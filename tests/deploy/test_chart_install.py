@@ -9,15 +9,25 @@ from pic.cli.setup import newt
 from pic.core import pod_wording
 from pic.core.pod_wording import Chart, Pod
 from pic.settings.chart_values import settings_of
-from pic.settings.field import fields_of
-from pic.settings.parse import Settings, parse
+from pic.settings.parse import parse
 from pic.settings.permissions import watch_permissions
 from pic.targets.registry import permissions_for_up
-from tests.support.helm import CHART, HelmError, helm, needs_helm, pod_of, render
+from tests.support.helm import (
+    CHART,
+    HelmError,
+    by_name,
+    helm,
+    needs_helm,
+    pod_of,
+    render,
+    try_install,
+)
 
 pytestmark = needs_helm
 URL = "https://pangolin.example.com"
 PANGOLIN = {"url": URL, "apiUrl": "https://api.example.com", "org": "acme"}
+CLOUD = "https://app.pangolin.net"
+CRONJOB = "CronJob/pic/pic-up"
 WATCHER, NEWT = "Deployment/pic/pic-watch", "Deployment/pic/newt-pic"
 OPERATOR = {"tunnelNamespace": "tunnels"}
 PIHOLE = {"piholeUrl": "http://pi.hole:8081", "piholeTargetIp": "192.0.2.1"}
@@ -88,6 +98,7 @@ def advice_in(workload):
     [
         {},
         {"site": {"count": 2}, "pihole": {"enabled": True}},
+        {"pangolin": {**PANGOLIN, "url": CLOUD}},
         {"site": {"name": "Home Lab", "create": False}},
         {"pangolin": {**PANGOLIN, "url": "https://Pangolin.example.com:8443/"}},
         {"pihole": {"enabled": True}, "settings": {"targets": ["pangolin-api"], "maxRemovals": 0}},
@@ -286,7 +297,7 @@ def test_the_chart_runs_the_newt_of_pic_site_outside_the_network_policies():
 
 def test_a_private_authority_reaches_both_pods_and_ssh_stays_off():
     ca = "-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----\n"
-    variables = {"LOG_LEVEL": "DEBUG", "DISABLE_SSH": "false"}
+    variables = {"LOG_LEVEL": "DEBUG"}
     objects = install(pangolin={**PANGOLIN, "ca": ca}, newt={"env": variables})
 
     (container,) = pod_of(objects[NEWT])["containers"]
@@ -296,17 +307,73 @@ def test_a_private_authority_reaches_both_pods_and_ssh_stays_off():
     assert (values["LOG_LEVEL"], values["DISABLE_SSH"]) == ("DEBUG", "true")
 
 
-def test_the_schema_knows_every_setting_that_no_other_value_sets():
-    schema = json.loads((CHART / "values.schema.json").read_text())
+def test_the_variables_of_the_user_win_unless_newt_could_not_write_there():
+    own = {"DISABLE_SSH": "false", "PANGOLIN_ENDPOINT": "http://pangolin:3000", "LOG_LEVEL": "WARN"}
+    values = {"pangolin": PANGOLIN, "newt": {"env": {**own, "HEALTH_FILE": "/healthy"}}}
 
-    unknown = {it.key for it in fields_of(Settings)} ^ {
-        *schema["properties"]["settings"]["properties"]
-    }
+    manifest, notes = try_install(values)
 
-    assert unknown == {
-        *("pangolinUrl", "pangolinOrg", "pangolinCa"),
-        *("registerNamespace", "context", "kubeconfig"),
-    }
+    (container,) = pod_of(by_name(manifest)[NEWT])["containers"]
+    variables = {it["name"]: it.get("value") for it in container["env"]}
+    assert own.items() <= variables.items()
+    assert "HEALTH_FILE in newt.env has no effect" in notes
+    for probe in ("startupProbe", "livenessProbe", "readinessProbe"):
+        assert container[probe]["exec"]["command"] == ["test", "-f", variables["HEALTH_FILE"]]
+
+
+def test_a_cronjob_gets_its_setup_at_once_under_a_name_that_follows_the_values():
+    def job(**values):
+        objects = install(mode="cronjob", **values)
+        (found,) = (it for it in objects.values() if it["kind"] == "Job")
+        assert pod_of(found)["containers"] == pod_of(objects[CRONJOB])["initContainers"]
+        return found["metadata"]["name"]
+
+    assert job() == job()
+    assert len({job(), job(image={"tag": "2"}), job(settings={"adopt": True})}) == 3
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        {"pangolin": PANGOLIN, "site": {"count": 2}, "mode": "cronjob"},
+        {"watch": {"replicas": 2}},
+        {"mode": "operator", "operator": {"repository": "r"}, "state": {"url": "s3://states"}},
+    ],
+)
+def test_the_usual_values_reach_every_pod(values):
+    fields = {"priorityClassName": "high", "hostAliases": [{"ip": "192.0.2.1", "hostnames": ["a"]}]}
+    nodes = {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": []}}
+    shared = {"image": {"pullPolicy": "Never"}}
+    pod = {**fields, "affinity": nodes, "annotations": {"team": "edge"}}
+    if "pangolin" in values:
+        shared["newt"] = {**shared, "annotations": pod["annotations"]}
+
+    objects = render({**values, **shared, "pod": pod})
+
+    templates = [*pod_templates(objects)]
+    assert templates
+    for template in templates:
+        spec = template["spec"]
+        assert (template["metadata"]["annotations"], spec | fields) == (pod["annotations"], spec)
+        assert nodes.items() <= spec["affinity"].items()
+        containers = [*spec.get("initContainers", ()), *spec["containers"]]
+        assert {it["imagePullPolicy"] for it in containers if "image" in it} == {"Never"}
+
+
+def pod_templates(objects):
+    for it in objects.values():
+        if it["kind"] == "Stack":
+            yield it["spec"]["workspaceTemplate"]["spec"]["podTemplate"]
+        elif it["kind"] == "CronJob":
+            yield it["spec"]["jobTemplate"]["spec"]["template"]
+        elif it["kind"] in ("Deployment", "Job"):
+            yield it["spec"]["template"]
+
+
+def test_the_dashboard_of_pangolin_cloud_is_not_the_address_of_a_host():
+    objects = install(pangolin={**PANGOLIN, "url": CLOUD})
+
+    assert "ingressStatus" not in setup_of(objects)["settings"]
 
 
 @pytest.mark.parametrize(

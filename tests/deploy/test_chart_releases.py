@@ -5,8 +5,9 @@ import shutil
 
 import pytest
 
+from dev import programs
 from dev.workspace import ROOT
-from tests.support.helm import CHART, needs_helm, render
+from tests.support.helm import CHART, needs_helm, render, try_install
 from tests.support.offered import fixed_parts, schema_keys
 
 FILES = sorted(ROOT.glob("tests/releases/*/chart.json"))
@@ -22,12 +23,22 @@ def test_no_value_is_gone(old):
 
 
 @needs_helm
-def test_an_upgrade_that_reuses_all_values_keeps_every_object(old, tmp_path):
+@pytest.mark.parametrize("program", [programs.helm, programs.helm3], ids=lambda it: it.name)
+def test_an_upgrade_that_reuses_all_values_keeps_every_object(old, program, tmp_path):
     # With --reuse-values, helm takes the defaults of the old chart in place of the new ones.
     chart = shutil.copytree(CHART, tmp_path / "chart")
     (chart / "values.yaml").write_text(json.dumps(old["defaults"]))
 
     for name, example in old["examples"].items():
-        new = fixed_parts(render(example["values"], chart))
+        new = fixed_parts(render(example["values"], chart, program))
 
         assert example["objects"].items() <= new.items(), name
+
+
+@needs_helm
+def test_old_defaults_get_no_warning_but_that_of_the_old_newt(old):
+    _, unused = try_install({**old["defaults"], "mode": "pipeline"})
+    _, running = try_install({**old["defaults"], **old["examples"]["install"]["values"]})
+
+    assert "WARNING" not in unused
+    assert ("WARNING: newt" in running) == (old["defaults"]["newt"]["image"]["tag"] == "1.15.0")

@@ -177,7 +177,7 @@ def test_the_watcher_requests_little_memory_and_has_room_for_a_run() -> None:
     (container,) = pods()["pic-watch"]["containers"]
 
     assert container["resources"] == {
-        "requests": {"cpu": "10m", "memory": "32Mi"},
+        "requests": {"cpu": "100m", "memory": "96Mi"},
         "limits": {"cpu": "2", "memory": "1Gi"},
     }
 
@@ -232,7 +232,7 @@ def arguments() -> dict[str, str]:
 
 def test_the_image_has_the_tested_versions() -> None:
     assert arguments() == {
-        "PYTHON": "3.12.12-slim-bookworm",
+        "PYTHON": "3.12.15-slim-bookworm",
         "PYTHON_DIGEST": "",
         "PYTHON_IMAGE": "python:${PYTHON}${PYTHON_DIGEST}",
         "PULUMI": PULUMI,

@@ -12,7 +12,7 @@ import yaml
 
 from dev import programs, release
 from dev.workspace import ROOT
-from tests.support.helm import pod_of, render
+from tests.support.helm import pod_of, render, try_install
 from tests.support.installed import required
 
 TAG = {
@@ -22,12 +22,13 @@ TAG = {
     "IMAGE": "images.example:5000/acme/pic",
 }
 VALUES = "deploy/chart/values.yaml"
+RULES, UNUSED = "deploy/chart/files/rules.yaml", "deploy/chart/templates/_unused.tpl"
 LINKING = ("pic/core/origin.py", "deploy/chart/Chart.yaml", "deploy/monitoring/rules.yaml")
 
 
 @pytest.fixture
 def root(tmp_path: Path) -> Path:
-    for name in (*LINKING, VALUES, "requirements.txt"):
+    for name in (*LINKING, VALUES, RULES, UNUSED, "requirements.txt"):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, tmp_path / name)
     (tmp_path / "pyproject.toml").write_text(
@@ -49,6 +50,7 @@ def test_one_setting_names_the_repository_everywhere(root: Path) -> None:
     assert [it["annotations"]["runbook_url"] for it in alerts] == [
         f"{url}/blob/main/docs/troubleshooting.md#{it['alert'].lower()}" for it in alerts
     ]
+    assert (root / RULES).read_text() == rules
     assert "earlier.example" not in source + chart + rules + project
 
 
@@ -101,3 +103,4 @@ def test_the_packaged_chart_runs_the_published_image(root: Path) -> None:
     objects = render(values, root / "dist/pic-1.2.3.tgz").values()
     (pod,) = (pod_of(it) for it in objects if it["kind"] == "Deployment")
     assert [it["image"] for it in pod["containers"]] == [f"{TAG['IMAGE']}:1.2.3"]
+    assert "WARNING" not in try_install({"mode": "pipeline"}, root / "dist/pic-1.2.3.tgz")[1]

@@ -29,8 +29,10 @@ class HelmError(Exception):
     """Holds the output of a helm that has failed."""
 
 
-def helm(*words: str | Path, values: Object | None = None) -> str:
-    command = [required(programs.helm), *words, *(["--values=-"] if values else [])]
+def helm(
+    *words: str | Path, values: Object | None = None, program: programs.Program = programs.helm
+) -> str:
+    command = [required(program), *words, *(["--values=-"] if values else [])]
     result = subprocess.run(
         command, input=json.dumps(values), capture_output=True, text=True, check=False, timeout=120
     )
@@ -50,13 +52,24 @@ def by_name(text: str) -> dict[str, Object]:
     return named
 
 
-def render(values: Object, chart: Path = CHART) -> dict[str, Object]:
+def render(
+    values: Object, chart: Path = CHART, program: programs.Program = programs.helm
+) -> dict[str, Object]:
     """Return the objects of the release pic in the namespace pic."""
-    return by_name(helm("template", "pic", chart, "--namespace=pic", values=values))
+    return by_name(
+        helm("template", "pic", chart, "--namespace=pic", values=values, program=program)
+    )
+
+
+def try_install(values: Object, chart: Path = CHART) -> tuple[str, str]:
+    """Return the manifest and the notes of the release pic in the namespace pic."""
+    words = ("install", "pic", chart, "--namespace=pic", "--dry-run=client", "--output=json")
+    release = json.loads(helm(*words, values=values))
+    return release["manifest"], release["info"]["notes"]
 
 
 def pod_of(workload: Object) -> Object:
-    """Return the pod spec of a Deployment or a CronJob."""
+    """Return the pod spec of a Deployment, a Job or a CronJob."""
     spec = workload["spec"]
     pod: Object = spec.get("jobTemplate", {}).get("spec", spec)["template"]["spec"]
     return pod

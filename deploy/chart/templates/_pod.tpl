@@ -14,11 +14,36 @@ securityContext:
   fsGroup: {{ int64 $user }}
   {{- end }}
   seccompProfile: {type: RuntimeDefault}
-{{- range $field, $value := pick .Values.pod "imagePullSecrets" "nodeSelector" "tolerations" }}
+{{- include "pic.scheduling" . }}
+{{- end }}
+
+{{/* The values of pod that newt takes too. */}}
+{{- define "pic.scheduling" }}
+{{- range $field, $value := pick .Values.pod "hostAliases" "imagePullSecrets" "nodeSelector" "priorityClassName" "tolerations" }}
 {{- if $value }}
 {{ $field }}: {{ toJson $value }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* Takes the root, and the labels of the pods that should be on different nodes, if there are any. */}}
+{{- define "pic.affinity" -}}
+{{- $affinity := deepCopy ((first .).Values.pod.affinity | default dict) }}
+{{- if and (last .) (not (hasKey $affinity "podAntiAffinity")) }}
+{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (last .)) }}
+{{- $preferred := list (dict "weight" 100 "podAffinityTerm" $term) }}
+{{- $_ := set $affinity "podAntiAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" $preferred) }}
+{{- end }}
+{{- with $affinity }}affinity: {{ toJson . }}{{ end }}
+{{- end }}
+
+{{- define "pic.podAnnotations" -}}
+{{ with .Values.pod.annotations }}annotations: {{ toJson . }}{{ end }}
+{{- end }}
+
+{{/* Takes the value image or newt.image. */}}
+{{- define "pic.pullPolicy" -}}
+{{ with .pullPolicy }}imagePullPolicy: {{ . }}{{ end }}
 {{- end }}
 
 {{- define "pic.passphrase" -}}
@@ -59,19 +84,26 @@ volumes:
   - name: {{ .volume }}
     secret: {secretName: {{ quote .name }}, optional: true, items: [{key: {{ .key }}, path: {{ .key }}}]}
   {{- end }}
-{{- if include "pic.writesStack" . }}
-initContainers:
-  # Writes the stack file, checks the values, and creates the sites.
-  - name: setup
-    args: [init, "--stack={{ .Values.stack }}", --from-chart=/etc/pic/setup.json, --log-format=json]
-    terminationMessagePolicy: FallbackToLogsOnError
-    {{- include "pic.container" . | nindent 4 }}
+{{- end }}
+
+{{/* The container that writes the stack file, checks the values, and creates the sites. */}}
+{{- define "pic.setupContainer" -}}
+- name: setup
+  args: [init, "--stack={{ .Values.stack }}", --from-chart=/etc/pic/setup.json, --log-format=json]
+  terminationMessagePolicy: FallbackToLogsOnError
+  {{- include "pic.container" . | nindent 2 }}
+{{- end }}
+
+{{- define "pic.initContainers" -}}
+{{- if include "pic.writesStack" . -}}
+initContainers: {{- include "pic.setupContainer" . | nindent 2 }}
 {{- end }}
 {{- end }}
 
 {{/* What their containers share. */}}
 {{- define "pic.container" -}}
 image: {{ include "pic.image" . | quote }}
+{{ include "pic.pullPolicy" .Values.image }}
 env:
   {{- include "pic.passphrase" . | nindent 2 }}
   {{- range $name, $source := include "pic.addresses" . | fromYaml }}

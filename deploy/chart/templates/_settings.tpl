@@ -3,6 +3,11 @@
 {{ (.Values.pangolin).url | default "" | trimSuffix "/" }}
 {{- end }}
 
+{{/* Not empty for Pangolin Cloud, whose dashboard is not the address of the hosts. */}}
+{{- define "pic.isCloud" -}}
+{{ if eq (lower (urlParse (include "pic.endpoint" .)).hostname) "app.pangolin.net" }}true{{ end }}
+{{- end }}
+
 {{/* Not empty if the pod writes its stack file from the values. Otherwise the user brings the stack. */}}
 {{- define "pic.writesStack" -}}
 {{ if or (include "pic.endpoint" .) .Values.settings }}true{{ end }}
@@ -64,8 +69,10 @@
 {{- $settings = merge $settings (dict
   "pangolinUrl" .Values.pangolin.apiUrl
   "pangolinOrg" .Values.pangolin.org
-  "defaultTunnel" (include "pic.siteNames" .)
-  "ingressStatus" (urlParse .Values.pangolin.url).hostname) }}
+  "defaultTunnel" (include "pic.siteNames" .)) }}
+{{- if not (include "pic.isCloud" .) }}
+{{- $_ := set $settings "ingressStatus" (urlParse .Values.pangolin.url).hostname }}
+{{- end }}
 {{- end }}
 {{- if (.Values.pangolin).ca }}
 {{- $_ := set $settings "pangolinCa" "/etc/pic/ca.crt" }}
@@ -140,7 +147,7 @@ reads such a value includes this first. If the user brings the stack, every "aut
 {{- end }}
 {{- end }}
 {{- if eq (toString .Values.state.volume.enabled) "auto" }}
-{{- $_ := set .Values.state.volume "enabled" $volume }}
+{{- $_ := set .Values.state.volume "enabled" (or $volume (not (empty .Values.state.volume.existingClaim))) }}
 {{- end }}
 {{- if eq (toString .Values.ingressClasses) "auto" }}
 {{- $_ := set .Values "ingressClasses" $classes }}

@@ -70,3 +70,8 @@
 {{- end }}
 {{- $_ := set $named $name $stack }}
 {{- end }}
+{{- if eq (toString .Values.enabled) "false" }}
+{{- fail "enabled: false works only in a chart that depends on this one, with a condition such as pic.enabled" }}
+{{- end }}
+{{- /* NOTES.txt prints the warnings. */}}
+{{- $_ := include "pic.unused" . }}

@@ -24,7 +24,10 @@ spec:
       template:
         metadata:
           labels: {{ include "pic.podLabels" . }}
+          {{- include "pic.podAnnotations" . | nindent 10 }}
         spec: {{- include "pic.pod" . | nindent 10 }}
+          {{- include "pic.affinity" (list . dict) | nindent 10 }}
+          {{- include "pic.initContainers" . | nindent 10 }}
           terminationGracePeriodSeconds: 180
           restartPolicy: Never
           containers:

@@ -15,6 +15,9 @@ spec:
     - ports:
         - {protocol: UDP, port: 53}
         - {protocol: TCP, port: 53}
+        # The DNS pods of OpenShift listen here.
+        - {protocol: UDP, port: 5353}
+        - {protocol: TCP, port: 5353}
     - ports:
         - {protocol: TCP, port: 443}
         # A policy sees the port of the API server itself, not that of its Service.
@@ -29,6 +32,10 @@ spec:
 {{- $pihole := list 80 443 }}
 {{- with (.Values.settings).piholeUrl }}
 {{- $pihole = list (include "pic.port" .) }}
+{{- end }}
+{{- /* A Traefik in the cluster receives port 80 at the port 8000 of its pod. */}}
+{{- if has "80" (toStrings $pihole) }}
+{{- $pihole = append $pihole 8000 }}
 {{- end }}
 {{- range $name, $ports := dict
   "pihole" (ternary $pihole list (ne (include "pic.uses" (list . "pihole")) ""))

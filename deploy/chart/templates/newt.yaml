@@ -3,14 +3,16 @@
 {{- with $ }}
 {{- $labels := dict "app.kubernetes.io/name" "newt" "pic.ingress.k8s.io/site" $site | toJson }}
 {{- $newt := required "the value newt is missing: upgrade with --reset-then-reuse-values" .Values.newt }}
-{{- $variables := dict
-  "CONFIG_FILE" "/var/run/newt/config.json"
-  "DISABLE_SSH" "true"
-  "HEALTH_FILE" "/var/run/newt/healthy"
-  "PANGOLIN_ENDPOINT" (include "pic.endpoint" .) }}
+{{- $variables := dict "DISABLE_SSH" "true" "PANGOLIN_ENDPOINT" (include "pic.endpoint" .) }}
 {{- if .Values.pangolin.ca }}
 {{- $_ := set $variables "SSL_CERT_FILE" "/etc/pic/ca.crt" }}
 {{- end }}
+{{- range $name, $value := $newt.env }}
+{{- $_ := set $variables $name $value }}
+{{- end }}
+{{- /* newt can write nowhere else. */}}
+{{- $_ := set $variables "CONFIG_FILE" "/var/run/newt/config.json" }}
+{{- $_ := set $variables "HEALTH_FILE" "/var/run/newt/healthy" }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -22,11 +24,16 @@ spec:
   # Pangolin drops a site's tunnel when a second newt connects, so two must never overlap.
   replicas: 1
   strategy: {type: Recreate}
+  # The first pod waits until pic has created the site.
+  progressDeadlineSeconds: 1800
   selector:
     matchLabels: {{ $labels }}
   template:
     metadata:
-      labels: {{ $labels }}
+      labels: {{ merge (fromJson $labels) ($newt.labels | default dict) | toJson }}
+      {{- with $newt.annotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -38,21 +45,9 @@ spec:
         fsGroup: 65534
         {{- end }}
         seccompProfile: {type: RuntimeDefault}
-      {{- range $field, $value := pick .Values.pod "imagePullSecrets" "nodeSelector" "tolerations" }}
-      {{- if $value }}
-      {{ $field }}: {{ toJson $value }}
-      {{- end }}
-      {{- end }}
-      {{- if gt (len $sites) 1 }}
-      affinity:
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: {app.kubernetes.io/name: newt}
-      {{- end }}
+      {{- include "pic.scheduling" . | nindent 6 }}
+      {{- $apart := ternary (dict "app.kubernetes.io/name" "newt") dict (gt (len $sites) 1) }}
+      {{- include "pic.affinity" (list . $apart) | nindent 6 }}
       volumes:
         # newt copies its secret into its configuration file, which so stays off the disk.
         - name: run
@@ -64,6 +59,7 @@ spec:
       containers:
         - name: newt
           image: "{{ $newt.image.repository }}:{{ $newt.image.tag }}{{ with $newt.image.digest }}@{{ . }}{{ end }}"
+          {{- include "pic.pullPolicy" $newt.image | nindent 10 }}
           # A killed newt leaves its health file, which would make the next one ready too early.
           args: [sh, -c, 'rm -f "$HEALTH_FILE" && exec newt']
           env:
@@ -74,13 +70,20 @@ spec:
             - name: NEWT_SECRET
               valueFrom:
                 secretKeyRef: {name: newt-{{ $site }}, key: secret}
-            {{- range $name, $value := merge $variables ($newt.env | default dict) }}
+            {{- range $name, $value := $variables }}
             - {name: {{ quote $name }}, value: {{ quote $value }}}
             {{- end }}
-          readinessProbe:
+          # newt has the file while its pings pass through the tunnel. The kubelet delays the restart
+          # of a container that ran under ten minutes, which would prolong an outage of Pangolin.
+          {{- range $probe, $times := dict
+            "startupProbe" (list 5 132) "livenessProbe" (list 30 10) "readinessProbe" (list 10 3) }}
+          {{ $probe }}:
             exec:
               command: [test, -f, /var/run/newt/healthy]
-            periodSeconds: 5
+            periodSeconds: {{ first $times }}
+            timeoutSeconds: 5
+            failureThreshold: {{ last $times }}
+          {{- end }}
           resources: {{ toJson $newt.resources }}
           securityContext:
             allowPrivilegeEscalation: false

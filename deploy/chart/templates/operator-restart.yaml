@@ -51,13 +51,16 @@ spec:
       template:
         metadata:
           labels: {{ merge dict $labels (.Values.pod.labels | default dict) | toJson }}
+          {{- include "pic.podAnnotations" . | nindent 10 }}
         spec: {{- include "pic.placement" . | nindent 10 }}
+          {{- include "pic.affinity" (list . dict) | nindent 10 }}
           serviceAccountName: {{ .Release.Name }}-restart
           enableServiceLinks: false
           restartPolicy: Never
           containers:
             - name: pic
               image: {{ include "pic.image" . | quote }}
+              {{- include "pic.pullPolicy" .Values.image | nindent 14 }}
               command: [python, -m, pic.cluster.pulumi_stacks]
               args: {{ prepend $stacks "$(NAMESPACE)" | toJson }}
               env:

@@ -81,10 +81,13 @@ spec:
   workspaceTemplate:
     spec:
       image: {{ include "pic.image" . | quote }}
+      {{- include "pic.pullPolicy" .Values.image | nindent 6 }}
       podTemplate:
         metadata:
           labels: {{ include "pic.podLabels" . }}
+          {{- include "pic.podAnnotations" . | nindent 10 }}
         spec: {{- include "pic.placement" . | nindent 10 }}
+          {{- include "pic.affinity" (list . dict) | nindent 10 }}
           {{- with $ssh }}
           volumes:
             - name: known-hosts
@@ -102,6 +105,7 @@ spec:
             # It runs after the operator's own, which fetch the repository.
             - name: pic
               image: {{ include "pic.image" . | quote }}
+              {{- include "pic.pullPolicy" .Values.image | nindent 14 }}
               command: [sh, /app/deploy/image/workspace.sh, /share/workspace]
               securityContext:
                 allowPrivilegeEscalation: false

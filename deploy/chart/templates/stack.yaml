@@ -15,7 +15,7 @@ metadata: {{- include "pic.named" (list $ "backend") | nindent 2 }}
 data:
   PULUMI_BACKEND_URL: {{ quote $url }}
 {{- end }}
-{{- if .Values.state.volume.enabled }}
+{{- if and .Values.state.volume.enabled (not .Values.state.volume.existingClaim) }}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim

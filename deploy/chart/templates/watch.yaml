@@ -8,10 +8,16 @@ metadata: {{- include "pic.named" (list $ "watch") | nindent 2 }}
   labels: {{ $labels }}
 spec:
   replicas: {{ .Values.watch.replicas }}
+  # The watcher is ready after its first run, which may be long.
+  progressDeadlineSeconds: 1800
   {{- if .Values.state.volume.enabled }}
+  # A rolling update would need maxUnavailable: 1, and Helm 3 would then wait for no pod.
+  strategy: {type: Recreate}
+  {{- else }}
+  # Server-side apply can later remove these fields only if they are written here.
   strategy:
     type: RollingUpdate
-    rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
+    rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
   {{- end }}
   selector:
     matchLabels: {{ $labels }}
@@ -22,22 +28,18 @@ spec:
       {{- if include "pic.writesStack" . }}
       {{- $setup = print (include "pic.setup" .) ((.Values.pangolin).ca | default "") }}
       {{- end }}
+      {{- $annotations := deepCopy (.Values.pod.annotations | default dict) }}
       {{- with print .Values.stackFile .Values.state.url $setup }}
-      # A changed setting restarts the watcher.
-      annotations: {checksum/stack: {{ sha256sum . | quote }}}
+      {{- /* A changed setting restarts the watcher. */}}
+      {{- $_ := set $annotations "checksum/stack" (sha256sum .) }}
+      {{- end }}
+      {{- with $annotations }}
+      annotations: {{ toJson . }}
       {{- end }}
     spec: {{- include "pic.pod" . | nindent 6 }}
+      {{- include "pic.affinity" (list . (ternary (fromYaml $labels) dict $several)) | nindent 6 }}
+      {{- include "pic.initContainers" . | nindent 6 }}
       terminationGracePeriodSeconds: 60
-      {{- if $several }}
-      affinity:
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: {{ $labels }}
-      {{- end }}
       containers:
         - name: pic
           args:
@@ -56,12 +58,14 @@ spec:
             - {name: http, containerPort: 8080}
           startupProbe:
             httpGet: {path: /healthz, port: http}
-            periodSeconds: 2
-            failureThreshold: 30
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 60
           livenessProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 20
-            timeoutSeconds: 5
+            timeoutSeconds: 10
+            failureThreshold: 6
           readinessProbe:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 10

@@ -1,6 +1,4 @@
-# Keeps the state in a volume. With maxSurge 0, a new watcher starts only when the old one has begun to
-# shut down, and the Lease lets it act only when the old one is gone. The strategy Recreate would be
-# plainer, but the API server rejects it over the rollingUpdate fields that it sets by default.
+# Keeps the state in a volume. A new watcher starts only when the old one is gone.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
@@ -15,8 +13,8 @@ patches:
       spec:
         replicas: 1
         strategy:
-          type: RollingUpdate
-          rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
+          $patch: replace
+          type: Recreate
         template:
           spec:
             containers:

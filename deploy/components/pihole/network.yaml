@@ -12,3 +12,5 @@ spec:
     - ports:
         - {protocol: TCP, port: 80}
         - {protocol: TCP, port: 443}
+        # A Traefik in the cluster receives port 80 at this port of its pod.
+        - {protocol: TCP, port: 8000}

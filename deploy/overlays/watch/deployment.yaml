@@ -6,6 +6,12 @@ metadata:
   labels: {app.kubernetes.io/name: pic, app.kubernetes.io/component: watch}
 spec:
   replicas: 1
+  # The watcher is ready after its first run, which may be long.
+  progressDeadlineSeconds: 1800
+  # Server-side apply can later remove these fields only if they are written here.
+  strategy:
+    type: RollingUpdate
+    rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
   selector:
     matchLabels: {app.kubernetes.io/name: pic, app.kubernetes.io/component: watch}
   template:
@@ -56,12 +62,14 @@ spec:
             - {name: http, containerPort: 8080}
           startupProbe:
             httpGet: {path: /healthz, port: http}
-            periodSeconds: 2
-            failureThreshold: 30
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 60
           livenessProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 20
-            timeoutSeconds: 5
+            timeoutSeconds: 10
+            failureThreshold: 6
           readinessProbe:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 10
@@ -70,7 +78,7 @@ spec:
             # The requests are for the watcher, which is idle most of the time. Each run is a child
             # process in the same container. The limit allows a run with 1,000 hosts: see
             # docs/deploying.md.
-            requests: {cpu: 10m, memory: 32Mi}
+            requests: {cpu: 100m, memory: 96Mi}
             limits: {cpu: "2", memory: 1Gi}
           securityContext:
             allowPrivilegeEscalation: false

@@ -3,7 +3,7 @@
 from pic.cluster import newt_secrets
 from pic.core.json_values import Raw
 
-IMAGE = "fosrl/newt:1.15.0"
+IMAGE = "fosrl/newt:1.16.0"
 _USER = 65534
 _FOLDER = "/var/run/newt"
 _HEALTH_FILE = f"{_FOLDER}/healthy"
@@ -34,6 +34,7 @@ def deployment(site: str, namespace: str, endpoint: str) -> Raw:
             # Pangolin drops a site's tunnel when a second newt connects, so two must never overlap.
             "replicas": 1,
             "strategy": {"type": "Recreate"},
+            "progressDeadlineSeconds": 1800,
             "selector": {"matchLabels": {**labels}},
             "template": {"metadata": {"labels": {**labels}}, "spec": pod},
         },
@@ -61,12 +62,25 @@ def _container(site: str, endpoint: str) -> Raw:
             ),
             *({"name": name, "value": value} for name, value in values.items()),
         ],
-        "readinessProbe": {"exec": {"command": ["test", "-f", _HEALTH_FILE]}, "periodSeconds": 5},
-        "resources": {"requests": {"cpu": "10m", "memory": "128Mi"}, "limits": {"memory": "256Mi"}},
+        # newt has the file while its pings pass through the tunnel. The kubelet delays the restart
+        # of a container that ran under ten minutes, which would prolong an outage of Pangolin.
+        "startupProbe": _probe(period=5, failures=132),
+        "livenessProbe": _probe(period=30, failures=10),
+        "readinessProbe": _probe(period=10, failures=3),
+        "resources": {"requests": {"cpu": "50m", "memory": "128Mi"}, "limits": {"memory": "256Mi"}},
         "securityContext": {
             "allowPrivilegeEscalation": False,
             "readOnlyRootFilesystem": True,
             "capabilities": {"drop": ["ALL"]},
         },
         "volumeMounts": [{"name": "run", "mountPath": _FOLDER}],
+    }
+
+
+def _probe(period: int, failures: int) -> Raw:
+    return {
+        "exec": {"command": ["test", "-f", _HEALTH_FILE]},
+        "periodSeconds": period,
+        "timeoutSeconds": 5,
+        "failureThreshold": failures,
     }
