@@ -266,6 +266,7 @@ def _log_outcome(
             ingresses,
             has_report=not output.log_only,
             only_in_state=counting.only_in_state(result),
+            remembered=situation.memory.register.records,
         )
         _log(run_log.outcome_lines(outcome, context))
 

@@ -6,11 +6,14 @@ The lines about DNS records have the messages and fields of the Pi-hole operator
 
 import logging
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import field
 
 from pic.core.frozen import frozen
 from pic.engine.outcome.events import Failure, Outcome, host_of
 from pic.model.ingress import Ingress, Owner, managed_hosts
+from pic.model.notices import Ref
 from pic.model.plan import RECORD_TYPE, LiveResource, Plan, Record, Resource, is_host, record_id
+from pic.model.register import RecordEntry
 from pic.planning.changes import Changes
 from pic.run.plan_log import LogLine
 from pic.settings.targets import CAPABILITIES
@@ -36,6 +39,7 @@ class LogContext:
         ingresses: All Ingresses of the cluster, of any class.
         has_report: Whether a report beside the log says who can open each host.
         only_in_state: The URNs whose update has changed nothing but the state.
+        remembered: What the register had of each record before the run, by its id.
     """
 
     plan: Plan
@@ -43,6 +47,7 @@ class LogContext:
     ingresses: Sequence[Ingress] = ()
     has_report: bool = True
     only_in_state: Collection[str] = ()
+    remembered: Mapping[str, RecordEntry] = field(default_factory=dict)
 
 
 def start_lines(context: LogContext) -> tuple[LogLine, ...]:
@@ -103,6 +108,7 @@ class _OutcomeLog:
             for ingress in context.ingresses
             for host in sorted(managed_hosts([ingress]))
         }
+        self.remembered = context.remembered
         self.errors: dict[str, list[str]] = {}
 
     def step_line(self, op: str, urn: str) -> LogLine:
@@ -128,14 +134,22 @@ class _OutcomeLog:
     def record_line(self, op: str, name: str) -> LogLine:
         host, _, _ = name.rpartition("/")
         planned = self.records.get(name)
-        # The plan no longer has a deleted record. Only an annotation still names its Ingress.
-        ingress = _names(planned.owners) if planned else self.annotated.get(host, "")
+        ingress = _names(planned.owners) if planned else self.former_ingress(name, host)
         if name in self.failures:
             error = self.add_error(ingress, name)
             fields = {"ingress": ingress, "operation": op, "error": error}
             return LogLine(logging.ERROR, "pi-hole api error", fields)
         fields = {"ingress": ingress, "host": host, **self.addresses(op, name, planned)}
         return LogLine(logging.INFO, f"dns record {RESULTS[op]}", fields)
+
+    def former_ingress(self, name: str, host: str) -> str:
+        """Return the Ingress of a record that the plan no longer has."""
+        entry = self.remembered.get(name)
+        if entry is None or not entry.source:
+            # Without a register, only an Ingress that still exists can say so.
+            return self.annotated.get(host, "")
+        kind, _, source = entry.source.partition("/")
+        return Ref(kind, entry.namespace, source).short
 
     def addresses(self, op: str, name: str, planned: Record | None) -> dict[str, str]:
         new = planned.ip if planned else ""

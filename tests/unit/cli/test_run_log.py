@@ -12,6 +12,7 @@ from pic.engine.outcome.events import DeployResult, Failure, Outcome
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Notice, Ref
 from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Record, Resource
+from pic.model.register import RecordEntry
 from pic.planning.changes import Changes, Move, RecordChanges, RecordUpdate, Update
 from pic.run.plan_log import LogLine
 from tests.support.deployed import CLUSTER, STACK, URN, A, B, C, make_live, urn, wanted
@@ -168,6 +169,18 @@ def test_dns_records_have_the_messages_and_fields_of_the_pi_hole_operator() -> N
         LogLine(INFO, "dns record deleted", {"ingress": "prod/left", "host": C}),
         LogLine(INFO, "dns record deleted", {"ingress": "", "host": "gone.org"}),
     )
+
+
+@pytest.mark.parametrize(
+    ("source", "ingress"), [("Ingress/web", "prod/web"), ("HTTPRoute/web", "HTTPRoute prod/web")]
+)
+def test_the_register_names_the_deleted_source_of_a_deleted_record(source, ingress) -> None:
+    remembered = {f"{A}/A": RecordEntry(f"{A}/A", "192.0.2.7", "prod", source)}
+    outcome = Outcome({"delete": [record_urn(f"{A}/A")]})
+
+    lines = run_log.outcome_lines(outcome, replace(context(), remembered=remembered))
+
+    assert lines == (LogLine(INFO, "dns record deleted", {"ingress": ingress, "host": A}),)
 
 
 def test_the_old_address_is_empty_if_pi_hole_was_not_read() -> None:
