@@ -10,7 +10,7 @@ import json
 import math
 import re
 import socket
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import field
 from datetime import UTC, datetime
 from enum import Enum
@@ -19,7 +19,7 @@ from pathlib import Path
 from pic.backend import processes
 from pic.backend.processes import PROC, Fate
 from pic.backend.run_records import RunRecord
-from pic.backend.stores import Store
+from pic.backend.stores import ATTRIBUTES, Store
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, integer, mapping, text
 from pic.settings.stack_file import PROJECT
@@ -95,6 +95,13 @@ class Judge:
         before = self.abandoned_before
         return before is not None and lock.since < before and self.owner(lock) is Owner.UNKNOWN
 
+    def is_unowned_since(self, written: datetime) -> bool:
+        """Say whether a lock that names no owner is too old, and no run here may have made it."""
+        before = self.abandoned_before
+        if before is None or written >= before:
+            return False
+        return all(processes.fate(it.process, self.proc) is not Fate.RUNNING for it in self.records)
+
     def _may_run_here(self, lock: Lock, fates: set[Fate]) -> bool:
         # Such as `pulumi refresh`, which runs no program that could write a record.
         return not fates and lock.host == self.host and processes.is_cli(lock.pid, self.proc)
@@ -141,6 +148,11 @@ def folder(stack: str) -> str:
     return f"locks/organization/{PROJECT}/{stack.rpartition('/')[2]}"
 
 
+def files(names: Iterable[str]) -> list[str]:
+    """Return the names that the CLI takes for locks, which include its own temporary files."""
+    return sorted(name for name in names if not name.endswith(ATTRIBUTES))
+
+
 def read_all(store: Store, stack: str) -> Mapping[str, Lock]:
     """Return the locks of a stack by file, without those that just went or cannot be read.
 
@@ -148,7 +160,7 @@ def read_all(store: Store, stack: str) -> Mapping[str, Lock]:
         EngineError: The store cannot be used.
     """
     place = folder(stack)
-    names = sorted(name for name in store.names(place) if name.endswith(".json"))
+    names = files(store.names(place))
     locks = {name: _read_or_none(store.read(place, name)) for name in names}
     return {name: lock for name, lock in locks.items() if lock}
 

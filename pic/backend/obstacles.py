@@ -48,6 +48,9 @@ _OTHER_URN = f'"urn":\\s*"urn:pulumi:[^:]*::[^:]*(?=::)(?!(?:{_BOOKKEEPING}|{_HO
 _DAMAGED, _UNREADABLE = "snapshot integrity", "failed to load checkpoint"
 # What the decoders of a plain and of a compressed file say.
 _NOT_WHOLE = re.compile(r"json|\bEOF\b|invalid (character|header|input)|gzip:", re.IGNORECASE)
+_UNWRITABLE = re.compile(
+    r"blob \(key .*\): (.*: (?:permission denied|read-only file system|no space left on device))"
+)
 KEY_VARIABLES = "PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE"
 
 
@@ -148,6 +151,11 @@ def diagnosis(stack: str, complaint: str) -> tuple[str, str] | None:
                 " lost, create the folder again (mkdir state, by default), and"
                 f" {wording.step(Deploy())}, which finds the live hosts (docs/state.md)"
             ),
+        )
+    if unwritable := _UNWRITABLE.search(complaint):
+        return (
+            f"pic cannot use the folder of the state ({unwritable[1]})",
+            "give the user of pic write access to that folder or volume, and check its free space",
         )
     if _DAMAGED in complaint:
         return damaged(stack, "it fails the integrity check of Pulumi")

@@ -11,7 +11,7 @@ import importlib
 import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any, Protocol
 from urllib.parse import SplitResult, parse_qsl, unquote, urlsplit
@@ -20,6 +20,8 @@ from pic.core.errors import EngineError
 from pic.core.frozen import frozen
 
 FILE = "file://"
+# In a folder, each file has a second one with this ending.
+ATTRIBUTES = ".attrs"
 Load = Callable[[str], Any]
 Query = Mapping[str, str]
 # A store that does not answer must not delay the end of a run for long.
@@ -39,6 +41,9 @@ class Store(Protocol):
 
     def read(self, folder: str, name: str) -> bytes | None:
         """Return the content of a file; None if it does not exist."""
+
+    def modified(self, folder: str, name: str) -> datetime | None:
+        """Return when a file was last written; None if it does not exist."""
 
     def remove(self, folder: str, names: Sequence[str]) -> int:
         """Remove files from a folder, and return how many existed."""
@@ -91,6 +96,10 @@ class NoStore:
         """Return nothing."""
         return None
 
+    def modified(self, _folder: str, _name: str) -> datetime | None:
+        """Return nothing."""
+        return None
+
     def remove(self, _folder: str, _names: Sequence[str]) -> int:
         """Remove nothing."""
         return 0
@@ -114,13 +123,19 @@ class FolderStore:
             return (self.root / folder / name).read_bytes()
         return None
 
+    def modified(self, folder: str, name: str) -> datetime | None:
+        """Return when a file was last written; None if it does not exist."""
+        with _as_engine_error(OSError), contextlib.suppress(FileNotFoundError):
+            return datetime.fromtimestamp((self.root / folder / name).stat().st_mtime, UTC)
+        return None
+
     def remove(self, folder: str, names: Sequence[str]) -> int:
         """Remove files with their attributes. A file and its attributes count as one."""
         with _as_engine_error(OSError):
             return sum(self._unlink(self.root / folder / name) for name in names)
 
     def _unlink(self, path: Path) -> bool:
-        path.with_name(f"{path.name}.attrs").unlink(missing_ok=True)
+        path.with_name(f"{path.name}{ATTRIBUTES}").unlink(missing_ok=True)
         with contextlib.suppress(FileNotFoundError):
             path.unlink()
             return True
@@ -174,6 +189,15 @@ class BucketStore:
             except (FileNotFoundError, self.obstore.exceptions.NotFoundError):
                 return None
 
+    def modified(self, folder: str, name: str) -> datetime | None:
+        """Return when an object was last written; None if it does not exist."""
+        with _as_engine_error(self.obstore.exceptions.BaseError):
+            try:
+                written: datetime = self.bucket.head(_key(self.base, folder, name))["last_modified"]
+            except (FileNotFoundError, self.obstore.exceptions.NotFoundError):
+                return None
+        return written
+
     def remove(self, folder: str, names: Sequence[str]) -> int:
         """Remove objects. The package sends a thousand keys in one request."""
         with _as_engine_error(self.obstore.exceptions.BaseError):
@@ -210,6 +234,13 @@ class TableStore:
         with _as_engine_error(self.psycopg.Error):
             rows = self._execute("SELECT data FROM {} WHERE key = %s", key).fetchall()
         return next((_content(row[0]) for row in rows), None)
+
+    def modified(self, folder: str, name: str) -> datetime | None:
+        """Return when a row was last written; None if it does not exist."""
+        key = _key(self.base, folder, name)
+        with _as_engine_error(self.psycopg.Error):
+            rows = self._execute("SELECT updated_at FROM {} WHERE key = %s", key).fetchall()
+        return next((row[0] for row in rows), None)
 
     def remove(self, folder: str, names: Sequence[str]) -> int:
         """Remove rows in one statement."""

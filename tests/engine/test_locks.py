@@ -108,6 +108,11 @@ def test_the_lock_of_a_killed_pic_goes_and_one_without_a_record_stays(busy_stage
     assert locked(busy_stage, busy_stage.pic("up"))
     assert names(busy_stage) == ["one.json"]
 
+    (empty := busy_stage.locks / "empty.json").touch()
+    fresh = busy_stage.pic("up", "--steal-locks")
+    assert (fresh.code, mentions(fresh.err, "empty.json")) == (4, True)
+    os.utime(empty, (0, 0))
+
     assert busy_stage.pic("up", "--steal-locks").code == 0
     assert (names(busy_stage), busy_stage.run_records) == ([], ())
 

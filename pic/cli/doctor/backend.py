@@ -9,7 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import assert_never
 
-from pic.backend import locks, obstacles, passphrase, run_records, state, stores
+from pic.backend import locks, obstacles, passphrase, run_records, state, stores, unreadable_locks
 from pic.backend.command import CommandResult
 from pic.backend.locks import Judge, Lock, Owner
 from pic.backend.stores import FolderStore
@@ -180,15 +180,17 @@ def _locks(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
     else:
         files = lock_files(store, stack.name)
         judge = _judge(context, stores.absolute(url, context.root), stack.name)
+        unreadable = unreadable_locks.find(store, stack.name)
         for file in files:
-            yield _lock(file, context, judge, stack)
+            yield _lock(file, context, judge, stack, is_unreadable=file.name in unreadable)
         if not files:
             yield passed(name, "no run holds a lock")
 
 
 def lock_files(store: FolderStore, stack: str) -> list[Path]:
     """Return the lock files of a stack, by name."""
-    return sorted((store.root / locks.folder(stack)).glob("*.json"))
+    place = locks.folder(stack)
+    return [store.root / place / name for name in locks.files(store.names(place))]
 
 
 def _judge(context: DoctorContext, url: str, stack: str) -> Judge:
@@ -196,14 +198,18 @@ def _judge(context: DoctorContext, url: str, stack: str) -> Judge:
     return Judge(run_records.read(folder, stores.stack_key(url, stack)), host=context.host)
 
 
-def _lock(file: Path, context: DoctorContext, judge: Judge, stack: Stack) -> Finding:
+def _lock(
+    file: Path, context: DoctorContext, judge: Judge, stack: Stack, *, is_unreadable: bool
+) -> Finding:
     name, remedy = "locks", f"pulumi cancel --yes --stack {stack.name}"
     try:
         lock = locks.read(file.read_text(encoding="utf-8"))
     except FileNotFoundError:
         return passed(name, "a run has just released its lock")
     except ValueError as error:
-        return failed(name, f"{file.name} cannot be read: {error}", remedy)
+        return failed(name, f"{file.name} cannot be read: {error}", _way_out("", remedy))
+    if is_unreadable:
+        return failed(name, f"the attributes of {file.name} cannot be read", _way_out("", remedy))
     match judge.owner(lock):
         case Owner.RUNNING:
             message = f"{lock} has the lock, and that process is running"
@@ -223,9 +229,10 @@ def _lock_of_unknown_run(
     """Judge a lock by its age, since this machine has no record of its run."""
     message = f"{lock} has the lock. pic cannot see from this machine whether that process runs"
     if context.now - lock.since > settings.lock_timeout:
-        way_out = (
-            f"if no run is active on {lock.host}, run {wording.command('up', '--steal-locks')} or"
-            f" {remedy}"
-        )
-        return failed("locks", message, way_out)
+        return failed("locks", message, _way_out(lock.host, remedy))
     return warned("locks", message, f"check on {lock.host} whether that run is active")
+
+
+def _way_out(host: str, remedy: str) -> str:
+    where = f" on {host}" if host else ""
+    return f"if no run is active{where}, run {wording.command('up', '--steal-locks')} or {remedy}"

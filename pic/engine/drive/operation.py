@@ -4,7 +4,6 @@ import contextlib
 import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import UTC, datetime
 
 from pic.backend import (
     locks,
@@ -28,6 +27,12 @@ class Runner:
 
     def run(self, operation: str, **arguments: object) -> Outcome:
         """Run an operation, and once more if only the locks of dead runs were in its way."""
+        try:
+            return self._run_past_dead_locks(operation, **arguments)
+        except _RemovedLocksError:
+            return self._run_past_dead_locks(operation, **arguments)
+
+    def _run_past_dead_locks(self, operation: str, **arguments: object) -> Outcome:
         try:
             return self._attempt(operation, **arguments)
         except _DeadLocksError as error:
@@ -102,6 +107,8 @@ class Runner:
         self.engine.check_whole(stderr)
         if conflict := locks.conflict(self.engine.stack, stderr):
             raise LockedError(conflict)
+        if self.engine.remove_unreadable_locks(stderr):
+            raise _RemovedLocksError(f"stack {self.engine.stack} had a lock that cannot be read")
         owners = locks.parse(stderr)
         if owners is not None:
             raise self._locked(owners)
@@ -117,14 +124,10 @@ class Runner:
         raise EngineError(errors.removeprefix("error: "))
 
     def _locked(self, owners: Sequence[locks.Lock]) -> LockedError:
-        message = _lock_message(self.engine.stack, owners, self._judge())
-        if any(map(self._judge().is_dead, owners)):
+        message = _lock_message(self.engine.stack, owners, self.engine.judge())
+        if any(map(self.engine.judge().is_dead, owners)):
             return _DeadLocksError(message, owners)
         return LockedError(message)
-
-    def _judge(self) -> locks.Judge:
-        before = datetime.now(UTC) - self.engine.steal_after if self.engine.steal_after else None
-        return locks.Judge(run_records.read(self.engine.runtime_folder, self.engine.key), before)
 
     def _remove_dead_locks(self, owners: Sequence[locks.Lock]) -> None:
         """Remove the dead locks of the stack, and no other where pic reaches the backend.
@@ -135,7 +138,7 @@ class Runner:
         Raises:
             PicError: pic does not reach the backend, and a lock is not dead, or the CLI fails.
         """
-        judge = self._judge()
+        judge = self.engine.judge()
         try:
             with stores.open_store(self.engine.backend, self.engine.environment) as store:
                 removed = locks.remove_dead(store, self.engine.stack, judge)
@@ -147,6 +150,10 @@ class Runner:
             checked(self.engine.run_cli("cancel", "--yes"))
         if abandoned := ", ".join(str(lock) for lock in removed if judge.is_abandoned(lock)):
             logs.log(logs.WARN, f"removing the lock that was left by {abandoned}")
+
+
+class _RemovedLocksError(LockedError):
+    """The engine has failed for unreadable locks, which are gone now."""
 
 
 class _DeadLocksError(LockedError):

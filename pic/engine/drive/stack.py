@@ -6,17 +6,20 @@ import os
 from collections.abc import Callable, Collection, Iterator, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from functools import cached_property
 from pathlib import Path
 
 from pic.backend import (
     checkpoint,
     location,
+    locks,
     obstacles,
     passphrase,
+    run_records,
     state,
     stores,
+    unreadable_locks,
 )
 from pic.backend.command import Command, CommandResult, checked
 from pic.backend.obstacles import Obstacles
@@ -209,13 +212,43 @@ class Stack:
         return stores.stack_key(self.backend, self.stack)
 
     def run_cli(self, *arguments: str) -> CommandResult:
-        """Run a command of the CLI for this stack."""
+        """Run a command of the CLI for this stack, and once more after an unreadable lock."""
+        answer = self._run_cli(arguments)
+        if answer.code != 0 and self.remove_unreadable_locks(answer.stderr):
+            return self._run_cli(arguments)
+        return answer
+
+    def _run_cli(self, arguments: tuple[str, ...]) -> CommandResult:
         command = [*arguments, "--stack", self.stack]
         answer = self.command.run(command, str(self.root), {"PULUMI_SKIP_UPDATE_CHECK": "true"})
         self.check_interrupted()
         if answer.code != 0:
             self.check_whole(answer.stderr)
         return answer
+
+    def judge(self) -> locks.Judge:
+        """Return what decides now which locks of the stack are dead."""
+        before = datetime.now(UTC) - self.steal_after if self.steal_after else None
+        return locks.Judge(run_records.read(self.runtime_folder, self.key), before)
+
+    def remove_unreadable_locks(self, complaint: str) -> bool:
+        """Remove such locks if the CLI may have failed for them, and say whether there were any.
+
+        Raises:
+            LockedError: One of them has to stay.
+            EngineError: There may be one in a backend whose files pic cannot read.
+        """
+        is_undecoded = unreadable_locks.may_explain(complaint)
+        if not is_undecoded and locks.parse(complaint) is None:
+            return False
+        try:
+            with stores.open_store(self.backend, self.environment) as store:
+                return unreadable_locks.remove(store, self.stack, self.judge())
+        except EngineError as error:
+            if not is_undecoded:
+                return False
+            quoted = complaint.strip().removeprefix("error: ")
+            raise EngineError(unreadable_locks.guess(self.stack, quoted)) from error
 
     def check_whole(self, complaint: str) -> None:
         """Raise a clearer error if the CLI complains about the passphrase or a damaged state."""

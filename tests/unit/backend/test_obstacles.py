@@ -158,3 +158,12 @@ def test_every_step_of_the_engine_is_counted() -> None:
 def test_a_lost_folder_of_the_state_has_a_next_step():
     complaint = 'error: unable to open state directory "file://state": no such file or directory'
     assert "mkdir state" in obstacles.diagnosis("prod", complaint)[1]
+
+
+def test_a_state_that_cannot_be_written_is_explained() -> None:
+    complaint = (
+        'write ".pulumi/meta.yaml": blob (key ".pulumi/meta.yaml") (code=Unknown): mkdir'
+        " /state/.pulumi: permission denied"
+    )
+
+    assert says(obstacles.diagnosis("prod", complaint), "/state/.pulumi", "volume")

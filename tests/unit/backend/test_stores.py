@@ -157,6 +157,8 @@ def test_objects_of_a_bucket_are_listed_read_and_removed_below_the_path_of_the_u
     with open_store("s3://states/deep?prefix=team/", {}, lambda _: fake) as store:
         assert sorted(store.names("a")) == ["1", "2"]
         assert (store.read("a", "1"), store.read("a", "3")) == (b"1", None)
+        written = memory.head("team/deep/.pulumi/a/1")["last_modified"]
+        assert (store.modified("a", "1"), store.modified("a", "3")) == (written, None)
         assert store.remove("a", ["1"]) == 1
         assert store.names("a") == ["2"]
 
@@ -215,12 +217,14 @@ def test_rows_of_a_table_are_listed_read_and_removed_below_the_name_of_the_datab
         assert store.names("a") == ["1", "2"]
         # The column has the type bytea in old tables, and json in new ones.
         assert [store.read("a", name) for name in ("1", "2", "3")] == [b"one", b"two", None]
+        assert store.modified("a", "3") is None
         assert store.remove("a", ["1", "3"]) == 1
     assert connection.statements == [
         ('SELECT key FROM "ours"."state" WHERE starts_with(key, %s)', "states/.pulumi/a/"),
         ('SELECT data FROM "ours"."state" WHERE key = %s', "states/.pulumi/a/1"),
         ('SELECT data FROM "ours"."state" WHERE key = %s', "states/.pulumi/a/2"),
         ('SELECT data FROM "ours"."state" WHERE key = %s', "states/.pulumi/a/3"),
+        ('SELECT updated_at FROM "ours"."state" WHERE key = %s', "states/.pulumi/a/3"),
         (
             'DELETE FROM "ours"."state" WHERE key = ANY(%s)',
             ["states/.pulumi/a/1", "states/.pulumi/a/3"],
