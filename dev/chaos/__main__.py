@@ -42,7 +42,7 @@ SEED = int(os.environ.get("CHAOS_SEED") or random.SystemRandom().randrange(10_00
 TARGETS = OBJECTS, PUBLISHED = "pangolin", "pangolin-api"
 TARGET = os.environ.get("CHAOS_TARGET") or OBJECTS
 PAUSE_SECONDS, DOWN_SECONDS = 0.15, 2.0
-# After a leader was killed, the next one has to wait 15 s for the Lease.
+# After a leader was killed, the next one waits 60 s for the Lease. That needs CHAOS_SECONDS=300.
 LEADER_KILL_SECONDS, KILL_SECONDS = (15.0, 35.0), (5.0, 25.0)
 CUT_SECONDS, BACK_SECONDS = (5.0, 10.0), 20.0
 # The longest time from the last fault to a settled state: the longest backoff, and two runs.

@@ -125,6 +125,10 @@ class Audit:
         self._end_turn()
         self.recent = {}
 
+    def reconnect(self) -> None:
+        """Go on with a new reader, which takes the key as it is now."""
+        self._reader = None
+
     def handover(self, *, is_current: bool) -> Handover:
         """Return what the status is made from; the lists only if they have just been read."""
         return Handover(self.readings, self.published if is_current else None)

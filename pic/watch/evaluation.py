@@ -13,6 +13,7 @@ from dataclasses import dataclass, field, replace
 from pic.cluster import listing, secrets, write_backs
 from pic.cluster.listing import Transport
 from pic.cluster.write_backs import WriteBack
+from pic.core.errors import TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.access import LOCKS
@@ -189,6 +190,11 @@ class Evaluator:
     def sites_online(self) -> Mapping[str, bool]:
         """Whether the sites of the last plan were online at the last reading of Pangolin."""
         return sites.online(self._reading.published, self._sites)
+
+    @property
+    def unread(self) -> dict[str, TargetError]:
+        """The targets that did not answer at the last reading, each with the reason."""
+        return {str(name): why.error for name, why in self._reading.unread.items()}
 
     def check_rivals(self) -> bool:
         """Say whether another stack may have given up one of the awaited hosts."""

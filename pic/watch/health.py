@@ -13,10 +13,11 @@ from contextlib import contextmanager
 from dataclasses import replace
 from http import HTTPStatus
 
+from pic.core.errors import TargetError
 from pic.model.notices import Notice, Reason, Verdict
 from pic.model.plan import Plan
 from pic.settings.parse import Settings
-from pic.watch import http_server, metrics, probes
+from pic.watch import faults, http_server, metrics, probes
 from pic.watch.http_server import HttpPage, Pages
 from pic.watch.metrics import HostValues, MetricValues
 from pic.watch.probes import Check, HealthState, MaxAges
@@ -49,7 +50,7 @@ class Health:
         self._targets = tuple(sorted(str(target) for target in targets))
         self._lock = threading.Lock()
         now = clock()
-        self._state = HealthState(started_at=now, beat_at=now)
+        self._state = HealthState(beat_at=now)
         self._values = MetricValues(version)
         self._sites_read_at = now
 
@@ -78,11 +79,11 @@ class Health:
             obstacle: Why it cannot get the Lease; empty if it has it, or saw another holder.
         """
         with self._lock:
-            # The start period of readiness begins with the election, not with the process.
+            # What a watcher has found before it lost the Lease says nothing about today.
             if yes and not self._state.leading:
-                self._state.started_at, self._state.checked_at = self._clock(), None
+                self._state.failing, self._state.unread, self._state.silent = None, {}, {}
             elif not yes:
-                self._state.failing, self._state.oldest_change_at = {}, None
+                self._state.oldest_change_at = None
                 self._values = replace(
                     self._values,
                     hosts={},
@@ -95,6 +96,21 @@ class Health:
                 )
             self._state.leading, self._state.obstacle = yes, obstacle
             self._values = replace(self._values, leader=yes)
+
+    def leader_seen(self, *, is_live: bool) -> None:
+        """Report whether another watcher has lately renewed the Lease."""
+        with self._lock:
+            self._state.has_live_leader = is_live
+
+    def targets_read(self, unread: Mapping[str, TargetError]) -> None:
+        """Report which targets an evaluation could not read."""
+        with self._lock:
+            self._state.unread = {name: faults.unanswered(it) for name, it in unread.items()}
+
+    def targets_pinged(self, silent: Mapping[str, TargetError]) -> None:
+        """Report which targets did not answer a ping."""
+        with self._lock:
+            self._state.silent = {name: faults.unanswered(it) for name, it in silent.items()}
 
     def queue(self, oldest_change_at: float | None) -> None:
         """Report since when the oldest change waits for a run; None if no change waits."""
@@ -115,11 +131,11 @@ class Health:
                 that was killed, counts as an error.
         """
         outcome = metrics.run_outcome(report.get("exitCode"), report.get("changed"))
-        failing = probes.failing_targets(report, self._targets)
+        failing = faults.of_run(report, self._targets)
         with self._lock:
             started_at, self._state.run_started_at = self._state.run_started_at, None
             self._state.checked_at = now
-            self._state.failing = failing
+            self._state.failing, self._state.is_refused = failing, faults.is_refusal(report)
             self._values = _with_run(self._values, outcome, started_at, now)
             if isinstance(missed := report.get("unexpected"), list):
                 self._values = replace(
@@ -168,6 +184,12 @@ class Health:
                 queue_age=0.0 if since is None else max(0.0, now - since),
                 sites=self._values.sites if is_recent else {},
             )
+
+    @property
+    def causes(self) -> set[str]:
+        """What keeps this leader from working, in words that say what to correct."""
+        with self._lock:
+            return {it.cause for it in self._state.faults.values() if self._state.leading}
 
     def alive(self) -> list[Check]:
         """Return the checks of liveness; if one fails, the process needs a restart."""

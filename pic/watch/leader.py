@@ -18,11 +18,12 @@ from pic.core.json_values import MalformedError, Raw, integer, mapping, text
 from pic.model import names
 
 LEASES = "/apis/coordination.k8s.io/v1"
-# Short enough that a renewal ends before the next one is due, even without an answer.
-TIMEOUTS = Timeouts(connect=1.0, read=3.0, retry_after=1, backoff=0.2, retries=1)
+# Short enough that a holder can try several times before its renewal is overdue.
+TIMEOUTS = Timeouts(connect=2.0, read=4.0, retry_after=1, backoff=0.2, retries=1)
 # `_read` handles a 404 for the Lease. Any other 404 means that the namespace is missing.
 PERMANENT_STATUSES = (401, 403, 404)
 CONFLICT = 409
+_TOO_SLOW = "the renewal took too long, because this machine or the API server is slow"
 
 
 def lease_name(stack: str) -> str:
@@ -39,16 +40,19 @@ def _wall_clock() -> datetime:
 
 @frozen
 class LeaseTimes:
-    """The times of an election, in seconds, under the names of client-go and with its defaults.
+    """The times of an election, in seconds, under the names of client-go.
+
+    They are longer than the defaults of client-go, since a busy node may stall a watcher for many
+    seconds. A contender takes the duration from the record, so watchers need not agree on them.
 
     Attributes:
         lease_duration: A record that has not changed for this long is abandoned.
-        renew_deadline: A holder that could not renew for this long has lost the Lease. It is less
-            than `lease_duration`.
+        renew_deadline: A holder that could not renew for this long has lost the Lease. The time
+            from then to `lease_duration` is for its run to stop.
     """
 
-    lease_duration: int = 15
-    renew_deadline: float = 10.0
+    lease_duration: int = 60
+    renew_deadline: float = 30.0
 
 
 @frozen
@@ -93,12 +97,19 @@ class Leader:
     _renewed_at: float | None = field(default=None, init=False)
     _record: tuple[object, Raw] | None = field(default=None, init=False)
     _record_since: float = field(default=0.0, init=False)
+    _was_seen_written: bool = field(default=False, init=False)
 
     @property
     def held(self) -> bool:
         """Whether this contender holds the Lease, by its clock alone; for any thread."""
         renewed_at = self._renewed_at
         return renewed_at is not None and self.clock() < renewed_at + self.times.renew_deadline
+
+    @property
+    def sees_live_holder(self) -> bool:
+        """Whether this contender has lately seen another holder write. A dead one does not."""
+        is_recent = self.clock() < self._record_since + self.times.renew_deadline
+        return self._was_seen_written and is_recent
 
     def hold(self) -> bool:
         """Acquire or renew the Lease now, and say whether this contender holds it.
@@ -130,7 +141,7 @@ class Leader:
         held = self.held
         # The answer may have come so late that the next renewal is already overdue.
         is_late = self._renewed_at is not None and not held
-        self.problem = self.cause = "the API server answers too late" if is_late else ""
+        self.problem = self.cause = _TOO_SLOW if is_late else ""
         return held
 
     def release(self) -> None:
@@ -180,9 +191,11 @@ class Leader:
             raise ClusterError(f"{self} is malformed: {error}") from error
 
     def _is_taken(self, lease: _Lease) -> bool:
+        is_foreign = lease.holder not in ("", self.identity)
         if lease.record != self._record:
+            self._was_seen_written = is_foreign and self._record is not None
             self._record, self._record_since = lease.record, self.clock()
-        if lease.holder in ("", self.identity):
+        if not is_foreign:
             return False
         duration = integer(lease.spec.get("leaseDurationSeconds")) or self.times.lease_duration
         return self.clock() <= self._record_since + duration

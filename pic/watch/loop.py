@@ -20,6 +20,7 @@ from pic.watch import memory, presence, schedule
 from pic.watch.alarm_events import AlarmEvents
 from pic.watch.alarms import Alarms
 from pic.watch.approvals import Approvals
+from pic.watch.connections import Connections
 from pic.watch.evaluation import Evaluator
 from pic.watch.health import Health
 from pic.watch.journal import Journal
@@ -31,6 +32,7 @@ from pic.watch.run_report import RunReport
 from pic.watch.runs import Runs
 from pic.watch.schedule import Action, Intervals, ScheduleState, Verdict
 from pic.watch.store import Store
+from pic.watch.unready import Unready
 from pic.watch.wakeup import Wakeup
 
 # The time between two renewals of the Lease, and between two checks of the settings.
@@ -41,6 +43,8 @@ SECRETS_SECONDS = 10.0
 RIVALS_SECONDS = 2.0
 # The same for approvals. The roles of earlier releases do not allow a watch on ConfigMaps.
 APPROVALS_SECONDS = 2.0
+# The same for the pings of the targets, and for the files of their secrets.
+CONNECTIONS_SECONDS = 10.0
 
 STARTING = "a deployment is due: starting a run"
 
@@ -70,6 +74,8 @@ class Loop:
         renderer: Words an approval with the settings of this watcher.
         publisher: None if the watcher publishes no status. It then takes no approvals either.
         events: None with `pic:events: false`.
+        connections: None if only runs and evaluations ask the targets.
+        unready: None if only the probes say that the watcher is not ready.
     """
 
     store: Store
@@ -87,6 +93,8 @@ class Loop:
     publisher: Publisher | None = None
     approvals: Approvals | None = None
     events: AlarmEvents | None = None
+    connections: Connections | None = None
+    unready: Unready | None = None
     state: ScheduleState = field(default_factory=ScheduleState)
     _lookout: Lookout = field(init=False)
     _alarms: Alarms = field(init=False)
@@ -98,6 +106,7 @@ class Loop:
     _news: set[_News] = field(default_factory=set, init=False)
     _awaits_first_turn: bool = field(default=True, init=False)
     _is_rate_limited: bool = field(default=False, init=False)
+    _is_repaired: bool = field(default=False, init=False)
     _due_at: dict[str, float] = field(default_factory=dict, init=False)
 
     def __post_init__(self) -> None:
@@ -152,8 +161,11 @@ class Loop:
         self._take_updates()
         self._check_unwatched()
         self._check_approvals()
+        self._check_connections()
         self._audit()
         until = min(self._act(), self._publish(), self._post_events())
+        if self.unready:
+            self.unready.tell(self.health.causes)
         if self._may_audit:
             until = self.clock()
         # Only now: the plan is gone, and a run has not waited for this.
@@ -166,6 +178,7 @@ class Loop:
         if self.leader is None or not self._is_due("lease", RENEWAL_SECONDS):
             return
         leading, problem = _elect(self.leader)
+        self.health.leader_seen(is_live=self.leader.sees_live_holder)
         if (leading, problem) != (self._leading, self._lease_problem):
             self.health.leading(yes=leading, obstacle=self.leader.cause if problem else "")
             if problem:
@@ -266,6 +279,26 @@ class Loop:
         elif self._is_due("approvals", APPROVALS_SECONDS) and self.approvals.check():
             self._plan_with(self.approvals)
 
+    def _check_connections(self) -> None:
+        """Ping the targets, and try again at once if one is back or has a new secret."""
+        if self.connections is None or not self.state.ready:
+            self._due_at.pop("connections", None)
+            return
+        if self._is_due("connections", CONNECTIONS_SECONDS):
+            if self.connections.have_new_secret():
+                self.log(logs.INFO, "the file of a key or password has changed")
+                self.evaluator.audit.reconnect()
+                self._is_repaired = True
+            if self._may_read and self.connections.ping():
+                self._is_repaired = True
+            self.health.targets_pinged(self.connections.silent)
+        # A run that goes on may still fail for the old reason, and its end sets a new backoff.
+        if self._is_repaired and not self.state.running:
+            self._is_repaired = False
+            self.state = schedule.after_repair(
+                self.state, self.clock(), is_rate_limited=self._is_rate_limited
+            )
+
     def _spend_approvals(self) -> None:
         if self.approvals and self.approvals.spend():
             self._plan_with(self.approvals)
@@ -320,7 +353,8 @@ class Loop:
 
     def _act(self) -> float:
         """Do what the schedule decides, and return when to decide again."""
-        while True:
+        # A signal may come at any moment of a round, such as during the first evaluation.
+        while not self.wakeup.stop_requested:
             now = self.clock()
             if schedule.wants_standby(self.state, now):
                 self.runs.stand_by()
@@ -335,6 +369,7 @@ class Loop:
             if decision.action is not Action.RUN:
                 with memory.uncollected():
                     self._evaluate()
+        return self.clock()
 
     def _evaluate(self, *, has_lists: bool = False) -> None:
         now = self.clock()
@@ -389,6 +424,7 @@ class Loop:
 
     def _report_targets(self, *, were_read: bool) -> None:
         if were_read:
+            self.health.targets_read(self.evaluator.unread)
             self.health.sites_read(self.evaluator.sites_online)
             run_follows = self.state.run_wanted or self.state.running
             self._alarms.evaluated(self.evaluator.found, run_follows=run_follows)

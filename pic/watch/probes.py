@@ -1,20 +1,17 @@
 """Decides from the last reports whether a watcher is healthy, and counts hosts by state. No I/O."""
 
-from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
 
-from pic.core.errors import FailureClass
 from pic.core.frozen import frozen
-from pic.core.json_values import MalformedError, mapping, sequence
 from pic.model.notices import Level, Notice
 from pic.model.plan import Plan
 from pic.targets import registry as all_targets
+from pic.watch.faults import RUN, Fault
 
 # The longest wait after a failed run, in seconds, as in `schedule.Intervals`.
 LONGEST_BACKOFF = 300.0
-UNREACHABLE_EXIT_CODE = 5
 
 
 @frozen
@@ -25,13 +22,11 @@ class MaxAges:
         beat: Of the loop.
         contact: Of the API server.
         run: Of the last evaluation or run.
-        start: How long a new leader may take for its first evaluation.
     """
 
     beat: float = 60.0
     contact: float = 90.0
     run: float = 1500.0
-    start: float = 30.0
 
     @classmethod
     def for_resync(cls, period: timedelta, longest_run: float) -> "MaxAges":
@@ -64,28 +59,41 @@ class HealthState:
     """What the watcher last reported about itself. Times are seconds of one clock.
 
     Attributes:
-        started_at: When the watcher started, or last became the leader.
         beat_at: When the loop last went round.
         contact_at: When the API server last answered.
         leading: None before the first election.
         obstacle: Why the watcher cannot get its Lease, unless another one holds it.
+        has_live_leader: Whether this standby has lately seen another watcher renew the Lease.
         synced: For each kind, whether the store has all its objects.
         checked_at: When a run or an evaluation last found out whether there is work.
         run_started_at: When the current run started.
         oldest_change_at: When the oldest change came that waits for a run.
-        failing: The targets that the last run could not deploy to, with the reason.
+        failing: The faults of the last run; None until a run of this leader has ended.
+        is_refused: Whether the guard has refused that run, which then says nothing of its targets.
+        unread: The targets that the last evaluation could not read.
+        silent: The targets that did not answer the last ping.
     """
 
-    started_at: float
     beat_at: float
     contact_at: float | None = None
     leading: bool | None = None
     obstacle: str = ""
+    has_live_leader: bool = False
     synced: dict[str, bool] = field(default_factory=dict)
     checked_at: float | None = None
     run_started_at: float | None = None
     oldest_change_at: float | None = None
-    failing: dict[str, str] = field(default_factory=dict)
+    failing: dict[str, Fault] | None = None
+    is_refused: bool = False
+    unread: dict[str, Fault] = field(default_factory=dict)
+    silent: dict[str, Fault] = field(default_factory=dict)
+
+    @property
+    def faults(self) -> dict[str, Fault]:
+        """All that keeps a leader from working, by target or under `RUN`."""
+        # Otherwise a run decides, since it waits longer for an answer than an evaluation does.
+        unread = self.unread if self.is_refused else {}
+        return {**unread, **(self.failing or {}), **self.silent}
 
 
 def ready(
@@ -97,9 +105,7 @@ def ready(
         yield Check("leader", ok=False, reason=reason)
         return
     if not state.leading:
-        # A standby does nothing that could be checked.
-        is_standby = state.leading is False
-        yield Check("leader", is_standby, "standby" if is_standby else "not known yet")
+        yield _standby(state)
         return
     yield Check("leader", ok=True)
     yield check_age("api", state.contact_at, now, max_ages.contact)
@@ -107,16 +113,30 @@ def ready(
         yield Check("caches", ok=False, reason="none yet")
     for kind, ok in sorted(state.synced.items()):
         yield Check(f"cache {kind}", ok, "" if ok else "not synced")
-    yield _last_check(state, now, max_ages)
+    faults = state.faults
+    if RUN in faults:
+        yield Check("run", ok=False, reason=faults[RUN].reason)
+    elif state.failing is None:
+        yield Check("run", ok=False, reason="none has ended yet")
+    else:
+        yield check_age("run", state.checked_at, now, max_ages.run)
     for target in targets:
-        reason = state.failing.get(target, "")
-        yield Check(f"target {target}", not reason, reason)
+        yield _target(target, faults.get(target), is_tried=state.failing is not None)
 
 
-def _last_check(state: HealthState, now: float, max_ages: MaxAges) -> Check:
-    if state.checked_at is None and now - state.started_at <= max_ages.start:
-        return Check("run", ok=True, reason="none yet")
-    return check_age("run", state.checked_at, now, max_ages.run)
+def _standby(state: HealthState) -> Check:
+    if state.leading is None:
+        return Check("leader", ok=False, reason="not known yet")
+    # A standby does nothing that could be checked, so it is ready only behind a watcher that lives.
+    if state.has_live_leader:
+        return Check("leader", ok=True, reason="standby")
+    return Check("leader", ok=False, reason="waiting for the Lease to be renewed or to expire")
+
+
+def _target(name: str, fault: Fault | None, *, is_tried: bool) -> Check:
+    if fault:
+        return Check(f"target {name}", ok=False, reason=fault.reason)
+    return Check(f"target {name}", is_tried, "" if is_tried else "not tried yet")
 
 
 def check_age(name: str, last: float | None, now: float, max_age: float) -> Check:
@@ -129,36 +149,6 @@ def check_age(name: str, last: float | None, now: float, max_age: float) -> Chec
     return Check(
         name, ok=False, reason=f"the last one was {age:.0f} s ago, and the limit is {max_age:.0f} s"
     )
-
-
-def failing_targets(report: Mapping[str, object], targets: Sequence[str]) -> dict[str, str]:
-    """Return the targets that a run could not deploy to, each with a reason.
-
-    Anyone in the cluster can read the probes, so a reason has no host and no error text. An invalid
-    object is the problem of one Ingress, and does not make its target fail.
-    """
-    if report.get("exitCode") == UNREACHABLE_EXIT_CODE:
-        reason = "the last run could not reach a system that it needs; see its log"
-        # A run that names no target has not reached the cluster or the state, which all need.
-        named = {str(failure.get("target")) for failure in _failures(report)}
-        return dict.fromkeys(named.intersection(targets) or targets, reason)
-    counts: dict[str, Counter[str]] = {}
-    for failure in _failures(report):
-        if failure.get("class") != FailureClass.INVALID.value:
-            counts.setdefault(str(failure.get("target")), Counter())[str(failure.get("class"))] += 1
-    return {target: f"the last run failed: {_summary(count)}" for target, count in counts.items()}
-
-
-def _failures(report: Mapping[str, object]) -> list[Mapping[str, object]]:
-    try:
-        failures = sequence(report.get("failures"), "failures")
-        return [mapping(failure, "failures[]") for failure in failures]
-    except MalformedError:
-        return []
-
-
-def _summary(counts: Mapping[str, int]) -> str:
-    return ", ".join(f"{count} {name}" for name, count in sorted(counts.items()))
 
 
 def host_counts(

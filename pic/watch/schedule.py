@@ -293,6 +293,12 @@ def after_takeover(state: ScheduleState) -> ScheduleState:
     )
 
 
+def after_repair(state: ScheduleState, now: float, *, is_rate_limited: bool) -> ScheduleState:
+    """Return the state after a target has come back or has a new secret, so that no retry waits."""
+    earliest = state.earliest_run if is_rate_limited else -NEVER
+    return replace(state, earliest_run=earliest, retry_at=max(now, earliest), failures=0)
+
+
 def is_resync(state: ScheduleState, now: float, intervals: Intervals) -> bool:
     """Say whether an evaluation is due now even without a change."""
     return now >= state.retry_at or now >= state.resynced_at + intervals.resync

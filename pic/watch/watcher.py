@@ -13,10 +13,14 @@ from pic.cluster.listing import ApiTransport, Timeouts
 from pic.core import logs, wording
 from pic.core.frozen import frozen
 from pic.core.logs import Log
+from pic.model.ingress import Owner
+from pic.model.names import POD
 from pic.run.stack_config import StackConfig
+from pic.settings.kinds import register_namespace
 from pic.watch import alarm_events, follower, memory
 from pic.watch.alarm_events import AlarmEvents
 from pic.watch.approvals import Approvals
+from pic.watch.connections import Connections
 from pic.watch.evaluation import Evaluator
 from pic.watch.health import Health
 from pic.watch.leader import Leader
@@ -26,6 +30,7 @@ from pic.watch.publisher import Publisher
 from pic.watch.runs import RunLimits, Runs
 from pic.watch.schedule import Intervals
 from pic.watch.store import Store
+from pic.watch.unready import Unready
 from pic.watch.wakeup import Wakeup
 
 # A request must end within the grace period of a pod. The followers and the loop retry by
@@ -109,6 +114,8 @@ def watch(
             publisher=publisher,
             approvals=approvals,
             events=events if config.settings.events else None,
+            connections=Connections(config.settings, environment),
+            unready=Unready(log, events.transport, _pod(watch_config, dependencies.leader)),
         )
         stack.enter_context(
             follower.following(listings, transport, store, log, settings=config.settings)
@@ -116,3 +123,14 @@ def watch(
         # By now all modules are loaded and all long-lived objects exist.
         memory.freeze()
         return loop.run()
+
+
+def _pod(watch_config: WatchConfig, leader: Leader | None) -> Owner | None:
+    """Return the pod of this watcher; None if it has none, or is to post no Events."""
+    settings, environment = watch_config.config.settings, watch_config.environment
+    name = environment.get("POD_NAME")
+    if not (name and settings.events):
+        return None
+    # By default, the Lease is in the namespace of the pod.
+    namespace = leader.namespace if leader else register_namespace(settings)
+    return Owner(namespace, name, environment.get("POD_UID", ""), POD)

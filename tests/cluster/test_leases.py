@@ -68,11 +68,11 @@ def test_only_one_of_many_concurrent_candidates_gets_the_lease(
         assert [leader.problem for leader in candidates] == [""] * CANDIDATES
         assert lease(control_plane, namespace) == {
             "holderIdentity": holders[0],
-            "leaseDurationSeconds": 15,
+            "leaseDurationSeconds": 60,
             "leaseTransitions": turn,
         }
         # The Lease expires, and the holder restarts, so that all candidates compete again.
-        clock.now += 16
+        clock.now += 61
         candidates = [
             leader if leader.identity != holders[0] else restarted(leader, turn)
             for leader in candidates
@@ -102,7 +102,7 @@ def test_a_released_lease_can_be_taken_over_at_once(
     assert (second.hold(), first.hold()) == (True, False)
     assert lease(control_plane, namespace) == {
         "holderIdentity": "b",
-        "leaseDurationSeconds": 15,
+        "leaseDurationSeconds": 60,
         "leaseTransitions": 1,
     }
 

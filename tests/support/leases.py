@@ -7,11 +7,13 @@ from datetime import UTC, datetime, timedelta
 from pic.cluster.listing import StatusError
 from pic.core.errors import ClusterError
 from pic.core.json_values import Raw, mapping, text
-from pic.watch.leader import Leader
+from pic.watch.leader import Leader, LeaseTimes
 
 COLLECTION = "/apis/coordination.k8s.io/v1/namespaces/pic/leases"
 PATH = f"{COLLECTION}/prod"
 NO_ANSWER = ClusterError("no answer")
+# The times of earlier releases, which a watcher meets during an upgrade.
+SHORT = LeaseTimes(lease_duration=15, renew_deadline=10)
 START = datetime(2026, 1, 2, 3, 4, 5, tzinfo=UTC)
 
 
@@ -103,8 +105,8 @@ class Leases:
         return self.objects[path]
 
 
-def contender(name: str, leases: Leases, time: FakeTime) -> Leader:
-    return Leader(leases, "pic", "prod", name, time.clock, time.wall)
+def contender(name: str, leases: Leases, time: FakeTime, times: LeaseTimes = SHORT) -> Leader:
+    return Leader(leases, "pic", "prod", name, time.clock, time.wall, times)
 
 
 def two_contenders(leases: Leases, time: FakeTime) -> tuple[Leader, Leader]:

@@ -252,6 +252,15 @@ class Target(ABC):
         why = self.read(RawSnapshot(cluster_id=cluster_id), settings, environment).unread
         return why[self.name].error if why else None
 
+    def ping(self, settings: Settings, timeouts: ReadTimeouts) -> bool:
+        """Ask without a login whether the target is there; False if it was not asked.
+
+        Raises:
+            TargetError: It does not answer.
+        """
+        del settings, timeouts
+        return False
+
     # Reporting on live hosts
 
     def status(self, request: StatusRequest) -> Iterator["StatusRow"]:

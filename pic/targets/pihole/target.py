@@ -47,17 +47,17 @@ class Pihole(Target):
         """Add the records of Pi-hole, or the reason why they could not be read."""
         if not settings.pihole_url:
             return raw
-        session = None
-        if timeouts is not None:
-            # Sending a request may take as long as its answer.
-            request = http.HttpTimeouts(timeouts.connect, timeouts.answer, timeouts.answer)
-            session = connect.SessionTimeouts(lock.LockTimeouts(timeouts.lock), request)
+        session = None if timeouts is None else _session_timeouts(timeouts)
         try:
             reading = connect.read(settings, raw.cluster_id, environment, session)
         except PiholeError as error:
             why = Unanswered(settings.pihole_url, error)
             return replace(raw, unread={**raw.unread, self.name: why})
         return replace(raw, records=reading.records, shadows=reading.shadows)
+
+    def ping(self, settings: Settings, timeouts: ReadTimeouts) -> bool:
+        """Ask Pi-hole, unless a run on this machine is working with it."""
+        return connect.ping(settings, _session_timeouts(replace(timeouts, lock=0.0)))
 
     def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         """Decide by the register whose the records are."""
@@ -167,6 +167,12 @@ class Pihole(Target):
         from pic.targets.pihole import doctor  # noqa: PLC0415
 
         yield from doctor.examine(context, settings)
+
+
+def _session_timeouts(timeouts: ReadTimeouts) -> connect.SessionTimeouts:
+    # Sending a request may take as long as its answer.
+    request = http.HttpTimeouts(timeouts.connect, timeouts.answer, timeouts.answer)
+    return connect.SessionTimeouts(lock.LockTimeouts(timeouts.lock), request)
 
 
 TARGET = Pihole()

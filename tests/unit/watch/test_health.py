@@ -5,6 +5,7 @@ from datetime import timedelta
 
 import pytest
 
+from pic.core.errors import TargetError
 from pic.model.notices import Held, Notice, Reason, Ref, Verdict
 from pic.model.plan import Family, Plan, Record, Resource, Spec
 from pic.watch.health import Health
@@ -85,65 +86,86 @@ def test_a_watcher_is_not_ready_before_the_first_election() -> None:
     assert says(ready(new_health(Clock())), "[-]leader")
 
 
-def test_a_standby_is_ready() -> None:
+def test_a_standby_is_ready_only_behind_a_leader_that_lives() -> None:
     health = new_health(Clock())
     health.leading(yes=False)
+    assert says(ready(health), "[-]leader")
 
-    assert says(ready(health), "[+]leader")
+    health.leader_seen(is_live=True)
+    assert ready(health) == ["[+]leader: standby"]
 
 
 def test_a_new_leader_is_not_ready_before_its_caches_are_synced() -> None:
     health = new_health(Clock())
     health.leading(yes=True)
 
-    assert says(ready(health), "[+]leader", "[-]api", "[-]caches", "[+]run", "[+]target pangolin")
+    assert says(ready(health), "[+]leader", "[-]api", "[-]caches", "[-]run", "[-]target pangolin")
 
 
-def test_a_leader_with_synced_caches_is_ready_before_its_first_run() -> None:
+def failed(health: Health) -> list[str]:
+    return [it.name for it in health.ready() if not it.ok]
+
+
+def test_a_leader_is_ready_only_once_its_first_run_has_ended() -> None:
     health = new_health(Clock())
     health.leading(yes=True)
     health.contact(1000)
-    health.synced("Service", ok=True)
     health.synced("Ingress", ok=True)
+    health.evaluated(Plan(), ())
+    health.run_started(1000)
+    assert failed(health) == ["run", "target pangolin"]
 
-    assert all(it.ok for it in health.ready())
-    assert says(ready(health), "[+]api", "[+]cache Ingress", "[+]cache Service", "[+]run")
+    health.run_ended(1001, UNCHANGED)
+    assert failed(health) == []
 
 
-def test_a_leader_without_a_run_is_not_ready_after_the_start_period() -> None:
-    clock = Clock()
-    health = new_health(clock)
+def test_a_leader_that_returns_needs_a_new_run() -> None:
+    health = leading_health(Clock())
     health.leading(yes=True)
+    assert failed(health) == []
 
-    clock.now += 30
-    assert says(check(health, "run"), "[+]")
-    clock.now += 1
-    assert says(check(health, "run"), "[-]")
-    health.run_started(clock.now)
-    assert "[+]run" in ready(health)
-
-
-def test_a_late_leader_has_the_whole_start_period_for_its_first_run() -> None:
-    clock = Clock()
-    health = leading_health(clock)
     health.leading(yes=False)
-    clock.now += 5000
-
     health.leading(yes=True)
-    clock.now += 30
-
-    assert says(check(health, "run"), "[+]")
+    assert failed(health) == ["run", "target pangolin"]
 
 
-def test_a_repeated_report_of_leading_does_not_extend_the_start_period() -> None:
-    clock = Clock()
-    health = new_health(clock)
-    health.leading(yes=True)
+REFUSED = {"exitCode": 3, "error": "why", "acknowledge": "0" * 16}
+WRONG_ADDRESS = {"target": "pihole", "class": "invalid", "host": "", "message": "why"}
 
-    clock.now += 31
-    health.leading(yes=True)
 
-    assert says(check(health, "run"), "[-]")
+@pytest.mark.parametrize(
+    ("report", "checks"),
+    [
+        ({"exitCode": 0, "held": [{"host": "a.example"}]}, []),
+        ({"exitCode": 6, "error": "why", "failures": [failure("pangolin", "invalid")]}, []),
+        (REFUSED, []),
+        ({"exitCode": 3, "error": "why"}, ["run"]),
+        ({"exitCode": 1, "error": "why"}, ["run"]),
+        ({"exitCode": 2, "error": "why"}, ["run"]),
+        ({"exitCode": 4, "error": "why"}, ["run"]),
+        ({"exitCode": 6, "error": "why"}, ["run"]),
+        ({"exitCode": 5, "error": "why"}, ["run", "target pangolin", "target pihole"]),
+        ({"exitCode": 5, "failures": [WRONG_ADDRESS]}, ["target pihole"]),
+    ],
+)
+def test_only_what_keeps_the_whole_watcher_from_working_fails_a_check(report, checks) -> None:
+    health = leading_health(Clock(), "pangolin", "pihole")
+
+    health.run_ended(1001, report)
+
+    assert failed(health) == checks
+    assert health.causes == ({"why"} if checks else set())
+    assert "why" not in "".join(ready(health))
+
+
+def test_a_refused_run_does_not_hide_a_target_that_cannot_be_read() -> None:
+    health = leading_health(Clock(), "pangolin", "pihole")
+    health.targets_read({"pihole": TargetError("wrong password")})
+
+    health.run_ended(1001, REFUSED)
+    assert (failed(health), health.causes) == (["target pihole"], {"wrong password"})
+    health.targets_read({})
+    assert failed(health) == []
 
 
 def test_each_check_that_is_too_old_shows_its_age() -> None:

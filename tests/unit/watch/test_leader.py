@@ -356,3 +356,35 @@ def test_every_other_stack_has_a_legal_lease_of_its_own() -> None:
 
     assert len(leases) == len(stacks)
     assert [name for name in leases if not names.is_object_name(name)] == []
+
+
+def test_a_holder_that_stalls_for_twenty_seconds_keeps_the_lease_against_an_earlier_release():
+    leases, time = Leases(), FakeTime()
+    first, earlier = contender("a", leases, time, LeaseTimes()), contender("b", leases, time)
+    assert (first.hold(), earlier.hold()) == (True, False)
+
+    def stall(method):
+        time.seconds += 20 if method == "GET" else 0
+
+    leases.before = stall
+    assert (first.hold(), first.problem) == (True, "")
+    leases.before = do_nothing
+    assert earlier.hold() is False
+    time.seconds += 59
+    assert (first.held, earlier.hold()) == (False, False)
+
+
+def test_only_a_holder_that_was_lately_seen_to_renew_counts_as_live():
+    leases, time = Leases(), FakeTime()
+    first, second = two_contenders(leases, time)
+    first.hold()
+    seen = []
+
+    for seconds, renews in ((0, False), (2, False), (2, True), (2, False), (9, False), (9, False)):
+        time.seconds += seconds
+        if renews:
+            first.hold()
+        second.hold()
+        seen.append(second.sees_live_holder)
+
+    assert seen == [False, False, True, True, False, False]

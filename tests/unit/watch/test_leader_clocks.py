@@ -8,8 +8,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from pic.watch.leader import LeaseTimes
 from tests.support.leases import (
     NO_ANSWER,
+    SHORT,
     FakeTime,
     Leases,
     contender,
@@ -68,7 +70,7 @@ def test_a_suspended_contender_does_not_take_a_renewed_lease() -> None:
 MOVES = st.tuples(
     st.integers(0, 2),  # the contender
     st.sampled_from(["hold", "hold", "hold", "release", "jump", "stop", "replace"]),
-    st.floats(0, 20),  # seconds before
+    st.floats(0, 20) | st.floats(0, 70),  # seconds before
     st.sampled_from(["", "", "", "no request", "no answer", "slow"]),
 )
 
@@ -78,7 +80,8 @@ def test_two_contenders_never_hold_the_lease_at_once(
     moves: list[tuple[int, str, float, str]],
 ) -> None:
     leases, times = Leases(), [FakeTime(), FakeTime(), FakeTime()]
-    leaders = [contender(f"p{number}", leases, time) for number, time in enumerate(times)]
+    versions = [SHORT, LeaseTimes(), LeaseTimes()]
+    leaders = [contender(f"p{it}", leases, times[it], versions[it]) for it in range(3)]
 
     def advance(seconds: float) -> None:
         for time in times:
@@ -101,7 +104,9 @@ def test_two_contenders_never_hold_the_lease_at_once(
         elif action == "stop":
             times[index].stopped = not times[index].stopped
         elif action == "replace":
-            leaders[index] = contender(f"p{index}-{number}", leases, times[index])
+            leaders[index] = contender(
+                f"p{index}-{number}", leases, times[index], versions[number % 3]
+            )
         else:
             getattr(leaders[index], action)()
         advance(0)

@@ -360,9 +360,13 @@ def test_a_watcher_is_a_standby_only_while_it_sees_another_holder(
         leases.before = lambda _: None
         other.hold()
 
-    stage.play(ask, another_takes_it, ask)
+    def it_renews() -> None:
+        ask()
+        other.hold()
 
-    assert [it[:9] for it in answers] == ["[-]leader", "[+]leader"]
+    stage.play(ask, another_takes_it, it_renews, ask)
+
+    assert [it[:9] for it in answers] == ["[-]leader", "[-]leader", "[+]leader"]
     assert says(answers, *facts)
     assert len(stage.lines) == 2
     assert says(stage.lines, "pic/prod", error)
@@ -498,3 +502,24 @@ def test_a_run_starts_although_an_evaluation_outlasts_the_resync_period():
     stage.play(stage.fill, stop)
 
     assert ("start", ANY) in stage.events
+
+
+def test_a_watcher_that_was_stopped_while_it_started_takes_no_lease():
+    leases, stage = Leases(), Stage([DIFFERS])
+    stage.loop.leader, _ = two_contenders(leases, FakeTime())
+    stage.fill()
+    stage.stop()
+
+    stage.loop.run()
+
+    assert (leases.methods, stage.events) == ([], [])
+
+
+def test_a_stop_during_the_first_evaluation_starts_no_run():
+    stage = Stage([DIFFERS])
+    stage.evaluator.refresh = stage.stop
+    stage.fill()
+
+    stage.play()
+
+    assert stage.events == [LEADS, ("evaluate", None), ("evaluated", 0, 0, 3)]

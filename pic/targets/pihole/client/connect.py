@@ -11,7 +11,7 @@ from pic.core.errors import FailureClass, PiholeError
 from pic.core.frozen import frozen
 from pic.model.plan import LiveRecord
 from pic.settings.parse import PiholeApi, Settings
-from pic.targets.pihole.client import hosts_lines
+from pic.targets.pihole.client import answers, hosts_lines
 from pic.targets.pihole.client.dns_local import DnsLocal
 from pic.targets.pihole.client.hosts_lines import Rules
 from pic.targets.pihole.client.http import Client, HttpTimeouts, Trust
@@ -133,6 +133,27 @@ def logged_in(
     secret = password(environment)
     with hold_lock(client.url, timeouts.lock), Session(client, secret, timeouts.sleep) as session:
         yield session
+
+
+def ping(settings: Settings, timeouts: SessionTimeouts) -> bool:
+    """Ask whether Pi-hole is there; False if another run has its lock, and nothing was sent.
+
+    The request has no password, so it takes no session, and does not count as a login.
+
+    Raises:
+        PiholeError: Pi-hole does not answer, or a proxy answers in its place.
+    """
+    client = new_client(settings, timeouts)
+    with contextlib.ExitStack() as stack:
+        try:
+            # Two requests at once can crash Pi-hole.
+            stack.enter_context(hold_lock(client.url, timeouts.lock))
+        except PiholeError:
+            return False
+        answer = client.send("GET", "/api/auth")
+    if answer.status >= 500:
+        raise answers.refusal(answer, "asking whether it is there")
+    return True
 
 
 @frozen

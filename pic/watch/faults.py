@@ -1,0 +1,77 @@
+"""Reads from the report of a run what keeps the watcher from working. No I/O.
+
+A held change, an invalid object of one tenant, and a refusal that a user can approve are no faults.
+"""
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+
+from pic.core.errors import EngineError, FailedError, FailureClass, RefusedError
+from pic.core.frozen import frozen
+from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
+
+# Stands in place of a target for a fault of the settings, the state or the engine.
+RUN = "run"
+_UNREACHABLE = "the last run could not reach a system that it needs; see its log"
+
+
+@frozen
+class Fault:
+    """Why a check of readiness fails.
+
+    Attributes:
+        reason: For the probes, which anyone in the cluster can read. It has no host or error text.
+        cause: For the log and the Event. It says what to correct.
+    """
+
+    reason: str
+    cause: str
+
+
+def of_run(report: Raw, targets: Sequence[str]) -> dict[str, Fault]:
+    """Return the faults of a run, by target or under `RUN`."""
+    code, failures = report.get("exitCode"), _failures(report)
+    if faults := _of_targets(failures):
+        return faults
+    if code == 0 or is_refusal(report) or (code == FailedError.exit_code and failures):
+        return {}
+    cause = text(report.get("error")) or "the run ended without a report"
+    if code == EngineError.exit_code:
+        # A run that names no target has not reached the cluster or the state, which all need.
+        return dict.fromkeys((RUN, *targets), Fault(_UNREACHABLE, cause))
+    return {RUN: Fault("the last one has failed; see its log", cause)}
+
+
+def is_refusal(report: Raw) -> bool:
+    """Say whether the guard has refused a run that a user can approve."""
+    return report.get("exitCode") == RefusedError.exit_code and bool(report.get("acknowledge"))
+
+
+def unanswered(error: Exception) -> Fault:
+    """Return the fault of a target that the watcher itself has asked in vain."""
+    return Fault("the watcher cannot read it; see the log", str(error))
+
+
+def _of_targets(failures: Sequence[Raw]) -> dict[str, Fault]:
+    by_target: dict[str, list[Raw]] = {}
+    for failure in failures:
+        # A failure without a host is one of the whole target, such as a wrong address.
+        if failure.get("class") != FailureClass.INVALID.value or not failure.get("host"):
+            by_target.setdefault(text(failure.get("target")), []).append(failure)
+    return {target: _fault(found) for target, found in by_target.items()}
+
+
+def _fault(failures: Sequence[Raw]) -> Fault:
+    counts: Mapping[str, int] = Counter(text(it.get("class")) for it in failures)
+    summary = ", ".join(f"{count} {name}" for name, count in sorted(counts.items()))
+    # The failure of the whole target sorts first, and explains those of its hosts.
+    first = min(failures, key=lambda it: text(it.get("host")))
+    return Fault(f"the last run failed: {summary}", text(first.get("message")))
+
+
+def _failures(report: Raw) -> list[Raw]:
+    try:
+        failures = sequence(report.get("failures"), "failures")
+        return [mapping(failure, "failures[]") for failure in failures]
+    except MalformedError:
+        return []
