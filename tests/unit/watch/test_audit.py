@@ -311,7 +311,9 @@ def test_a_new_leader_raises_no_alarm_from_what_it_read_in_its_last_term(stack):
     watcher = watching(stack, ingress("web", HOST, sso="true", rules="deny cidr 10.0.0.0/8"))
     stack.server.ask("POST", f"/resource/{stack.id_of()}", {"applyRules": False})
     finish_turn(watcher)
-    leader = SimpleNamespace(hold=lambda: False, problem="", release=lambda: None)
+    leader = SimpleNamespace(
+        hold=lambda: False, problem="", sees_live_holder=True, release=lambda: None
+    )
     watcher.loop.leader = leader
     assert watcher.resync() == []
     stack.deploy()

@@ -117,7 +117,7 @@ def test_the_watcher_follows_runs_and_stops_on_a_signal(tmp_path: Path) -> None:
     assert code == 0
     assert says(lines[:3], "/healthz", "/readyz", "/metrics", "prod", varying=ANY_PORT)
     assert any("pulumi" in line and "PATH" in line for line in lines)
-    assert says(lines[-2:], "WARN", 30)
+    assert says(lines[-3:], "WARN", 30, "not ready")
 
 
 @pytest.mark.usefixtures("api")
