@@ -106,6 +106,8 @@ class Watcher:
         requests = Counter(map(str, log[sent:]))
         if self._runs.count > runs or not self._loop.state.verdict.in_sync:
             yield "the watcher is not in sync", f"{self._runs.count - runs} more runs"
+        elif causes := self._loop.health.causes:
+            yield "a watcher that is in sync is not ready", f"{sorted(causes)}"
         elif repeated := [it for it in requests if requests[it] > 1]:
             yield "an idle resync repeats a request", ", ".join(repeated)
 
