@@ -9,17 +9,15 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from functools import cached_property
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from pic.backend import (
     checkpoint,
     location,
-    locks,
     obstacles,
     passphrase,
-    run_records,
     state,
     stores,
-    unreadable_locks,
 )
 from pic.backend.command import Command, CommandResult, checked
 from pic.backend.obstacles import Obstacles
@@ -31,6 +29,9 @@ from pic.core.file_lock import try_lock
 from pic.core.json_values import MalformedError, Raw, mapping
 from pic.engine.drive import private_kubeconfig
 from pic.engine.outcome.events import Outcome
+
+if TYPE_CHECKING:
+    from pic.backend.locks import Judge
 
 NO_STACK = 6  # the exit code of the CLI if the backend has no such stack
 # The outputs of a stack, which are None if the backend has no such stack, and its obstacles.
@@ -226,8 +227,10 @@ class Stack:
             self.check_whole(answer.stderr)
         return answer
 
-    def judge(self) -> locks.Judge:
+    def judge(self) -> "Judge":
         """Return what decides now which locks of the stack are dead."""
+        from pic.backend import locks, run_records  # noqa: PLC0415 - an idle run needs neither
+
         before = datetime.now(UTC) - self.steal_after if self.steal_after else None
         return locks.Judge(run_records.read(self.runtime_folder, self.key), before)
 
@@ -238,6 +241,8 @@ class Stack:
             LockedError: One of them has to stay.
             EngineError: There may be one in a backend whose files pic cannot read.
         """
+        from pic.backend import locks, unreadable_locks  # noqa: PLC0415 - as in `judge`
+
         is_undecoded = unreadable_locks.may_explain(complaint)
         if not is_undecoded and locks.parse(complaint) is None:
             return False
