@@ -101,11 +101,11 @@ def _derived(values: Raw, pangolin: Raw, release: str) -> dict[str, object]:
     # People often pass Pangolin's address with --set, and keep only the other values in the file.
     # That must be so if the chart would refuse the file alone.
     needs_address = any(pangolin.values()) or site.get("name") or text(site.get("count")) == "2"
-    if others and TargetName.PANGOLIN_API not in others and not needs_address:
+    if TargetName.PANGOLIN_API not in others and not needs_address:
         return {"targets": others, **given}
     name = text(site.get("name")) or release
     targets = ["pangolin-api"]
-    if has_pihole:
+    if has_pihole or ("pihole" in others and not needs_address):
         targets.append("pihole")
     defaults = {
         "targets": targets,
@@ -120,9 +120,9 @@ def _derived(values: Raw, pangolin: Raw, release: str) -> dict[str, object]:
 def _targets_without_address(given: Raw, *, has_pihole: bool) -> list[str]:
     if given.get("targets"):
         return [text(it) for it in sequence(given["targets"], "settings.targets")]
-    targets = []
-    if given.get("tunnelNamespace"):
-        targets.append("pangolin")
+    # Settings for Pi-hole do not prove that it is alone. A review that took them so would miss
+    # every host of a release whose address is passed with --set.
+    targets = ["pangolin" if given.get("tunnelNamespace") else "pangolin-api"]
     if has_pihole or given.get("piholeUrl"):
         targets.append("pihole")
     return targets
