@@ -20,7 +20,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-newest test-pangolin record-pangolin cases histories histories-engine test-traefik kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-newest test-pangolin record-pangolin cases histories histories-engine test-traefik test-node kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -150,6 +150,9 @@ histories-engine: toolchain ## Runs such histories on the real engine, five for 
 
 test-traefik: toolchain servers ## Compares pic's plans for random routes with the answers of a real Traefik; SETUPS=500 SEED=1 ARGS="--survey"
 	@$(PY) -m tests.traefik --count $(or $(SETUPS),500) --seed $(or $(SEED),1) $(ARGS)
+
+test-node: setup ## Installs the chart on a real node in a QEMU guest, as root on Debian; ARGS="-k pihole"
+	@$(PY) -m dev.node $(ARGS)
 
 kills: setup toolchain ## Kills 20 deployments at random moments, 20 through a proxy, 20 of Pangolin itself and 20 migrations: one more run must repair each
 	@PIC_KILLS=20 $(PY) -m pytest -q tests/engine/test_killed.py tests/engine/test_killed_public.py tests/engine/test_migration.py
