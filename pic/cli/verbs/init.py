@@ -159,7 +159,11 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise SettingsError([f"{above}. A second project needs a folder outside of it"])
     stack = _stack(root, options, environment)
     with remedies.naming_stack(root, stack):
-        return _set_up(StackFile(root, stack), options, environment)
+        file = StackFile(root, stack)
+        _refuse_foreign(file, environment)
+        if options.ci:
+            pipeline_files.refuse_duplicates(root, stack, options.ci, options.only)
+        return _set_up(file, options, environment)
 
 
 def _stack(root: Path, options: argparse.Namespace, environment: Mapping[str, str]) -> str:
@@ -187,13 +191,11 @@ def _write_schedule(file: StackFile, forge: str, environment: Mapping[str, str])
 
 def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     root, stack, ask = file.root, file.stack, partial(questions.ask, options)
-    _refuse_foreign(file, environment)
-    if options.ci:
-        pipeline_files.refuse_duplicates(root, stack, options.ci, options.only)
     overrides = _overrides(options, file)
     is_schedule = options.only == single_workflows.SCHEDULE
     # The job of a schedule has a place for its state, so nobody is asked for one.
     url = backend.choose(root, options.backend, environment, (lambda _: "") if is_schedule else ask)
+    is_clone = _is_clone_without_command(root, environment)
     common.progress(options, "checking the cluster")
     try:
         result = bind.bind_stack(
@@ -203,7 +205,7 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
             environment,
             ask,
             is_asked=questions.can_ask(options),
-            next_verbs=() if is_schedule else bind.NEXT_VERBS,
+            next_verbs=() if is_schedule or is_clone else bind.NEXT_VERBS,
         )
     except ClusterError as error:
         raise ClusterError(f"{error}\n{NO_CLUSTER}") from error
@@ -222,16 +224,27 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
         _print([result.text])
     if is_schedule:
         _write_schedule(file, options.ci, environment)
-    _explain_command(root, environment)
+    if is_clone:
+        _print(_clone_advice(stack, deploys_next=result.is_ready and not is_schedule))
     _warn_script(stack, result)
     return result.exit_code
 
 
-def _explain_command(root: Path, environment: Mapping[str, str]) -> None:
-    """Say how to run pic in a clone. A `pic` on the path may be groff's, so it proves nothing."""
+def _is_clone_without_command(root: Path, environment: Mapping[str, str]) -> bool:
+    """Say whether pic runs only from its clone. A `pic` on the path may be groff's."""
     is_installed = shutil.which(naming.SECOND, path=environment.get("PATH", ""))
-    if (root / "pic/__main__.py").exists() and not is_installed:
-        _print(["In this clone, type .venv/bin/python -m pic in place of pic."])
+    return (root / "pic/__main__.py").exists() and not is_installed
+
+
+def _clone_advice(stack: str, *, deploys_next: bool) -> Iterable[str]:
+    yield "In this clone, type .venv/bin/python -m pic in place of pic."
+    if deploys_next:
+        yield from (
+            "",
+            "Next:",
+            f"  pulumi preview --stack {stack}",
+            f"  pulumi up --stack {stack}",
+        )
 
 
 def _warn_script(stack: str, result: bind.BindResult) -> None:

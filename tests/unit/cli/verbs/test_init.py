@@ -65,6 +65,21 @@ def test_init_writes_the_stack_file_and_prints_the_next_steps(
     assert says(out, *written, stack_id, "pic up --stack prod", varying={stack_id: "<stack id>"})
 
 
+def test_in_a_clone_the_next_steps_are_those_of_pulumi(root, capsys, api):
+    is_ready(api)
+    (root / "Pulumi.yaml").write_text("name: pic\n")
+    (root / "pic").mkdir()
+    (root / "pic/__main__.py").touch()
+    words = ["init", "--stack", "lab", "--tunnel-namespace", "net", "--register-namespace", "pic"]
+
+    code, out, _ = run_pic(capsys, *words, **equipped(root / "home"))
+
+    last = out.rpartition("\n\n")[2]
+    assert code == 0
+    assert says(last, "pulumi preview --stack lab", "pulumi up --stack lab")
+    assert "pic diff" not in out
+
+
 def test_init_makes_no_project_inside_another(
     root: Path, capsys: Capture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
