@@ -1,6 +1,8 @@
 """Asks git for the files of another commit, and changes nothing in the repository."""
 
 import os
+import re
+import shlex
 import subprocess
 from pathlib import Path
 
@@ -8,10 +10,9 @@ from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
 
 _SUBMODULE_MODE = "160000"
-_DEEPEN = (
-    "This clone is shallow. Run git fetch --unshallow, or check out with fetch-depth: 0 on GitHub"
-    " or GIT_DEPTH: 0 on GitLab"
-)
+_ORIGIN = "origin"
+_IN_PIPELINE = "or check out with fetch-depth: 0 on GitHub or GIT_DEPTH: 0 on GitLab"
+_DEEPEN = f"This clone is shallow. Run git fetch --unshallow, {_IN_PIPELINE}"
 
 
 @frozen
@@ -36,7 +37,7 @@ class Repository:
         is_shallow = self._output("rev-parse", "--is-shallow-repository").strip() == "true"
         named = self.commit(revision)
         if not named:
-            advice = _DEEPEN if is_shallow else "Correct the name, or run git fetch"
+            advice = self._how_to_fetch(revision, is_shallow=is_shallow)
             problem = f"--base {revision} is neither a path nor a commit that this clone has"
             raise SettingsError([f"{problem}. {advice}"])
         common = self._run("merge-base", "HEAD", named)
@@ -44,6 +45,30 @@ class Repository:
             advice = _DEEPEN if is_shallow else "Check that commit out, and pass its folder"
             raise SettingsError([f"--base {revision} has no commit in common with HEAD. {advice}"])
         return common.stdout.strip()
+
+    def _how_to_fetch(self, revision: str, *, is_shallow: bool) -> str:
+        """Name what to fetch, since a plain fetch brings a clone of one branch no other branch."""
+        name = re.split(r"[~^]", revision)[0]
+        remotes = self._output("remote").split()
+        remote = next((it for it in remotes if name.startswith(f"{it}/")), "")
+        wanted: list[str] = []
+        then = ""
+        if remote:
+            wanted = [remote, f"{name.removeprefix(f'{remote}/')}:refs/remotes/{name}"]
+        elif _ORIGIN in remotes and re.fullmatch(r"[0-9a-f]{40}", name):
+            wanted = [_ORIGIN, name]
+        elif _ORIGIN in remotes and self._may_be_unfetched_branch(name):
+            wanted = [_ORIGIN, f"{name}:refs/remotes/{_ORIGIN}/{name}"]
+            then = f" and pass --base {_ORIGIN}/{revision}"
+        if is_shallow:
+            command = shlex.join(["git", "fetch", "--unshallow", *wanted])
+            return f"This clone is shallow. Run {command}{then}, {_IN_PIPELINE}"
+        return f"Correct the name, or run {shlex.join(['git', 'fetch', *wanted])}{then}"
+
+    def _may_be_unfetched_branch(self, name: str) -> bool:
+        if self.commit(name) or re.fullmatch(r"[0-9a-f]{7,}", name):
+            return False
+        return not self._run("check-ref-format", "--branch", name).returncode
 
     def export(self, commit: str, scratch: Path) -> Path:
         """Write the files of a commit to a new folder in `scratch`, and return that folder."""

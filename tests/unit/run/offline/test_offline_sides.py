@@ -1,5 +1,7 @@
 """A base that is missing is an error. A folder that a branch adds or deletes is a change."""
 
+import re
+
 import pytest
 
 from tests.support.commits import ingress
@@ -58,6 +60,28 @@ def test_a_shallow_clone_is_named(repo, monkeypatch, base):
     monkeypatch.chdir("../shallow")
 
     assert "shallow" in repo.error(base=base)
+
+
+@pytest.mark.parametrize("depth", ["--depth=1", "--single-branch"])
+@pytest.mark.parametrize("base", ["origin/main", "origin/main~1", "main", "its hash"])
+def test_the_advised_fetch_works_in_a_clone_of_one_branch(repo, monkeypatch, depth, base):
+    repo.git("branch", "br")
+    repo.commit()
+    if base == "its hash":
+        base = repo.git("rev-parse", "main").decode().strip()
+    repo.git("switch", "br")
+    repo.write("deploy/shop.yaml", ingress("shop"))
+    repo.commit()
+    repo.git("clone", depth, "--branch=br", repo.root.as_uri(), "../single")
+    monkeypatch.chdir("../single")
+
+    advice = " ".join(repo.error(base=base).split())
+    command, other = re.search(
+        r"git (fetch .*?)(?: and pass --base (.*?))?(?:,|$)", advice
+    ).groups()
+    repo.git("-C", "../single", *command.split())
+
+    assert repo.changes(base=other or base) == {"created": ["shop"]}
 
 
 @pytest.mark.parametrize(
