@@ -32,11 +32,11 @@ def review(options: argparse.Namespace, environment: Mapping[str, str]) -> Revie
             files, settings = _read(options, environment, both)
         except ManifestError as error:
             raise ManifestError(both.shown(error.where), both.shown(error.problem)) from error
-    comparison = offline.compare(files, settings)
-    situation = comparison.situation
+    compared = offline.compare(files, settings)
+    situation = compared.comparison.situation
     file_summary.say(options, situation.snapshot.files)
     file_summary.say_unselected(options, situation.snapshot, situation.plan, settings.branch)
-    result = offline.review_of(comparison, settings)
+    result = offline.review_of(compared, settings)
     if both.base:
         return result
     hint = "The base has no manifests at these paths. If they have moved, add their old path."

@@ -119,6 +119,8 @@ class Listing:
     def _removed(self) -> Iterator[Block]:
         for live in self.changes.removed:
             why = self.changes.departures.get(live.key) or ingress_words.source(live)
+            if ingress_words.awaits_move(self.changes, live):
+                why = "removed while its move is held"
             name = live.host or tables.place(live)
             yield Block("-", name, live.policy.label, why, self._object(live))
         for entry in self.changes.collected:

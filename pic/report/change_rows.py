@@ -27,6 +27,7 @@ class Effect(Enum):
     SHARED = "may expose more", notice_blocks.WOULD[Verdict.SHARED]
     SHADOWING = "takes a server's name", notice_blocks.WOULD[Verdict.SHADOWING]
     PAST_PIC = "changed outside pic", "would change outside pic"
+    VACATED = "removed", "would be removed while a move is held"
     MOVED = "moved", notice_blocks.WOULD[Verdict.MOVED]
     RETARGETED = "leads elsewhere", notice_blocks.WOULD[Verdict.RETARGETED]
     REMOVED = "removed", notice_blocks.WOULD[Verdict.REMOVED]
@@ -95,7 +96,10 @@ def verdict(review: Review) -> str:
 def _worst(changes: Sequence[Row]) -> list[str]:
     """Return a clause for all that opens, or else for the worst other effects."""
     names: dict[Effect, dict[str, set[str]]] = {}
+    vacated = {it.name for it in changes if it.effect is Effect.VACATED}
     for row in changes:
+        if row.effect is Effect.MOVED and row.name in vacated:
+            continue  # a second clause would read like a second host
         names.setdefault(row.effect, {}).setdefault(row.noun, set()).add(row.name)
     opening = [effect for effect in names if effect.opens]
     clauses = []
@@ -109,7 +113,7 @@ def rows(review: Review) -> list[Row]:
     """Return the rows. That of a held change also says what happens to its host meanwhile."""
     changes = _every_change(review)
     held = {it.name for it in changes if it.is_held}
-    minor = (Effect.CHANGED, Effect.REMOVED, Effect.DELETED)
+    minor = (Effect.CHANGED, Effect.REMOVED, Effect.VACATED, Effect.DELETED)
     meanwhile = {
         it.name: it for it in changes if it.name in held and not it.is_held and it.effect in minor
     }
@@ -173,7 +177,8 @@ def _hosts(review: Review) -> Iterator[Row]:
     for live in changes.removed:
         why = changes.departures.get(live.key) or ingress_words.source(live)
         name, before = live.host or tables.place(live), live.policy.label
-        yield Row(name, live.namespace, Effect.REMOVED, before, why=(why,), noun=_noun(live.host))
+        effect = Effect.VACATED if ingress_words.awaits_move(changes, live) else Effect.REMOVED
+        yield Row(name, live.namespace, effect, before, why=(why,), noun=_noun(live.host))
     for entry in changes.collected:
         yield Row(entry.host, entry.namespace, Effect.DELETED, why=(tables.collected(entry),))
 

@@ -252,6 +252,8 @@ def _changes(review: Review, rows: Sequence[Row], further: int) -> _Part:
     if further:
         tail += ["", f"_The table leaves out {counted(further, 'change')}, listed below._"]
     tail += _approval(review)
+    if review.perhaps_removed:
+        tail += ["", prose(summary.perhaps_removed(review), MAX_WHY)]
     if review.caveat:
         tail += ["", prose(sentence(review.caveat), MAX_WHY)]
     lines = tuple(markup.row([*facts(it), _why(it)]) for it in rows)

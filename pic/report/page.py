@@ -79,6 +79,7 @@ def render(shown: Exposure, review: Review | None = None) -> str:
         review=review,
         counts=summary.totals(review) if review else exposure.counts(shown),
         later_approval=summary.later_approval(review) if review else "",
+        perhaps_removed=summary.perhaps_removed(review) if review else "",
         stays_held=summary.STAYS_HELD,
         held=_held(review) if review else (),
         lists=comment_lists.lists(review) if review else (),

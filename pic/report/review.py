@@ -112,6 +112,8 @@ class Review:
             a review has none, and offers no approval.
         caveat: What the review cannot know, in one line.
         changes_settings: Whether the branch changes settings whose effect it cannot show.
+        perhaps_removed: The hosts that the base refuses, and that the branch no longer asks for.
+            Files do not show whether the stack still has them from an earlier commit.
     """
 
     project: str
@@ -136,6 +138,7 @@ class Review:
     offline: bool = False
     caveat: str = ""
     changes_settings: bool = False
+    perhaps_removed: tuple[str, ...] = ()
 
     @property
     def is_still_served(self) -> bool:
@@ -151,7 +154,7 @@ class Review:
         # On a cluster, a held change may be older than the branch. Between two commits it is not.
         if self.offline and (self.changes.held or self.changes_settings):
             return True
-        return bool(self.changes or self.outside or self.unrendered)
+        return bool(self.changes or self.outside or self.unrendered or self.perhaps_removed)
 
     @property
     def has_records(self) -> bool:
@@ -330,6 +333,7 @@ def as_json(review: Review) -> Json:
         "outside": list(map(_json_outside, review.outside)),
         **({"unrendered": unrendered} if unrendered else {}),
         "removed": [_json_removal(live, changes) for live in changes.removed],
+        **({"perhapsRemoved": list(review.perhaps_removed)} if review.perhaps_removed else {}),
         **({"gone": gone} if gone else {}),
         "moved": [
             {

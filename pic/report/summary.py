@@ -10,7 +10,7 @@ from pic.model.files import Change
 from pic.model.notices import Level
 from pic.model.plan import Gap
 from pic.model.policy import AccessLevel
-from pic.report import accounts
+from pic.report import accounts, groups
 from pic.report.blocks import sentence
 from pic.report.notice_blocks import OPENS, would
 from pic.report.review import Review
@@ -63,6 +63,7 @@ def concerns(review: Review) -> list[str]:
 def unknowns(review: Review) -> list[str]:
     """Return what a review cannot judge: unread targets, unrendered objects, and settings."""
     found = [*incomplete(review.changes.unread), *_unrendered(review)]
+    found.append(_many(len(review.perhaps_removed), "host may be removed", "hosts may be removed"))
     if review.changes_settings:
         found.append("settings change with an unknown effect")
     return list(filter(None, found))
@@ -71,6 +72,18 @@ def unknowns(review: Review) -> list[str]:
 def uncompared(review: Review) -> str:
     """Return the words for DNS records whose changes are unknown; else nothing."""
     return _RECORDS_UNREAD if review.has_records and not review.changes.records.compared else ""
+
+
+def perhaps_removed(review: Review) -> str:
+    """Return the line that names the hosts that a deployment may remove; empty for none."""
+    hosts = review.perhaps_removed
+    if not hosts:
+        return ""
+    it = "it" if len(hosts) == 1 else "them"
+    return (
+        f"The branch no longer asks for {groups.listed(hosts)}, which pic refuses on the base."
+        f" If an earlier commit has published {it}, a deployment removes {it}."
+    )
 
 
 def later_approval(review: Review) -> str:

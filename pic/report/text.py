@@ -265,6 +265,7 @@ def render_review(review: Review, view: View = USUAL) -> str:
                     summary.sources(review),
                     summary.footer(review) if view.verbose else summary.hidden(review),
                     visible(review.caveat),
+                    visible(summary.perhaps_removed(review)),
                     summary.totals(review),
                 ),
             )

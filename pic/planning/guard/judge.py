@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from pic.core.frozen import frozen
 from pic.model import unmanaged
 from pic.model.notices import Held, Notice, Reason, Verdict
-from pic.model.plan import Plan, Record, Resource, record_id
+from pic.model.plan import LiveResource, Plan, Record, Resource, record_id
 from pic.model.policy import OPEN
 from pic.model.register import GoneBy, Register, moment, timestamp
 from pic.planning.guard import closings, hold_marks, protection, refused_run, removals
@@ -152,6 +152,7 @@ class _Guard:
         # A used digest raises the serial, which the other digests of its subject name.
         digests = self._digests.after(register, self._used(decision))
         waiting = [_with_fate(it, draft.withheld, resources) for it in decision.waiting]
+        waiting = [_with_absence(it, draft) for it in waiting]
         for change in waiting:
             notices.put(_notice(change))
         protection.report_opened(request, decision.of_hosts.opened, resources, notices)
@@ -204,6 +205,20 @@ def _with_fate(change: Change, withheld: Collection[str], declared: Collection[s
         return change
     fate = "blocked" if change.subject.id in declared else "not published"
     return replace(change, reason=change.reason + _WITHHELD.format(fate), is_withheld=True)
+
+
+def _with_absence(change: Change, draft: Draft) -> Change:
+    """Return a move that says so if neither namespace has the host or the record meanwhile."""
+    subject = change.subject
+    if not change.vacates or subject.id in draft.resources or subject.id in draft.records:
+        return change
+    fate = "is not published"
+    if isinstance(subject.live, LiveResource) and subject.live.published:
+        fate = "goes offline"
+    elif subject.live:
+        # Pangolin may go on serving a host whose object is removed.
+        fate = "is removed"
+    return replace(change, meanwhile=f"{fate}, and stays reserved for {change.difference[0]}")
 
 
 def _with_unmanaged(resource: Resource, hosts: Hosts) -> Resource:

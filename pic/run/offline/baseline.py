@@ -3,10 +3,11 @@
 from dataclasses import replace
 
 from pic.model import names
-from pic.model.notices import acknowledging
+from pic.model.notices import Ending, acknowledging
 from pic.model.plan import LiveRecord, LiveResource, Plan, Resource, Snapshot
 from pic.model.register import Register, RegisterStatus
 from pic.model.resource_id import ResourceId
+from pic.planning.trail import FullTrail
 from pic.run import planning
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
@@ -19,10 +20,19 @@ class Baseline:
         self._settings = config.settings
         self.plan = Plan()
         empty = self.under(config, snapshot)
-        self.plan = planning.plan_for(config, empty)
+        self.plan = planning.plan_for(config, empty, FullTrail())
         if self.plan.held:
             approving = replace(config.settings, acknowledge=acknowledging(self.plan.held))
-            self.plan = planning.plan_for(replace(config, settings=approving), empty)
+            self.plan = planning.plan_for(replace(config, settings=approving), empty, FullTrail())
+
+    def refused_and_dropped(self, branch: Plan) -> tuple[str, ...]:
+        """Return the hosts that the base refuses, and that the branch no longer asks for.
+
+        A stack may have kept such a host from an earlier commit, and would then remove it.
+        """
+        refused = _hosts(self.plan, Ending.REFUSED) - {it.host for it in self.plan.resources}
+        asked = _hosts(branch, Ending.REFUSED, Ending.HELD, Ending.EXPOSED)
+        return tuple(sorted(refused - asked))
 
     def under(self, config: StackConfig, snapshot: Snapshot) -> Snapshot:
         """Return a snapshot of files with the hosts, the records and the register of the base."""
@@ -38,6 +48,11 @@ class Baseline:
         if config.settings.capabilities.records or self.plan.records:
             records = tuple(LiveRecord(it.host, it.ip, ours=True) for it in self.plan.records)
         return replace(snapshot, live=live, records=records)
+
+
+def _hosts(plan: Plan, *endings: Ending) -> set[str]:
+    fates = (fate for source in plan.sources for fate in source.hosts)
+    return {it.host for it in fates if it.host and it.ending in endings}
 
 
 def _live(resource: Resource, number: int, settings: Settings) -> LiveResource:

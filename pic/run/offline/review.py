@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pic.core import wording
+from pic.core.frozen import frozen
 from pic.core.remedies import Approve, Remedy
 from pic.model.notices import Notice
 from pic.model.secrets import Secret
@@ -39,7 +40,19 @@ class WithoutDigests(wording.Renderer):
         return super().step(remedy)
 
 
-def compare(applied: Applied, settings: SideSettings) -> Comparison:
+@frozen
+class Compared:
+    """Both sides of an offline review.
+
+    Attributes:
+        perhaps_removed: As in `Review`.
+    """
+
+    comparison: Comparison
+    perhaps_removed: tuple[str, ...]
+
+
+def compare(applied: Applied, settings: SideSettings) -> Compared:
     """Let the guard judge the branch as if the base were deployed."""
     if not settings.has_file:
         applied = unselected.counted(applied, settings.branch)
@@ -59,12 +72,13 @@ def compare(applied: Applied, settings: SideSettings) -> Comparison:
     hidden = frozenset(it for it in known if it.about not in applied.touched)
     plan = stack_config.with_remarks(situation.plan, settings.notices)
     situation = replace(situation, plan=plan, changes=_without_empty_lists(situation.changes))
-    return Comparison(settings.stack, situation, hidden, applied.outside)
+    comparison = Comparison(settings.stack, situation, hidden, applied.outside)
+    return Compared(comparison, baseline.refused_and_dropped(plan))
 
 
-def review_of(comparison: Comparison, settings: SideSettings) -> Review:
+def review_of(compared: Compared, settings: SideSettings) -> Review:
     """Return the review. It refuses nothing, since a refusal depends on the whole stack."""
-    review = comparison.review
+    review = compared.comparison.review
     changes_settings = any(it.urgent for it in settings.notices)
     return replace(
         review,
@@ -72,6 +86,7 @@ def review_of(comparison: Comparison, settings: SideSettings) -> Review:
         caveat=" ".join(_caveat(review.changes, settings)),
         changes=replace(review.changes, register=()),
         refusals=(),
+        perhaps_removed=compared.perhaps_removed,
         changes_settings=changes_settings,
         partial=review.partial or changes_settings,
     )

@@ -80,3 +80,34 @@ def test_an_unchanged_release_is_not_blamed_on_a_flag(repo):
     out = repo.diff().out
 
     assert ("unchanged objects" in out, "Flag" in out) == (True, False)
+
+
+@pytest.mark.parametrize("output", ["text", "markdown", "html"])
+def test_a_host_whose_move_is_held_is_said_to_go_offline(repo, output):
+    change(repo, ingress("web"), ingress("web", namespace="other"))
+
+    out = repo.diff(f"--output={output}").out
+
+    assert repo.changes() == {"removed": ["web"], "held": ["web"]}
+    assert "goes offline" in out
+    assert "belongs to" not in out
+
+
+@pytest.mark.parametrize("output", ["text", "markdown", "html"])
+def test_a_refused_host_that_the_branch_drops_is_named(repo, output):
+    repo.write("deploy/web.yaml", ingress("web", port=0))
+    repo.commit()
+    repo.git("rm", "deploy/web.yaml")
+
+    result = repo.diff(f"--output={output}", "--expect-no-changes")
+
+    assert result.code == 7
+    assert "web.example.com" in result.out
+    assert repo.report()["perhapsRemoved"] == ["web.example.com"]
+
+
+@pytest.mark.parametrize("after", [ingress("web"), ingress("new", "web.example.com", port=0)])
+def test_a_refused_host_that_the_branch_still_asks_for_is_not_said_to_go(repo, after):
+    change(repo, ingress("web", port=0), after)
+
+    assert "perhapsRemoved" not in repo.report()
