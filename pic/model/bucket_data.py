@@ -114,6 +114,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         source=entry.source,
         tunnel=entry.tunnel,
         login=entry.sso,
+        loginByDefault=entry.login_by_default,
         block=entry.block_access,
         form=entry.form,
         tenants=" ".join(entry.tenants),

@@ -100,6 +100,8 @@ class HostEntry(HostOrPort):
         last_move: How it came to its namespace; None once it has changed after that.
         held: A mark for each kind of change that a limit holds (`guard.hold_marks`).
         proxy: None if it leads to no proxy, or an earlier release has written the entry.
+        login_by_default: Whether its login came from `pic:defaultLogin`, and not from the
+            annotation `sso`. Only the words of a hold depend on it.
     """
 
     host: str
@@ -126,6 +128,7 @@ class HostEntry(HostOrPort):
     last_move: LastMove | None = None
     held: tuple[str, ...] = ()
     proxy: ProxyEntry | None = None
+    login_by_default: bool = False
 
     @property
     def declared(self) -> AccessPolicy:

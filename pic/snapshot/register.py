@@ -249,6 +249,7 @@ def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
         role_ids=tuple(integer(it) or 0 for it in sequence(value.get("roleIds"), "roleIds")),
         unmanaged=unmanaged.from_json(mapping(value.get("unmanaged"), "unmanaged")),
         withheld=value.get("withheld") is True,
+        login_by_default=value.get("loginByDefault") is True,
         former_uid=text(value.get("formerUid")),
         gateways=tuple(text(value.get("gateways")).split()),
         proxy=_proxy(mapping(value.get("proxy"), "proxy")),

@@ -139,6 +139,7 @@ class _Guard:
             untouched=draft.untouched,
             leaving=hosts.leaving(draft.resources),
             marks=hold_marks.after(request, decision.waiting, draft),
+            default_logins=protection.default_logins(request, hosts.planned, draft.resources),
         )
         return registrar.register(draft.resources, _registered(request, draft.records), reasons)
 

@@ -20,6 +20,7 @@ from pic.planning.guard.subjects import Change, Difference, Host, Hosts
 from pic.planning.hosts import protections, weakening
 from pic.planning.ownership import departures
 from pic.planning.ownership.memory import PlanRequest
+from pic.planning.sources import annotations
 from pic.planning.sources.keys import SECRET_REFS
 from pic.planning.sources.selection import controller_of
 from pic.planning.trail import Key, NoticeLog
@@ -63,7 +64,47 @@ def weakened(request: PlanRequest, hosts: Hosts, moving: Collection[str]) -> Ite
             # No acknowledgement decides about what the CRD cannot keep (`expressed`).
             is_judged = name not in moving and request.snapshot.schema.protection
             judged = _Judged(host, resource, wanted, ingresses, names_loss=is_judged)
-            yield from (_with_list(request, it, ingresses) for it in judged.changes(before))
+            for change in judged.changes(before):
+                yield _with_setting(request, _with_list(request, change, ingresses), host)
+
+
+def default_logins(
+    request: PlanRequest, planned: Mapping[str, Resource], declared: Collection[str]
+) -> set[str]:
+    """Return the declared hosts whose login, if they have one, came from `pic:defaultLogin`."""
+    entries, is_on = request.memory.register.hosts, request.settings.default_login
+    earlier = {host for host in declared if host in entries and entries[host].login_by_default}
+    if not (is_on or earlier):
+        return set()
+    found = set()
+    ingresses = {ingress.key: ingress for ingress in request.snapshot.ingresses}
+    for host in declared:
+        resource = planned.get(host)
+        if resource is None or resource.held or not resource.spec.http.sso:
+            # Its sources did not decide this login, so the login still has its earlier cause.
+            if host in earlier:
+                found.add(host)
+        elif is_on and _lacks_login_annotations(resource, ingresses):
+            found.add(host)
+    return found
+
+
+def _lacks_login_annotations(resource: Resource, ingresses: Mapping[Key, Ingress]) -> bool:
+    keys = {f"{annotations.PREFIX}{it}" for it in (departures.SSO, *annotations.MEMBERS)}
+    sources = [ingresses.get(owner.about.key) for owner in resource.owners]
+    # A route may inherit its login from its Gateway.
+    return bool(sources) and all(
+        it and not it.route and keys.isdisjoint(it.annotations) for it in sources
+    )
+
+
+def _with_setting(request: PlanRequest, change: Change, host: Host) -> Change:
+    """Name `pic:defaultLogin` if a host would lose the login that this setting gave it."""
+    is_off = host.entry.login_by_default and not request.settings.default_login
+    if not (is_off and change.is_loss and Part.SSO in change.parts):
+        return change
+    cause = f"the login came from {wording.setting('defaultLogin')}, which is now off"
+    return replace(change, reason=f"{cause}, and {change.reason}")
 
 
 def _with_list(request: PlanRequest, change: Change, ingresses: Mapping[Key, Ingress]) -> Change:

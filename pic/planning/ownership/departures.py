@@ -171,7 +171,8 @@ def dropped(
 ) -> str:
     """Return that the only Ingress of a host has lost the annotations; empty if that is not sure.
 
-    A route may have inherited them, and roles or users require a login without the annotation.
+    A route may have inherited them. Roles, users and `pic:defaultLogin` require a login without
+    the annotation.
     The register also notes a held block that someone has set by hand.
     """
     owner, *others = resource.owners or (None,)
@@ -181,7 +182,8 @@ def dropped(
         # The login may be Pangolin's own (`of_login`).
         return ""
     ingress, access = ingresses.get(owner.about.key), entry.access
-    had = {SSO: entry.sso and not (access.roles or access.users), BLOCK: False}
+    is_implied = entry.login_by_default or access.roles or access.users
+    had = {SSO: entry.sso and not is_implied, BLOCK: False}
     if ingress is None or ingress.route or not all(had.get(it, True) for it in names_):
         return ""
     if any(f"{annotations.PREFIX}{it}" in ingress.annotations for it in names_):

@@ -40,7 +40,16 @@ from pic.settings.parse import Settings
 Entry = TypeVar("Entry", HostEntry, RecordEntry)
 _UNREAD = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
 # What pic has only observed is no change of an entry, so it voids no digest.
-_OBSERVED = ("role_ids", "unmanaged", "former_uid", "gateways", "last_move", "held", "proxy")
+_OBSERVED = (
+    "role_ids",
+    "unmanaged",
+    "former_uid",
+    "gateways",
+    "last_move",
+    "held",
+    "proxy",
+    "login_by_default",
+)
 # What an entry says, without its time and its serial.
 _CONTENT = {
     kind: attrgetter(
@@ -82,6 +91,7 @@ class Registrar:
         role_ids: The id of each role of the organisation, by its name.
         untouched: The hosts and records whose entry stays as it is.
         marks: The marks of the changes that a limit holds, by host or record.
+        default_logins: The hosts whose login came from `pic:defaultLogin`.
     """
 
     memory: Memory
@@ -102,6 +112,7 @@ class Registrar:
     joins: Mapping[str, Collection[str]] = field(default_factory=dict)
     untouched: Collection[str] = ()
     marks: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    default_logins: Collection[str] = ()
 
     def register(
         self,
@@ -190,6 +201,7 @@ class Registrar:
             former_uid=self._former_uid(resource),
             shared=resource.shared,
             proxy=resource.proxy,
+            login_by_default=sso and host in self.default_logins,
             gateways=self._gateways(resource),
             last_move=moves.recorded(resource, self.inventory.ours_for(host), self.memory),
         )

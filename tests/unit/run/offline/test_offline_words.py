@@ -111,3 +111,16 @@ def test_a_refused_host_that_the_branch_still_asks_for_is_not_said_to_go(repo, a
     change(repo, ingress("web", port=0), after)
 
     assert "perhapsRemoved" not in repo.report()
+
+
+@pytest.mark.parametrize("target", ["pangolin-api", "pangolin"])
+def test_a_lost_login_is_blamed_on_what_gave_it(repo, target):
+    repo.write("stacks/Pulumi.prod.yaml", stack_file(targets=[target], defaultLogin=True))
+    repo.commit()
+    repo.write("stacks/Pulumi.prod.yaml", stack_file(targets=[target]))
+    repo.write("deploy/admin.yaml", ingress("admin"))
+
+    admin, blog = (it["reason"] for it in repo.report()["held"])
+
+    assert ("no longer" in admin, "defaultLogin" in admin) == (True, False)
+    assert ("no longer" in blog, "defaultLogin" in blog) == (False, True)
