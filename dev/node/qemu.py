@@ -8,9 +8,9 @@ from pathlib import Path
 from dev.node.network import TAP
 
 PROGRAM = "qemu-system-x86_64"
-KVM = ("-accel", "kvm", "-cpu", "host")
-# The vector instructions of later processors are slow to emulate.
-EMULATION = ("-accel", "tcg,tb-size=1024", "-cpu", "Nehalem")
+KVM = ("-accel", "kvm", "-cpu", "host", "-smp", "2")
+# The vector instructions of later processors are slow to emulate, and so are the locks of two.
+EMULATION = ("-accel", "tcg,tb-size=1024", "-cpu", "Nehalem", "-smp", "1")
 _PROBE_SECONDS = 10
 _MACHINE = ("-nodefaults", "-display", "none", "-serial", "stdio", "-no-reboot")
 _KERNEL = (
@@ -52,7 +52,7 @@ def processor(guest: Path) -> Sequence[str]:
 def command(guest: Path, cpu: Sequence[str], disks: Sequence[Path]) -> list[str]:
     """Return the command. The disks become vda, vdb and so on, and the first has init.sh."""
     boot = f'{_KERNEL} root=/dev/nvme0n1 rootwait rw init=/bin/sh -- -c "{_START}"'
-    words = [PROGRAM, *cpu, *_MACHINE, "-smp", "2", "-m", "4096"]
+    words = [PROGRAM, *cpu, *_MACHINE, "-m", "4096"]
     words += ["-kernel", str(guest / "vmlinuz"), "-append", boot]
     words += ["-netdev", f"tap,id=net,ifname={TAP},script=no,downscript=no"]
     words += ["-device", "virtio-net-pci,netdev=net,romfile="]

@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -15,6 +16,7 @@ from tests.support.helm import CHART
 WATCHER = "--selector=app.kubernetes.io/component=watch"
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
 RECORD = {"pihole.io/register": "true"}
+NO_NEWT = {"site": {"create": False, "name": "Home"}}
 MIB = 2**20
 
 
@@ -34,6 +36,7 @@ class Install:
 
     cluster: Cluster
     program: programs.Program = programs.helm
+    newt_was_ready: bool = False
 
     def helm(self, *words, values=None):
         home = self.cluster.home
@@ -55,16 +58,23 @@ class Install:
         }
         verb = "upgrade" if self.helm("status", "pic").returncode == 0 else "install"
         waiting = ("--wait", f"--timeout={seconds}s")
-        return self.helm(verb, "pic", chart, *waiting, *words, values=local | values)
+        with ThreadPoolExecutor() as pool:
+            helm = pool.submit(
+                self.helm, verb, "pic", chart, *waiting, *words, values=local | values
+            )
+
+            def has_ended():
+                ended = helm.done()
+                self._stop_ready_newt()
+                return ended
+
+            self.cluster.until(has_ended, "end of helm")
+            return helm.result()
 
     def deploy(self, values, *words, **source):
         done = self.attempt(values, *words, **source)
         assert done.returncode == 0, done.stderr
         assert self.is_ready(), "helm has waited for the watcher"
-
-    def stop_newt(self):
-        """Spare the guest the probes of newt's stand-in, each of which starts a process."""
-        self.cluster.kubectl("--namespace=pic", "scale", "deployment/newt-pic", "--replicas=0")
 
     def apply(self, *objects):
         text = json.dumps({"apiVersion": "v1", "kind": "List", "items": objects})
@@ -130,6 +140,14 @@ class Install:
             except ControlPlaneError as error:
                 parts.append(str(error))
         return "\n".join(parts)
+
+    def _stop_ready_newt(self):
+        """Spare the guest newt's probes. Each starts a process, which is slow to emulate."""
+        for newt in self.get("deployments", "--selector=app.kubernetes.io/name=newt"):
+            if newt["status"].get("readyReplicas"):
+                self.newt_was_ready = True
+                name = f"deployment/{newt['metadata']['name']}"
+                self.cluster.kubectl("--namespace=pic", "scale", name, "--replicas=0")
 
     def _metrics(self):
         path = f"/api/v1/namespaces/pic/pods/{self.pod()['metadata']['name']}:8080/proxy/metrics"

@@ -1,17 +1,14 @@
 """With a wrong value the pod is not ready, Helm 3 says so, and an Event names the value."""
 
 from dev import programs
-from tests.node.installs import volume
+from tests.node.installs import NO_NEWT, volume
 from tests.support.facts import mentions
-
-# Without newt, only the watcher can make Helm wait.
-NO_NEWT = {"site": {"create": False, "name": "Home"}}
 
 
 def refusal(install, values):
     """Install with Helm 3, and return the message of the Event SetupFailed."""
     install.program = programs.helm3
-    # Helm 3 has once reported success within seconds. The rest of the test needs no Helm.
+    # Without newt, only the watcher can make Helm wait. A Helm that does not ends within seconds.
     done = install.attempt(values | NO_NEWT, seconds=30)
     assert done.returncode == 1
     assert "deadline exceeded" in done.stderr

@@ -19,9 +19,7 @@ def test_the_integration_api_gets_a_site_and_a_host(install, pangolin, pangolin_
 
     install.deploy(pangolin_values)
 
-    (newt,) = install.get("deployments", "--selector=app.kubernetes.io/name=newt")
-    assert newt["status"]["readyReplicas"] == 1
-    install.stop_newt()
+    assert install.newt_was_ready
     install.cluster.until(lambda: pangolin.reach("wiki.example.com") == "login", "host")
     memory = measure()
     assert [site["name"] for site in pangolin.store.sites.values()] == ["Home", "pic"]

@@ -4,7 +4,7 @@ from dev import programs
 from dev.node import images
 from dev.pangolin_api import Fault
 from dev.toolchain.context import CHECKOUT
-from tests.node.installs import LOGIN, WATCHER
+from tests.node.installs import LOGIN, NO_NEWT, WATCHER
 
 
 def publish(install, pangolin, *names):
@@ -35,7 +35,6 @@ def assert_unharmed(pangolin, moments, *, old, new):
     assert {moment.reach(host) for moment in moments for host in hosts[1:]} == {"nothing", "login"}
     assert sorted(row["fullDomain"] for row in pangolin.store.resources.values()) == sorted(hosts)
     assert len(pangolin.store.targets) == len(hosts)
-    assert [site["name"] for site in pangolin.store.sites.values()] == ["Home", "pic"]
 
 
 def test_an_upgrade_from_an_earlier_release(install, pangolin, pangolin_values, tmp_path):
@@ -44,22 +43,20 @@ def test_an_upgrade_from_an_earlier_release(install, pangolin, pangolin_values, 
     install.expose("old", annotations=LOGIN)
     earlier = install.attempt(pangolin_values, chart=tmp_path / "deploy/chart", tag=images.EARLIER)
     assert earlier.returncode == 0, earlier.stderr
-    install.stop_newt()
     await_hosts(install, pangolin, "old")
     moments = record(pangolin)
 
     install.deploy({}, "--reset-then-reuse-values")
 
     assert install.pod()["spec"]["containers"][0]["image"].endswith(images.CURRENT)
-    install.stop_newt()
     publish(install, pangolin, "new")
     assert_unharmed(pangolin, moments, old="old", new=["new"])
+    assert [site["name"] for site in pangolin.store.sites.values()] == ["Home", "pic"]
 
 
 def test_a_pod_that_is_deleted_while_pulumi_writes(install, pangolin, pangolin_values):
     install.expose("old", annotations=LOGIN)
-    install.deploy(pangolin_values)
-    install.stop_newt()
+    install.deploy(pangolin_values | NO_NEWT)
     await_hosts(install, pangolin, "old")
     moments = record(pangolin)
     # Pangolin creates one of the hosts, and the pod never learns of it.
@@ -75,8 +72,7 @@ def test_a_pod_that_is_deleted_while_pulumi_writes(install, pangolin, pangolin_v
 
 def test_a_replaced_key_needs_no_restart(install, pangolin, pangolin_values):
     install.expose("old", annotations=LOGIN)
-    install.deploy(pangolin_values)
-    install.stop_newt()
+    install.deploy(pangolin_values | NO_NEWT)
     await_hosts(install, pangolin, "old")
     moments, before = record(pangolin), install.pod()
 
