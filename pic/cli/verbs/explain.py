@@ -123,8 +123,9 @@ def _of_watcher(options: argparse.Namespace, about: Ref | None, found: finding.F
         parts += [report.render_source(source, shown.absent)] if source else []
         parts += [report.visible_lines(it.text.split("\n")) for it in explained]
         print("\n\n".join(filter(None, parts)))
-    reporting.end_if_unread(shown.unread, is_shown=not as_json)
+    # First, because no remedy for a target helps while the watcher is gone.
     found.end_if_stale()
+    reporting.end_if_unread(shown.unread, is_shown=not as_json)
     return 0
 
 

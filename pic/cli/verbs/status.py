@@ -150,6 +150,7 @@ def _of_watcher(options: argparse.Namespace, found: finding.Found) -> int:
     if options.output != "json":
         print(f"{found.heading}\n")
     print_status(options, shown, found.as_json)
-    reporting.end_if_unread(shown.unread, is_shown=options.output != "json")
+    # First, because no remedy for a target helps while the watcher is gone.
     found.end_if_stale()
+    reporting.end_if_unread(shown.unread, is_shown=options.output != "json")
     return 0 if shown.is_well and not found.status.trouble else FailedError.exit_code

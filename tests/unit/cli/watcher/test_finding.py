@@ -298,6 +298,17 @@ def test_a_young_status_of_a_watcher_that_has_stopped_is_no_success(cluster, com
     assert says(err, "namespace pic", "not running")
 
 
+@pytest.mark.parametrize("command", ["status", f"explain {HOST}"])
+def test_an_unread_pangolin_does_not_hide_that_the_watcher_has_stopped(cluster, command):
+    cluster.publisher.server.forbid("listResources")
+    cluster.publish()
+    cluster.presence().withdraw()
+
+    code, out, err = cluster.anywhere(*command.split())
+
+    assert (code, "listResources" in out, "not running" in err) == (5, True, True)
+
+
 def test_an_unknown_host_names_the_age_of_the_status(cluster):
     cluster.publish()
 
