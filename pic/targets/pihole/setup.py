@@ -1,8 +1,11 @@
 """Tells `pic init` whether pic can use the Pi-hole of a stack."""
 
+import ipaddress
 from collections.abc import Mapping, Sequence
 
+from pic.core import wording
 from pic.core.errors import PiholeError
+from pic.planning.dns.requests import address_problem
 from pic.settings.parse import Settings
 from pic.targets.base.setup import Review
 from pic.targets.pihole.client import connect
@@ -16,6 +19,8 @@ def review(settings: Settings, environment: Mapping[str, str], missing: Sequence
     """Return what a login shows, or else which settings or secrets are missing for one."""
     if missing:
         return Review(unchecked=missing)
+    if problem := _target_ip_problem(settings):
+        return Review(unchecked=[problem])
     try:
         # Reading needs no cluster id, but a session asks for one.
         connect.read(settings, settings.cluster_id or "unknown", environment, _TIMEOUTS)
@@ -23,3 +28,17 @@ def review(settings: Settings, environment: Mapping[str, str], missing: Sequence
         # Not among the problems, whose exit code would stop scripts that set up Pi-hole later.
         return Review(unchecked=[str(error)])
     return Review(notes=[f"The Pi-hole at {settings.pihole_url} accepts the password."])
+
+
+def _target_ip_problem(settings: Settings) -> str:
+    try:
+        address = ipaddress.ip_address(settings.pihole_target_ip)
+    except ValueError:
+        # Each record then gets the address of its own proxy.
+        return ""
+    if problem := address_problem(address, settings):
+        return (
+            f"{address} {problem}, so set {wording.setting('piholeTargetIp')} to the address of"
+            " your ingress controller"
+        )
+    return ""

@@ -7,7 +7,7 @@ from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.core.remedies import NewKey
-from pic.targets.pangolin_api.client.connection import Answer
+from pic.targets.pangolin_api.client.connection import DOWN, Answer
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
     GoneError,
@@ -145,7 +145,10 @@ def _error(answer: Answer, request: str, action: str) -> PangolinError:
     if answer.status == 403:
         return _forbidden(message, action)
     kind = _kind(answer.status)
-    problem = f"Pangolin answers {request} with {answer.status}: {message}{_REMEDIES.get(kind, '')}"
+    remedy = _REMEDIES.get(kind, "")
+    if answer.status in DOWN:
+        remedy = f". Check that Pangolin runs, and check {wording.setting('pangolinUrl')}"
+    problem = f"Pangolin answers {request} with {answer.status}: {message}{remedy}"
     if answer.status in (400, 500):
         rejected = RejectedError(problem, kind=kind, retry_after=answer.retry_after)
         rejected.quote = message

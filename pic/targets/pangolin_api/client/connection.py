@@ -24,7 +24,7 @@ from pic.targets.pangolin_api.client.errors import GivenUpError
 KEY = credentials.API_KEY
 IN_FLIGHT = 4
 _PREFIX = "/v1"
-_DOWN = (502, 503, 504)  # what a proxy answers in place of a dead Pangolin
+DOWN = (502, 503, 504)  # what a proxy answers in place of a dead Pangolin
 LARGEST = 256 * 2**20  # bytes of an answer; far more than any page of a list
 # More than are in flight, so that one short outage does not end a run.
 FAILURES = 8
@@ -173,7 +173,7 @@ class Connection:
         parameters = f"?{urlencode(query)}" if query else ""
         with self._patience.turn():
             answer = self._send(method, f"{path}{parameters}", body)
-            if answer.status in _DOWN:
+            if answer.status in DOWN:
                 problem = f"its proxy answers with {answer.status}. Check that Pangolin is running"
                 self._failed(method, f"no answer from {self.url} ({problem})")
             else:

@@ -157,7 +157,7 @@ def _header_value(sid: str) -> str:
 
 def _not_v6(url: str, answer: str) -> str:
     return (
-        f"{url} answers, but not as a Pi-hole of version 6 does ({answer})."
-        f" {wording.setting('piholeApi')} v6 needs Pi-hole v6.0.3 or newer; version 5 and older"
-        " have another interface"
+        f"{url} answers, but not as a Pi-hole of version 6 does ({answer}). Check"
+        f" {wording.setting('piholeUrl')}. If that is right, upgrade Pi-hole to v6.0.3 or newer,"
+        f" which {wording.setting('piholeApi')} v6 needs"
     )

@@ -223,13 +223,15 @@ def test_pihole_alone_needs_no_pangolin(chart, pihole):
     assert (chart.stored.objects, pihole.writes, pihole.sessions) == ({}, 0, 0)
 
 
-@pytest.mark.parametrize("fact", ["pic-pihole", "settings.piholeUrl"])
+@pytest.mark.parametrize("fact", ["pic-pihole", "settings.piholeUrl", "settings.piholeTargetIp"])
 def test_a_wrong_value_for_pihole_alone_is_named(chart, pihole, down, fact):
     leave_out_pangolin(chart, targets=["pihole"])
     if fact == "pic-pihole":
         pihole.change_password("another")
-    else:
+    elif fact == "settings.piholeUrl":
         chart.settings["piholeUrl"] = down
+    else:
+        chart.settings["piholeTargetIp"] = "127.0.0.1"
 
     code, message = chart.complaint()
 
