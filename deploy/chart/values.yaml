@@ -103,7 +103,7 @@ watch:
   replicas: 1
   resources:
     # The requests cover the idle watcher, and the limits a run, both with 1,000 hosts.
-    requests: {cpu: 100m, memory: 96Mi}
+    requests: {cpu: 100m, memory: 192Mi}
     limits: {cpu: "2", memory: 1Gi}
 
 # If the pod creates its own stack, each install and upgrade also starts a Job that checks the values and

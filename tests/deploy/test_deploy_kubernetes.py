@@ -177,7 +177,7 @@ def test_the_watcher_requests_little_memory_and_has_room_for_a_run() -> None:
     (container,) = pods()["pic-watch"]["containers"]
 
     assert container["resources"] == {
-        "requests": {"cpu": "100m", "memory": "96Mi"},
+        "requests": {"cpu": "100m", "memory": "192Mi"},
         "limits": {"cpu": "2", "memory": "1Gi"},
     }
 

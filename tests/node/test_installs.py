@@ -24,7 +24,7 @@ def test_the_integration_api_gets_a_site_and_a_host(install, pangolin, pangolin_
     memory = measure()
     assert [site["name"] for site in pangolin.store.sites.values()] == ["Home", "pic"]
     assert [route.host for route in pangolin.routes] == ["wiki.example.com"]
-    assert memory.anonymous <= memory.request
+    assert memory.working_set <= memory.request
 
 
 def test_the_operator_gets_an_object(install, measure):
@@ -44,7 +44,7 @@ def test_the_operator_gets_an_object(install, measure):
     memory = measure()
     (resource,) = install.get("pangolinresources", namespace="apps")
     assert resource["spec"]["httpConfig"]["subdomain"] == "wiki"
-    assert memory.anonymous <= memory.request
+    assert memory.working_set <= memory.request
 
 
 def test_pihole_alone_gets_a_record(install, pihole, pihole_url, measure):
@@ -56,7 +56,7 @@ def test_pihole_alone_gets_a_record(install, pihole, pihole_url, measure):
     install.cluster.until(lambda: pihole.lines, "record")
     memory = measure()
     assert [line.split()[:2] for line in pihole.lines] == [[TARGET_IP, "nas.example.com"]]
-    assert memory.anonymous <= memory.request
+    assert memory.working_set <= memory.request
 
 
 @pytest.fixture

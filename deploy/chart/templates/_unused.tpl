@@ -56,7 +56,7 @@ keeps. A released chart has accepted these values everywhere, so they get a warn
   released:
     watch.replicas: [1]
     watch.resources:
-      - {requests: {cpu: 100m, memory: 96Mi}, limits: {cpu: "2", memory: 1Gi}}
+      - {requests: {cpu: 100m, memory: 192Mi}, limits: {cpu: "2", memory: 1Gi}}
       - {requests: {cpu: 10m, memory: 32Mi}, limits: {cpu: "2", memory: 1Gi}}
     networkPolicy.metricsNamespaces: [[]]
 - used: {{ eq $mode "cronjob" }}

@@ -78,7 +78,7 @@ spec:
             # The requests are for the watcher, which is idle most of the time. Each run is a child
             # process in the same container. The limit allows a run with 1,000 hosts: see
             # docs/deploying.md.
-            requests: {cpu: 100m, memory: 96Mi}
+            requests: {cpu: 100m, memory: 192Mi}
             limits: {cpu: "2", memory: 1Gi}
           securityContext:
             allowPrivilegeEscalation: false
