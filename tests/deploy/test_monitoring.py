@@ -9,6 +9,7 @@ import yaml
 
 from pic.report.advice import pages
 from pic.watch import metrics
+from pic.watch.leader import LeaseTimes
 from pic.watch.metrics import OUTCOMES, MetricValues
 from pic.watch.probes import MaxAges
 
@@ -99,7 +100,7 @@ def test_the_page_states_the_maximum_ages() -> None:
 
     assert f"within the last {ages.beat:.0f} s" in PAGE
     assert f"has not answered for {ages.contact:.0f} s" in PAGE
-    assert f"first {ages.start:.0f} s there need not" in PAGE
+    assert f"renew it within {LeaseTimes().renew_deadline:.0f} s" in PAGE
 
 
 def test_prometheus_scrapes_the_port_that_the_watcher_serves() -> None:
