@@ -1,5 +1,7 @@
 """An upgrade, a deleted pod and a new key lose no host, double none, and open none."""
 
+import pytest
+
 from dev import programs
 from dev.node import images
 from dev.pangolin_api import Fault
@@ -37,24 +39,9 @@ def assert_unharmed(pangolin, moments, *, old, new):
     assert len(pangolin.store.targets) == len(hosts)
 
 
-def test_an_upgrade_from_an_earlier_release(install, pangolin, pangolin_values, tmp_path):
-    install.program = programs.helm3
-    images.check_out_earlier(CHECKOUT, tmp_path)
-    install.expose("old", annotations=LOGIN)
-    earlier = install.attempt(pangolin_values, chart=tmp_path / "deploy/chart", tag=images.EARLIER)
-    assert earlier.returncode == 0, earlier.stderr
-    await_hosts(install, pangolin, "old")
-    moments = record(pangolin)
-
-    install.deploy({}, "--reset-then-reuse-values")
-
-    assert install.pod()["spec"]["containers"][0]["image"].endswith(images.CURRENT)
-    publish(install, pangolin, "new")
-    assert_unharmed(pangolin, moments, old="old", new=["new"])
-    assert [site["name"] for site in pangolin.store.sites.values()] == ["Home", "pic"]
-
-
-def test_a_pod_that_is_deleted_while_pulumi_writes(install, pangolin, pangolin_values):
+# With the chart's grace period, the run may end by itself. After one second it is killed.
+@pytest.mark.parametrize("grace", [(), ("--now",)], ids=["gracefully", "killed"])
+def test_a_pod_that_is_deleted_while_pulumi_writes(install, pangolin, pangolin_values, grace):
     install.expose("old", annotations=LOGIN)
     install.deploy(pangolin_values | NO_NEWT)
     await_hosts(install, pangolin, "old")
@@ -64,7 +51,7 @@ def test_a_pod_that_is_deleted_while_pulumi_writes(install, pangolin, pangolin_v
     install.expose("a", "b", "c", annotations=LOGIN)
     install.cluster.until(lambda: not pangolin.faults_left, "request that creates a host")
 
-    install.cluster.kubectl("--namespace=pic", "delete", "pods", WATCHER)
+    install.cluster.kubectl("--namespace=pic", "delete", "pods", WATCHER, *grace)
 
     await_hosts(install, pangolin, "a", "b", "c")
     assert_unharmed(pangolin, moments, old="old", new=["a", "b", "c"])
@@ -85,3 +72,20 @@ def test_a_replaced_key_needs_no_restart(install, pangolin, pangolin_values):
     assert after["metadata"]["uid"] == before["metadata"]["uid"]
     assert [it["restartCount"] for it in after["status"]["containerStatuses"]] == [0]
     assert_unharmed(pangolin, moments, old="old", new=["new"])
+
+
+def test_an_upgrade_from_an_earlier_release(install, pangolin, pangolin_values, tmp_path):
+    install.program = programs.helm3
+    images.check_out_earlier(CHECKOUT, tmp_path)
+    install.expose("old", annotations=LOGIN)
+    earlier = install.attempt(pangolin_values, chart=tmp_path / "deploy/chart", tag=images.EARLIER)
+    assert earlier.returncode == 0, earlier.stderr
+    await_hosts(install, pangolin, "old")
+    moments = record(pangolin)
+
+    install.deploy({}, "--reset-then-reuse-values")
+
+    assert install.pod()["spec"]["containers"][0]["image"].endswith(images.CURRENT)
+    publish(install, pangolin, "new")
+    assert_unharmed(pangolin, moments, old="old", new=["new"])
+    assert [site["name"] for site in pangolin.store.sites.values()] == ["Home", "pic"]
