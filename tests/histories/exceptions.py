@@ -1,7 +1,7 @@
 """Names each case in which the referee lets a broken invariant pass, with the reason.
 
-The manual lists them under each promise that they limit. Three more of its exceptions are beyond
-what the referee forbids: objects that a stack does not read, further routes that a proxy serves,
+docs/safety.md lists them, each with its name as an anchor. Its other exceptions are beyond what
+the referee forbids, such as objects that a stack does not read, further routes that a proxy serves,
 and the new resource of a host that changes between public and private.
 """
 

@@ -41,6 +41,12 @@ def test_each_exception_is_used():
     assert [it.name for it in Excuse if f"Excuse.{it.name}" not in source] == []
 
 
+def test_the_manual_lists_each_exception():
+    page = (HERE.parents[1] / "docs" / "safety.md").read_text()
+    listed = re.findall(r'^- <a id="([a-z-]+)"></a>', page, re.MULTILINE)
+    assert sorted(listed) == sorted(it.name.lower().replace("_", "-") for it in Excuse)
+
+
 def test_an_ordinary_history_breaks_nothing_and_runs_the_same_way_twice():
     history = [LOGIN, Up(), Apply("red/a"), Up(), Status(), Up(acknowledge="a")]
     world = replaying.replay(history)

@@ -1,7 +1,9 @@
 """Decides which stack keeps a host or a DNS record that several stacks want.
 
-The stack whose register entry is the oldest keeps it. Every stack reads the same registers, so all
-of them come to one result without talking to each other (docs/safety.md#several-stacks).
+The stack whose register entry is the oldest keeps it, and of two with equal times the one whose
+name sorts first. Every stack reads the same registers, so all of them come to one result without
+talking to each other. The loser removes its copy in its next run, which counts towards no limit.
+The host then has the access that the winner asks for: both stacks warn, and nothing is held.
 """
 
 from collections.abc import Callable, Iterable, Sequence

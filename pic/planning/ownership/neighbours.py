@@ -1,7 +1,8 @@
 """Looks up what the other stacks of a cluster remember of a host or a DNS record.
 
 Their registers may be large, and are parsed only as far as they are asked. So nothing here iterates
-over entries (docs/safety.md#several-stacks).
+over entries. The stack that wants a name judges such an entry by its own `pic:tenants` and
+`pic:moveAfter`, which is why all stacks of a cluster should have the same values.
 """
 
 from collections.abc import Collection
