@@ -1,4 +1,8 @@
-"""Says where a backend of files keeps a stack: below its project, or in Pulumi's legacy layout."""
+"""Says where a backend of files keeps a stack: below its project, or in Pulumi's legacy layout.
+
+pic reads and prunes the history in both, but removes no stale lock in the legacy layout.
+`pulumi state upgrade` converts a backend.
+"""
 
 import re
 

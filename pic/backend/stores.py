@@ -363,7 +363,8 @@ def _as_engine_error(kind: type[BaseException]) -> Iterator[None]:
 def bucket_options(parts: SplitResult, query: Query) -> dict[str, Any]:
     """Translate the URL of an `s3://` backend into arguments of obstore's S3Store.
 
-    Credentials come from the environment, or from the metadata service of the machine.
+    Credentials come from the environment, or from the metadata service of the machine. A profile,
+    as in AWS_PROFILE, works only in the CLI.
 
     Raises:
         EngineError: The URL names credentials in a way that only the CLI supports.
