@@ -7,11 +7,11 @@ from pic.core import wording
 from pic.core.text import visible
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.planning.explain.moving import Move, Moves, is_pattern
+from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.foreign.reading import Found
 from pic.planning.sources.foreign.words import Effect
 from pic.report.markdown import code
 
-_PAGE = "docs/moving-from-another-controller.md lists every annotation"
 _PLURALS = {INGRESS: "Ingresses", HTTP_ROUTE: "HTTPRoutes", SERVICE: "Services"}
 _UNCHANGED = {INGRESS: "nothing but its class changes"}
 _NOTHING_LOST = "nothing in its annotations is lost"
@@ -49,23 +49,36 @@ def _lines(move: Move) -> Iterator[str]:
         yield "  ! its hosts become public"
     for found in move.found:
         sign = "!" if found.effect is Effect.PROTECTS else "-"
-        there = f" ({found.word.there})" if found.word.there else ""
-        yield f"  {sign} {found.key}{there}"
+        yield f"  {sign} {found.key}{_there(found)}"
         yield f"      {_said(move, found)}"
     for pattern in move.patterns:
-        yield f"  - {pattern} looks like a regular expression, but pic matches it as plain text"
+        yield f"  - {pattern} {_about_pattern(pattern)}"
     for doubt in move.doubts:
         yield f"  ! {doubt}"
     if not (move.found or move.patterns or move.doubts):
         yield f"  {_UNCHANGED.get(move.kind, _NOTHING_LOST)}"
 
 
+def _there(found: Found) -> str:
+    return f" ({found.word.there})" if found.word.there else ""
+
+
+def _about_pattern(pattern: str) -> str:
+    # Kong marks a regular expression with /~.
+    mark = ", and leave out /~" if pattern.startswith("path /~") else ""
+    return (
+        "looks like a regular expression, but pic matches it as plain text."
+        f' Set {PREFIX}path-regex: "true"{mark}'
+    )
+
+
 def _said(move: Move, found: Found) -> str:
     if found.effect is Effect.PROTECTS and move.safeguard:
-        return move.safeguard
+        is_unexposed = move.kind == SERVICE and not move.hosts
+        return f"{move.safeguard}: {move.advice(found)}" if is_unexposed else move.safeguard
     if found.effect is Effect.NONE and found.word.effect is not Effect.NONE:
         return "nothing to do, because this value has no effect"
-    return f"{_LABELS[found.effect]}: {found.word.here_in_text}"
+    return f"{_LABELS[found.effect]}: {move.advice(found)}"
 
 
 def _bullets(move: Move) -> Iterator[str]:
@@ -75,9 +88,9 @@ def _bullets(move: Move) -> Iterator[str]:
     if move.exposes:
         yield "- **Its hosts become public.**"
     for found in move.found:
-        yield f"- {code(found.key)}: {_said(move, found)}"
+        yield f"- {code(found.key)}{_there(found)}: {_said(move, found)}"
     for pattern in move.patterns:
-        yield f"- {code(pattern)} looks like a regular expression, but pic matches it as plain text"
+        yield f"- {code(pattern)} {_about_pattern(pattern)}"
     for doubt in move.doubts:
         yield f"- {code(doubt)}"
     if not (move.found or move.patterns or move.doubts):
@@ -105,8 +118,10 @@ def _summary(moves: Moves) -> Iterator[str]:
         ),
     }
     how = ", and ".join(step for kind, step in steps.items() if kind in kinds)
+    if how:
+        yield f"To move them, {how}."
     if kinds:
-        yield f"To move them, {how}. {_PAGE}." if how else f"{_PAGE}."
+        yield f"The annotations of {controller.title} are documented at {controller.source}"
 
 
 def _protects(found: Found) -> bool:

@@ -15,7 +15,7 @@ from pic.core.errors import SettingsError
 from pic.model import serialise
 from pic.model.plan import Plan, gaps_json, require_read
 from pic.planning import gaps
-from pic.planning.sources.foreign.reading import CONTROLLERS
+from pic.planning.sources.foreign.reading import ORIGINS
 from pic.planning.trail import FullTrail
 from pic.report import accounts, markdown
 from pic.report import text as text_report
@@ -54,7 +54,7 @@ def add(verbs: common.Verbs) -> None:
         "--output", choices=tuple(FORMATS), default="text", help="output format (default: text)"
     )
     reporting.add_all(verb)
-    names = tuple(controller.name for controller in CONTROLLERS)
+    names = tuple(controller.name for controller in ORIGINS)
     verb.add_argument(
         "--from",
         dest="origin",
@@ -62,7 +62,7 @@ def add(verbs: common.Verbs) -> None:
         default="",
         metavar="CONTROLLER",
         help="instead of the plan, show what changes for Ingresses that you migrate from another"
-        f" controller: {', '.join(names)}",
+        f" controller: {', '.join(names)}. The last is for Services that list ports",
     )
     verb.set_defaults(run=run)
 

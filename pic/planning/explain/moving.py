@@ -20,7 +20,7 @@ from pic.planning.hosts.gateway.attachment import Parents
 from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.annotations import IngressOptions, Switch
 from pic.planning.sources.foreign import backends, peers, reading
-from pic.planning.sources.foreign.reading import CONTROLLERS, Found
+from pic.planning.sources.foreign.reading import ORIGINS, Found
 from pic.planning.sources.foreign.words import Controller, Effect, Topic, Word
 from pic.planning.sources.paths import Dialect
 from pic.settings.fields import GatewayEntry, Lead, SourceName
@@ -61,6 +61,13 @@ class Move:
         """Whether its hosts become public, although they were not."""
         return not self.safeguard and any(it.effect is Effect.PROTECTS for it in self.found)
 
+    def advice(self, found: Found) -> str:
+        """Return what to do about an annotation. A port has no login to replace its protection."""
+        is_port = self.kind == names.SERVICE and bool(self.hosts)
+        if is_port and found.effect is Effect.PROTECTS:
+            return reading.FOR_PORTS
+        return found.word.here_in_text
+
 
 @frozen
 class Moves:
@@ -79,7 +86,7 @@ class Moves:
 
 def controller_named(name: str) -> Controller:
     """Return a controller by what `pic plan --from` calls it."""
-    return next(it for it in CONTROLLERS if it.name == name)
+    return next(it for it in ORIGINS if it.name == name)
 
 
 def settings_for(controller: Controller, settings: Settings) -> Settings:
@@ -94,11 +101,12 @@ def settings_for(controller: Controller, settings: Settings) -> Settings:
 def moves(snapshot: Snapshot, controller: Controller, settings: Settings) -> Moves:
     """Return what changes for the sources of a controller.
 
-    A source belongs to it by its class, or by an annotation that the controller reads.
+    A source belongs to it by its class, or by an annotation that the controller reads. For a source
+    without a class, that annotation may be on a backend.
     """
     mover = _Mover(snapshot, controller, settings)
     every = backends.guarded(snapshot).ingresses
-    asking = [mover.asked(it) for it in every if _belongs(it, controller)]
+    asking = [mover.asked(it) for it in every if mover.takes(it)]
     # One source with a login closes a host for all sources of its namespace.
     closed = {
         (it.source.namespace, host)
@@ -109,7 +117,7 @@ def moves(snapshot: Snapshot, controller: Controller, settings: Settings) -> Mov
     found = [mover.move(it, closed) for it in asking]
     found += _of_services(snapshot, controller)
     ordered = sorted(found, key=lambda it: (it.namespace, it.name, it.kind))
-    others = [it for it in every if it.kind != names.SERVICE and not _belongs(it, controller)]
+    others = [it for it in every if it.kind != names.SERVICE and not mover.takes(it)]
     return Moves(controller, tuple(ordered), len(others), _own_class(settings))
 
 
@@ -159,6 +167,29 @@ class _Mover:
         self._settings = replace(settings, foreign_protection=ForeignProtection.WARN)
         entries = (*settings.gateways, _ANY_GATEWAY)
         self._parents = Parents(snapshot.gateways, snapshot.namespaces or (), entries, partial=True)
+        # What protects at a backend is among the guards of a source already.
+        self._at_services = {
+            (service.namespace, service.name): {
+                it.key: it
+                for it in reading.read(dict(service.foreign))
+                if it.effect is not Effect.PROTECTS and _has_words([it.key], controller)
+            }
+            for service in snapshot.services or ()
+            if service.foreign
+        }
+
+    def takes(self, source: Ingress) -> bool:
+        """Say whether a source belongs to the controller."""
+        if _belongs(source, self._controller):
+            return True
+        may = source.kind in self._controller.kinds and not selection.ignored(source)
+        return may and not selection.class_of(source) and any(self._of_backends(source))
+
+    def _of_backends(self, source: Ingress) -> Iterator[Found]:
+        for place in dict.fromkeys(backends.at_backends(source, self._at_services)):
+            if place.on:
+                found = self._at_services[place.on.namespace, place.on.name][place.key]
+                yield replace(found, word=replace(found.word, key=str(place)))
 
     def asked(self, source: Ingress) -> _Asked:
         """Return what a source asks for; for a route, at the Gateway that protects it least."""
@@ -201,7 +232,7 @@ class _Mover:
             source.name,
             selection.class_of(source),
             source.hosts,
-            _ordered(found),
+            _ordered((*found, *self._of_backends(source))),
             safeguard=self._safeguard(asked, found, closed),
             patterns=() if options.path_regex else tuple(_patterns(source)),
             doubts=(
@@ -297,7 +328,7 @@ def as_json(all_moves: Moves) -> dict[str, object]:
                         "key": found.key,
                         "effect": found.effect.value,
                         "there": found.word.there or None,
-                        "here": found.word.here_in_text,
+                        "here": move.advice(found),
                     }
                     for found in move.found
                 ],

@@ -1,6 +1,6 @@
 """Finds the protection that other controllers read at the Services of an Ingress or a route."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 
 from pic.model.ingress import Ingress, ServiceBackend
@@ -10,7 +10,7 @@ from pic.model.plan import Snapshot
 from pic.planning.sources.foreign import reading
 from pic.planning.sources.foreign.words import Effect
 
-_Guards = Mapping[tuple[str, str], Sequence[str]]
+_Guards = Mapping[tuple[str, str], Collection[str]]
 
 
 def guarded(snapshot: Snapshot) -> Snapshot:
@@ -23,7 +23,7 @@ def guarded(snapshot: Snapshot) -> Snapshot:
     if not guards:
         return snapshot
     sources = (
-        replace(it, guards=(*it.guards, *sorted(set(_at_backends(it, guards)), key=str)))
+        replace(it, guards=(*it.guards, *sorted(set(at_backends(it, guards)), key=str)))
         for it in snapshot.ingresses
     )
     return replace(snapshot, ingresses=tuple(sources))
@@ -33,7 +33,8 @@ def _protecting(annotations: Mapping[str, str]) -> list[str]:
     return [it.key for it in reading.read(annotations) if it.effect is Effect.PROTECTS]
 
 
-def _at_backends(source: Ingress, guards: _Guards) -> Iterator[Misplaced]:
+def at_backends(source: Ingress, guards: _Guards) -> Iterator[Misplaced]:
+    """Yield the keys that the Services of a source have, given the keys of each Service."""
     paths = [path for rule in (source.route or source).rules for path in rule.paths]
     backends = (it for path in paths for it in (path.backend, *path.others))
     for backend in (source.default_backend, *backends):

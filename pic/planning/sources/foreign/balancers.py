@@ -12,8 +12,8 @@ from pic.planning.sources.foreign.words import Controller
 SOURCE_RANGES = "spec.loadBalancerSourceRanges"
 
 LOAD_BALANCERS = Controller(
-    "",
-    "Load balancers of Services",
+    "load-balancer",
+    "a load balancer",
     "https://kubernetes.io/docs/concepts/services-networking/service/#internal-load-balancer",
     (),
     (),

@@ -38,6 +38,8 @@ CONTROLLERS = (
     clouds.OPENSHIFT,
     *peers.PEERS,
 )
+# What `pic plan --from` takes.
+ORIGINS = (*CONTROLLERS, balancers.LOAD_BALANCERS)
 
 MIDDLEWARES = "traefik.ingress.kubernetes.io/router.middlewares"
 SERVICE_MIDDLEWARES = "traefik.ingress.kubernetes.io/service.middlewares"
@@ -279,7 +281,7 @@ class _Index:
 @cache
 def _index() -> _Index:
     index = _Index({}, {}, {})
-    for controller in (*CONTROLLERS, balancers.LOAD_BALANCERS):
+    for controller in ORIGINS:
         for prefix in controller.prefixes:
             index.prefixes.setdefault(prefix, controller)
         for word in _everywhere(controller):
@@ -306,7 +308,7 @@ def _everywhere(controller: Controller) -> Iterator[Word]:
 
 MOST_KEYS = 10
 _SSO = f"{PREFIX}sso"
-_FOR_PORTS = (
+FOR_PORTS = (
     f"pic cannot limit who connects to a port. Take the port off the list, or set {_SSO} to false"
     " on the Service if everyone may connect"
 )
@@ -398,10 +400,9 @@ def unprotected(
     shared = [key for key in keys if key.startswith(PREFIX)]
     if Port.named(host):
         effect = "is not opened" if hold else "is open to everyone"
-        way_out = f"remove {_listed(shared)} if everyone may connect" if shared else _FOR_PORTS
-        return Problem(
-            Reason.FOREIGN_PROTECTION, f"{lost}, so {host} {effect}. To fix this, {way_out}", host
-        )
+        remove = f"To fix this, remove {_listed(shared)} if everyone may connect"
+        way_out = remove if shared else FOR_PORTS
+        return Problem(Reason.FOREIGN_PROTECTION, f"{lost}, so {host} {effect}. {way_out}", host)
     public = f"remove {_listed(shared)}" if shared else "to false"
     effect = "is public"
     if hold:
