@@ -1,4 +1,4 @@
-# For clusters with the Prometheus operator. docs/troubleshooting.md explains every alert.
+# For clusters with the Prometheus operator. docs/monitoring.md explains every alert.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

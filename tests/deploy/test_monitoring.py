@@ -16,7 +16,6 @@ from pic.watch.probes import MaxAges
 ROOT = Path(__file__).parents[2]
 FOLDER = ROOT / "deploy" / "monitoring"
 PAGE = (ROOT / "docs" / "monitoring.md").read_text()
-ALERTS = (ROOT / "docs" / "troubleshooting.md").read_text()
 NAMES = re.compile(r"\b(?:pic|process)_\w+")
 STATES = {"declared", "held", "refused"}
 
@@ -26,7 +25,12 @@ def load(name: str) -> dict[str, Any]:
     return manifest
 
 
-RULES = [rule for group in load("rules.yaml")["spec"]["groups"] for rule in group["rules"]]
+def rules_of(name: str) -> list[dict[str, Any]]:
+    return [rule for group in load(name)["spec"]["groups"] for rule in group["rules"]]
+
+
+RULES = rules_of("rules.yaml")
+EXPLAINED = [*RULES, *rules_of("../overlays/pulumi-operator/alerts/rules.yaml")]
 
 
 def metric_types() -> dict[str, str]:
@@ -72,20 +76,20 @@ def test_an_alert_is_complete(rule: dict[str, Any]) -> None:
 
 
 def test_the_page_explains_every_alert_in_order() -> None:
-    table = rows(ALERTS, "Alerts")
+    table = rows(PAGE, "Alerts")
 
-    assert [cells[0] for cells in table] == [f"`{rule['alert']}`" for rule in RULES]
+    assert [cells[0] for cells in table] == [f"`{rule['alert']}`" for rule in EXPLAINED]
     assert all(len(cells) == 3 and all(cells) for cells in table)
 
 
-@pytest.mark.parametrize("rule", RULES, ids=[rule["alert"] for rule in RULES])
+@pytest.mark.parametrize("rule", EXPLAINED, ids=[rule["alert"] for rule in EXPLAINED])
 def test_an_alert_leads_to_its_row(rule: dict[str, Any]) -> None:
     notes = rule["annotations"]
     page, _, anchor = notes["runbook"].partition("#")
-    (row,) = (line for line in ALERTS.splitlines() if f'<a id="{anchor}"></a>' in line)
+    (row,) = (line for line in PAGE.splitlines() if f'<a id="{anchor}"></a>' in line)
 
-    assert page == "pic help troubleshooting"
-    assert notes.get("runbook_url", notes["runbook"]) == pages.address(f"troubleshooting#{anchor}")
+    assert page == "pic help monitoring"
+    assert notes.get("runbook_url", notes["runbook"]) == pages.address(f"monitoring#{anchor}")
     assert row.startswith(f"| `{rule['alert']}` |")
 
 

@@ -48,7 +48,7 @@ def test_one_setting_names_the_repository_everywhere(root: Path) -> None:
     assert tomllib.loads(project)["project"]["urls"] == {"Documentation": url}
     alerts = yaml.safe_load(rules)["spec"]["groups"][0]["rules"]
     assert [it["annotations"]["runbook_url"] for it in alerts] == [
-        f"{url}/blob/main/docs/troubleshooting.md#{it['alert'].lower()}" for it in alerts
+        f"{url}/blob/main/docs/monitoring.md#{it['alert'].lower()}" for it in alerts
     ]
     assert (root / RULES).read_text() == rules
     assert "earlier.example" not in source + chart + rules + project

@@ -20,7 +20,7 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: "The updates of Stack {{ $labels.name }} have failed for 15 minutes."
-            runbook: pic help pulumi-operator#alerts
+            runbook: pic help monitoring#picstackfailing
         # The operator has no metric for a Stack that stalls before its update. The CronJob fails
         # then, which kube-state-metrics shows.
         - alert: PicStackStalled
@@ -33,4 +33,4 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: "A Stack stalls before its update, or CronJob {{ $labels.cronjob }} does not run."
-            runbook: pic help pulumi-operator#alerts
+            runbook: pic help monitoring#picstackstalled
