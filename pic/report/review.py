@@ -1,7 +1,7 @@
 """Collects what a reviewer of a change must know, the most important first.
 
 A review is a value. `text`, `markdown` and `page` print it as blocks.
-docs/reviewing.md describes its parts and their order.
+The docstring of `as_json` describes the JSON report, which is a public format.
 """
 
 from collections import Counter
@@ -296,7 +296,36 @@ def _losses(plan: Plan, changes: Changes) -> Iterator[Loss]:
 
 
 def as_json(review: Review) -> Json:
-    """Return the review as JSON; `version` changes when readers have to change."""
+    """Return the review as JSON; `version` changes when readers have to change.
+
+    This is the public format of `pic diff --output json` and `pic preview --output json`. The keys
+    that do not explain themselves:
+
+    - `offline`, `caveat`: Present with --offline, where each digest is empty.
+    - `unread`: The targets that pic could not read, if any. A count that depends on one is null.
+    - `counts.register`: How many ConfigMaps of the register pic would write.
+    - `held`: One entry for each held change.
+        - `host`: The host, or a DNS record such as `app.example.com/A`.
+        - `namespace`: The namespace that owns the host.
+        - `verdict`, `reason`: Why the change is held.
+        - `stays`: What stays in force.
+        - `insteadOf`: What would replace it; null for a removal.
+        - `digest`: Approves exactly this change.
+    - `heldCommand`: The command that approves all held changes.
+    - `public`: The new ports, and the hosts that become public or `rules-only`.
+    - `outside`: The PangolinResources that the files themselves add, change or remove.
+        - `change`: `added`, `changed` or `removed`.
+        - `access`, `accessBefore`: `public`, `login`, `blocked` or `off`; null if unknown.
+        - `login`, `block`: True or false; null if unknown.
+        - `remark`: What pic has noticed about the object.
+    - `unrendered`: The changes whose output is not among the files, if any.
+        - `change`: `added`, `changed` or `removed`; `unknown` without --base.
+        - `kind`, `namespace`, `name`: The object, or a file if the kind is `File`.
+        - `inputs`: Those inputs of the object that the branch changes.
+    - `perhapsRemoved`: The refused hosts that the branch of an offline review drops, if any.
+    - `updated`: The changed hosts, including those that pic takes over. Such an entry has the id
+      of the resource in `takenOver`.
+    """
     changes = review.changes
     gone = [{"host": entry.host, **_json_place(entry.key)} for entry in changes.collected]
     unrendered = list(map(_json_unrendered, review.unrendered))

@@ -15,7 +15,7 @@ from tests.support.fakes import run_pic
 from tests.support.installed import required
 from tests.support.reviews import DIFF, SSO, Capture, checkout, ingress, thing, write
 
-PAGE = Path(__file__).parents[2] / "docs/reviewing.md"
+PAGE = Path(__file__).parents[2] / "docs/review-a-pull-request.md"
 TEMPLATE = json.dumps(ingress("shop/NAME", annotations="ANNOTATIONS"))
 CHART = {
     "Chart.yaml": "{apiVersion: v2, name: web, version: 1.0.0}",
@@ -75,7 +75,7 @@ def test_the_recipe_for_argo_cd_shows_a_lost_login(dropped_in: str) -> None:
         write(folder, {"apps/shop.yaml": [application], "values/shop.yaml": values})
     (recipe,) = re.findall(r"### Argo CD\n.*?```sh\n(.*?)```", PAGE.read_text(), re.DOTALL)
     recipe = recipe.replace("CHART", "./chart").replace("VERSION", "1.0.0")
-    pic = 'pic() { "$0" -m pic "$@" --snapshot prod.json --output json; }\n'
+    pic = 'pic() { "$0" -m pic "$@" --output json; }\n'
 
     done = subprocess.run(
         ["/bin/sh", "-ec", pic + recipe, sys.executable],

@@ -18,9 +18,14 @@ def add(verbs: common.Verbs) -> None:
         " that changes. This changes nothing, and needs neither Pulumi nor its state.\n\n"
         "With --manifests, the report shows what a branch would change once it is applied to the"
         f" cluster. If {pic} up would refuse these changes, {pic} diff exits with code 3, so that"
-        " a pipeline can block the merge. With --snapshot, pic needs no access to the cluster.\n\n"
+        " a pipeline can block the merge. With --snapshot, pic needs no access to the cluster."
+        " Without --base or --removed, pic cannot know what the branch deletes. The report also"
+        " shows changes that were made by hand, or merged and not deployed yet.\n\n"
         "With --offline, pic compares the files of the branch with those of --base, which may also"
-        " be a git revision. That needs no cluster, Pangolin or project.",
+        " be a git revision. That needs no cluster, Pangolin or project. --expect-no-changes"
+        " counts a held change only with --offline.\n\n"
+        f"To see a held change field by field, run {pic} diff with PIC_ACKNOWLEDGE=DIGEST. The keys"
+        " of the JSON report are described at the function as_json in pic/report/review.py.",
         f"  {pic} diff --offline --base origin/main --manifests deploy/\n"
         f"  {pic} diff --stack prod\n"
         f"  {pic} diff --stack prod --expect-no-changes        exit with code 7 on changes\n"

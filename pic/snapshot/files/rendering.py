@@ -2,7 +2,9 @@
 
 pic contains no renderer. It starts the tool of the user without a shell, with the path as one
 argument, and bounds its time and its output. The tool runs with the permissions of pic, so render
-files of strangers only where there are no secrets (docs/reviewing.md).
+files of strangers only where there are no secrets (docs/review-a-pull-request.md).
+
+For `kustomize-helm`, Helm 4 works with kustomize 5.8, but not with 5.5.
 """
 
 import os
