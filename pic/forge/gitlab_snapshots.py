@@ -3,7 +3,7 @@
 The artifact of the job does not suffice. On the free tier the artifacts API answers a job token
 with 404, and before 18.10 it looks only into the newest successful pipeline, which is mostly that
 of another schedule. The package registry has neither limit, but each Developer can write to it.
-So a review prefers the artifact.
+So a review prefers the artifact, and a deployment never reads the package.
 """
 
 import json
