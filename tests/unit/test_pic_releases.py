@@ -94,4 +94,4 @@ def test_the_installed_command_of_the_first_release_runs() -> None:
         [sys.executable, "-c", script, "help"], capture_output=True, text=True, check=False
     )
 
-    assert (done.returncode, "compatibility" in done.stdout) == (0, True)
+    assert (done.returncode, "upgrading" in done.stdout) == (0, True)
