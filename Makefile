@@ -22,13 +22,12 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-newest test-pangolin record-pangolin cases histories histories-engine test-traefik test-node kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
 
-help: ## Lists the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+##@ Start here
 
-try: $(TRY)/.ready ## Shows what pic would expose for example files, with nothing but Python; MANIFESTS=FOLDER ARGS="--skip-broken"
+try: $(TRY)/.ready ## Shows what pic would expose for example files; MANIFESTS=FOLDER
 	$(TRY)/bin/python -m pic plan --offline --manifests $(MANIFESTS) $(ARGS)
 
-setup: $(VENV)/.ready ## Creates .venv with pinned packages; fast if nothing has changed
+setup: $(VENV)/.ready ## Creates .venv with the pinned packages
 
 $(VENV)/.ready: requirements-dev.txt pyproject.toml
 	@echo "setup: installing the pinned packages into $(VENV)"
@@ -38,14 +37,103 @@ $(VENV)/.ready: requirements-dev.txt pyproject.toml
 	@dev/install.sh $(VENV) --no-build-isolation --editable .
 	@touch $@
 
+test: setup ## Runs the tests that need only Python, in a few minutes
+	@$(PY) -m pytest -q -n auto --maxprocesses 4 --dist worksteal -m "not ($(HEAVY))" \
+	  $(addprefix --ignore ,$(HEAVY_FOLDERS) tests/installed) $(ARGS)
+	@echo "make test-all adds the tests on the real engine, the real API server and a browser, and the tutorial."
+	@echo "It also installs programs such as helm, flux and dnsmasq, without which some tests here are skipped."
+
+fmt: setup ## Formats the code
+	@$(VENV)/bin/ruff format .
+	@$(VENV)/bin/ruff check --fix .
+
+lint: setup ## Checks the style, the types and the imports
+	@$(VENV)/bin/ruff check .
+	@$(VENV)/bin/ruff format --check .
+	@$(VENV)/bin/mypy
+	@$(VENV)/bin/mypy --platform darwin --cache-dir .mypy_cache/darwin pic dev __main__.py
+	@$(VENV)/bin/lint-imports --no-logo
+	@$(PY) -m dev.marks
+
+help: ## Lists the targets
+	@awk -F ':.*## ' '/^##@ / {printf "%s%s\n", gap, substr($$0, 5); gap = "\n"} \
+	  /^[a-z-]+:.*## / {printf "  \033[1m%-17s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+
+##@ After a change
+
+expected: setup ## Rewrites the expected wording of messages; ARGS=tests/unit/cli
+	@$(MAKE) --no-print-directory test ARGS="--snapshot-update $(ARGS)"
+
+docs: setup ## Writes the generated pages and files
+	@$(PY) -m dev.docs
+
+pictures: setup ## Draws the pictures of the manual; needs Chromium
+	@$(PY) -m dev.pictures
+
 # The platform is named, so that every machine writes the same files.
 lock: COMPILE = $(VENV)/bin/uv pip compile --quiet --no-strip-extras --generate-hashes --no-header --no-annotate \
   --python-version 3.11 --python-platform linux \
   --exclude-newer "$$($(PY) -c 'import time; print(time.strftime("%Y-%m-%d", time.gmtime(time.time() - 7 * 86400)))')"
-lock: setup ## Compiles the lock files from pyproject.toml and dev/*.in
+lock: setup ## Compiles the lock files
 	@for out in requirements.txt "requirements-dev.txt --extra dev"; do \
 	  $(COMPILE) --constraint dev/constraints.txt pyproject.toml --output-file $$out || exit; done
 	@$(COMPILE) dev/publishing.in --output-file dev/publishing.txt
+
+test-all: toolchain servers ## Runs the tests on the real engine too, with coverage; needs Linux and Go
+	@$(MAKE) --no-print-directory test ARGS="--cov --cov-report=term"
+	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY)" $(HEAVY_FOLDERS) tests/toolchain
+	@$(MAKE) --no-print-directory --jobs 2 tutorial test-newest
+
+# The downloads run beside the build of the engine.
+ci: setup ## Runs lint, test-all and docs-site
+	@$(MAKE) --no-print-directory --jobs 3 engine lint servers docs-site
+	@PIC_NEEDS_PROGRAMS=1 $(MAKE) --no-print-directory test-all
+
+##@ Demos and local servers
+
+demo: setup ## Shows pic with PangolinResources on a temporary cluster
+	@$(PY) -m dev.demo
+
+demo-pangolin: setup ## Shows pic with the Integration API
+	@$(PY) -m dev.demo_pangolin
+
+demo-pihole: setup ## Shows pic with Pi-hole
+	@$(PY) -m dev.pihole fetch
+	@$(PY) -m dev.demo_pihole
+
+practice: toolchain ## Runs a cluster and a simulated Pangolin for the tutorial
+	@$(PY) -m dev.practice
+
+cluster: toolchain ## Runs only a control plane; ARGS=--gateway-api
+	@$(PY) -m dev.controlplane $(ARGS)
+
+kubectl: setup ## Runs kubectl against it; ARGS="get ingress -A"
+	@$(PY) -m dev.controlplane kubectl -- $(ARGS)
+
+pangolin: setup ## Runs a simulated Pangolin; ARGS="--slow --version 1.22"
+	@$(PY) -m dev.pangolin_api $(ARGS)
+
+pihole: setup ## Runs a simulated Pi-hole; ARGS=--tls
+	@$(PY) -m dev.pihole fetch
+	@$(PY) -m dev.pihole $(ARGS)
+
+##@ Build and install (dev/README.md)
+
+toolchain: setup ## Finds or builds Pulumi, its Kubernetes plugin and the control plane
+	@$(PY) -m dev.toolchain
+
+engine: setup ## Finds or builds only Pulumi and its plugin
+	@$(PY) -m dev.toolchain --engine
+
+servers: setup ## Installs other programs for the tests, such as Helm and Traefik
+	@dev/packages.sh
+	@$(PY) -m dev.programs
+	@$(PY) -m dev.pihole fetch
+
+wheel: $(PUBLISHING)/.ready ## Builds the wheel and the source archive into dist/
+	@rm -rf dist
+	@$(PUBLISHING)/bin/python -m build --no-isolation
+	@$(PUBLISHING)/bin/twine check --strict dist/*
 
 $(PUBLISHING)/.ready: dev/publishing.txt
 $(TRY)/.ready: requirements.txt
@@ -55,119 +143,67 @@ $(PUBLISHING)/.ready $(TRY)/.ready:
 	@dev/install.sh $(@D) --require-hashes -r $^
 	@touch $@
 
-wheel: $(PUBLISHING)/.ready ## Builds the wheel and the source archive into dist/, and checks them
-	@rm -rf dist
-	@$(PUBLISHING)/bin/python -m build --no-isolation
-	@$(PUBLISHING)/bin/twine check --strict dist/*
-
-image: setup ## Builds deploy/Containerfile with buildah, on bases from Debian and the toolchain, and runs it once; ARGS="--tag TAG --mirror URL"
+image: setup ## Builds the image with buildah, as root; ARGS="--tag TAG"
 	@$(PY) -m dev.image $(ARGS)
 
-tutorial: toolchain ## Types both tutorials with the installed wheel, then runs examples/component; PIC_TUTORIAL_GUIDES=1 adds the guides
-	@$(PY) -m pytest -q tests/installed
-
-docs-site: setup $(PUBLISHING)/.ready ## Builds the documentation into site/, where search needs a web server; a broken link or a page outside the navigation fails it
+docs-site: setup $(PUBLISHING)/.ready ## Builds the manual into site/, and checks its links
 	@$(PY) -m dev.docs_site
 	@$(PUBLISHING)/bin/mkdocs build --strict
 
-pictures: setup ## Writes the pictures of docs/images from what pic prints; needs Chromium
-	@$(PY) -m dev.pictures
+clean: ## Removes what the targets have created in the checkout
+	rm -rf $(VENV) .toolchain .pytest_cache .mypy_cache .ruff_cache .coverage htmlcov bench/out dist site
 
-toolchain: setup ## Finds or builds the Pulumi engine, its Kubernetes plugin and the control plane
-	@$(PY) -m dev.toolchain
+##@ More tests (tests/README.md)
 
-engine: setup ## Finds or builds only the Pulumi engine and its Kubernetes plugin
-	@$(PY) -m dev.toolchain --engine
+tutorial: toolchain ## Types the tutorial; PIC_TUTORIAL_GUIDES=1 adds the guides
+	@$(PY) -m pytest -q tests/installed
 
-servers: setup ## Installs helm, Traefik, actionlint, flux, promtool, Garage, Gitea and dnsmasq for the tests; as root on Debian also PostgreSQL and Chromium
-	@dev/packages.sh
-	@$(PY) -m dev.programs
-	@$(PY) -m dev.pihole fetch
+cases: setup ## Plans the inputs that other tools got wrong
+	@$(PY) -m pytest -q tests/cases
 
-practice: toolchain ## Runs a cluster and a simulated Pangolin for the tutorials and guides, in the foreground
-	@$(PY) -m dev.practice
+test-fast: test ## Is another name for test
 
-cluster: toolchain ## Runs a control plane in the foreground, and prints its KUBECONFIG; ARGS="--gateway-api"
-	@$(PY) -m dev.controlplane $(ARGS)
-
-pihole: setup ## Runs a simulated Pi-hole in the foreground, and prints its URL, password and DNS port; ARGS="--tls"
-	@$(PY) -m dev.pihole fetch
-	@$(PY) -m dev.pihole $(ARGS)
-
-pangolin: setup ## Runs a simulated Pangolin API in the foreground, and prints its URL and key; ARGS="--slow --version 1.22"
-	@$(PY) -m dev.pangolin_api $(ARGS)
-
-kubectl: setup ## Runs kubectl against that control plane: make kubectl ARGS="get ingress -A"
-	@$(PY) -m dev.controlplane kubectl -- $(ARGS)
-
-fmt: setup ## Formats the code
-	@$(VENV)/bin/ruff format .
-	@$(VENV)/bin/ruff check --fix .
-
-lint: setup ## Runs ruff, mypy on the source for Linux and for macOS, and the import contracts, and counts the "no cover" marks
-	@$(VENV)/bin/ruff check .
-	@$(VENV)/bin/ruff format --check .
-	@$(VENV)/bin/mypy
-	@$(VENV)/bin/mypy --platform darwin --cache-dir .mypy_cache/darwin pic dev __main__.py
-	@$(VENV)/bin/lint-imports --no-logo
-	@$(PY) -m dev.marks
-
-test: setup ## Runs every test that needs nothing but Python, in a few minutes
-	@$(PY) -m pytest -q -n auto --maxprocesses 4 --dist worksteal -m "not ($(HEAVY))" \
-	  $(addprefix --ignore ,$(HEAVY_FOLDERS) tests/installed) $(ARGS)
-	@echo "make test-all adds the tests on the real engine, the real API server and a browser, and the tutorial."
-	@echo "It also installs programs such as helm, flux and dnsmasq, without which some tests here are skipped."
-
-expected: setup ## Rewrites tests/expected, which holds the wording of all messages; ARGS="tests/unit/cli"
-	@$(MAKE) --no-print-directory test ARGS="--snapshot-update $(ARGS)"
-
-test-fast: test ## Is another name of test
-
-test-all: toolchain servers ## Runs every test once, with all that they need, and measures the coverage of pic/
-	@$(MAKE) --no-print-directory test ARGS="--cov --cov-report=term"
-	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY)" $(HEAVY_FOLDERS) tests/toolchain
-	@$(MAKE) --no-print-directory --jobs 2 tutorial test-newest
-
-test-newest: setup ## Installs pic beside the newest Pulumi SDKs, and runs tests/program with and without the fast registration
+test-newest: setup ## Tests pic beside the newest Pulumi SDKs
 	@dev/newest_sdks.sh
 
-test-pangolin: toolchain ## Runs tests against the real Pangolin of PANGOLIN_TEST_URL, PANGOLIN_TEST_ORG and PANGOLIN_TEST_KEY
-	@test -n "$$PANGOLIN_TEST_URL" || { echo "test-pangolin: set PANGOLIN_TEST_URL: see CONTRIBUTING.md"; exit 1; }
+test-traefik: toolchain servers ## Compares plans with a real Traefik; SETUPS=500 SEED=1
+	@$(PY) -m tests.traefik --count $(or $(SETUPS),500) --seed $(or $(SEED),1) $(ARGS)
+
+test-node: setup ## Installs the chart on a node in QEMU, as root; ARGS="-k pihole"
+	@$(PY) -m dev.node $(ARGS)
+
+test-pangolin: toolchain ## Tests against the real Pangolin of PANGOLIN_TEST_URL
+	@test -n "$$PANGOLIN_TEST_URL" || { echo "test-pangolin: set PANGOLIN_TEST_URL: see tests/README.md"; exit 1; }
 	@$(PY) -m pytest -q -n 0 -rs $(REAL) $(ARGS)
 
-record-pangolin: setup ## Records the answers of that Pangolin, which the simulated one must then give; VERSION=1.22.0
+record-pangolin: setup ## Records that server's answers; VERSION=1.22.0
 	@test -n "$(VERSION)" || { echo "record-pangolin: name the server's version: make record-pangolin VERSION=1.22.0"; exit 1; }
 	@$(PY) -m dev.pangolin_api.recording tests/dev/recordings/pangolin-$(VERSION).jsonl
 
-cases: setup ## Plans the inputs in tests/cases, which other tools got wrong; make test does that too
-	@$(PY) -m pytest -q tests/cases
+##@ Long searches for faults
 
-histories: setup ## Searches random histories for a broken invariant of access; HISTORIES=1000 SEED=1 WORKERS=3 ARGS="--survey"
+histories: setup ## Searches random histories for a broken promise; HISTORIES=1000 SEED=1
 	@$(PY) -m tests.histories --count $(or $(HISTORIES),1000) --seed $(or $(SEED),1) --workers $(WORKERS) $(ARGS)
 
-histories-engine: toolchain ## Runs such histories on the real engine, five for each way to run; HISTORIES=5 SEED=1 ARGS="-k watcher"
+histories-engine: toolchain ## Runs such histories on the real engine; HISTORIES=5 SEED=1
 	@PIC_HISTORIES=$(or $(HISTORIES),5) PIC_SEED=$(or $(SEED),1) $(PY) -m pytest -q -n $(WORKERS) tests/engine/test_histories.py $(ARGS)
 
-test-traefik: toolchain servers ## Compares pic's plans for random routes with the answers of a real Traefik; SETUPS=500 SEED=1 ARGS="--survey"
-	@$(PY) -m tests.traefik --count $(or $(SETUPS),500) --seed $(or $(SEED),1) $(ARGS)
-
-test-node: setup ## Installs the chart on a real node in a QEMU guest, as root on Debian; ARGS="-k pihole"
-	@$(PY) -m dev.node $(ARGS)
-
-kills: setup toolchain ## Kills 20 deployments at random moments, 20 through a proxy, 20 of Pangolin itself and 20 migrations: one more run must repair each
+kills: setup toolchain ## Kills deployments at random, and checks that the next run repairs each
 	@PIC_KILLS=20 $(PY) -m pytest -q tests/engine/test_killed.py tests/engine/test_killed_public.py tests/engine/test_migration.py
 
-sequences: toolchain ## Compares targeted passes with full ones, over 200 random sequences of 20 changes
+sequences: toolchain ## Compares partial passes with full ones
 	@PIC_STACKS=5 PIC_CHANGES=20 $(PY) -m pytest -q tests/engine/test_targeted_sequences.py
 
-migrations: toolchain ## Moves 50 Ingresses to HTTPRoutes and back, all at once and then one by one
+migrations: toolchain ## Moves 50 Ingresses to HTTPRoutes and back
 	@for singly in 0 50; do PIC_SINGLY=$$singly $(PY) -m pytest -q -n 2 tests/engine/test_routes.py -k same_objects || exit; done
 
-chaos: setup toolchain ## Runs the watcher for two minutes among random failures and an attacker; CHAOS_SECONDS=120 CHAOS_SEED=7 CHAOS_TARGET=pangolin-api
+chaos: setup toolchain ## Runs the watcher among failures; CHAOS_SECONDS=120 CHAOS_SEED=7 CHAOS_TARGET=pangolin-api
 	@$(PY) -m dev.chaos
 
-fuzz: setup ## Plans 20,000 mutated manifests, or the files of a folder, without a traceback; ARGS="--corpus FOLDER"
+fuzz: setup ## Plans 20,000 mutated manifests; ARGS="--corpus FOLDER"
 	@$(PY) -m dev.fuzz $(ARGS)
+
+##@ Benchmarks
 
 bench: setup ## Times pic against its yardsticks and goals, in ten minutes; BENCH_HOSTS=50,500,1000 BENCH_ROWS=first,change BENCH_ROUNDS=3
 	@$(PY) -m bench
@@ -202,24 +238,3 @@ bench-audit: toolchain ## Counts the resyncs and requests until the watcher find
 
 bench-controller: toolchain ## Measures the idle watcher with 1,000 Ingresses of an ingress controller, of which 50 opt in
 	@$(PY) -m bench.controller
-
-docs: setup ## Writes the pages of docs/ that are generated from code
-	@$(PY) -m dev.docs
-
-demo: setup ## Shows pic on a temporary cluster with the real engine, and sets up both
-	@$(PY) -m dev.demo
-
-demo-pangolin: setup ## Shows the target pangolin-api on a temporary cluster, in less than a minute
-	@$(PY) -m dev.demo_pangolin
-
-demo-pihole: setup ## Shows the Pi-hole target on a temporary cluster, in less than a minute
-	@$(PY) -m dev.pihole fetch
-	@$(PY) -m dev.demo_pihole
-
-# The downloads run beside the build of the engine.
-ci: setup ## Runs lint, test-all with test in it, and docs-site, as .ci/run does
-	@$(MAKE) --no-print-directory --jobs 3 engine lint servers docs-site
-	@PIC_NEEDS_PROGRAMS=1 $(MAKE) --no-print-directory test-all
-
-clean: ## Removes everything that the targets create in the checkout
-	rm -rf $(VENV) .toolchain .pytest_cache .mypy_cache .ruff_cache .coverage htmlcov bench/out dist site

@@ -1,4 +1,4 @@
-# Builds and signs a release from a tag, and leaves it as a draft. See CONTRIBUTING.md#releasing.
+# Builds and signs a release from a tag, and leaves it as a draft. See dev/README.md#releasing.
 name: release
 
 on:

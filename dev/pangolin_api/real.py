@@ -27,7 +27,7 @@ _WORDS = {
 
 
 class UnfitError(Exception):
-    """The real Pangolin is not set up as CONTRIBUTING.md asks."""
+    """The real Pangolin is not set up as tests/README.md asks."""
 
 
 def listing(org: str, kind: str) -> str:

@@ -122,7 +122,7 @@ def main() -> None:
     file, run = arguments.file, (kinds if arguments.kinds else script).run
     real = Real.of(os.environ)
     if real is None:
-        parser.error("set PANGOLIN_TEST_URL: see CONTRIBUTING.md")
+        parser.error("set PANGOLIN_TEST_URL: see tests/README.md")
     lines = [json.dumps(it, separators=(",", ":")) for it in record(real, run)]
     file.write_text("".join(f"{line}\n" for line in lines))
     print(f"{file}: {len(lines)} exchanges")

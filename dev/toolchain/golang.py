@@ -11,7 +11,7 @@ from dev.toolchain.context import Context
 from dev.toolchain.errors import ToolchainError
 from dev.toolchain.parts import Part
 
-_NEXT_STEP = 'put such a Go first on PATH, or see "The toolchain" in CONTRIBUTING.md'
+_NEXT_STEP = 'put such a Go first on PATH, or see "The toolchain" in dev/README.md'
 _VARIABLES = ("GOVERSION", "GOOS", "GOARCH", "GOCACHE", "GOMODCACHE")
 
 

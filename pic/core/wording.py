@@ -2,6 +2,10 @@
 
 The entry point chooses one renderer, as it would choose a locale. A message asks for the words when
 it is made, so it cannot be a constant of a module. Nothing changes a message afterwards.
+
+No code searches a message either: a fact such as the digest is in the `remedy` of a notice or an
+error. A new remedy is a class in `pic.core.remedies` and a case in `Renderer.step`. A watcher and
+its runs compare hashes of their warnings, so they must choose the same renderer.
 """
 
 from collections.abc import Callable, Iterator

@@ -1,15 +1,20 @@
-"""The tables of CONTRIBUTING.md: what they name exists, and a change has few places."""
+"""The pages for contributors: what they name exists, and a change has few places."""
 
 import ast
 import re
+import subprocess
 
 import pytest
 
 from dev.workspace import ROOT
 
 PAGE = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
-ROWS = [line for line in PAGE.splitlines() if line.startswith("| ")]
-SECTION = PAGE.partition("## Where a change goes")[2].partition("\n## ")[0]
+DEV, TESTS = ((ROOT / it / "README.md").read_text(encoding="utf-8") for it in ("dev", "tests"))
+ROWS = [line for line in (PAGE + DEV + TESTS).splitlines() if line.startswith("| ")]
+SECTION = "".join(
+    page.split(f"\n## {heading}\n")[1].partition("\n## ")[0]
+    for page, heading in ((PAGE, "Where a change goes"), (DEV, "Larger changes"))
+)
 # What to add, and its places, which semicolons separate.
 CHANGES = {
     cells[0]: cells[1].split("; ")
@@ -70,3 +75,21 @@ def test_only_a_new_target_has_more_than_three_places():
     }
 
     assert [change for change in counts if counts[change] > MOST_PLACES] == ["a **target**"]
+
+
+def test_the_files_of_the_first_change_exist():
+    named = paths(re.sub(r"(?s)```.*?```", "", PAGE.partition("## A first change")[2]))
+    files = [path for path in named if path.startswith(("pic/", "tests/"))]
+
+    assert [path for path in files if not (ROOT / path).exists()] == []
+    assert files
+
+
+def test_make_help_lists_each_target_once_and_under_a_heading():
+    phony = re.findall(r"^\.PHONY: (.*)", (ROOT / "Makefile").read_text(), re.MULTILINE)[0]
+    words = ["make", "--no-print-directory", "help"]
+
+    shown = subprocess.run(words, cwd=ROOT, capture_output=True, text=True, check=True).stdout
+
+    assert sorted(re.findall(r"^  \x1b\[1m(\S+) ", shown, re.MULTILINE)) == sorted(phony.split())
+    assert shown.startswith("Start here\n")

@@ -1,6 +1,6 @@
 """From an Ingress to a visitor's request, through a real Pangolin, its proxy and its tunnel.
 
-CONTRIBUTING.md says what these tests need.
+tests/README.md says what these tests need.
 """
 
 from collections.abc import Iterator, Mapping

@@ -1,6 +1,6 @@
 """What visitors get from a real Pangolin while nobody has approved the removal of a login.
 
-CONTRIBUTING.md says what these tests need.
+tests/README.md says what these tests need.
 """
 
 import os

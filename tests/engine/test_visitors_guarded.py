@@ -1,6 +1,6 @@
 """What visitors get from a real Pangolin after edits in its dashboard, and while changes are held.
 
-CONTRIBUTING.md says what these tests need.
+tests/README.md says what these tests need.
 """
 
 import json

@@ -1,6 +1,6 @@
 """Visitors meet locks, ports, several sites, a take-over and a private host in a real Pangolin.
 
-CONTRIBUTING.md says what these tests need.
+tests/README.md says what these tests need.
 """
 
 import http.client

@@ -17,7 +17,7 @@ from dev.toolchain.parts import CONTROLPLANE, KUBERNETES_PLUGIN, PULUMI_CLI
 from tests.support.waiting import is_gone, pid_in, until
 from tests.toolchain.conftest import Machine
 
-NEXT_STEP = 'put such a Go first on PATH, or see "The toolchain" in CONTRIBUTING.md'
+NEXT_STEP = 'put such a Go first on PATH, or see "The toolchain" in dev/README.md'
 
 
 def files_in(cache: Path) -> list[str]:

@@ -174,7 +174,7 @@ def test_the_error_when_no_way_works_has_the_reason_for_each(machine: Machine) -
         "  path: no pulumi on PATH\n"
         "  download: the download of pulumi failed: no network\n"
         "  modules: no go on PATH, but pulumi-resource-kubernetes needs Go 1.26.6 or newer: "
-        'put such a Go first on PATH, or see "The toolchain" in CONTRIBUTING.md'
+        'put such a Go first on PATH, or see "The toolchain" in dev/README.md'
     )
 
 

@@ -28,7 +28,7 @@ class Browser:
     """A browser that forgets its cookies after each visit.
 
     Args:
-        settings: The variables of CONTRIBUTING.md, without `PANGOLIN_TEST_`.
+        settings: The variables of tests/README.md, without `PANGOLIN_TEST_`.
     """
 
     def __init__(self, settings: Mapping[str, str]) -> None:

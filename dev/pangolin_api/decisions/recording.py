@@ -151,7 +151,7 @@ def main() -> None:
     settings = {name: os.environ.get(f"{_PREFIX}{name}", "") for name in _NEEDED}
     missing = [f"{_PREFIX}{name}" for name, value in settings.items() if not value]
     if real is None or missing:
-        parser.error(f"set {', '.join(missing)}: see CONTRIBUTING.md")
+        parser.error(f"set {', '.join(missing)}: see dev/README.md")
     lines = [json.dumps(it, separators=(",", ":")) for it in record(real, settings)]
     file.write_text("".join(f"{line}\n" for line in lines))
     print(f"{file}: {len(lines)} cases")
