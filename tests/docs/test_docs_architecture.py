@@ -13,7 +13,7 @@ ARCHITECTURE = (ROOT / "docs" / "architecture.md").read_text(encoding="utf-8")
 PAGES = sorted(
     page for folder in ("docs", "deploy", "dev") for page in (ROOT / folder).rglob("*.md")
 )
-PAGES += sorted(ROOT.glob("*.md"))
+PAGES += [*sorted(ROOT.glob("*.md")), ROOT / "tests" / "README.md"]
 LOCAL_LINK = re.compile(r"\]\((?!https?:)([^)#\s]*)(?:#([^)\s]+))?\)")
 
 
@@ -26,7 +26,7 @@ def is_valid(page: Path, path: str, anchor: str) -> bool:
 def test_the_page_draws_the_layers_that_the_linter_enforces() -> None:
     config = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
     contract = config["tool"]["importlinter"]["contracts"][0]
-    drawing = ARCHITECTURE.partition("`make lint` holds it:")[2].split("```")[1]
+    drawing = ARCHITECTURE.partition("```text")[2].partition("```")[0]
 
     assert (contract["type"], [layer.strip() for layer in drawing.split("→")]) == (
         "layers",

@@ -1,6 +1,7 @@
 """Registers resources with the SDK's public classes, which every version of the SDK has.
 
-The engine gets the same requests as from `fast_registration.py`.
+The engine gets the same requests as from `fast_registration.py`. pic takes this way if the SDK's
+internals have changed, or with `PIC_FAST_REGISTRATION=false`.
 """
 
 import asyncio

@@ -1,7 +1,8 @@
 """Decides whether a pass of the engine needs all resources, or only those that differ. No I/O.
 
 pic compares each declaration with the state, as the engine would. So it trusts no report of an
-earlier run: what a failed or killed run has left undone still differs.
+earlier run: what a failed or killed run has left undone still differs. Giving the engine only a
+part of the state would be faster, but pic would have to merge states.
 """
 
 import hashlib

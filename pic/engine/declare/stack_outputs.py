@@ -1,4 +1,8 @@
-"""Makes the outputs of a stack, in which a run tells the next one what it has deployed."""
+"""Makes the outputs of a stack, in which a run tells the next one what it has deployed.
+
+They also remember which warnings became Events, because Events expire, and an annotation would
+change the Ingresses of tenants.
+"""
 
 from collections.abc import Awaitable, Callable, Collection, Mapping
 

@@ -78,6 +78,8 @@ class Automation:
             pulumi_command=cast("PulumiCommand", self.command),
             env_vars={
                 "PULUMI_SKIP_UPDATE_CHECK": "true",
+                # A file or a bucket would get the whole state at each step. Writing it once is
+                # safe, because the next run imports what the state lacks.
                 "PULUMI_SKIP_CHECKPOINTS": "true",
                 "PULUMI_PARALLEL": str(self.parallel),
                 "PULUMI_OPTION_REFRESH": "false",

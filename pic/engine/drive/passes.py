@@ -4,6 +4,9 @@ There are up to four: a refresh of what others changed, a preview if the engine 
 differently, an adopting pass for what the state lacks, and the deployment itself. The last one is
 targeted if only a few resources of a large stack differ. A host that fails in one pass does not
 keep the others from the next.
+
+The deployment does not use `pulumi up --plan`, which is experimental and fails on any change after
+the preview.
 """
 
 import importlib

@@ -1,5 +1,8 @@
 """Writes the kubeconfig of one run of the engine where only this user can read it.
 
+It has only the context that the guard has read, or a switch of contexts could make the engine
+delete in another cluster.
+
 The file ends with the run. A run that is killed leaves it behind, and the next run of this user
 removes it: the folder of a living run is locked, and the kernel unlocks it when the run ends.
 """
