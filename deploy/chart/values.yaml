@@ -25,6 +25,11 @@ pangolin:
 #   piholeUrl and piholeTargetIp        Pi-hole, with the password in the Secret pihole.secret
 # For a single team, set both tenants: one and maxWeakened: 0, or a lost login needs no approval.
 # The permissions, the open ports and the IngressClasses follow from the settings.
+# The values pangolin and site replace the settings pangolinUrl, pangolinOrg, pangolinCa and
+# defaultTunnel. The register is always in the namespace of the release. A second release in one
+# cluster needs its own name, namespace and settings.namespaces.
+# To convert a release that has a stack file, move its settings here, with stackId as a quoted
+# string, and set site.create: false and site.name.
 settings: {}
 
 site:
@@ -32,11 +37,12 @@ site:
   create: true
   # The default is the name of the release. Each cluster of an organisation needs its own.
   name: ""
-  # With 2, each host also gets the site NAME-2, and stays up while one newt restarts.
+  # With 2, each host also gets the site NAME-2, and stays up while one newt restarts. If you lower
+  # the count or change the name, delete the old site in the dashboard afterwards, and its Secret.
   count: 1
 
 # The tunnel of each site. Kubernetes restarts a newt whose tunnel stays down for five minutes, or
-# does not come up within eleven.
+# does not come up within eleven. At its start, newt asks its makers whether there is an update.
 newt:
   image:
     repository: fosrl/newt
@@ -69,7 +75,7 @@ image:
   # it is latest. So give each build a new tag, or set Always.
   pullPolicy: ""
 
-# NAME, or ORG/NAME in Pulumi Cloud.
+# NAME, or ORG/NAME in Pulumi Cloud. Clusters that share a state.url need different names.
 stack: prod
 # For the mode operator: one Stack object for each of these names, in the place of `stack`.
 stacks: []
@@ -99,10 +105,12 @@ state:
     existingClaim: ""
 
 watch:
-  # One watcher acts. The others wait for the Lease.
+  # One watcher acts. The others wait for the Lease. More than one needs a state outside a volume.
   replicas: 1
   resources:
-    # The requests cover the idle watcher, and the limits a run, both with 1,000 hosts.
+    # The requests cover the idle watcher, and the limits a run, both with 1,000 hosts. A run that
+    # exceeds the limit ends the whole pod with OOMKilled. Above about 2,000 hosts, raise the limit
+    # and pod.goMemoryLimit.
     requests: {cpu: 100m, memory: 192Mi}
     limits: {cpu: "2", memory: 1Gi}
 
