@@ -38,7 +38,7 @@ def in_order(objects: dict[str, Object]) -> dict[str, Object]:
 
 
 def expected(plane: ControlPlane, folder: Path) -> dict[str, Object]:
-    """Return the objects of an overlay, with the differences that docs/deploying.md lists."""
+    """Return the objects of an overlay, changed where the chart is meant to differ."""
     objects = by_name(plane.kubectl("kustomize", str(folder)))
     del objects["Namespace//pic"]
     for item in objects.values():

@@ -58,7 +58,7 @@ def test_the_components_give_what_the_values_give(
 def test_the_kustomization_of_the_manual_replaces_every_image(
     control_plane: ControlPlane, tmp_path: Path
 ) -> None:
-    page = (ROOT / "docs" / "pulumi-operator.md").read_text()
+    page = (DEPLOY / "README.md").read_text()
     text = page.partition("# kustomization.yaml\n")[2].partition("```")[0]
 
     lines = yaml.safe_dump(build(control_plane, tmp_path, text)).splitlines()

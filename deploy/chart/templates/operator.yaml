@@ -61,7 +61,7 @@ spec:
       type: Secret
       secret: {{ pick $source "name" "key" | toJson }}
     {{- end }}
-    # The guards run before the engine refreshes its state: see docs/commands.md.
+    # The guards run before the engine refreshes its state: see docs/pulumi-up.md.
     PULUMI_RUN_PROGRAM:
       type: Literal
       literal: {value: "true"}

@@ -62,7 +62,7 @@ spec:
                 # For example AWS_ACCESS_KEY_ID or PGPASSWORD.
                 - secretRef: {name: pic-backend-credentials, optional: true}
               resources:
-                # Enough for a run with 1,000 hosts: see docs/deploying.md.
+                # Enough for a run with 1,000 hosts: see docs/performance.md.
                 requests: {cpu: 100m, memory: 512Mi}
                 limits: {cpu: "2", memory: 1Gi}
               securityContext:

@@ -13,7 +13,7 @@ spec:
   stack: prod
   backend: s3://my-states/team?region=eu-central-1
   envRefs:
-    # The guards run before the engine refreshes its state: see docs/commands.md.
+    # The guards run before the engine refreshes its state: see docs/pulumi-up.md.
     PULUMI_RUN_PROGRAM:
       type: Literal
       literal: {value: "true"}

@@ -77,7 +77,7 @@ spec:
           resources:
             # The requests are for the watcher, which is idle most of the time. Each run is a child
             # process in the same container. The limit allows a run with 1,000 hosts: see
-            # docs/deploying.md.
+            # docs/performance.md. Above about 2,000 hosts, raise it, and set GOMEMLIMIT to a third.
             requests: {cpu: 100m, memory: 192Mi}
             limits: {cpu: "2", memory: 1Gi}
           securityContext:
