@@ -1,6 +1,6 @@
 """Plans an example of each feature for each target, and says what becomes of it.
 
-The table of docs/capabilities.md is made of this, so it says what the planner does.
+A test keeps the results as its expected text, so a review shows each change of them.
 """
 
 from collections.abc import Iterator, Mapping

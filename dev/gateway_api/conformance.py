@@ -1,7 +1,8 @@
 """Asks pic's plans the requests of the Gateway API's conformance tests.
 
 Most of these tests name no host, and Pangolin needs one. So a route without a hostname gets the
-host of the request, where its listener has none either.
+host of the request, where its listener has none either. A model of Pangolin's proxy answers, and no
+traffic is sent. Requests that expect 421 are left out, because they are about TLS.
 """
 
 from collections import Counter
@@ -25,7 +26,13 @@ INFRA = "gateway-conformance-infra"
 
 
 class Verdict(StrEnum):
-    """What became of a request."""
+    """What became of a request.
+
+    Attributes:
+        RIGHT: It reaches the expected Service and path, or nothing where the test expects 404.
+        REFUSED: pic does not expose the host, and a warning names it.
+        WARNED: The test expects a timeout. pic exposes the host without it, and warns.
+    """
 
     RIGHT = "right"
     REFUSED = "refused"

@@ -1,4 +1,4 @@
-"""Plans a rule with each field of an HTTPRoute, for the table in docs/httproute-reference.md."""
+"""Plans a rule with each field of an HTTPRoute, and says what becomes of it."""
 
 from collections.abc import Iterable, Iterator, Mapping
 

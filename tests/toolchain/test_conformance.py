@@ -2,19 +2,22 @@
 
 import pytest
 
-from dev import docs
 from dev.gateway_api import reference
-from dev.gateway_api.conformance import Verdict, judge
+from dev.gateway_api.conformance import Verdict, judge, rows
 from dev.gateway_api.expectations import Expectation
 from dev.gateway_api.objects import HOST, gateway, route, rule
+from dev.toolchain import gateway_api
+from tests.support.wording import says
 
 
 @pytest.mark.cluster  # Go downloads the requests, together with the CRDs of the control plane
 def test_no_request_gets_a_wrong_answer() -> None:
-    page = docs.conformance_page()
+    # To accept a changed result, run this test with --snapshot-update.
+    table = [("test", *reference.TARGETS), *rows(gateway_api.conformance())]
+    lines = [" | ".join(row) for row in table]
 
-    assert Verdict.WRONG not in page
-    assert page == (docs.DOCS / "httproute-conformance.md").read_text(), "run make docs"
+    assert [line for line in lines if Verdict.WRONG in line] == []
+    assert says(lines)
 
 
 def test_the_judge_finds_each_kind_of_wrong_answer() -> None:

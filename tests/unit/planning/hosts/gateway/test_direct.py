@@ -34,6 +34,12 @@ def to(name: str, path: str = "/", kind: str = "PathPrefix") -> Object:
     return rule(path, kind, backendRefs=[{**WEB, "name": name}])
 
 
+def test_what_becomes_of_each_field_of_a_rule() -> None:
+    heads = ("a rule with", *reference.TARGETS, "target: gateway")
+
+    assert says(" | ".join(row) for row in (heads, *reference.rows()))
+
+
 def test_only_these_fields_are_exposed_by_pangolin_itself() -> None:
     exposed = [
         (name, operator == "yes") for name, operator, own, _ in reference.rows() if own == "yes"
