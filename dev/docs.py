@@ -1,366 +1,202 @@
 """Generates the reference pages in docs/ from the code: `make docs`.
 
-A test compares the pages with what this module generates, so they cannot go out of date.
+A test compares the pages with what this module generates, so they cannot go out of date. The text
+around the tables is in dev/pages, where `$name` stands for a table.
 """
 
-from collections.abc import Iterable, Sequence
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
+from string import Template
 
-from dev import capabilities, chart, keywords
-from dev.gateway_api import conformance, reference
-from dev.toolchain import gateway_api
-from pic.model import operators
-from pic.model.notices import Reason
+from dev import chart, keywords
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations
-from pic.planning.sources.foreign.balancers import LOAD_BALANCERS
-from pic.planning.sources.foreign.reading import CONTROLLERS
-from pic.planning.sources.foreign.words import Controller, Effect
-from pic.settings.parse import Settings, TargetName, parse, settings_table
-from pic.settings.permissions import (
-    Permission,
-    optional_permissions,
-    read_permissions,
-    watch_permissions,
-)
+from pic.settings.parse import parse, settings_table
+from pic.settings.permissions import Permission, read_permissions, watch_permissions
 from pic.targets.registry import write_permissions
 
 DOCS = Path(__file__).resolve().parent.parent / "docs"
-_COMMON_SETTINGS = (
-    "targets",
-    "tenants",
-    "ingressClasses",
-    "tunnelNamespace",
-    "defaultTunnel",
-    "registerNamespace",
-    "hostPolicy",
-    "ephemeral",
-)
+_TEMPLATES = Path(__file__).resolve().parent / "pages"
+
+# The rows of each table. `make docs` fails if an annotation or a setting is in none of them.
+_ANNOTATIONS = {
+    "hosts": "enabled tunnel-name domain-name subdomain",
+    "access": "sso sso-roles sso-users whitelist-emails password-secret-ref pincode-secret-ref"
+    " basic-auth-secret-ref rules visibility block-access",
+    "backends": "path-regex rewrite-path rewrite-type backend-scheme host-header tls-server-name"
+    " sticky-session",
+    "health": "health-check-path health-check-interval health-check-port health-check-mode"
+    " health-check-status",
+    "ports": "tcp-ports udp-ports",
+}
+_SETTINGS = {
+    "common": "targets pangolinUrl pangolinOrg defaultTunnel registerNamespace defaultLogin"
+    " hostPolicy",
+    "sources": "ingressClasses namespaces sources gateways controllers foreignProtection",
+    "pangolin": "readSecrets portPolicy takeOver tunnelClassMapping domains backendScheme"
+    " allowExternalName pangolinCa deepReadHours",
+    "approvals": "tenants maxWeakened maxMoves moveAfter maxRemovals maxRemovalRatio removalWindow"
+    " maxRetargeted ephemeral acknowledge",
+    "cluster": "clusterId stackId context kubeconfig clusterDomain events ingressStatus adoptFrom",
+    "runs": "logLevel resyncPeriod quietMs quietMaxMs fullHours keepHistory lockTimeout",
+    "pihole": "piholeUrl piholeTargetIp piholeAllowAddresses piholeTakeOver piholeAnnotate piholeCa"
+    " piholeServerName piholeInsecure piholeApi",
+    "operator": "tunnelNamespace tunnelNamespaces ownerReferences unpublish operatorLimit"
+    " pathRouting resourceSchema adopt",
+}
+# An error spells out the grammar of a value. The page says it once, and its tables name the type.
+_TYPES = {
+    r"true or false \(also .*\)": "boolean",
+    r"a whole number from 0 to \d+": "number",
+    r"a duration from 1s .*": "duration",
+    r"an http or https URL .*": "URL",
+    r"(?:one or more )?(.*) patterns, where \* and \? match, as a list .*": r"list of \1 patterns",
+    r"(?:one or more of )?(.*), as a list or separated by commas": r"list of \1",
+}
+
+_ACCOUNTS = ("preview", "up", "watch")
+_RECOMMENDED = {"targets": "pangolin-api", "registerNamespace": "pic"}
+_ROUTES = {"sources": "ingress, httproute", "gateways": "*/*"}
+_CONTROLLERS = {"controllers": [{"class": "any", "service": "edge/proxy:443"}]}
+_THROUGH_GATEWAY = {**_ROUTES, "gateways": [{"gateway": "*/*", "target": "gateway"}]}
+_OPERATOR = {"targets": "pangolin"}
+# Each setting that adds a permission, with values that turn it on.
+_ADDITIONS: Mapping[str, Mapping[str, object]] = {
+    "`pic:ingressStatus`": {"ingressStatus": "pangolin.example.com"},
+    "`pic:readSecrets`": {"readSecrets": True},
+    '`""` in `pic:ingressClasses`': {"ingressClasses": ["pangolin", ""]},
+    "the source `httproute`": _ROUTES,
+    "the target `pihole`": {"targets": "pangolin-api, pihole"},
+    "the target `pangolin`": _OPERATOR,
+}
+# A permission, with the first account that needs it.
+_Need = tuple[str, Permission]
 
 
 def pages() -> dict[str, str]:
     """Return the generated pages by file name."""
+    tables = {"annotations": _annotations(), "settings": _settings(), "permissions": _permissions()}
+    return {f"{name}.md": _page(name, parts) for name, parts in tables.items()}
+
+
+def _page(name: str, parts: Mapping[str, str]) -> str:
+    text = Template((_TEMPLATES / f"{name}.txt").read_text(encoding="utf-8")).substitute(parts)
+    return f"{text}\n<!-- `make docs` writes this page from dev/pages/{name}.txt. -->\n"
+
+
+def _annotations() -> dict[str, str]:
+    def rows(prefix: str, keys: Iterable[annotations.Key]) -> dict[str, Sequence[str]]:
+        return {it.name: (f"`{prefix}{it.name}`", it.values, _marked(it.meaning)) for it in keys}
+
+    heads = ("annotation", "values", "effect")
+    exceptions: dict[str, list[str]] = {}
+    for key in (*annotations.KEYS, *dns_requests.KEYS):
+        if key.unreadable != annotations.HOLDS:
+            prefix = dns_requests.PREFIX if key in dns_requests.KEYS else ""
+            exceptions.setdefault(key.unreadable, []).append(f"`{prefix}{key.name}`")
     return {
-        "annotations.md": _annotations(),
-        "capabilities.md": _capabilities(),
-        "httproute-reference.md": _routes(),
-        "moving-from-another-controller.md": _moving(),
-        "settings.md": _settings(),
-        "notices.md": _notices(),
-        "permissions.md": _permissions(),
+        **_grouped(_ANNOTATIONS, heads, rows(annotations.PREFIX, annotations.KEYS)),
+        "pihole": _table(heads, rows(dns_requests.PREFIX, dns_requests.KEYS).values()),
+        "holds": annotations.HOLDS,
+        "exceptions": _table(
+            ("annotation", "while its value is invalid"),
+            ((", ".join(names), effect) for effect, names in exceptions.items()),
+        ),
     }
 
 
-def _annotations() -> str:
-    return _page(
-        "Annotations",
-        "These annotations of an Ingress change what pic does. For `true` and `false` you can also"
-        " write yes and no, on and off, or 1 and 0, in any case.",
-        "## Pangolin\n\n"
-        "These annotations apply to an Ingress whose class matches `pic:ingressClasses`. If you"
-        " misspell an annotation, pic warns you and suggests the right name. If you misspell"
-        " `sso` or `block-access` by one letter, pic still applies the protection. [Moving from"
-        " another controller](moving-from-another-controller.md) covers the annotations of other"
-        " controllers. [Access as code](access.md) explains roles, users, passwords and rules."
-        " [Ports](ports.md) explains `tcp-ports` and `udp-ports`, which belong on a Service."
-        " [What each target can do](capabilities.md) shows which annotations work with which"
-        " target.\n\n" + _keys(annotations.PREFIX, annotations.KEYS) + "\n"
-        "## Pi-hole\n\n"
-        "These annotations apply to an Ingress of any class, if `pic:targets` includes"
-        " `pihole`. See [Pi-hole](pihole.md).\n\n" + _keys(dns_requests.PREFIX, dns_requests.KEYS),
-    )
-
-
-def _capabilities() -> str:
-    heads = ("feature", *(column.title for column in capabilities.COLUMNS))
-    rows = [
-        (it.name, *(capabilities.outcome(it, column) for column in capabilities.COLUMNS))
-        for it in capabilities.FEATURES
-    ]
-    limits = "".join(f"- {it.name}: {'; '.join(it.limits)}.\n" for it in operators.OPERATORS)
-    return _page(
-        "What each target can do",
-        "This table shows which features work with which target. A target is a value of"
-        " `pic:targets`. *Refused* means that a new host is not exposed, and that an existing"
-        " host stays as it is. *Warned* means that pic exposes the host without the feature, and"
-        " warns you. pic never drops a feature silently. [Access as code](access.md) explains the"
-        " annotations, and [notices](notices.md) explains the warnings.",
-        f"{_table(heads, rows)}\n"
-        "Each operator has further limits. A plan cannot detect them, but [pic doctor and pic"
-        " status](operator.md) can:\n\n"
-        f"{limits}",
-    )
-
-
-def _routes() -> str:
-    heads = ("a rule with", *(f"`{it}`" for it in reference.TARGETS), "`target: gateway`")
-    return _page(
-        "What becomes of each field of an HTTPRoute",
-        "This table shows what pic does with each field of an HTTPRoute. The first two result"
-        " columns are for `target: routes`. *Refused* means that a new host is not exposed, and"
-        " that an existing host stays as it is. [Gateway API](gateway-api.md) explains how to"
-        " expose routes.",
-        _table(heads, reference.rows()),
-    )
-
-
-def conformance_page() -> str:
-    """Return the page of the conformance tests, which needs Go to download them."""
-    rows, folder = list(conformance.rows(gateway_api.conformance())), gateway_api.conformance()
-    return _page(
-        "The conformance tests of the Gateway API",
-        f"pic plans the {len(rows)} HTTPRoute manifests of {folder.name} with `target: routes`. A"
-        " model of Pangolin's proxy then answers the requests of each test. No traffic is sent.\n\n"
-        "- *Right*: the request reaches the expected Service with the expected path, or nothing"
-        " where the test expects 404.\n"
-        "- *Refused*: pic does not expose the host, and a warning names it.\n"
-        "- *No effect*: the test expects a timeout. pic exposes the host without it, and warns.\n\n"
-        "A route without any hostname gets the host of the request. Requests that expect 421 are"
-        " left out, because they are about TLS. Retries are not counted. Pangolin has one port,"
-        " so a request for a certain port is planned with the listeners of that port alone.",
-        _table(("test", *(f"`{it}`" for it in reference.TARGETS)), rows),
-    )
-
-
-def _moving() -> str:
-    sections = "\n".join(map(_controller, CONTROLLERS))
-    names = ", ".join(f"[{it.title}](#{_anchor(it.title)})" for it in CONTROLLERS)
-    at_services = ", ".join(it.title for it in CONTROLLERS if "Service" in it.kinds)
-    return _page(
-        "Moving from another controller",
-        "When you move an Ingress to pic, the annotations of its old controller no longer have"
-        " any effect. This page lists what each annotation did, and what to use with pic instead."
-        f" It covers {names}.\n\n"
-        "## Your own files\n\n"
-        "To check your own manifests before you change anything, run `pic plan` with `--from` and"
-        " the name of the old controller. It reports the annotations that would lose their effect"
-        " on each Ingress, HTTPRoute and Service. `pic plan --help` lists the names of the"
-        " controllers.\n\n"
-        "```console\n"
-        "$ pic plan --offline --manifests deploy/ --from nginx\n"
-        "$ helm template . | pic plan --offline --manifests - --from traefik --output markdown\n"
-        "```\n\n"
-        "## Protection\n\n"
-        "Annotations marked **protects** restrict access to a host. Pangolin does not apply them,"
-        " so the host would be public. pic warns about each such host (`ForeignProtection`), and"
-        " a review shows it among the hosts that become public. Decide for each host:\n\n"
-        '- `pangolin.ingress.k8s.io/sso: "true"` requires a login at Pangolin.\n'
-        '- `pangolin.ingress.k8s.io/sso: "false"` says that the host should be public, and ends'
-        " the warning.\n\n"
-        "With `pic:foreignProtection: hold`, pic does not expose a new host that only another"
-        " controller would protect, and adds no such path to a public host."
-        " With `ignore`, pic does not warn. pic lists all other"
-        " annotations without effect in one remark for each Ingress (`ForeignAnnotation`).\n\n"
-        "Protection can also come from outside the Ingress:\n\n"
-        f"- These controllers read annotations of Services too: {at_services}. pic warns about the"
-        " hosts of such a backend.\n"
-        "- The controllers of corelyr, p3l1 and dxas90 give each host a login unless an annotation"
-        " turns it off."
-        " A plan warns about this if another annotation shows that the object was written"
-        " for one of these controllers. With `--from`, pic assumes this for every Ingress of the"
-        " class `pangolin`, or for every HTTPRoute.\n"
-        "- An Application Load Balancer of AWS is internal unless its `scheme` says otherwise.\n"
-        "- A [load balancer](#load-balancers-of-services) may restrict access to a Service that"
-        " lists ports.\n\n"
-        "A snippet counts as protection if it refuses any request, or if pic does not understand"
-        " it. So does a condition of a route that tests the visitor's address.\n\n"
-        "If this page does not list an annotation, pic guesses its purpose from its prefix and"
-        " its name. pic does not read a controller's flags, or resources such as Middlewares,"
-        " HTTPProxies and VirtualServers.\n\n"
-        "## Paths\n\n"
-        "| path, with path type ImplementationSpecific or none | with the old controller | with"
-        " pic |\n"
-        "| --- | --- | --- |\n"
-        "| `/api/*` | GKE and AWS: all paths below /api | all paths below /api (`PathPattern`)"
-        " |\n"
-        r"| `/grafana(/\|$)(.*)` | ingress-nginx: a regular expression, with `use-regex` or"
-        " `rewrite-target` | only this literal text (`PathPattern`, a warning), unless"
-        " `path-regex` is true |\n"
-        r"| `/~/api/v\d+` | Kong: a regular expression | only this literal text, unless you set"
-        " `path-regex` to true and leave out `/~` |",
-        f"{sections}\n{_balancers()}",
-    )
-
-
-def _balancers() -> str:
-    rows = [(f"`{word.key}`", word.there) for word in LOAD_BALANCERS.words]
-    return (
-        f"## {LOAD_BALANCERS.title}\n\n"
-        "With pic, none of these restricts who can connect to a [public"
-        " port](ports.md#source-ranges). pic also warns about other annotations whose names"
-        " contain words such as `load-balancer` and `internal`, `acl` or `firewall`.\n\n"
-        f"{_table(('field or annotation', 'effect'), rows)}"
-    )
-
-
-def _controller(controller: Controller) -> str:
-    rows = [
-        (f"`{word.key}`", word.there, word.here, _EFFECTS[word.effect]) for word in controller.words
-    ]
-    heads = ("annotation", "with the old controller", "with pic", "after the move")
-    return f"## {controller.title}\n\n<{controller.source}>\n\n{_table(heads, rows)}"
-
-
-def _anchor(title: str) -> str:
-    return title.lower().replace(" ", "-")
-
-
-_EFFECTS = {Effect.PROTECTS: "**protects**", Effect.LOST: "no effect", Effect.NONE: "nothing lost"}
-
-
-def _keys(prefix: str, keys: Iterable[annotations.Key]) -> str:
-    rows = [(f"`{prefix}{key.name}`", key.values, key.meaning, key.unreadable) for key in keys]
-    return _table(("annotation", "values", "effect", "if the value is invalid"), rows)
-
-
-def _settings() -> str:
-    rows: dict[str, tuple[str, ...]] = {}
+def _settings() -> dict[str, str]:
+    rows: dict[str, Sequence[str]] = {}
     variables = []
     for key, allowed, default, environment, meaning in settings_table():
-        rows[key] = (f"`pic:{key}`", meaning, allowed, default)
+        rows[key] = (f"`pic:{key}`", _marked(meaning), _type(allowed), default and f"`{default}`")
         if environment:
-            variables.append((f"`pic:{key}`", environment))
-    common = [rows.pop(key) for key in _COMMON_SETTINGS]
-    heads = ("setting", "what it does", "allowed", "default")
-    return _page(
-        "Settings",
-        "Set these in `stacks/Pulumi.<stack>.yaml`."
-        " [stacks/Pulumi.example.yaml](../stacks/Pulumi.example.yaml) is an example.",
-        "## What most teams set\n\n"
-        f"{_table(heads, common)}\n"
-        "## All other settings\n\n"
-        f"{_table(heads, rows.values())}\n"
-        "## Where a value comes from\n\n"
-        "The flag `--config KEY=VALUE`, without `pic:`, changes a setting for one run of `pic`."
-        " No setting is a secret.\n\n"
-        "The following settings can also come from an environment variable. If the stack sets"
-        " another value, pic uses the value of the stack and reports the difference.\n\n"
-        f"{_table(('setting', 'environment variable'), variables)}\n"
-        "Only `pic watch` uses `resyncPeriod`. `pic doctor`, `pic up --steal-locks`, and a"
-        " watcher that holds its Lease use `lockTimeout`.\n",
-    )
-
-
-def _notices() -> str:
-    rows = [
-        (
-            f'<a id="{reason.value.lower()}"></a>{reason.value}',
-            reason.level.value,
-            reason.advice.cause,
-            reason.advice.remedy,
-            reason.advice.fate.value,
-        )
-        for reason in sorted(Reason)
-    ]
-    return _page(
-        "Notices",
-        "A notice is a warning or a remark about one object. Notices appear in the plan and in"
-        " the log of a run. A warning also appears as an Event of the Ingress.\n\n"
-        "Some problems leave a host without any usable path. The last column says what then"
-        " happens to a host that is already exposed. It is either deleted, or kept as it is."
-        " `n/a` means that the problem does not affect paths.",
-        _table(("reason", "level", "cause", "what to do", "existing host"), rows),
-    )
-
-
-def _permissions() -> str:
-    rows = [
-        (role, needed.group or "core", needed.resource, needed.verb, _where(needed), needed.why)
-        for role, permissions in _roles().items()
-        for needed in permissions
-    ]
-    return _page(
-        "Permissions",
-        "These are the permissions that pic needs with `pic:targets: [pangolin, pihole]`,"
-        " `pic:registerNamespace: pic` and otherwise default settings. The *preview* permissions"
-        " are for the commands that only read, which are `plan`, `diff`, `preview`, `drift`,"
-        " `status` and `snapshot`. `up` and `destroy` need *up* as well, and `watch` needs all"
-        " three.\n\n"
-        "Settings change what pic needs:\n\n"
-        "- With `pic:namespaces`, pic needs the permissions on Ingresses and Services, and all"
-        " permissions to write, only in those namespaces. It always lists its own objects in all"
-        " namespaces.\n"
-        "- With `pic:tunnelNamespace`, it reads tunnels and organisations only there and in"
-        ' `pic:tunnelNamespaces`, where `"."` stands for the namespaces of the Ingresses.\n'
-        "- The permissions on ConfigMaps are for the [ownership"
-        " register](safety.md#the-register). pic needs them in `pic:registerNamespace`, else in"
-        " `pic:tunnelNamespace`, and in no other namespace. Without them it remembers nothing"
-        " (`RegisterMissing`).\n"
-        "- With `pic:readSecrets` and the target pangolin-api, *up* also needs `get` on"
-        " [Secrets](deploying.md#secrets-of-tenants) in the namespaces that pic reads. Commands"
-        " that only read need no access to Secrets.\n"
-        "- With `pic:resourceSchema` other than `auto`, it does not read the CRD.\n"
-        "- If it may not read the namespace kube-system, it takes the id of the cluster from"
-        " `pic:clusterId`. It then cannot detect that it runs on the wrong cluster.\n"
-        "- The optional permission tells pic which namespaces are being deleted. Without it, pic"
-        " assumes that none is being deleted. With `pic:namespaces`, pic reads only the listed"
-        " namespaces.\n"
-        "- With `pic:events: false`, it creates no Events. With `pic:piholeAnnotate: false`, it"
-        " changes no Ingress.\n"
-        "- With `httproute` in `pic:sources`, it also lists and watches `httproutes`, `gateways`,"
-        " `listenersets` and `referencegrants`: see [Gateway API](gateway-api.md).\n"
-        "- With `pic:controllers` or `pic:gateways`, it lists [more kinds](#behind-a-proxy) if it"
-        " may.\n"
-        "- A review and `pic snapshot` list `ingressclasses` if they may, to find the default"
-        " class.\n"
-        '- With `""` in `pic:ingressClasses`, it also lists and watches `ingressclasses`.\n\n'
-        "`pic init` and `pic doctor` check each permission on the cluster. The roles in"
-        " [deploy/roles](../deploy/roles) grant exactly these permissions. The permission to"
-        " annotate Ingresses for Pi-hole is a separate kustomize component. See"
-        " [deploying](deploying.md).",
-        _table(("for", "API group", "resource", "verb", "where", "what for"), rows)
-        + _proxy_permissions(),
-    )
-
-
-def _proxy_permissions() -> str:
-    stacks: dict[str, dict[str, object]] = {
-        "`pic:controllers`": {"controllers": [{"class": "any", "service": "edge/proxy:443"}]}
-    }
-    for target in ("gateway", "routes"):
-        gateways = [{"gateway": "edge/public", "target": target}]
-        stacks[f"`target: {target}`"] = {"sources": "httproute", "gateways": gateways}
-    users: dict[tuple[str, str, str], list[str]] = {}
-    for name, values in stacks.items():
-        for it in optional_permissions(parse(values, {})[0]):
-            why = it.why.removeprefix("optional, ")
-            users.setdefault((it.group, it.resource, why), []).append(name)
-    rows = [(*key, ", ".join(users[key])) for key in sorted(users)]
-    return (
-        "\n## Behind a proxy\n\n"
-        "pic needs `list` on these resources to see what an ingress controller or a Gateway serves"
-        " and protects. The chart grants it by your settings. With kustomize, add the component"
-        " `gateway-api` for Gateways, and the component `traefik` for any ingress controller.\n\n"
-        "A kind that your cluster does not have needs no permission. If another permission is"
-        " missing, the run goes on and warns with `PoliciesUnread`. The watcher notices a change of"
-        " these objects within `pic:resyncPeriod`.\n\n"
-    ) + _table(("API group", "resource", "what for", "with"), rows)
-
-
-def _roles() -> dict[str, Iterable[Permission]]:
-    everything = Settings(
-        targets=(TargetName.PANGOLIN, TargetName.PIHOLE), register_namespace="pic"
-    )
+            variables.append((f"`pic:{key}`", re.sub(r"\w+", r"`\g<0>`", environment)))
     return {
-        "preview": read_permissions(everything),
-        "up": write_permissions(everything),
-        "watch": watch_permissions(everything, "its own"),
+        **_grouped(_SETTINGS, ("setting", "what it does", "values", "default"), rows),
+        "variables": _table(("setting", "variable"), variables),
     }
 
 
-def _where(permission: Permission) -> str:
-    if permission.namespace:
-        return f"namespace: {permission.namespace}"
-    return permission.name or "everywhere"
+def _type(allowed: str) -> str:
+    for grammar, name in _TYPES.items():
+        allowed = re.sub(grammar, name, allowed)
+    return allowed
 
 
-def _page(title: str, introduction: str, tables: str) -> str:
-    return f"# {title}\n\n{introduction}\n\n{tables}\nThis page is generated by `make docs`.\n"
+def _marked(text: str) -> str:
+    """Return plain text as Markdown, with its settings as code and its pages as links."""
+    text = re.sub(r"(?<!`)pic:\w+", r"`\g<0>`", text)
+    return re.sub(r"([a-z-]+)\.md(#[a-z-]+)?", r"[\1](\g<0>)", text)
+
+
+def _permissions() -> dict[str, str]:
+    heads = ("resource", *_ACCOUNTS, "what for")
+    basic = _needs({})
+    added = []
+    for title, values in _ADDITIONS.items():
+        needs = [it for it in _needs(values) if it not in basic and not it[1].optional]
+        added += [(title, *row) for row in _by_resource(needs)]
+    earlier = [*basic, *_needs(_OPERATOR)]
+    moving = [it for it in _needs({"targets": "pangolin, pangolin-api"}) if it not in earlier]
+    added += [("both `pangolin` and `pangolin-api`", *row) for row in _by_resource(moving)]
+    return {
+        "basic": _table(heads, _by_resource(basic)),
+        "added": _table(("with", *heads), added),
+        "proxies": _table(("API group", "resources"), _of_proxies(basic)),
+    }
+
+
+def _needs(values: Mapping[str, object]) -> list[_Need]:
+    """Return the permissions of the recommended stack, if it had these settings too."""
+    settings, _ = parse({**_RECOMMENDED, **values}, {})
+    needed = (
+        read_permissions(settings),
+        write_permissions(settings),
+        watch_permissions(settings, "pic"),
+    )
+    return [(account, it) for account, own in zip(_ACCOUNTS, needed, strict=True) for it in own]
+
+
+def _by_resource(needs: Iterable[_Need]) -> Iterator[Sequence[str]]:
+    """Yield a row for each resource, with the verbs that each account adds."""
+    grouped: dict[str, list[_Need]] = {}
+    for account, it in needs:
+        title = f"`{it.resource}` ({it.group})" if it.group else f"`{it.resource}`"
+        title += f" in `{it.namespace}`" if it.namespace else ""
+        title += f", only `{it.name}`" if it.name else ""
+        grouped.setdefault(title, []).append((account, it))
+    for title, own in grouped.items():
+        verbs = (", ".join(it.verb for who, it in own if who == account) for account in _ACCOUNTS)
+        why = own[0][1].why.replace("to read the register", "to keep the register")
+        yield title, *verbs, why
+
+
+def _of_proxies(basic: Sequence[_Need]) -> list[Sequence[str]]:
+    groups: dict[str, set[str]] = {}
+    for values in (_ROUTES, _CONTROLLERS, _THROUGH_GATEWAY):
+        for account, it in _needs(values):
+            if it.optional and (account, it) not in basic:
+                groups.setdefault(it.group, set()).add(f"`{it.resource}`")
+    return [(f"`{group}`", ", ".join(sorted(groups[group]))) for group in sorted(groups)]
+
+
+def _grouped(
+    groups: Mapping[str, str], heads: Sequence[str], rows: Mapping[str, Sequence[str]]
+) -> dict[str, str]:
+    """Return the table of each group, which names its rows."""
+    if missing := rows.keys() - " ".join(groups.values()).split():
+        raise SystemExit(f"add {', '.join(sorted(missing))} to a group in dev/docs.py")
+    return {
+        group: _table(heads, (rows[name] for name in names.split()))
+        for group, names in groups.items()
+    }
 
 
 def _table(heads: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
     lines = [heads, ["---"] * len(heads), *rows]
-    return "".join(f"| {' | '.join(_cell(cell) for cell in line)} |\n" for line in lines)
+    return "\n".join(f"| {' | '.join(_cell(cell) for cell in line)} |" for line in lines)
 
 
 def _cell(text: str) -> str:
@@ -369,7 +205,7 @@ def _cell(text: str) -> str:
 
 def main() -> None:
     """Write the generated pages, the keywords of the component, and parts of the chart."""
-    for name, text in {**pages(), "httproute-conformance.md": conformance_page()}.items():
+    for name, text in pages().items():
         (DOCS / name).write_text(text, encoding="utf-8")
         print(f"docs/{name}")
     keywords.EXPOSURE.write_text(keywords.exposure(), encoding="utf-8")

@@ -128,12 +128,12 @@ class Exposure(pulumi.ComponentResource):
             namespaces: The namespaces in which pic reads Ingresses and Services. Empty means all
                 namespaces. pic also ignores objects of other namespaces in manifest files. Allowed:
                 namespace names, as a list or separated by commas.
-            default_tunnel: The tunnel for class pangolin, and for every class that does not start
-                with pangolin-. Allowed: the name of a tunnel, the niceId or name of a site, or a
-                list of sites.
-            tunnel_class_mapping: The tunnel for class pangolin-SUFFIX. Without an entry, pic uses
-                the suffix as the name of the tunnel. Allowed: a map from class suffix to tunnel
-                name, or suffix=tunnel pairs, one per line or separated by commas.
+            default_tunnel: The site for class pangolin, and for every class that does not start
+                with pangolin-. With an operator, it is the name of a tunnel. Allowed: the name of a
+                tunnel, the niceId or name of a site, or a list of sites.
+            tunnel_class_mapping: The site or tunnel for class pangolin-SUFFIX. Without an entry,
+                pic uses the suffix as its name. Allowed: a map from class suffix to tunnel name, or
+                suffix=tunnel pairs, one per line or separated by commas.
             tunnel_namespace: The namespace of the operator's tunnels. Only the platform team should
                 create tunnels there. If it is not set, existing hosts keep their tunnels, and a new
                 host needs a tunnel in tunnel_namespaces. Allowed: a namespace name.
@@ -159,8 +159,8 @@ class Exposure(pulumi.ComponentResource):
                 different backends. pic then stops warning about them. Allowed: warn or trusted.
             foreign_protection: What pic does with a host that only another controller's annotations
                 protect. warn exposes the host with a warning, hold does not expose a new host or
-                path, and ignore exposes it silently. See moving-from-another-controller.md.
-                Allowed: warn, hold or ignore.
+                path, and ignore exposes it silently. See migrating.md. Allowed: warn, hold or
+                ignore.
             operator_limit: The number of PangolinResources beyond which pic warns that the Pangolin
                 operator does not find all of them in Pangolin. 0 means that there is no limit.
             tenants: With many, one namespace cannot take a host from another without approval. With
@@ -208,8 +208,8 @@ class Exposure(pulumi.ComponentResource):
                 deploying.md. Allowed: off, a DNS name or an IP address.
             targets: The systems that pic deploys to. pangolin-api uses Pangolin's Integration API,
                 pangolin creates objects for the Pangolin operator, and pihole creates DNS records.
-                See pangolin-api.md. Allowed: pangolin, pangolin-api and pihole, as a list or
-                separated by commas; only one of the first two.
+                Allowed: pangolin, pangolin-api and pihole, as a list or separated by commas; only
+                one of the first two.
             owner_references: Let Kubernetes delete pic's objects together with their Ingress. With
                 false, pic deletes them itself, and its removal limits apply.
             sources: The kinds of object that pic takes hosts from. httproute needs gateways. See
@@ -240,11 +240,12 @@ class Exposure(pulumi.ComponentResource):
                 labelled Secrets that annotations name, for the target pangolin-api. pic then needs
                 the permission to get Secrets. See access.md.
             port_policy: The public ports that the Services of each namespace may take, for the
-                target pangolin-api. A namespace that it does not list may take none. See ports.md.
-                Allowed: a map from namespace to ports from 1 to 65535 with their protocol, such as
-                tcp:15432, or to ranges with the lower port first, such as udp:5000-5010.
+                target pangolin-api. A namespace that it does not list may take none. See
+                routing.md. Allowed: a map from namespace to ports from 1 to 65535 with their
+                protocol, such as tcp:15432, or to ranges with the lower port first, such as
+                udp:5000-5010.
             take_over: The hosts and ports whose existing resources in Pangolin pic takes over,
-                although it did not create them, for the target pangolin-api. See pangolin-api.md.
+                although it did not create them, for the target pangolin-api. See migrating.md.
                 Allowed: hosts without wildcards, and single ports such as tcp:15432, as a list or
                 separated by commas.
             default_login: Require Pangolin's login on each new host that has no annotation for a

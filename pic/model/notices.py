@@ -1,7 +1,7 @@
 """Defines what a plan tells users: notices, what became of each source, and what a guard holds.
 
 A notice never stops a run. It appears in the plan and in the log, and a warning also becomes an
-Event of its Ingress (docs/notices.md).
+Event of its Ingress (`pic help notices`).
 """
 
 import hashlib

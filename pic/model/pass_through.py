@@ -30,7 +30,7 @@ class ValueType:
     Attributes:
         python: The type of a value. Its empty value ("", False or 0) unsets the field.
         allowed: Completes "must be …" in a message.
-        example: A valid annotation, for the table of capabilities, the self-test and the tests.
+        example: A valid annotation, for the self-test and the tests.
         pattern: What the whole annotation must match, in the syntax that Python and RE2 share. A
             boolean needs none.
         longest: The most characters that the annotation may have; 0 for no limit of its own.
@@ -110,7 +110,7 @@ TLS_SERVER_NAME = Option(
     "tls-server-name",
     "tlsServerName",
     HOST_NAME,
-    meaning="sets the name that is expected in the backends' certificate",
+    meaning="sets the name that Pangolin sends to a backend in TLS; no certificate is verified",
     title="the TLS server name",
     self_test="TLS name",
 )

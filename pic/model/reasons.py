@@ -1,6 +1,7 @@
 """Declares every reason that a notice can have: its name, its level and its advice.
 
-A new notice needs an entry here and the code that finds it. `make docs` writes docs/notices.md.
+A new notice needs an entry here and the code that finds it. `pic help REASON` prints its advice as
+plain text.
 """
 
 from enum import StrEnum
@@ -31,7 +32,7 @@ class Fate(StrEnum):
 
 @frozen
 class Advice:
-    """What the documentation says about a reason: what happened, and what the user can do."""
+    """What pic says about a reason: what happened, and what the user can do."""
 
     cause: str
     remedy_text: wording.Text
@@ -39,7 +40,7 @@ class Advice:
 
     @property
     def remedy(self) -> str:
-        """What the user can do. Unlike the cause, it also appears outside the manual."""
+        """What the user can do. Unlike the cause, it also appears in reports."""
         return wording.render(self.remedy_text)
 
 
@@ -75,7 +76,7 @@ class Reason(StrEnum):
 
     Attributes:
         level: The level of its notices, unless a notice is marked as urgent.
-        advice: What the manual, `pic explain` and `pic doctor` say about it.
+        advice: What `pic help`, `pic explain` and `pic doctor` say about it.
     """
 
     level: Level
@@ -240,8 +241,10 @@ class Reason(StrEnum):
     FOREIGN_ANNOTATION = _normal(
         "ForeignAnnotation",
         "The Ingress has annotations of another controller, which have no effect here.",
-        "Use the replacements that the message names, or remove the annotations. [Moving from"
-        " another controller](moving-from-another-controller.md) lists them.",
+        lambda: (
+            "Use the replacements that the message names, or remove the annotations."
+            f" {wording.command('plan')} --from CONTROLLER lists them all."
+        ),
     )
     FOREIGN_PROTECTION = _warning(
         "ForeignProtection",
@@ -286,7 +289,7 @@ class Reason(StrEnum):
             " Otherwise remove the host from its owner, or use another host. If the owner gives"
             " the host up, the next Ingress gets it. A move between namespaces is held until you"
             " approve it. Another stack gives up a host only when it runs. If that stack will"
-            f" never run again, see {wording.command('help')} safety#an-abandoned-stack."
+            f" never run again, see {wording.command('help')} state#an-abandoned-stack."
         ),
         Fate.HELD,
     )
@@ -444,7 +447,7 @@ class Reason(StrEnum):
         lambda: (
             "Render both branches, and pass the output. For a kustomization, pass its folder with"
             f" --render kustomize. For Argo CD, Flux and others, see {wording.command('help')}"
-            " reviewing#argo-cd-flux-and-other-tools."
+            " review-a-pull-request#helm-kustomize-argo-cd-and-flux."
         ),
     )
     NO_HOSTS = _warning(

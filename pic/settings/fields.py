@@ -258,7 +258,8 @@ class Settings:
             readers.tunnel,
             "the name of a tunnel, the niceId or name of a site, or a list of sites",
         ),
-        "The tunnel for class pangolin, and for every class that does not start with pangolin-.",
+        "The site for class pangolin, and for every class that does not start with pangolin-. With"
+        " an operator, it is the name of a tunnel.",
         environment=("PIC_DEFAULT_TUNNEL_NAME",),
     )
     tunnel_class_mapping: Mapping[str, str] = setting(
@@ -268,8 +269,8 @@ class Settings:
             "a map from class suffix to tunnel name, or suffix=tunnel pairs, one per line or"
             " separated by commas",
         ),
-        "The tunnel for class pangolin-SUFFIX. Without an entry, pic uses the suffix as the"
-        " name of the tunnel.",
+        "The site or tunnel for class pangolin-SUFFIX. Without an entry, pic uses the suffix as its"
+        " name.",
         environment=("PIC_TUNNEL_CLASS_MAPPING",),
     )
     tunnel_namespace: str | None = setting(
@@ -345,7 +346,7 @@ class Settings:
         Values(readers.one_of(ForeignProtection), "warn, hold or ignore"),
         "What pic does with a host that only another controller's annotations protect. warn"
         " exposes the host with a warning, hold does not expose a new host or path, and ignore"
-        " exposes it silently. See moving-from-another-controller.md.",
+        " exposes it silently. See migrating.md.",
     )
     operator_limit: int = setting(
         20,
@@ -505,8 +506,7 @@ class Settings:
             " first two",
         ),
         "The systems that pic deploys to. pangolin-api uses Pangolin's Integration API, pangolin"
-        " creates objects for the Pangolin operator, and pihole creates DNS records. See"
-        " pangolin-api.md.",
+        " creates objects for the Pangolin operator, and pihole creates DNS records.",
     )
     resync_period: timedelta = setting(
         timedelta(minutes=5),
@@ -675,7 +675,7 @@ class Settings:
             " or to ranges with the lower port first, such as udp:5000-5010",
         ),
         "The public ports that the Services of each namespace may take, for the target"
-        " pangolin-api. A namespace that it does not list may take none. See ports.md.",
+        " pangolin-api. A namespace that it does not list may take none. See routing.md.",
     )
     take_over: tuple[str, ...] = setting(
         (),
@@ -685,7 +685,7 @@ class Settings:
             " by commas",
         ),
         "The hosts and ports whose existing resources in Pangolin pic takes over, although it did"
-        " not create them, for the target pangolin-api. See pangolin-api.md.",
+        " not create them, for the target pangolin-api. See migrating.md.",
     )
     default_login: bool = setting(
         False,

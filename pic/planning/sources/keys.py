@@ -82,7 +82,7 @@ _ACCESS_KEYS = (
     Key("health-check-port", "a port", "sends the health check to another port", HOLDS),
     Key("health-check-mode", "http, tcp", "tcp checks only that the port is open", HOLDS),
     Key("health-check-status", "an HTTP status", "sets the only healthy status", HOLDS),
-    Key("rewrite-path", "a path", "replaces the path of an Ingress path", HOLDS),
+    Key("rewrite-path", "a path", "replaces the path before a request reaches its backend", HOLDS),
     Key(
         "rewrite-type",
         ", ".join(access_values.REWRITES),
@@ -99,8 +99,8 @@ KEYS = (
     ),
     Key(
         "tunnel-name",
-        "a PangolinTunnel, or a list of sites",
-        "sets the tunnel that exposes the hosts",
+        "a list of sites, or a PangolinTunnel",
+        "chooses the site or the tunnel that exposes the hosts",
         HOLDS,
     ),
     Key(
@@ -124,7 +124,7 @@ KEYS = (
         Key(
             f"{protocol}-ports",
             "public port:port of the Service, …",
-            f"on a Service, publishes these {protocol.upper()} ports without a login",
+            f"publishes these {protocol.upper()} ports without a login",
             "open ports stay unchanged, and new ports are not opened",
         )
         for protocol in (TCP, UDP)
