@@ -32,7 +32,8 @@ def add(verbs: common.Verbs) -> None:
         "If a target does not answer, pic deletes nothing and exits with code 5. If a deletion"
         f" fails, run {pic} destroy again to finish the work.\n\n"
         "While a watcher of the stack runs, pic deletes nothing and exits with code 3. Stop the"
-        " watcher first.",
+        " watcher first. pic cannot detect a CronJob or a pipeline that deploys the stack, so"
+        " suspend those yourself. Otherwise they expose every host again.",
         f"  {pic} destroy --stack old                              show everything, and ask\n"
         f"  {pic} destroy --stack old --acknowledge 3f1c9a5d0e77   delete without asking",
     )

@@ -42,7 +42,8 @@ def add(verbs: common.Verbs) -> None:
         "Show why a host is down, and who can open it. pic follows a request through Pangolin's"
         " resource, the site, the proxy if there is one, the Service and its endpoints. The first"
         " broken link comes first, with its remedy. Each setting names where it comes from."
-        " This command changes nothing.\n\nOutside a project, pic shows what the watcher has"
+        " This command changes nothing. It exits with code 0 even if a link is broken, and with"
+        " code 2 for an unknown host.\n\nOutside a project, pic shows what the watcher has"
         " published in the cluster, and how old it is. That needs only a kubeconfig.",
         f"  {pic} explain --stack prod app.example.com\n"
         f"  {pic} explain --stack prod ingress apps/web\n"
