@@ -1,18 +1,19 @@
-"""The page of the component shows the examples as they are."""
-
-import pytest
+"""The page of the component shows one example as it is, and links to the others."""
 
 from dev.workspace import ROOT
 
 PAGE = (ROOT / "docs" / "component.md").read_text(encoding="utf-8")
 
 
-@pytest.mark.parametrize(
-    "name",
-    ["python/__main__.py", "python/test_hosts.py", "typescript/index.ts", "yaml/Pulumi.yaml"],
-)
-def test_an_example_is_on_the_page(name):
-    text = (ROOT / "examples" / name).read_text(encoding="utf-8")
+def test_the_python_example_is_on_the_page():
+    text = (ROOT / "examples" / "python" / "__main__.py").read_text(encoding="utf-8")
 
     # The page leaves out the docstring.
     assert text.rpartition('"""\n\n')[2] + "```" in PAGE
+
+
+def test_the_page_links_to_every_example():
+    names = [it.parent.name for it in ROOT.glob("examples/*/Pulumi.yaml")]
+
+    assert names
+    assert [name for name in names if f"](../examples/{name})" not in PAGE] == []
