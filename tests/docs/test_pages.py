@@ -10,24 +10,40 @@ from pic.core.errors import EXIT_CODES
 from pic.model.notices import Ignored, Notice, Reason, Ref, Verdict
 from pic.report.advice import pages
 from pic.report.text import View, render_notices
-from tests.support.pages import anchors
+from tests.support import pages as manual
+from tests.support.fakes import run_pic
 
 
 def exists(address: str) -> bool:
     """Say whether an address leads to a page of this checkout and to an anchor of it."""
-    topic, _, anchor = address.removeprefix(pages.address("")).partition("#")
-    page = (ROOT / "docs" / topic).with_suffix(".md")
-    return page.is_file() and anchor in anchors(page)
+    return manual.exists(address.removeprefix(pages.address("")))
 
 
 @pytest.mark.parametrize("reason", Reason)
-def test_a_reason_has_its_row_and_verbose_names_it(reason: Reason) -> None:
+def test_verbose_names_the_command_that_explains_a_reason(capsys, reason: Reason) -> None:
     notice = Notice(reason, Ref("Ingress", "prod", "web"), "something")
-
     *_, line = render_notices([notice], View(verbose=True)).splitlines()
+    name, _, *words = line.split()
 
-    name, _, address = line.partition(": ")
-    assert (name, exists(address)) == (reason.value, True)
+    shown = " ".join(run_pic(capsys, *words)[1].split())
+
+    assert name == f"{reason.value}:"
+    assert reason.advice.cause in shown
+    assert reason.advice.remedy in shown
+
+
+def test_the_list_of_notices_has_every_reason(capsys) -> None:
+    listed = run_pic(capsys, "help", "notices")[1].replace(",", "").split()
+
+    assert set(Reason) - set(listed) == set()
+
+
+@pytest.mark.parametrize(
+    ("reason", "start"),
+    [(Verdict.WEAKENED, "## What pic holds"), (Ignored.MISSPELT_CLASS, "## Nothing is exposed")],
+)
+def test_help_also_takes_the_other_reasons_that_pic_prints(capsys, reason, start) -> None:
+    assert run_pic(capsys, "help", reason.value)[1].startswith(start)
 
 
 @pytest.mark.parametrize("code", EXIT_CODES)
@@ -47,9 +63,9 @@ def test_refusals_held_changes_and_locks_have_pages_of_their_own() -> None:
     first = {code: pages.of_exit_code(code)[0] for code in (3, 4, 8)}
 
     assert first == {
-        3: pages.address("safety#refusals"),
+        3: pages.address("held-changes#refusals"),
         4: pages.address("troubleshooting#locked"),
-        8: pages.address("safety#held-changes"),
+        8: pages.address("held-changes#what-pic-holds"),
     }
 
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 import shtab
 
 from pic.cli import common, naming
-from pic.cli.verbs.help import pages
+from pic.cli.verbs.help import topics
 
 # The shell lists the stacks itself, because starting pic at each Tab would be slow. A shell expands
 # what it offers, so only plain names pass.
@@ -69,4 +69,4 @@ def _describe_values(action: argparse.Action) -> None:
     elif action.metavar in ("FILE", "PATH"):
         vars(action)["complete"] = _FILES
     elif action.dest == "topic":
-        action.choices = sorted(pages())
+        action.choices = topics()

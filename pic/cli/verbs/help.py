@@ -8,37 +8,19 @@ from collections.abc import Mapping
 from difflib import get_close_matches
 from pathlib import Path
 
-from pic.cli import common, help_tables, shipped
+from pic.cli import common, help_reasons, help_tables, shipped
+from pic.cli.help_topics import MOVED
 from pic.cli.verbs import SUMMARIES
 from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.core.origin import REPOSITORY
+from pic.model.reasons import Reason
+from pic.report.advice.pages import topic_of_stop
 
 _MARKUP = re.compile(r'<a id="[^"]*"></a>|^<!--.*-->\n', re.MULTILINE)
 _LINK = re.compile(r"!?\[([^]]+)\]\(([\w./-]*)(#[^)]*)?\)")
-# Earlier releases print these topics, and runbooks quote them.
-_ALIASES: Mapping[str, str] = {
-    "admission": "safety#admission",
-    "adoption": "migrating#from-the-go-controller",
-    "argo-cd-and-flux": "deploying#argo-cd-and-flux",
-    "backends": "state",
-    "helm": "deploying#helm",
-    "ingress-to-gateway-api": "gateway-api#from-ingress-to-gateway-api",
-    "large-stacks": "performance#large-stacks",
-    "logs": "monitoring#logs",
-    "lost-state": "state#a-lost-state",
-    "migration-to-pangolin-api": "migrating#from-the-operator-to-the-integration-api",
-    "moving-a-stack": "state#moving-a-stack",
-    "operating": "commands",
-    "operating#held-changes": "safety#held-changes",
-    "operating#refusals": "safety#refusals",
-    "page": "commands#the-exposure-page",
-    "pipeline-secrets": "pipelines#secrets",
-    "promises": "safety",
-    "releasing": "compatibility",
-    "route-kept-out": "gateway-api#which-rule-kept-my-route-out",
-    "runners": "pipelines#runners",
-}
+# This topic is no file, because the code has the text of each notice.
+_NOTICES = "notices"
 
 
 def add(verbs: common.Verbs) -> None:
@@ -47,30 +29,32 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add_plain(
         verbs,
         "help",
-        "Show a page of the manual in your pager. The manual is installed with pic, so it"
-        " describes this version. Without a topic, list the pages.",
-        f"  {pic} help annotations\n  {pic} help safety#held-changes\n  {pic} help",
+        "Show a page of the manual in your pager, or explain the reason of a notice. The manual is"
+        " installed with pic, so it describes this version. Without a topic, list the pages.",
+        f"  {pic} help annotations\n  {pic} help state#locks\n  {pic} help HostConflict\n"
+        f"  {pic} help",
     )
     verb.add_argument(
-        "topic", nargs="?", metavar="TOPIC", help="a page, or PAGE#SECTION to begin at a section"
+        "topic",
+        nargs="?",
+        metavar="TOPIC",
+        help="a page, PAGE#SECTION to begin at a section, or the reason of a notice",
     )
     verb.set_defaults(run=run)
 
 
 def run(options: argparse.Namespace, _environment: Mapping[str, str]) -> int:
-    """Show the page, or the list of pages."""
-    known = pages()
+    """Show the topic, or the list of pages."""
     if options.topic is None:
-        lines = [f"{name:<31} {_title(known[name])}" for name in sorted(known)]
-        print(*lines, sep="\n")
-        if REPOSITORY:
-            print(f"\nThe newest pages are at {REPOSITORY}/blob/main/docs")
-        return 0
-    topic, anchor = _place(options.topic)
-    if topic not in known:
-        raise SettingsError([f"there is no page {topic}. {_advice(topic, known)}"])
-    pydoc.pager(_text(known[topic], anchor))
+        _list_pages()
+    else:
+        pydoc.pager(_topic_text(options.topic))
     return 0
+
+
+def topics() -> list[str]:
+    """Return the topics that a shell offers."""
+    return [*sorted(pages()), _NOTICES, *sorted(reason.value for reason in Reason)]
 
 
 def pages() -> dict[str, Path]:
@@ -78,11 +62,55 @@ def pages() -> dict[str, Path]:
     return {path.stem: path for path in shipped.ROOT.glob("docs/*.md")}
 
 
-def _place(asked: str) -> tuple[str, str]:
-    """Return the page and the anchor that `PAGE#PLACE` means today."""
-    topic, _, anchor = _ALIASES.get(asked, asked).partition("#")
-    topic, _, section = _ALIASES.get(topic, topic).partition("#")
-    return topic, anchor or section
+def _list_pages() -> None:
+    for name, page in sorted(pages().items()):
+        print(f"{name:<31} {_title(page)}")
+    command = wording.command("help")
+    print(f"\nIf you are new to pic, begin with {command} tutorial.")
+    print(f"{command} REASON explains a notice, and {command} {_NOTICES} lists the reasons.")
+    if REPOSITORY:
+        print(f"The newest pages are at {REPOSITORY}/blob/main/docs")
+
+
+def _topic_text(asked: str) -> str:
+    """Return what to show for a topic.
+
+    Raises:
+        SettingsError: There is no such topic.
+    """
+    # Released messages name a page by its file, as in docs/state.md.
+    asked = re.sub(r"^docs/|\.md(?=#|$)", "", asked)
+    reason = help_reasons.named(asked.removeprefix(f"{_NOTICES}#"))
+    if reason:
+        return help_reasons.explained(reason)
+    if asked.partition("#")[0] == _NOTICES:
+        return help_reasons.listed()
+    return _text(*place(topic_of_stop(asked) or asked))
+
+
+def place(asked: str) -> tuple[Path, str]:
+    """Return the page that `PAGE#SECTION` means today, and its anchor; empty for the whole page.
+
+    Raises:
+        SettingsError: There is no such page.
+    """
+    known = pages()
+    topic, _, section = MOVED.get(asked, asked).partition("#")
+    topic, _, start = MOVED.get(topic, topic).partition("#")
+    if topic not in known:
+        raise SettingsError([f"there is no page {topic}. {_advice(topic)}"])
+    if not section:
+        return known[topic], start
+    having = [page for page in known.values() if _has_anchor(page, section)]
+    if known[topic] in having:
+        return known[topic], section
+    if len(having) == 1:
+        return having[0], section  # the section has moved to that page
+    return known[topic], start
+
+
+def _has_anchor(page: Path, anchor: str) -> bool:
+    return any(anchor in _anchors(line) for line in page.read_text(encoding="utf-8").splitlines())
 
 
 def _text(page: Path, anchor: str = "") -> str:
@@ -126,10 +154,10 @@ def _title(page: Path) -> str:
     return _MARKUP.sub("", page.read_text(encoding="utf-8")).partition("# ")[2].partition("\n")[0]
 
 
-def _advice(topic: str, known: Mapping[str, Path]) -> str:
+def _advice(topic: str) -> str:
     if topic in SUMMARIES:
         return f"Run {wording.command(topic)} --help"
-    near = get_close_matches(topic, known, n=1)
+    near = get_close_matches(topic, topics(), n=1)
     return (
         f"Did you mean {near[0]}?"
         if near

@@ -4,14 +4,15 @@ from collections.abc import Iterable, Mapping
 
 from pic.core import origin, wording
 from pic.core.errors import HELD, LockedError, RefusedError
-from pic.model.notices import Reason, Verdict
+from pic.model.notices import Ignored, Reason, Verdict
 
 # Where a code has more to explain than its row in the table of exit codes.
 _MORE: Mapping[int, str] = {
-    RefusedError.exit_code: "safety#refusals",
+    RefusedError.exit_code: "held-changes#refusals",
     LockedError.exit_code: "troubleshooting#locked",
-    HELD: "safety#held-changes",
+    HELD: "held-changes#what-pic-holds",
 }
+_IGNORED = "troubleshooting#nothing-is-exposed-at-all"
 
 
 def address(topic: str) -> str:
@@ -22,8 +23,17 @@ def address(topic: str) -> str:
 
 
 def of_reason(reason: Reason) -> str:
-    """Return the page that explains a reason, with its cause and its remedy."""
-    return address(f"notices#{reason.value.lower()}")
+    """Return the command that explains a reason, with its cause and its remedy."""
+    return f"{wording.command('help')} {reason.value}"
+
+
+def topic_of_stop(reason: str) -> str:
+    """Return the section on a verdict, or on why pic ignores an Ingress; empty for other words."""
+    if reason in {it.value for it in Verdict}:
+        return _MORE[HELD]
+    if reason in {it.value for it in Ignored}:
+        return _IGNORED
+    return ""
 
 
 def of_stop(reason: str) -> str:
@@ -34,9 +44,7 @@ def of_stop(reason: str) -> str:
     """
     if reason in {it.value for it in Reason}:
         return of_reason(Reason(reason))
-    if reason in {it.value for it in Verdict}:
-        return address("safety#held-changes")
-    return address("troubleshooting#nothing-is-exposed-at-all")
+    return address(topic_of_stop(reason) or _IGNORED)
 
 
 def lines(reasons: Iterable[str]) -> list[str]:

@@ -35,6 +35,7 @@ def test_the_version_is_printed(capsys: Capture) -> None:
         ("destroy --dry-run", ["--dry-run", "pic destroy"]),
         ("-s prod status -o json", ["pic status -s prod -o json"]),
         ("help setings", ["setings", "settings"]),
+        ("help HostConflct", ["HostConflct", "HostConflict"]),
         ("help up", ["pic up --help"]),
         ("help ../README", ["../README", "pic help"]),
     ],
@@ -53,18 +54,18 @@ def test_each_listed_page_is_shown_with_its_title(capsys: Capture) -> None:
     pages = {name: run_pic(capsys, "help", name)[1] for name in titles}
 
     assert {name: page.strip().splitlines()[0][2:] for name, page in pages.items()} == titles
-    assert titles["pipelines"] == "Pipelines"
-    assert "safety (pic help safety)" in pages["concepts"]
-    assert "locks (pic help state#locks)" in pages["safety"]
+    assert titles["tutorial"] == "Tutorial"
+    assert "(pic help state)" in pages["concepts"]
+    assert "(pic help state#a-lost-state)" in pages["run-on-a-schedule"]
     assert [name for name, page in pages.items() if re.search(r"\]\((\.\./|#)", page)] == []
 
 
 @pytest.mark.parametrize(
     ("topic", "start"),
     [
-        ("safety#held-changes", "## Held changes"),
-        ("troubleshooting#picabsent", "`PicAbsent`"),
-        ("pipelines#gone", "# Pipelines"),
+        ("state#locks", "## Locks"),
+        ("monitoring#picabsent", "`PicAbsent`"),
+        ("tutorial#gone", "# Tutorial"),
     ],
 )
 def test_a_page_begins_at_the_named_place(capsys: Capture, topic: str, start: str) -> None:

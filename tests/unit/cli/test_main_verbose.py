@@ -30,7 +30,7 @@ def test_a_refusal_leads_to_the_page_on_refusals(
 
     assert code == 3
     refusals, exit_code = err.splitlines()[-2:]
-    assert refusals.endswith(pages.address("safety#refusals"))
+    assert refusals.endswith(pages.address("held-changes#refusals"))
     assert says(exit_code, 3, page_of(3))
 
 
@@ -62,7 +62,7 @@ def test_each_reason_leads_to_its_row_once(api: Api, capsys: Capture) -> None:
 
     _, out, _ = run_pic(capsys, "plan", "--verbose")
 
-    (line,) = lines_with(out, pages.address("notices#unknownannotation"))
+    (line,) = lines_with(out, "pic help UnknownAnnotation")
     assert "UnknownAnnotation" in line
 
 
@@ -79,7 +79,7 @@ def test_an_explanation_leads_to_what_stopped_the_host_and_to_its_notices(
 
     for text, reason, page in (
         (ignored, "MisspeltClass", "troubleshooting#nothing-is-exposed-at-all"),
-        (refused, "TunnelNotFound", "notices#tunnelnotfound"),
+        (refused, "TunnelNotFound", "TunnelNotFound"),
     ):
         assert reason in text.splitlines()[-1]
         assert text.endswith(f"{pages.address(page)}\n")

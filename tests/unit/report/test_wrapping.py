@@ -24,7 +24,7 @@ def test_no_word_is_broken_and_each_row_keeps_the_indentation(width: int) -> Non
         "pic up --stack prod --config stackId=1a --acknowledge 0123456789abcdef",
         "PIC_ACKNOWLEDGE=0123456789abcdef pulumi up",
         "kubectl create namespace pangolin",
-        "pic help safety#held-changes",
+        "pic help state#a-lost-state",
     ],
 )
 def test_a_command_stays_on_one_row(command: str) -> None:

@@ -11,8 +11,8 @@ def test_each_reason_has_one_line_with_its_page() -> None:
     reasons = [Reason.HOST_CONFLICT, Verdict.MOVED, Ignored.DISABLED, Reason.HOST_CONFLICT]
 
     assert pages.lines(map(str, reasons)) == [
-        f"HostConflict: {pages.address('notices#hostconflict')}",
-        f"moved: {pages.address('safety#held-changes')}",
+        "HostConflict: pic help HostConflict",
+        f"moved: {pages.address('held-changes#what-pic-holds')}",
         f"{Ignored.DISABLED}: {pages.address('troubleshooting#nothing-is-exposed-at-all')}",
     ]
 
@@ -20,11 +20,8 @@ def test_each_reason_has_one_line_with_its_page() -> None:
 @pytest.mark.parametrize(
     ("repository", "address"),
     [
-        ("", "pic help notices#hostconflict"),
-        (
-            "https://git.example/a/b",
-            "https://git.example/a/b/blob/main/docs/notices.md#hostconflict",
-        ),
+        ("", "pic help state#locks"),
+        ("https://git.example/a/b", "https://git.example/a/b/blob/main/docs/state.md#locks"),
     ],
 )
 def test_a_page_is_in_the_repository_or_else_in_the_help(
@@ -32,4 +29,4 @@ def test_a_page_is_in_the_repository_or_else_in_the_help(
 ) -> None:
     monkeypatch.setattr(origin, "REPOSITORY", repository)
 
-    assert pages.of_reason(Reason.HOST_CONFLICT) == address
+    assert pages.address("state#locks") == address

@@ -1,0 +1,68 @@
+"""Knows where the subject of an old topic of `pic help` is today.
+
+Released messages and alerts name these topics, and runbooks quote them. A section that has moved
+to another page under the same heading needs no entry, because `pic help` finds it there.
+"""
+
+from collections.abc import Mapping
+
+MOVED: Mapping[str, str] = {
+    "access#how-requests-are-forwarded": "routing#paths",
+    "access#what-needs-an-acknowledgement": "held-changes#what-pic-holds",
+    "add-a-login": "access#add-a-login",
+    "add-a-password": "access#add-a-password",
+    "admission": "safety#admission",
+    "adoption": "migrating#from-the-go-controller",
+    "approve-a-held-change": "held-changes",
+    "argo-cd-and-flux": "deploying#argo-cd-and-flux",
+    "backends": "state",
+    "capabilities": "operator#what-works",
+    "commands#destroying-a-stack": "upgrading#remove-pic",
+    "commands#plain-pulumi": "pulumi-up#flags-that-pulumi-needs",
+    "compatibility": "upgrading#what-stays-compatible",
+    "deploying#a-kubeconfig-for-a-pipeline": "run-on-a-schedule#the-jobs-account",
+    "deploying#accounts-and-roles": "permissions",
+    "deploying#helm": "deploying#with-helm",
+    "deploying#resources": "performance#memory",
+    "deploying#uninstall": "upgrading#remove-pic",
+    "expose-an-application": "tutorial#5-expose-the-web-server",
+    "gateway-api#which-rule-kept-my-route-out": "gateway-api#set-up",
+    "helm": "deploying#with-helm",
+    "httproute-conformance": "gateway-api#straight-to-the-services",
+    "httproute-reference": "gateway-api#straight-to-the-services",
+    "ingress-to-gateway-api": "gateway-api#from-ingress-to-gateway-api",
+    "large-stacks": "performance#large-stacks",
+    "logs": "monitoring#logs",
+    "lost-state": "state#a-lost-state",
+    "migration-to-pangolin-api": "migrating#from-the-operator-to-the-integration-api",
+    "monitoring#held-changes": "held-changes#approve",
+    "moving-a-stack": "state#moving-a-stack",
+    "moving-from-another-controller": "migrating#from-another-controller",
+    "open-a-port": "routing#open-a-port",
+    "operating": "commands",
+    "operating#held-changes": "held-changes",
+    "page": "commands#the-exposure-page",
+    "pangolin-api#actions-of-the-api-key": "pangolin-api#create-an-api-key",
+    "pangolin-api#set-up": "pangolin-api",
+    "pangolin-api#take-over-a-resource": "migrating#take-over-a-host",
+    "pipeline-secrets": "pipelines#secrets",
+    "pipelines#accounts": "run-on-a-schedule#the-jobs-account",
+    "ports": "routing#open-a-port",
+    "promises": "safety",
+    "pulumi-operator": "deploying#pulumi-kubernetes-operator",
+    "pulumi-operator#alerts": "monitoring#alerts",
+    "releasing": "upgrading#what-stays-compatible",
+    "reviewing": "review-a-pull-request",
+    "reviewing#argo-cd-flux-and-other-tools": (
+        "review-a-pull-request#helm-kustomize-argo-cd-and-flux"
+    ),
+    "route-kept-out": "gateway-api#set-up",
+    "runners": "run-on-a-schedule#runners",
+    "safety#held-changes": "held-changes",
+    "safety#moving-a-host-to-another-namespace": "held-changes#move-a-host-to-another-namespace",
+    "safety#several-stacks": "held-changes#who-owns-a-host",
+    "safety#the-limit-on-removals": "held-changes#what-pic-holds",
+    "take-over-a-host": "migrating#take-over-a-host",
+    "tutorial-operator": "operator#try-it",
+    "ways-to-run": "concepts#ways-to-run",
+}
