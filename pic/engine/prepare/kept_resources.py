@@ -169,8 +169,10 @@ def _disowned_notice(live: LiveResource) -> Notice:
         return Notice(Reason.NO_LONGER_OURS, about, message, live.host or None)
     if live.published:
         message = (
-            "someone gave its resource in Pangolin another niceId, so pic neither changes nor"
-            " deletes it. Delete it in the dashboard of Pangolin"
+            "its resource in Pangolin has another niceId now, so pic neither changes nor deletes"
+            " it. Someone has renamed it, or restored Pangolin. If an Ingress asks for the host,"
+            f" add the host to {wording.setting('takeOver')}. Otherwise delete the resource in"
+            " the dashboard of Pangolin"
         )
         return Notice(Reason.NO_LONGER_OURS, Ref("Resource", "", live.name), message, live.host)
     message = (

@@ -242,6 +242,8 @@ def test_a_resource_with_another_marker_is_left_alone(publisher: Publisher) -> N
     assert [(it.reason, it.about.name) for it in situation.config.remarks] == [
         (Reason.NO_LONGER_OURS, "mine-now")
     ]
+    # A restored Pangolin looks the same, and deleting the resource would then lose a wanted host.
+    assert "pic:takeOver" in situation.config.remarks[0].message
 
 
 def test_a_destruction_imports_what_the_state_lacks(publisher: Publisher) -> None:
