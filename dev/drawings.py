@@ -1,25 +1,9 @@
-"""Draws the pictures that are SVG. Each has its own background, for light and dark pages."""
+"""Draws the diagram of a request as SVG. It has its own background, for light and dark pages."""
 
-import re
-from collections.abc import Iterator
 from html import escape
 
 _SANS = "system-ui, 'Segoe UI', Helvetica, Arial, sans-serif"
-_MONO = "ui-monospace, Menlo, Consolas, 'DejaVu Sans Mono', monospace"
 _INK, _QUIET, _REQUEST, _PIC = "#1b1f24", "#57606a", "#0a4fa8", "#6d28d9"
-
-# The size of a character of the terminal, and the margin around the text, in pixels.
-_CELL, _LINE, _MARGIN = 8.4, 20, 20
-_DARK, _LIGHT = "#14181d", "#e6e9ee"
-_COLOURS = {
-    "31": "#ff8a80",
-    "32": "#7ee2a0",
-    "33": "#ffd166",
-    "34": "#8fbcff",
-    "35": "#d2b3ff",
-    "36": "#7fdbe8",
-}
-_STYLE = re.compile(r"\x1b\[([0-9;]*)m")
 
 
 def _svg(width: float, height: float, title: str, background: str, *parts: str) -> str:
@@ -33,53 +17,6 @@ def _svg(width: float, height: float, title: str, background: str, *parts: str) 
         "</svg>\n",
     )
     return "\n".join(lines)
-
-
-def terminal(printed: str, columns: int, title: str) -> str:
-    """Return a terminal that shows a text with its colours, and wraps long lines."""
-    parts: list[str] = []
-    row, column = 0, 0
-    for text, codes in _styled(printed):
-        for number, line in enumerate(text.split("\n")):
-            if number:
-                row, column = row + 1, 0
-            rest = line
-            while rest:
-                if column == columns:
-                    row, column = row + 1, 0
-                piece, rest = rest[: columns - column], rest[columns - column :]
-                parts += _cells(piece, row, column, codes)
-                column += len(piece)
-    width, height = columns * _CELL + 2 * _MARGIN, (row + 1) * _LINE + 2 * _MARGIN
-    font = f'<g font-family="{_MONO}" font-size="14">'
-    return _svg(width, height, title, _DARK, font, *parts, "</g>")
-
-
-def _styled(printed: str) -> Iterator[tuple[str, list[str]]]:
-    """Yield each piece of text with the codes of the styles that are switched on."""
-    codes: list[str] = []
-    for index, piece in enumerate(_STYLE.split(printed)):
-        if index % 2 == 0:
-            yield piece, codes
-            continue
-        for code in piece.split(";"):
-            codes = [] if code in ("", "0") else [*codes, code]
-
-
-def _cells(text: str, row: int, column: int, codes: list[str]) -> Iterator[str]:
-    colour = next((_COLOURS[it] for it in reversed(codes) if it in _COLOURS), _LIGHT)
-    weight = ' font-weight="bold"' if "1" in codes else ""
-    left, top = _MARGIN + column * _CELL, _MARGIN + row * _LINE
-    if "7" in codes:
-        size = f'width="{len(text) * _CELL:g}" height="{_LINE}"'
-        yield f'<rect x="{left:g}" y="{top}" {size} fill="{colour}"/>'
-        colour = _DARK
-    # SVG joins spaces, and fonts differ in width, so each run of words gets its place and length.
-    for words in re.finditer(r"\S+( \S+)*", text):
-        yield (
-            f'<text x="{left + words.start() * _CELL:g}" y="{top + 15}" fill="{colour}"{weight}'
-            f' textLength="{len(words[0]) * _CELL:g}">{escape(words[0])}</text>'
-        )
 
 
 def request_path() -> str:

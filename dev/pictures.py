@@ -6,8 +6,6 @@ from a snapshot file, so only a browser is needed.
 
 import contextlib
 import json
-import os
-import pty
 import re
 import shlex
 import subprocess
@@ -33,14 +31,8 @@ from pic.snapshot.pangolin import SCHEMA_TARGETS
 IMAGES, FILES = ROOT / "docs" / "images", ROOT / "dev" / "pictured"
 STACK, CLUSTER, COMMIT = "prod", "cluster-1", "4f2a9c1"
 SETTINGS = {"tunnelNamespace": "pangolin"}
-COLUMNS = 80
 SOURCES = f"--stack {STACK} --snapshot prod.json --manifests deploy/"
-_ENVIRONMENT = {
-    "PYTHONPATH": str(ROOT),
-    "TERM": "xterm",
-    "COLUMNS": str(COLUMNS),
-    "PYTHONUTF8": "1",
-}
+_ENVIRONMENT = {"PYTHONPATH": str(ROOT), "PYTHONUTF8": "1"}
 # GitHub and GitLab show such a quotation as a box with a title.
 _ALERT = re.compile(r"<blockquote>\n<p>\[!(\w+)\]\n")
 _COMMENT_STYLE = """
@@ -104,36 +96,10 @@ def _deployed(planned: dict[str, Any], cluster: list[dict[str, Any]]) -> dict[st
     }
 
 
-def _start(words: str, folder: Path, output: int) -> "subprocess.Popen[bytes]":
-    command = [sys.executable, "-m", "pic", *shlex.split(words)]
-    return subprocess.Popen(command, cwd=folder, env=_ENVIRONMENT, stdout=output)
-
-
-def _check(process: "subprocess.Popen[bytes]") -> None:
-    if process.wait():
-        raise subprocess.CalledProcessError(process.returncode, process.args)
-
-
 def printed(words: str, folder: Path) -> str:
     """Return what pic prints into a pipe."""
-    process = _start(words, folder, subprocess.PIPE)
-    output, _ = process.communicate()
-    _check(process)
-    return output.decode()
-
-
-def at_terminal(words: str, folder: Path) -> str:
-    """Return a command, and what pic prints for it at a terminal, with the codes of its colours."""
-    ours, theirs = pty.openpty()
-    process = _start(words, folder, theirs)
-    os.close(theirs)
-    output = b""
-    # Linux ends the reading with an error when the other side is closed.
-    with open(ours, "rb", buffering=0) as screen, contextlib.suppress(OSError):  # noqa: PTH123 - no path
-        while piece := screen.read(4096):
-            output += piece
-    _check(process)
-    return f"$ pic {words}\n" + output.decode().replace("\r\n", "\n").rstrip()
+    command = [sys.executable, "-m", "pic", *shlex.split(words)]
+    return subprocess.check_output(command, cwd=folder, env=_ENVIRONMENT, encoding="utf-8")
 
 
 def comment(folder: Path) -> str:
@@ -161,9 +127,6 @@ def main() -> None:
     IMAGES.mkdir(exist_ok=True)
     (IMAGES / "request-path.svg").write_text(drawings.request_path(), encoding="utf-8")
     with project() as folder, browser.browser() as window:
-        review = at_terminal(f"diff {SOURCES}", folder)
-        drawn = drawings.terminal(review, COLUMNS, "pic diff holds a change that drops a login")
-        (IMAGES / "terminal-review.svg").write_text(drawn, encoding="utf-8")
         window.colours("light")
         _photograph(window, comment(folder), 900, folder, "pull-request-comment.png")
         _photograph(window, printed(f"page {SOURCES}", folder), 1280, folder, "exposure-page.png")

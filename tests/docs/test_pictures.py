@@ -1,11 +1,9 @@
 """Tests the pictures of the manual, and that the site finds them."""
 
-import re
 from pathlib import Path
 
 import pytest
 
-from dev import drawings
 from dev.docs_site import IMAGES, converted, pages
 from dev.workspace import ROOT
 
@@ -23,12 +21,6 @@ def test_the_pictures_are_small_because_the_wheel_has_them() -> None:
     assert 0 < sum(file.stat().st_size for file in IMAGES.iterdir()) < 400_000
 
 
-def test_a_terminal_wraps_colours_and_escapes_its_text() -> None:
-    drawn = drawings.terminal("\x1b[1;31m<b>cde\x1b[0m\nf", 4, "title")
-
-    texts = re.findall(r'y="(\d+)" fill="(\S+)"( font-weight="bold")?[^>]*>([^<]*)</text>', drawn)
-    rows, colours, bold, words = zip(*texts, strict=True)
-    assert words == ("&lt;b&gt;c", "de", "f")
-    assert len(set(rows)) == 3
-    assert colours[0] == colours[1] != colours[2]
-    assert list(map(bool, bold)) == [True, True, False]
+@pytest.mark.parametrize("picture", sorted(it.name for it in IMAGES.iterdir()))
+def test_a_page_shows_each_picture(picture: str) -> None:
+    assert any(picture in page.read_text(encoding="utf-8") for page in pages())
