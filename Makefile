@@ -155,7 +155,7 @@ clean: ## Removes what the targets have created in the checkout
 
 ##@ More tests (tests/README.md)
 
-tutorial: toolchain ## Types the tutorial; PIC_TUTORIAL_GUIDES=1 adds the guides
+tutorial: toolchain ## Types the commands of the tutorial and the guides
 	@$(PY) -m pytest -q tests/installed
 
 cases: setup ## Plans the inputs that other tools got wrong

@@ -1,12 +1,10 @@
 """Checks that the manifests of the tutorial and the guides plan without a warning."""
 
-import re
 import shlex
 from pathlib import Path
 
 import pytest
 
-from dev.workspace import ROOT
 from pic.settings.parse import parse
 from tests.support.published_manifests import apply
 from tests.support.publishing import publishing
@@ -14,12 +12,10 @@ from tests.support.typed_pages import GUIDES, File, steps
 
 HOSTS = {
     "tutorial": {"whoami.example.com"},
-    "expose-an-application": {"shop.example.com"},
-    "add-a-login": {"wiki.example.com"},
-    "add-a-password": {"photos.example.com"},
-    "open-a-port": {"tcp:15432"},
-    "approve-a-held-change": {"news.example.com"},
-    "take-over-a-host": {"legacy.example.com"},
+    "access": {"wiki.example.com", "photos.example.com"},
+    "routing": {"tcp:15432"},
+    "held-changes": {"news.example.com"},
+    "migrating": {"legacy.example.com"},
 }
 
 
@@ -39,19 +35,3 @@ def test_the_manifests_plan_their_hosts_without_a_notice(page: str, tmp_path: Pa
 
         assert list(situation.plan.notices) == []
         assert {it.name for it in publisher.declarations(situation)} == HOSTS[page]
-
-
-def test_the_removal_of_a_host_passes_after_only_the_steps_that_its_guide_asks_for(tmp_path):
-    guide = (ROOT / "docs/expose-an-application.md").read_text(encoding="utf-8")
-    tutorial = (ROOT / "docs/tutorial.md").read_text(encoding="utf-8")
-    last = int(re.search(r"steps 1 to (\d)", guide)[1])
-    before = [it for it in files("tutorial") if it in tutorial.partition(f"## {last + 1}.")[0]]
-    with publishing(tmp_path) as publisher:
-        apply(publisher, *before, *files("expose-an-application"))
-        publisher.deploy()
-        apply(publisher, *before)
-
-        changes = publisher.situation().changes
-
-        hosts, _ = changes.parts
-        assert (list(hosts.removals), changes.no_host_survives) == (["shop.example.com"], False)

@@ -2,7 +2,6 @@
 
 PIC_TUTORIAL_PYTHON names the Python to install into (default: `python3` on PATH).
 PIC_TUTORIAL_SOURCE is `wheel`, the default, or `git`: the last commit of this checkout, by its URL.
-PIC_TUTORIAL_GUIDES=1 types the guides too.
 """
 
 import os
@@ -20,7 +19,7 @@ from dev.workspace import ROOT, workspace
 from tests.support.typed_pages import GUIDES, Command, File, steps
 
 CHECKOUT = Command(f"cd {shlex.quote(str(ROOT))}")
-PAGES = ("tutorial", *(GUIDES if os.environ.get("PIC_TUTORIAL_GUIDES") else ()))
+PAGES = ("tutorial", *GUIDES)
 # A copy of these stands for the clone, which would lack edits that are not committed.
 PROJECT = "Pulumi.yaml __main__.py pic plugins stacks/Pulumi.example.yaml"
 # What the page on `pulumi up` tells a script to add, and shortcuts for its slow steps.
@@ -54,10 +53,17 @@ STEPS = [
     CHECKOUT,
     # The simulated Pangolin serves no visitors, so the pages tell its users to skip curl.
     *(step for page in PAGES for step in steps(page) if not step.text.startswith("curl ")),
-    # The operator's tutorial starts in a cluster without Ingresses, and in the checkout.
+    # The operator's example starts in a cluster without Ingresses, and in the checkout.
     Command("kubectl -n demo delete ingress --all"),
     CHECKOUT,
-    *steps("tutorial-operator"),
+    *steps("operator"),
+    # A colleague who has only the Pulumi CLI can clone a project of `pic init`, and deploy it.
+    Command('git init --quiet && git add . && git commit --quiet --message "Expose hello"'),
+    Command('clone=$(mktemp -d) && git clone --quiet . "$clone"'),
+    Command(
+        '(deactivate && cd "$clone" &&'
+        " PULUMI_CONFIG_PASSPHRASE= pulumi up --stack prod --yes --expect-no-changes)"
+    ),
 ]
 COMMANDS = [step for step in STEPS if isinstance(step, Command)]
 NEXT = "the next command"

@@ -1,19 +1,11 @@
-"""Reads what the tutorials and guides ask a reader to save and to type."""
+"""Reads what the tutorial and guides ask a reader to save and to type."""
 
 import re
 from dataclasses import dataclass
 
 from dev.workspace import ROOT
 
-TUTORIALS = ("tutorial", "tutorial-operator")
-GUIDES = (
-    "expose-an-application",
-    "add-a-login",
-    "add-a-password",
-    "open-a-port",
-    "approve-a-held-change",
-    "take-over-a-host",
-)
+GUIDES = ("access", "routing", "held-changes", "migrating")
 
 
 @dataclass(frozen=True)
@@ -33,13 +25,13 @@ class Command:
 
 
 def steps(name: str) -> list[File | Command]:
-    """Return the steps of a page in their order. A block marked `sh` is not among them."""
+    """Return the steps of a page in their order. Other blocks are only illustrations."""
     page = (ROOT / "docs" / f"{name}.md").read_text(encoding="utf-8")
     found: list[File | Command] = []
     for kind, text in re.findall(r"^```(yaml|console)\n(.*?)^```", page, re.DOTALL | re.MULTILINE):
-        if kind == "yaml":
-            found.append(File(text.partition("\n")[0].removeprefix("# "), text))
-        else:
+        if named := re.match(r"# (\S+\.yaml)\n", text):
+            found.append(File(named[1], text))
+        elif kind == "console":
             for command, *shown in map(str.splitlines, f"\n{text}".split("\n$ ")[1:]):
                 found.append(Command(command, tuple(filter(None, shown))))
     return found
