@@ -31,7 +31,7 @@ class Options:
 
 
 def read_options(environment: Mapping[str, str]) -> Options:
-    """Read the variables that docs/performance.md lists.
+    """Read the variables that bench/README.md lists.
 
     Raises:
         BenchError: One of them has a value that is not allowed.
