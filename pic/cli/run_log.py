@@ -1,7 +1,7 @@
 """Describes what a run did as lines of a log: level, message and fields. No I/O.
 
-The lines about DNS records have the messages and fields of the Pi-hole operator that pic follows
-(docs/pihole.md), so that existing log filters keep working.
+The lines about DNS records have the messages and fields of the Pi-hole operator that pic follows,
+so that existing log filters keep working.
 """
 
 import logging

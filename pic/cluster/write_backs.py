@@ -146,7 +146,7 @@ class HostsAnnotation:
     """The annotation that an Ingress should have; without hosts it should have none.
 
     The annotation informs users. With the interface dns-local it also says which records belong to
-    pic (docs/pihole.md).
+    pic.
     """
 
     ingress: Ingress

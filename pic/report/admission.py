@@ -2,8 +2,8 @@
 
 A policy judges an Ingress by `pic:hostPolicy` and by the grammar of the annotations. It does not
 judge an Ingress that pic ignores, and not a change that leaves everything as it was that pic reads:
-a controller that adds a finalizer must not fail because of an old mistake. docs/safety.md lists
-what only pic itself can judge.
+a controller that adds a finalizer must not fail because of an old mistake. The help of the verb
+lists what only pic itself can judge.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,8 @@
 """Parses the settings of a stack and reports every problem at once.
 
 `pic.settings.fields` declares the settings. The rest of pic reads only the parsed `Settings`, so no
-other module has to check a value. No I/O.
+other module has to check a value. Pulumi's typed configuration would not do, because it requires
+each key that has no default. No I/O.
 """
 
 import difflib

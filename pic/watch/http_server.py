@@ -1,7 +1,7 @@
 """Serves a few pages over HTTP: read-only, without a log, and limited in connections and time.
 
 Anything in the cluster may be able to connect, so a slow or hostile client must not use up threads
-or block the kubelet (docs/monitoring.md).
+or block the kubelet.
 """
 
 import contextlib

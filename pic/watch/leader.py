@@ -3,7 +3,7 @@
 Only the API server decides. A write names the resource version that was read, so of two writes at
 the same time one fails. No watcher trusts the clock of another. A contender measures with its own
 clock how long the record has stayed the same. The holder gives up sooner than that, and counts from
-before its last write. See docs/monitoring.md.
+before its last write.
 """
 
 from collections.abc import Callable

@@ -358,7 +358,7 @@ def after_run_end(
         failures=0,
         suppression=RunSuppression(work, refusal, repeatable),
     )
-    # Unlike a failure, a rate limit delays the run for a change as well (docs/monitoring.md).
+    # Unlike a failure, a rate limit delays the run for a change as well.
     if report.retry_after is not None:
         wait = now + max(intervals.rate_limit, report.retry_after)
         return replace(idle, earliest_run=wait, retry_at=wait)

@@ -192,7 +192,7 @@ def _as_stored(body: Object) -> None:
 
 
 def only_pic_judges(body: Object, found: set[Reason]) -> bool:
-    """Say whether docs/safety.md lists the Ingress as one that only pic can judge."""
+    """Say whether `pic admission --help` lists the Ingress as one that only pic can judge."""
     values: Mapping[str, str] = body["metadata"].get("annotations") or {}
     moved = any(f"{PREFIX}{name}" in values for name in ("domain-name", "subdomain"))
     text = "".join(values.values())

@@ -1,4 +1,4 @@
-# pic:readSecrets: the right to get Secrets. See docs/deploying.md.
+# pic:readSecrets: the right to get Secrets. See docs/permissions.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,7 +1,8 @@
 """Sets up a pod of the Helm chart: writes the stack file, checks the values, and creates the sites.
 
 This runs in an init container before each start of the pod. If it fails, the pod stays not ready,
-and Kubernetes tries again with the API key that the Secret has by then.
+and Kubernetes tries again with the API key that the Secret has by then. A site is no resource of
+Pulumi, because the state must not hold the secret of its newt.
 """
 
 import socket

@@ -151,8 +151,7 @@ def check_cluster(cluster_id: str, settings: Settings, place: str = "") -> None:
 
 def _identity(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
     # On a wrong cluster, every object of the stack is missing. An engine that compares its state
-    # with that cluster ends with an empty state, so no acknowledgement allows it
-    # (docs/commands.md).
+    # with that cluster ends with an empty state, so no acknowledgement allows it.
     if settings.cluster_id and settings.cluster_id != cluster_id:
         choice = f"{wording.setting('context')} and KUBECONFIG"
         if wording.is_component():

@@ -26,7 +26,7 @@ from pic.planning.ownership.memory import Memory
 from pic.planning.trail import NoticeLog, Problem
 
 # An offer is no held change: it is a digest in the notice of the claim that loses. So such a claim
-# changes nothing and lets no run end with 8, and a tenant gains nothing by it (docs/safety.md).
+# changes nothing and lets no run end with 8, and a tenant gains nothing by it.
 
 # In place of an offer to move it back, which would read like a change that waits.
 FINISH = "The host has moved there from this namespace. Remove the host here to finish the move"

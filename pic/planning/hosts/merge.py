@@ -457,7 +457,7 @@ class Merger:
         self, contest: Contest, head: Claim, tunnel: TunnelRef, routing: Routes, access: Access
     ) -> Spec:
         # The operator finds the resource in Pangolin by `spec.name`. So the name is the host, which
-        # is stable and unique, and an adopted object keeps its own (docs/operator.md).
+        # is stable and unique, and an adopted object keeps its own.
         # In Pangolin itself pic finds it by its marker, so it is always named by its host.
         keeps_name = contest.live is not None and not contest.live.published
         live_name = contest.live.spec.name if contest.live and keeps_name else None

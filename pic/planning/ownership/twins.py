@@ -1,7 +1,7 @@
 """Keeps a stack away from what a twin made: another stack with the same id, as by a copied file.
 
 Twins write the same marker into Pi-hole, so it proves only that one of them made a record. The
-registers and the state say which one (docs/pihole.md#stacks-with-the-same-id).
+registers and the state say which one.
 """
 
 import re

@@ -25,7 +25,7 @@ DEFAULT_CLASS = "(default)"
 _NAMED = 3
 _MOST_NAMED = 10
 _LONGEST = 120
-_RECIPE = "reviewing#argo-cd-flux-and-other-tools"
+_RECIPE = "review-a-pull-request#helm-kustomize-argo-cd-and-flux"
 _DEEDS = {Change.ADDED: "adds", Change.CHANGED: "changes", Change.REMOVED: "removes"}
 
 

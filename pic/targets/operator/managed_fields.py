@@ -5,8 +5,7 @@ field. A server-side apply never removes a field of another owner, so pic could 
 that it does not declare. After the transfer pic owns these fields, and its next apply removes those
 that it leaves out. The operator may have the same manager name, `manager`, and then shares an entry
 with the controller. So the kind of a field decides which of the two wrote it.
-See docs/architecture.md#the-operator and
-https://kubernetes.io/docs/reference/using-api/server-side-apply/.
+See https://kubernetes.io/docs/reference/using-api/server-side-apply/.
 """
 
 from collections.abc import Iterable, Iterator, Sequence

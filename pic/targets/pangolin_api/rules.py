@@ -175,7 +175,7 @@ class ApiRules(HostRules):
             # A stack adopts a host only within its namespace, and a component adopts none.
             return (
                 f"{way_out}. If that stack will never run again, destroy it (see"
-                f" {wording.command('help')} safety#an-abandoned-stack)"
+                f" {wording.command('help')} state#an-abandoned-stack)"
             )
         name = stack.partition(".")[2] or naming.stack_of(other.name)
         if not name or ((other.published.private or applicant.is_private) and not stack):

@@ -1,6 +1,6 @@
 """Reads and writes single records below `/admin/api/dns/local`, with a bearer token.
 
-No released Pi-hole has this interface, but some proxies and forks do (docs/pihole.md). A record has
+No released Pi-hole has this interface, but some proxies and forks do. A record has
 no field for a marker, so the caller names the hosts whose records are ours. A delete names a host
 and removes all its addresses.
 """

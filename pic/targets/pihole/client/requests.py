@@ -17,7 +17,7 @@ from pic.targets.pihole.client.http import encode
 from pic.targets.pihole.client.lines import compact, parse, shared_lines
 from pic.targets.pihole.client.protocol import RecordEdit
 
-# Bytes. Pi-hole treats a body of 65,535 bytes or more as empty (docs/pihole.md).
+# Bytes. Pi-hole treats a body of 65,535 bytes or more as empty.
 LARGEST_BODY = 65_000
 # The page "All settings" of Pi-hole saves the list in one body with about 4 KB of other settings.
 LARGEST_FOR_WEB = 61_000

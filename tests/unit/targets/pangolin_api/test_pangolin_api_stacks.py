@@ -77,7 +77,7 @@ def test_another_namespace_is_not_told_to_adopt_the_host_of_an_abandoned_stack(p
 
     message = said(publisher.situation().plan, Reason.HOST_CONFLICT)
 
-    assert says(message, "pic.shop", "safety#an-abandoned-stack")
+    assert says(message, "pic.shop", "state#an-abandoned-stack")
     assert "pic:adoptFrom" not in message
     assert "pic:takeOver" not in message
 

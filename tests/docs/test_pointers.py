@@ -1,0 +1,37 @@
+"""Checks that messages, comments and manifests point only at places that the manual has."""
+
+import re
+import subprocess
+
+import pytest
+
+from dev.workspace import ROOT
+from pic.model.reasons import Reason
+from tests.support.pages import exists
+
+# A file that is part of a URL belongs to another project.
+FILE = r"(?<![\w/-])(?:docs/|[Ss]ee )([a-z-]+)\.md(#[\w-]+)?"
+TOPIC = r"(?:pic help |command\('help'\)\} )([a-zA-Z][\w-]+)(#[\w-]+)?"
+# The source often has a section on a line of its own.
+SECTION = r"^pic/.*\" ?([a-z-]+)(#[a-z][a-z-]+[a-z])[.)]?\""
+NO_PAGES = {"notices", "REASON", "PAGE", "TOPIC", "for", "comment", *Reason}
+# These keep what releases have written, or name old topics on purpose.
+OLD = (":!tests", ":!pic/cli/help_topics.py")
+
+
+def test_each_pointer_leads_to_a_page_and_a_section_of_today():
+    words = ["git", "grep", "-nIE", r"\.md|help|[a-z]#[a-z]", "--", ".", *OLD]
+    found = subprocess.run(words, cwd=ROOT, capture_output=True, text=True, check=False)
+    if found.returncode > 1:
+        pytest.skip(f"this is no git checkout: {found.stderr}")
+
+    pointers = [
+        (":".join(line.split(":")[:2]), name + anchor)
+        for line in found.stdout.splitlines()
+        for pattern in (FILE, TOPIC, SECTION)
+        for name, anchor in re.findall(pattern, line)
+        if name not in NO_PAGES
+    ]
+
+    assert len(pointers) > 50
+    assert [(where, topic) for where, topic in pointers if not exists(topic)] == []
