@@ -24,58 +24,42 @@ validation:
   anchors: warn
 nav:
   - Home: index.md
-  - Tutorials:
+  - Start:
       - tutorial.md
-      - tutorial-operator.md
-  - Guides:
-      - Common tasks:
-          - expose-an-application.md
-          - add-a-login.md
-          - add-a-password.md
-          - open-a-port.md
-          - review-a-pull-request.md
-          - approve-a-held-change.md
-          - take-over-a-host.md
-          - keep-your-ingress-controller.md
-      - Running pic:
-          - pulumi-up.md
-          - install-with-helm.md
-          - deploying.md
-          - pulumi-operator.md
-          - run-on-a-schedule.md
-          - pipelines.md
-          - component.md
-          - monitoring.md
-          - troubleshooting.md
-      - Other sources and targets:
-          - gateway-api.md
-          - pihole.md
-      - Moving to pic:
-          - migrating.md
-          - moving-from-another-controller.md
+      - concepts.md
+      - pangolin-api.md
+  - Run:
+      - pulumi-up.md
+      - run-on-a-schedule.md
+      - review-a-pull-request.md
+      - pipelines.md
+      - install-with-helm.md
+      - deploying.md
+      - component.md
+  - Tasks:
+      - access.md
+      - routing.md
+      - keep-your-ingress-controller.md
+      - gateway-api.md
+      - pihole.md
+      - operator.md
+      - migrating.md
+  - Operate:
+      - held-changes.md
+      - troubleshooting.md
+      - monitoring.md
+      - state.md
+      - upgrading.md
   - Reference:
       - annotations.md
       - settings.md
       - commands.md
-      - notices.md
-      - access.md
-      - ports.md
-      - reviewing.md
-      - pangolin-api.md
-      - operator.md
-      - capabilities.md
       - permissions.md
+      - safety.md
       - limits.md
-      - compatibility.md
+  - Project:
+      - changelog.md
+      - contributing.md
+      - architecture.md
       - performance.md
       - tested.md
-      - httproute-reference.md
-      - httproute-conformance.md
-      - changelog.md
-  - Explanation:
-      - concepts.md
-      - ways-to-run.md
-      - safety.md
-      - state.md
-      - architecture.md
-  - Contributing: contributing.md
