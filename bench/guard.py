@@ -30,6 +30,7 @@ from pic.settings.parse import TargetName
 from pic.settings.stack_file import StackFile
 from pic.snapshot import assemble, pangolin, snapshot_file
 from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.register import KNOWN
 from pic.targets.base import register
 from pic.targets.operator.declaration import declaration
 from pic.targets.pangolin_api.client import naming
@@ -149,10 +150,22 @@ def _output(*command: str | Path, environment: Mapping[str, str] | None = None) 
     return done.stdout
 
 
+def _for_yardstick(snapshot: str) -> str:
+    """Return a snapshot in which the yardstick finds nothing to do either."""
+    # It writes the form of a host without its prefix, and would renew each entry.
+    content = json.loads(snapshot.replace(r"\"form\":\"2-", r"\"form\":\""))
+    # It also keeps the sites and domains in the register, and would add them.
+    for config_map in content["objects"][kinds.CONFIG_MAP]:
+        data = config_map["data"]
+        if KNOWN in data:
+            lists = {name: content["pangolin"][name] for name in ("sites", "domains")}
+            data[KNOWN] = json.dumps(json.loads(data[KNOWN]) | lists)
+    return json.dumps(content)
+
+
 def _compared(old: Path, file: Path, pairs: Sequence[str], rounds: int) -> Object:
-    # The yardstick writes the form of a host without its prefix, and would renew each entry.
     old_file = file.with_name("old.json")
-    old_file.write_text(file.read_text().replace(r"\"form\":\"2-", r"\"form\":\""))
+    old_file.write_text(_for_yardstick(file.read_text()))
     trees = {"then": (old, old_file), "now": (ROOT, file)}
     seconds: dict[str, list[dict[str, float]]] = {name: [] for name in trees}
     for number in range(rounds):
