@@ -119,7 +119,8 @@ def add_offline(verb: argparse.ArgumentParser) -> None:
     verb.add_argument(
         "--complete",
         action="store_true",
-        help="with --offline: what the files lack of a kind that they have does not exist",
+        help="with --offline: if the files have objects of a kind, such as Services, assume that"
+        " no other object of that kind exists",
     )
 
 

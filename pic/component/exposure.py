@@ -184,7 +184,8 @@ class Exposure(pulumi.ComponentResource):
                 towards no limit, and pic does not remember their protection. Allowed: namespace
                 name patterns, where * and ? match, as a list or separated by commas.
             max_weakened: The number of hosts whose protection one run may weaken without approval.
-                The default is 0. If tenants is one, the default is the limit for removals.
+                The default is 0. If tenants is one, the default is the limit for removals, which is
+                normally 5 hosts or 20 percent.
             max_moves: The number of hosts that one run may move to another namespace without
                 approval, unless host_policy permits the move. The default is 0. If tenants is one,
                 there is no limit by default.
@@ -260,9 +261,9 @@ class Exposure(pulumi.ComponentResource):
                 DNS records may use. pic refuses such addresses unless they are listed here.
                 Allowed: IP addresses and networks, as a list or separated by commas.
             pihole_api: The Pi-hole API that pic uses. Allowed: v6 or dns-local.
-            pihole_take_over: Take over existing DNS records that this stack did not create. The
-                value pic takes over records that pic created in another cluster or for another
-                stack. The value all takes over every record that no other stack of this cluster
+            pihole_take_over: Take over existing DNS records that this stack did not create. With
+                the value pic, these are the records that pic created in another cluster or for
+                another stack. With all, they are all records that no other stack of this cluster
                 created. Allowed: pic, all or none; true is all, false is none.
             pihole_annotate: Annotate each Ingress with the hosts that pic registered in Pi-hole.
             pihole_ca: A PEM file with certificates that pic trusts when it connects to Pi-hole.

@@ -417,7 +417,7 @@ class Settings:
         lambda: (
             "The number of hosts whose protection one run may weaken without approval. The default"
             f" is 0. If {wording.setting('tenants')} is one, the default is the limit for"
-            " removals."
+            " removals, which is normally 5 hosts or 20 percent."
         ),
     )
     max_moves: int | None = setting(
@@ -722,9 +722,9 @@ class Settings:
             readers.boolean_or({"pic": "pic", "all": "true", "none": "false"}, TakeOver),
             "pic, all or none; true is all, false is none",
         ),
-        "Take over existing DNS records that this stack did not create. The value pic takes over"
-        " records that pic created in another cluster or for another stack. The value all takes"
-        " over every record that no other stack of this cluster created.",
+        "Take over existing DNS records that this stack did not create. With the value pic, these"
+        " are the records that pic created in another cluster or for another stack. With all, they"
+        " are all records that no other stack of this cluster created.",
     )
     pihole_annotate: bool = setting(
         True, _BOOLEAN, "Annotate each Ingress with the hosts that pic registered in Pi-hole."
