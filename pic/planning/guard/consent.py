@@ -1,7 +1,7 @@
 """Finds what a host exposes at its proxy that needs an approval.
 
-That is each route that has not agreed, and each filter that pic does not know. Each gets a token,
-which the register keeps once someone has approved it.
+That is each route that has not agreed or that `pic:hostPolicy` does not allow, and each filter that
+pic does not know. Each gets a token, which the register keeps once someone has approved it.
 """
 
 from collections.abc import Collection, Iterator
@@ -17,6 +17,7 @@ from pic.planning.hosts.proxies.serving import Reach, Served, token_for
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
+from pic.planning.sources.selection import policy_refusal
 from pic.settings.kinds import optional_kinds
 
 # The token for the routes of the namespaces that pic does not read.
@@ -51,8 +52,14 @@ class Consent:
         for served in reach.served:
             has_withdrawn = served.mark in former
             is_owner = served.about.namespace in owners and not has_withdrawn
+            if _only_redirects(served):
+                continue
             if not self._agrees(served, reach.proxy, policy, is_owner=is_owner):
                 yield self._token(served), served.shown
+            elif served.about.namespace not in owners and self._is_forbidden(served, reach.host):
+                # The route has agreed, but the platform team has not given it this host.
+                refusal = f"which {wording.setting('hostPolicy')} does not allow"
+                yield self._token(served), f"{served.shown}, {refusal}"
         if self._settings.namespaces:
             yield (
                 _UNREAD,
@@ -60,11 +67,15 @@ class Consent:
                 " read",
             )
 
+    def _is_forbidden(self, served: Served, host: str) -> bool:
+        # A default backend asks for no host, so the policy says nothing about it.
+        if all(it.is_default for it in served.routes):
+            return False
+        return policy_refusal(host, served.about.namespace, self._settings) is not None
+
     def _agrees(
         self, served: Served, proxy: Proxy, policy: AccessPolicy, *, is_owner: bool
     ) -> bool:
-        if all(it.rule.redirects and not it.rule.backends for it in served.routes):
-            return True
         route = next((it for it in served.routes if _is_listed(it, proxy)), served.routes[0])
         options = self._options(route)
         if options.holds or options.unclear or options.enabled in (Switch.OFF, Switch.UNREADABLE):
@@ -76,6 +87,10 @@ class Consent:
         # Its annotations do not count for the host, so it must not rely on them.
         asked = declared(options.access, sso=options.sso, blocked=options.block_access)
         return not widenings(asked, policy)
+
+
+def _only_redirects(served: Served) -> bool:
+    return all(it.rule.redirects and not it.rule.backends for it in served.routes)
 
 
 def _is_listed(route: Route, proxy: Proxy) -> bool:

@@ -63,6 +63,28 @@ def test_an_ingress_of_the_same_namespace_or_one_that_opts_in_is_only_named(stac
     assert level_of_host_shared(stack) == "Normal"
 
 
+def test_an_ingress_that_opts_in_needs_an_approval_if_the_policy_does_not_allow_it(stack):
+    stack.settings["hostPolicy"] = {"red": [HOST]}
+    stack.exposed()
+    stack.ingress("blue/web2", enabled="true")
+
+    held = stack.held()["shared"]
+    assert says(held["reason"], "blue/web2", "pic:hostPolicy")
+    assert (stack.up(), stack.route()) == (8, None)
+    assert (stack.up(acknowledge=held["digest"]), stack.route()) == (0, OPEN)
+
+
+def test_such_an_ingress_fails_the_status_of_a_live_host(stack):
+    stack.settings["hostPolicy"] = {"red": [HOST]}
+    stack.exposed()
+    stack.up()
+
+    stack.ingress("blue/web2", enabled="true")
+
+    assert "blue/web2" in stack.notices()["SharedUnapproved"]
+    assert stack.pic("status").code == 6
+
+
 def test_an_ingress_with_an_unreadable_switch_keeps_the_whole_host_back(stack):
     stack.exposed()
     stack.site.pause(seconds=1)

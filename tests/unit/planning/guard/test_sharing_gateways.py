@@ -38,6 +38,14 @@ def test_a_route_that_has_opted_out_holds_the_host(world):
     assert "HTTPRoute other/admin (/admin)" in world.plan.held[0].reason
 
 
+def test_a_route_that_the_policy_does_not_allow_holds_the_host(world):
+    world.values |= {"hostPolicy": {"apps": [HOST]}}
+    admin = route(rule("/admin"), key="other/admin")
+
+    assert (world.see(ENVOY, route(), admin), verdicts(world)) == ({}, ["shared"])
+    assert "HTTPRoute other/admin (/admin)" in world.plan.held[0].reason
+
+
 def test_the_settings_can_vouch_for_a_policy(world):
     trusting = World(gateways=[{**THROUGH, "trusted": ["EnvoyExtensionPolicy edge/waf"]}])
 
