@@ -65,6 +65,8 @@ _MOVING = frozenset({"domain-name", "subdomain"})
 _CLOSING = frozenset({*SECRET_REFS.values(), VISIBILITY})
 # Keys that keep visitors out of a host that stays.
 _RESTRICTING = _PROTECTING.union(WHO_PASSES)
+# The similarity of a name with two slips, such as `blok-acess`, to the right one.
+_ALMOST = 0.85
 
 # How much of a key, and how many keys, a message shows.
 MOST_SHOWN = 120
@@ -293,7 +295,20 @@ class _Reader:
                 else (f"the known ones are {', '.join(NAMES)}")
             )
             message = f"{PREFIX}{name} is not a known annotation; {hint}"
-            self.problems.append(Problem(Reason.UNKNOWN_ANNOTATION, message))
+            if self.may_protect(name):
+                problem = Problem(Reason.UNKNOWN_ANNOTATION, f"{message} Until then {HOLDS}")
+                self.unreadable[name] = problem
+            else:
+                problem = Problem(Reason.UNKNOWN_ANNOTATION, message)
+            self.problems.append(problem)
+
+    def may_protect(self, name: str) -> bool:
+        """Say whether an unknown name is almost that of a protection, and does not say false.
+
+        That is too vague to apply the protection, but clear enough not to publish without it.
+        """
+        near = get_close_matches(name, _RESTRICTING, cutoff=_ALMOST)
+        return bool(near) and switch(self.values, name) is not Switch.OFF
 
     def report(self, name: str, allowed: str, effect: str = "") -> None:
         """Report an unreadable value; without an effect of its own it holds the hosts."""

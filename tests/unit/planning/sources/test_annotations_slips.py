@@ -41,6 +41,20 @@ def test_a_slip_of_enabled_that_says_true_asks_for_what_happens_anyway():
     assert places(plan(cluster([ingress(NEW, enable="true")]))) == {NEW: "prod"}
 
 
+@pytest.mark.parametrize("name", ["sso-rol", "blok-acess", "whitelist-mail", "pasword-secret-rf"])
+def test_two_slips_in_a_protection_leave_the_hosts_as_they_are(name):
+    assert_holds(replace(ingress(OLD, NEW), annotations={f"{PREFIX}{name}": "true"}))
+
+
+@pytest.mark.parametrize(
+    ("name", "value"), [("blok-acess", "false"), ("results", "x"), ("host-hedr", "a.example.com")]
+)
+def test_an_unknown_name_that_asks_for_no_protection_holds_nothing(name, value):
+    source = replace(ingress(NEW), annotations={f"{PREFIX}{name}": value})
+
+    assert places(plan(cluster([source]))) == {NEW: "prod"}
+
+
 def parsed(part, fields):
     body = api.ingress("web", NEW)
     (body[part] if part else body).update(fields)
