@@ -33,7 +33,8 @@ def add(verbs: common.Verbs) -> None:
         " digest. If a run would remove every host, pic deploys only new blocks and first logins,"
         " and exits with code 3.\n\n"
         "At a terminal, pic shows the changes, offers to approve each held change, and asks before"
-        " it deploys. It asks nothing with --yes, with the variable CI set, or without a terminal.",
+        " it deploys. It asks nothing with --yes, --report, --log-format or --log-only, with the"
+        " variable CI set, or without a terminal.",
         f"  {pic} up --stack prod\n"
         f"  {pic} up --stack prod --acknowledge 3f1c9a5d0e77b2a4   approve a held change\n"
         f"  {pic} up --stack prod --wait 300                       wait until hosts are ready\n"
