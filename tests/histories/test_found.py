@@ -267,6 +267,16 @@ FOUND = {
         Neighbour("red", "a", "HTTPRoute"),
         Apply("red/a", route="hosted"),
     ],
+    "an operator's host that goes while the register is lost keeps its block": [
+        UseOperator(owner_references=False),
+        Apply("red/a", annotations={"block-access": "true"}),
+        Up(),
+        Lose("both"),
+        Delete("red/a"),
+        Up(acknowledge="refusal"),
+        Apply("red/a"),
+        Up(),
+    ],
 }
 
 

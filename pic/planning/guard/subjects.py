@@ -381,8 +381,13 @@ class Hosts:
         return next((it for it in (*own, *objects) if not it.going), None)
 
     def leaving(self, staying: Collection[str]) -> dict[str, AccessPolicy]:
-        """Return the protection of each live host in Pangolin itself that the run removes."""
-        going = (it for it in self.gone(staying) if it.live and it.live.published)
+        """Return the protection of each live host that the run removes.
+
+        Tenants can write an operator's objects, so those count only while the register is empty.
+        """
+        going = [it for it in self.gone(staying) if it.live]
+        if self._memory.register.hosts:
+            going = [it for it in going if it.live and it.live.published]
         return {it.id: it.approved for it in going}
 
     def keep_a_source(self, staying: Collection[str]) -> bool:
