@@ -45,15 +45,24 @@ def apiserver(home: Path, port: int, etcd_port: int) -> Flags:
     }
 
 
-def controller_manager(kubeconfig: Path) -> Flags:
+def controller_manager(home: Path, kubeconfig: Path) -> Flags:
     """Return the flags of the controller manager, with only the controllers that pic needs.
 
-    They collect garbage, delete namespaces, and create service accounts and the role `view`.
+    They collect garbage, delete namespaces, and create service accounts, their tokens and the role
+    `view`.
     """
-    controllers = ("garbage-collector", "namespace", "serviceaccount", "clusterrole-aggregation")
+    controllers = (
+        "garbage-collector",
+        "namespace",
+        "serviceaccount",
+        "serviceaccount-token",
+        "clusterrole-aggregation",
+    )
     return {
         "kubeconfig": kubeconfig,
         "controllers": ",".join(f"{name}-controller" for name in controllers),
+        "service-account-private-key-file": home / "sa.key",
+        "root-ca-file": home / "certs" / "apiserver.crt",
         "leader-elect": "false",
         "secure-port": 0,
         "kube-api-qps": 500,

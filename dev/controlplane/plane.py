@@ -214,7 +214,8 @@ class ControlPlane:
             return
         if old := self._children.pop("kube-controller-manager", None):
             kill(old)
-        self._spawn("kube-controller-manager", command, flags.controller_manager(self.kubeconfig))
+        options = flags.controller_manager(self._dir, self.kubeconfig)
+        self._spawn("kube-controller-manager", command, options)
 
     def _spawn(self, name: str, command: Sequence[str], options: flags.Flags) -> None:
         argv = [*command, *(f"--{flag}={value}" for flag, value in options.items())]
