@@ -196,9 +196,13 @@ def writes_to(pangolin: Pangolin) -> list[tuple[str, str, object]]:
 
 
 def checkpoint_of(old: World) -> object:
-    state = json.loads(old.stage.state_file.read_text())
+    return portable(old.stage.state_file.read_bytes())
+
+
+def portable(checkpoint: bytes) -> object:
+    """Return a checkpoint without its source positions, which name folders of the machine."""
+    state = json.loads(checkpoint)
     for resource in state["checkpoint"]["latest"]["resources"]:
-        # They name folders of the machine.
         resource.pop("sourcePosition", None)
         resource.pop("stackTrace", None)
     return state

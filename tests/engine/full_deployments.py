@@ -8,7 +8,7 @@ writes tests/releases/COMMIT/full-TARGET, which `tests.support.released` serves 
 - `world.json`: the cluster's objects with the register, Pi-hole's lines, the writes to Pangolin.
 - `diff.json`: what the release said of it, with every digest that waits.
 - `acknowledged.json`: what the release would do with each of these digests.
-- `watcher.json`, `failed.json`, `pod.json`: what `release_sequels` has recorded afterwards.
+- `watcher.json`, `failed.json`, `workflows.json`, `pod.json`: what `release_sequels` adds.
 """
 
 import base64
@@ -34,6 +34,7 @@ from tests.engine.deployments import (
 )
 from tests.engine.records import IP
 from tests.support.hand_made import HandMade
+from tests.support.pangolin_client import client_of
 from tests.support.released import COLLECTIONS, USER, effect, pangolin_for
 
 Kinds = Mapping[str, tuple[str, str]]
@@ -80,7 +81,7 @@ class _History:
         self.team, self.unlisted = self.stage.add_namespace(), self.stage.add_namespace()
         self.weakened = WEAKENED | (WEAKENED_IN_API if self.direct else {})
         # More than the 30 % of all hosts that a run may always lead elsewhere.
-        self.fleet = [f"fleet-{number}" for number in range(15 if self.direct else 7)]
+        self.fleet = [f"fleet-{number}" for number in range(17 if self.direct else 8)]
         self.stage.settings(targets=[target, "pihole"], piholeUrl=old.pihole.url, piholeTargetIp=IP)
 
     def ask(self, word: str, options: dict[str, str], namespace: str = "") -> None:
@@ -103,7 +104,7 @@ class _History:
             self.ask(word, options)
         for word, (before, _) in self.weakened.items():
             self.ask(word, before)
-        for word in ("departed", "moved", "contested", "removed"):
+        for word in ("departed", "moved", "contested", "removed", "arrived"):
             self.ask(word, SSO)
         self.ask("returned", PASSWORD if self.direct else SSO)
         self.ask("outside", {}, self.unlisted)
@@ -138,10 +139,9 @@ class _History:
         self.share("approved")
         for number, row in list(self.old.pangolin.store.resources.items()):
             if row["fullDomain"] in map(self.stage.host, ("guarded", "remembered")):
-                body = {"password": "made by hand"}
-                assert (
-                    self.old.pangolin.ask("POST", f"/resource/{number}/password", body).status < 300
-                )
+                # Over HTTP, because only such a request is among the recorded writes.
+                made = HandMade(client_of(self.old.pangolin).reader, number, row["niceId"])
+                made.send("POST", "/password", password="made by hand")  # noqa: S106 - of a test
         (held,) = _diff(self.old)["held"]
         self.up(0, "--full", "--acknowledge", held["digest"])
 
@@ -169,6 +169,14 @@ class _History:
             self.ports(self.home, "15432:5432")
             self.stage.delete_ingress("remembered")
         self.up(0)
+
+    def move(self) -> None:
+        """Let the register learn a finished move, and a login that no annotation asks for."""
+        self.stage.delete_ingress("arrived")
+        self.ask("arrived", SSO, self.team)
+        self.ask("by-default", {})
+        (held,) = _diff(self.old)["held"]
+        self.up(0, "--config", "defaultLogin=true", "--acknowledge", held["digest"])
 
     def hold(self) -> None:
         for word, (_, after) in self.weakened.items():
@@ -203,11 +211,13 @@ def record(commit: str, target: str) -> None:
         history.deploy()
         history.approve()
         history.depart()
+        history.move()
         history.hold()
         keep(old, folder, COLLECTIONS)
         write_json(folder / "watcher.json", release_sequels.watcher(old))
         if history.direct:
             write_json(folder / "failed.json", release_sequels.failed_block(old))
+            write_json(folder / "workflows.json", release_sequels.workflows(old))
             write_json(folder / "pod.json", release_sequels.pod(old))
 
 

@@ -11,8 +11,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from pic.model.secrets import LABEL
-from tests.engine.deployments import RELEASES, World, running
+from tests.engine.deployments import DNS, RELEASES, World, running
 from tests.engine.full_deployments import DOOR, PREFIX, keep
+from tests.engine.records import IP
 from tests.support.released import COLLECTIONS, PROXY_COLLECTIONS, pangolin_for
 
 KINDS = COLLECTIONS | PROXY_COLLECTIONS
@@ -44,7 +45,8 @@ class _History:
         self.old, self.stage, self.direct = old, old.stage, target == "pangolin-api"
         self.apps = self.stage.name
         self.team, self.edge = self.stage.add_namespace(), self.stage.add_namespace()
-        self.stage.settings(targets=[target], namespaces=[], sources=["ingress", "httproute"])
+        self.stage.settings(namespaces=[], sources=["ingress", "httproute"])
+        self.stage.settings(targets=[target, "pihole"], piholeUrl=old.pihole.url)
         self.stage.settings(tenants="one", maxWeakened=0, maxMoves=0, moveAfter="24h")
         if self.direct:
             self.stage.settings(pangolinUrl=old.pangolin.url, pangolinOrg="home")
@@ -124,6 +126,10 @@ class _History:
             self.ingress("rules-list", rules | self.using("list"))
         self.ingress("approved")
         self.neighbour("approved")
+        self.ingress("approved-plugin", self.using("plugin"))
+        self.ingress("record", DNS)
+        status = {"status": {"loadBalancer": {"ingress": [{"ip": IP}]}}}
+        self.stage.cluster.patch("Ingress", self.apps, "record", status, "/status")
         self.ingress("nginx-login", {f"{NGINX}auth-url": "http://auth.example"}, "nginx")
         self.ingress("nginx-key", {f"{NGINX}of-a-later-version": "true"}, "nginx")
         snippets = {
@@ -178,7 +184,8 @@ class _History:
 
     def deploy(self):
         held = {it["host"]: it["digest"] for it in self.stage.query("diff")["held"]}
-        self.up("--acknowledge", held[self.stage.host("approved")])
+        digests = (held[self.stage.host(it)] for it in ("approved", "approved-plugin"))
+        self.up("--acknowledge", ",".join(digests))
         self.ingress("later-list", self.using("list"))
         self.ingress("later-plugin", self.using("plugin"))
         self.ingress("later-unread", {f"{TRAEFIK}router.middlewares": "secured@file"})

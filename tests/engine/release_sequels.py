@@ -2,17 +2,37 @@
 
 import base64
 import json
+import lzma
+import subprocess
+import tempfile
+from pathlib import Path
 
 from dev import watchers
 from dev.faults import Fault
 from pic.model.names import BUCKET_LABEL, STATUS_LABEL
 from pic.settings.stack_file import StackFile
-from tests.engine.deployments import World, writes_to
+from tests.engine.deployments import World, portable, writes_to
 from tests.engine.release_interface import INSTALL
 from tests.support.api import Answer, serving
 from tests.support.helm import render
-from tests.support.released import effect
+from tests.support.released import commands_in, effect
 from tests.support.waiting import until
+
+# Runs in the source of the release, as if that had been installed from a git URL.
+_WORKFLOWS = """
+import sys
+from pathlib import Path
+from pic.cli import single_workflows
+from pic.core import origin
+from pic.settings.parse import parse
+
+root, stack = Path(sys.argv[1]), sys.argv[2]
+origin.origin = lambda: origin.Origin("git", "https://git.example/pic", "c" * 40)
+settings, _ = parse({"targets": "pangolin-api,pihole", "registerNamespace": stack}, {})
+for forge, backend in (("github", "file://state"), ("gitlab", "s3://states")):
+    list(single_workflows.review(root, stack, forge))
+    list(single_workflows.schedule(root, stack, forge, settings, {"PULUMI_BACKEND_URL": backend}))
+"""
 
 
 def watcher(old: World) -> dict[str, object]:
@@ -73,6 +93,28 @@ def failed_block(old: World) -> dict[str, object]:
             for kind, known in before.items()
         },
     }
+
+
+def workflows(old: World) -> dict[str, object]:
+    """Write the workflows of `pic init --only`, and let the schedule store its state."""
+    stage, project = old.stage, old.stage.workspace
+    with tempfile.TemporaryDirectory() as root:
+        subprocess.run(
+            [project.python, "-c", _WORKFLOWS, root, stage.name], cwd=old.source, check=True
+        )
+        paths = sorted(Path(root).rglob("*.yml"))
+        files = {str(it.relative_to(root)): it.read_text() for it in paths}
+    (words,) = commands_in(files[f".github/workflows/pic-schedule-{stage.name}.yml"])
+    with project.start(str(project.python), "-m", *words) as process:
+        printed, _ = process.communicate()
+    assert process.returncode == 8, printed
+    (state,) = (
+        it for it in _listed(old, "ConfigMap") if it["metadata"]["name"].startswith("pic-state-")
+    )
+    ((key, packed),) = state["binaryData"].items()
+    checkpoint = json.dumps(portable(lzma.decompress(base64.b64decode(packed))))
+    state["binaryData"][key] = base64.b64encode(lzma.compress(checkpoint.encode())).decode()
+    return {"files": files, "state": state}
 
 
 def pod(old: World) -> dict[str, object]:

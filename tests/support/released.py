@@ -1,12 +1,16 @@
 """Serves a recording of `tests.engine.full_deployments` without an engine or a real cluster."""
 
 import json
+import re
+import shlex
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
 from typing import Any
+
+import yaml
 
 from dev.pangolin_api import V1_22, Pangolin
 from dev.pihole import PiHole
@@ -18,6 +22,7 @@ from tests.support import engine as mocks
 from tests.support import secrets
 from tests.support.api import GATEWAY_API, Answer, Api, serving
 from tests.support.fakes import FakeEngine
+from tests.support.json_keys import values
 
 COLLECTIONS = {
     "Ingress": (NETWORKING, "ingresses"),
@@ -59,6 +64,19 @@ def effect(diff: dict[str, Any]) -> dict[str, list[str]]:
     if "records" in diff:
         found |= {f"records {it}": diff["records"][it] for it in ("created", "updated", "removed")}
     return {how: sorted(it["host"] for it in rows) for how, rows in found.items() if rows}
+
+
+def commands_in(workflow: str) -> list[list[str]]:
+    """Return the words of each call of pic, beginning with the verb or the module."""
+    texts = [it for _, it in values(yaml.safe_load(workflow)) if isinstance(it, str)]
+    calls = (re.search(r'(?:^pic|/pic"|python -m) ((?!pip)\S+ --.*)', it) for it in texts)
+    return [shlex.split(it[1]) for it in calls if it]
+
+
+def register_values(objects: list[dict[str, Any]]) -> set[tuple[Any, Any]]:
+    """Return each value that the register has about a host, with its path."""
+    data = {key: json.loads(it) for body in objects for key, it in body["data"].items()}
+    return set(values({key: it for key, it in data.items() if key.endswith(".example")}))
 
 
 @dataclass

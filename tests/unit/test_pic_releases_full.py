@@ -13,13 +13,20 @@ from pic.model.notices import Reason
 from tests.support.api import ingress
 from tests.support.fakes import FakeEngine, run_pic, use_engine
 from tests.support.json_keys import keys
-from tests.support.released import Recording, effect, released
+from tests.support.released import Recording, effect, register_values, released
 
 FOLDERS = sorted(path.parent for path in ROOT.glob("tests/releases/*/full-*/world.json"))
+SINCE_0_3 = [it for it in FOLDERS if it.parent.name not in ("5202fa0c", "e820930e")]
+# The move of an operator's object replaces it whole, and so needs no record.
+WITH_LAST_MOVE = [it for it in SINCE_0_3 if it.name == "full-pangolin-api"]
 SOURCES = pytest.mark.parametrize("source", [(), ("--snapshot", "old.json")], ids=["live", "file"])
 
 
-@pytest.fixture(params=FOLDERS, ids=lambda path: f"{path.parent.name}-{path.name}")
+def name_of(folder):
+    return f"{folder.parent.name}-{folder.name}"
+
+
+@pytest.fixture(params=FOLDERS, ids=name_of)
 def world(request, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     with released(request.param, tmp_path) as world:
@@ -127,10 +134,39 @@ def test_a_run_changes_no_host_and_its_register_keeps_the_digests(
         # To the provider, an empty list is the same as none.
         inputs = {key: it for key, it in stored.inputs.items() if key[:2] != "__" and it != []}
         assert inputs.items() <= declared[host].items(), host
-    world.serve("ConfigMap", [it["object"] for it in engine.declared.register])
+    register = [it["object"] for it in engine.declared.register]
+    if world.folder in SINCE_0_3:
+        assert register_values(world.recorded["objects"]["ConfigMap"]) <= register_values(register)
+    world.serve("ConfigMap", register)
     assert (effect(new := pic("diff")), waiting(new)) == ({}, waiting(old))
     digests = ",".join(it["digest"] for it in old["held"])
     assert pic("diff", "--config", f"acknowledge={digests}")["held"] == []
+
+
+@pytest.mark.parametrize("world", SINCE_0_3, ids=name_of, indirect=True)
+def test_a_change_that_a_limit_has_held_stays_held_below_the_limit(world, pic):
+    ingresses = world.json("world.json")["objects"]["Ingress"]
+    (fleet,) = (it for it in ingresses if it["metadata"]["name"] == "fleet")
+    first, *others = fleet["spec"]["rules"]
+    for rule in others:
+        rule["http"]["paths"][0]["backend"]["service"]["port"]["number"] = 80
+    world.serve("Ingress", ingresses)
+
+    retargeted = [host for host, verdict in waiting(pic("diff")) if verdict == "retargeted"]
+
+    assert retargeted == [first["host"]]
+
+
+@pytest.mark.parametrize("world", WITH_LAST_MOVE, ids=name_of, indirect=True)
+def test_an_unfinished_move_needs_no_second_approval(world, pic):
+    host, store = f"arrived.{world.stack}.example", world.pangolin.store
+    (number,) = (key for key, row in store.resources.items() if row["fullDomain"] == host)
+    (target,) = (it for it in store.targets.values() if it["resourceId"] == number)
+    target["ip"] = f"app.{world.stack}.svc.cluster.local"
+
+    new = pic("diff")
+
+    assert (effect(new), waiting(new)) == ({"updated": [host]}, waiting(world.json("diff.json")))
 
 
 def test_a_departed_host_stays_reserved_with_its_login(world, pic):

@@ -1,7 +1,7 @@
-"""Upgrades a stack of e820930e whose hosts lead through ingress controllers and Gateways.
+"""Upgrades the stacks whose hosts lead through ingress controllers and Gateways.
 
-That release missed some address lists, and took every plugin for one.
-`tests/engine/proxy_deployments.py` has the history of the stack.
+e820930e missed some address lists, and took every plugin for one.
+`tests/engine/proxy_deployments.py` has the history of each stack.
 """
 
 import json
@@ -11,9 +11,9 @@ import pytest
 from dev.workspace import ROOT
 from pic.model.notices import Reason
 from tests.support.fakes import run_pic, use_engine
-from tests.support.released import PROXY_COLLECTIONS, Recording, effect, released
+from tests.support.released import PROXY_COLLECTIONS, Recording, effect, register_values, released
 
-RELEASE = ROOT / "tests" / "releases" / "e820930e"
+FOLDERS = sorted(path.parent for path in ROOT.glob("tests/releases/*/proxies-*/world.json"))
 MISSED_LISTS = {
     "class-list",
     "envoy-list",
@@ -24,10 +24,20 @@ MISSED_LISTS = {
 }
 
 
-@pytest.fixture(params=["pangolin", "pangolin-api"])
+def each_of(folders):
+    ids = [f"{it.parent.name}-{it.name}" for it in folders]
+    return pytest.mark.parametrize("world", folders, ids=ids, indirect=True)
+
+
+each_release = each_of(FOLDERS)
+before_0_3 = each_of([it for it in FOLDERS if it.parent.name == "e820930e"])
+since_0_3 = each_of([it for it in FOLDERS if it.parent.name != "e820930e"])
+
+
+@pytest.fixture
 def world(request, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    with released(RELEASE / f"proxies-{request.param}", tmp_path) as world:
+    with released(request.param, tmp_path) as world:
         yield world
 
 
@@ -45,6 +55,10 @@ def label(host):
     return host.partition(".")[0]
 
 
+def missed_lists(world):
+    return MISSED_LISTS if world.folder.parent.name == "e820930e" else set()
+
+
 def blocked(report):
     """Return the hosts that a run would block, and fail if it would do anything else."""
     assert effect(report).keys() <= {"updated"}
@@ -60,16 +74,30 @@ def unapproved(report):
     return {label(it["host"]) for it in notices if it["reason"] == Reason.SHARED_UNAPPROVED}
 
 
-def test_only_hosts_with_an_address_list_get_blocked(diff):
-    assert blocked(diff()) == MISSED_LISTS
+@each_release
+def test_only_hosts_with_a_missed_address_list_get_blocked(world, diff):
+    assert blocked(diff()) == missed_lists(world)
 
 
+@since_0_3
+def test_an_approved_filter_stays_approved_and_each_digest_has_its_effect(world, diff):
+    old, new = world.json("diff.json"), diff()
+
+    assert {it["host"] for it in new["held"]} == {it["host"] for it in old["held"]}
+    assert unapproved(new) == unapproved(old)
+    assert "approved-plugin" not in unapproved(new) | {label(it["host"]) for it in new["held"]}
+    for digest, expected in world.json("acknowledged.json").items():
+        assert effect(diff("--config", f"acknowledge={digest}")) == expected, digest
+
+
+@before_0_3
 def test_hosts_that_were_closed_for_something_unknown_wait_for_approval(diff):
     held = {label(it["host"]) for it in diff()["held"]}
 
     assert held == {"later-plugin", "later-unread", "refused-plugin", "waiting"}
 
 
+@before_0_3
 def test_the_roles_of_the_release_block_the_lists_that_they_can_read(world, diff):
     for kind in ("IngressClass", "GatewayClass", "IngressRoute"):
         world.api.refuse("/".join(PROXY_COLLECTIONS[kind]), 403, "forbidden")
@@ -77,12 +105,14 @@ def test_the_roles_of_the_release_block_the_lists_that_they_can_read(world, diff
     assert blocked(diff()) == MISSED_LISTS - {"ingressroute-list"}
 
 
+@each_release
 def test_a_snapshot_of_the_release_blocks_no_other_host(world, diff, tmp_path):
     (tmp_path / "old.json").write_text(world.text("snapshot.json"))
 
-    assert blocked(diff("--snapshot", "old.json")) <= MISSED_LISTS
+    assert blocked(diff("--snapshot", "old.json")) <= missed_lists(world)
 
 
+@before_0_3
 def test_approvals_and_waiting_digests_keep_their_meaning(world, diff):
     digests = ",".join(world.json("acknowledged.json"))
 
@@ -93,6 +123,7 @@ def test_approvals_and_waiting_digests_keep_their_meaning(world, diff):
     assert effect(after) == {**effect(before), "created": [f"waiting.{world.stack}.example"]}
 
 
+@each_release
 def test_a_run_replaces_nothing_and_its_register_asks_for_no_more(
     world, diff, monkeypatch, tmp_path, capsys
 ):
@@ -107,10 +138,13 @@ def test_a_run_replaces_nothing_and_its_register_asks_for_no_more(
     for host, stored in state.resources.items():
         # To the provider, an empty list is the same as none.
         inputs = {key: it for key, it in stored.inputs.items() if key[:2] != "__" and it != []}
-        if label(host) in MISSED_LISTS:
+        if label(host) in missed_lists(world):
             assert inputs.get("metadata") == declared[host].get("metadata"), host
         else:
             assert inputs.items() <= declared[host].items(), host
-    world.serve("ConfigMap", [it["object"] for it in engine.declared.register])
+    register = [it["object"] for it in engine.declared.register]
+    if not missed_lists(world):
+        assert register_values(world.recorded["objects"]["ConfigMap"]) <= register_values(register)
+    world.serve("ConfigMap", register)
     after = diff()
-    assert (blocked(after), after["held"]) == (MISSED_LISTS, before["held"])
+    assert (blocked(after), after["held"]) == (missed_lists(world), before["held"])

@@ -1,12 +1,17 @@
 """Opens what a release has stored beside its register: see `tests/engine/release_sequels.py`."""
 
 import json
+import re
+import tomllib
 from copy import deepcopy
 from datetime import datetime
+from importlib import import_module
+from pathlib import Path
 
 import pytest
 
 from dev.workspace import ROOT
+from pic.cli import main
 from pic.cluster import listing
 from pic.run import stack_config
 from pic.settings.parse import Settings
@@ -15,7 +20,8 @@ from pic.watch import metrics
 from pic.watch.approvals import Approvals
 from tests.support.api import Answer
 from tests.support.fakes import run_pic
-from tests.support.released import effect, released
+from tests.support.json_keys import values
+from tests.support.released import commands_in, effect, released
 from tests.support.stored import Stored
 
 
@@ -54,15 +60,9 @@ def store(world, plural, objects):
     return stored
 
 
-def values(document, path=()):
-    """Yield each value of a report with its path, except for the age, which varies."""
-    if isinstance(document, list):
-        document = dict(enumerate(document))
-    if not isinstance(document, dict):
-        yield path, document
-        return
-    for key in document.keys() - {"ageSeconds"}:
-        yield from values(document[key], (*path, key))
+def facts(report):
+    """Return each value of a report with its path, except for the age, which varies."""
+    return {(path, it) for path, it in values(report) if "ageSeconds" not in path}
 
 
 @each_with("watcher.json")
@@ -72,8 +72,8 @@ def test_a_published_status_opens_whole_and_no_metric_is_gone(world, pic):
 
     status, explained = pic("status", *where, code=old["code"]), pic("explain", old["host"], *where)
 
-    assert set(values(old["status"])) <= set(values(status))
-    assert set(values(old["explain"])) <= set(values(explained))
+    assert facts(old["status"]) <= facts(status)
+    assert facts(old["explain"]) <= facts(explained)
     served = metrics.exposition(metrics.registry(lambda: metrics.MetricValues("1"))).decode()
     assert set(old["metrics"]) <= set(served.split())
 
@@ -111,6 +111,42 @@ def test_the_record_of_writes_reveals_a_password_that_was_replaced_by_hand(world
     world.pangolin.ask("POST", f"/resource/{number}/password", {"password": "another one"})
 
     assert effect(pic("diff")) == {"updated": [host]}
+
+
+@each_with("workflows.json")
+def test_a_written_workflow_finds_its_verbs_flags_and_files(world):
+    files = world.json("workflows.json")["files"]
+    reviews = [text for name, text in files.items() if "review" in name]
+    build = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["hatch"]["build"]
+
+    commands = [words for text in reviews for words in commands_in(text)]
+
+    assert [main.parser(it).parse_args(it).verb for it in commands] == ["diff", "comment"] * 2
+    needed = set(re.findall(r"pic_files/\S+", " ".join(files.values())))
+    assert needed
+    assert needed <= set(build["targets"]["wheel"]["force-include"].values())
+
+
+@each_with("workflows.json")
+def test_the_next_job_of_a_schedule_finds_its_state(world, tmp_path, monkeypatch):
+    old, found = world.json("workflows.json"), []
+    ((module, *words),) = commands_in(
+        old["files"][f".github/workflows/pic-schedule-{world.stack}.yml"]
+    )
+    name = old["state"]["metadata"]["name"]
+    path = f"{listing.CORE}/namespaces/{world.stack}/configmaps/{name}"
+    world.api.set_answers(path, Answer(old["state"]))
+
+    def up(_words, environment):
+        folder = Path(environment["PULUMI_BACKEND_URL"].removeprefix("file://"))
+        found.append((folder / f".pulumi/stacks/pic/{world.stack}.json").read_text())
+        return 0
+
+    monkeypatch.setattr(main, "main", up)
+    secrets = {"KUBECONFIG_WRITE": (tmp_path / "config").read_text(), **world.variables}
+
+    assert import_module(module).run(words, {"HOME": str(tmp_path), **secrets}) == 0
+    assert all(host in found[0] for host in world.state.resources)
 
 
 @each_with("pod.json")
