@@ -66,7 +66,7 @@ class ClusterAccess:
             ClusterError: It leads to another one.
         """
         if now.pinned.cluster != self.pinned.cluster:
-            remedy = f"Set {wording.setting('context')}"
+            remedy = f"Set {wording.setting('context')} to {self.pinned.context}"
             if not wording.is_component():
                 remedy += f", or use {wording.command('up')}, which keeps to one cluster"
             raise ClusterError(

@@ -410,7 +410,7 @@ def read_schema(transport: Transport, settings: Settings) -> Schema:
             raise ClusterError(
                 f"the cluster has no CRD for PangolinResource: {INSTALL_HINT}"
             ) from error
-        remedy = f"set {wording.setting('resourceSchema')}"
+        remedy = f"set {wording.setting('resourceSchema')} to targets (for bovf's CRD, to target)"
         raise _refused("the CRD of PangolinResource", "get", error, remedy) from error
     except MalformedError as error:
         raise ClusterError(f"the CRD of PangolinResource cannot be understood: {error}") from error

@@ -223,7 +223,9 @@ class Reason(StrEnum):
         "ExternalNameRefused",
         "The Service has type ExternalName, which could expose any address that the tunnel can "
         "reach.",
-        lambda: f"Use a Service with a selector, or set {wording.setting('allowExternalName')}.",
+        lambda: (
+            f"Use a Service with a selector, or set {wording.setting('allowExternalName')} to true."
+        ),
         Fate.DELETED,
     )
     FILES_EXCLUDED = _normal(

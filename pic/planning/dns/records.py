@@ -97,7 +97,7 @@ def foreign_problem(  # noqa: PLR0913 - the last two are optional
     ):
         reason = Reason.RECORD_TAKEN_OVER
     elif mode is TakeOver.NONE and maker is Maker.UNKNOWN:
-        effect = f"Remove the other record, or set {wording.setting('piholeTakeOver')}"
+        effect = f"Remove the other record, or set {wording.setting('piholeTakeOver')} to all"
     elif mode is TakeOver.NONE:
         effect = (
             f"Remove the record in that stack, or set {wording.setting('piholeTakeOver')} to pic"

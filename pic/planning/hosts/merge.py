@@ -541,7 +541,7 @@ def _way_out(kind: OwnerKind, stack: str) -> str:
         case OwnerKind.PREDECESSOR:
             return (
                 "it belongs to the Go controller. Scale that controller to 0 replicas, then set"
-                f" {wording.setting('adopt')}"
+                f" {wording.setting('adopt')} to true"
             )
         case OwnerKind.STRANGER:
             return "it has the labels of this stack, but pic did not create it. Delete it"

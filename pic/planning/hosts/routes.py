@@ -163,7 +163,7 @@ class Resolver:
             raise BackendError(
                 Reason.EXTERNAL_NAME_REFUSED,
                 f"Service {service.name} has type ExternalName, which could expose any address."
-                f" Use another type, or set {wording.setting('allowExternalName')}",
+                f" Use another type, or set {wording.setting('allowExternalName')} to true",
             )
         try:
             address = names.normalise(service.external_name)

@@ -71,7 +71,7 @@ def flaw(lock: str, name: str, secrets: Secrets, settings: Settings) -> Problem 
     if not settings.read_secrets:
         why = (
             f"pic does not read the Secret {name}. The platform team has to set"
-            f" {wording.setting('readSecrets')}"
+            f" {wording.setting('readSecrets')} to true"
         )
     else:
         secret = secrets.get(Stamp.of(name)[:2], Secret())

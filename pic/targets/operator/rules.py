@@ -178,8 +178,8 @@ class OperatorRules(HostRules):
         raise TunnelError(
             Reason.TUNNEL_NOT_FOUND,
             f"tunnel {name} is ambiguous, since {places} exist: set"
-            f" {wording.setting('tunnelNamespace')}, or write namespace/name and list that"
-            f" namespace in {wording.setting('tunnelNamespaces')}",
+            f" {wording.setting('tunnelNamespace')} to one of these namespaces, or write"
+            f" namespace/name and list that namespace in {wording.setting('tunnelNamespaces')}",
         )
 
     def _ref(self, tunnel: Tunnel, namespace: str) -> TunnelRef:

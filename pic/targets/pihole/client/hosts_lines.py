@@ -280,7 +280,8 @@ def conflict_error(edit: RecordEdit, addresses: Sequence[str], rules: Rules) -> 
         f"{wording.setting('piholeTakeOver')} does not cover it, or its line has other names too:"
         " change it by hand"
         if rules.take_over is not TakeOver.NONE
-        else f"remove it by hand, or set {wording.setting('piholeTakeOver')}"
+        else f"remove it by hand, or set {wording.setting('piholeTakeOver')} to all (to pic for"
+        " the record of another stack)"
     )
     return PiholeError(
         f"RecordConflict: pic wants {edit.host} with {edit.ip}, but Pi-hole has a record of another"
