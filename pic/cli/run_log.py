@@ -20,7 +20,7 @@ from pic.settings.targets import CAPABILITIES
 
 # What the log calls each step of the engine. Pulumi replaces an object in several steps, and only
 # one of them is listed, so that a replacement is one line. In this order one run can do several
-# things to one object: it imports what an interrupted run left before it deletes it.
+# things to one object: it imports what the state does not have before it deletes it.
 RESULTS: Mapping[str, str] = {
     "import": "adopted",
     "import-replacement": "adopted",

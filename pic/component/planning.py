@@ -109,7 +109,7 @@ class Reader:
             self.warn(message)
         if strays := repair.Strays.of(final.changes, final.state, final.settings):
             self.warn(
-                f"an interrupted run left {', '.join(strays.hosts)}, which the state does not have."
+                f"the state does not have {', '.join(strays.hosts)}, which nothing asks for."
                 " This run imports it, and the next pulumi up deletes it"
             )
         # An acknowledgement is for one run, and would make the verbs hide what is held.

@@ -161,7 +161,7 @@ def _find_state(new_engine: NewEngine) -> StackState | None:
     except EngineError as error:
         state, reason = None, str(error)
     if state is None:
-        pulumi.log.info(f"pic does not look for what interrupted runs may have left: {reason}")
+        pulumi.log.info(f"pic does not look for leftovers that the state does not have: {reason}")
     return state
 
 

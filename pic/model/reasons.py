@@ -830,7 +830,7 @@ class Reason(StrEnum):
     )
     UNTRACKED_ORPHAN = _warning(
         "UntrackedOrphan",
-        "A run was killed before it saved its state. It created an object that no Ingress asks"
-        " for any more, and that Pulumi does not know.",
+        "pic created an object that no Ingress asks for any more, and that Pulumi's state does not"
+        " have. The state may be new, or a run may have ended before it saved the state.",
         _delete_orphan,
     )

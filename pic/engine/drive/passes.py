@@ -114,11 +114,11 @@ class Passes:
             self._check_preview(changed)
 
     def _adopt(self, state: StackState) -> Outcome:
-        """Import what interrupted runs left behind, so that the engine can delete it."""
+        """Import what the state does not have, so that the engine can delete it."""
         strays = repair.Strays.of(self.situation.changes, state, self.situation.settings)
         if not strays:
             return Outcome()
-        self.tell(f"importing {counted(len(strays))} that an interrupted run left")
+        self.tell(f"importing {counted(len(strays))} that the state does not have")
         return self._declare(strays.imported_by(self.situation.plan, state), state)
 
     def _refresh(self, stale: tuple[str, ...]) -> Outcome:

@@ -239,10 +239,7 @@ def _orphan(about: Ref, host: str) -> Notice:
     outcome = f"this run leaves it: {wording.deployer()} deletes it"
     if wording.is_component():
         outcome = "pic leaves it: delete it with kubectl"
-    message = (
-        "an interrupted run left it behind, and no Ingress asks for it. It is not in the state,"
-        f" so {outcome}"
-    )
+    message = f"no Ingress asks for it. It is not in the state, so {outcome}"
     return Notice(Reason.UNTRACKED_ORPHAN, about, message, host or None)
 
 
