@@ -37,11 +37,13 @@ class BindResult:
     Attributes:
         is_ready: The stack can expose a host. Exit code 0 does not imply that, because a script
             may write the stack first, and add the tunnel or the key later.
+        warning: The lines that precede all other output.
     """
 
     text: str
     exit_code: int
     is_ready: bool = False
+    warning: Sequence[str] = ()
 
 
 def bind_stack(  # noqa: PLR0913 - the last three are optional
@@ -109,9 +111,8 @@ def bind_stack(  # noqa: PLR0913 - the last three are optional
         *controllers.advice(settings),
         *tenants.advice(settings),
     ]
-    return replace(
-        result, text="\n".join([result.text, *advice, *([""] if offered else []), *offered])
-    )
+    text = "\n".join([result.text, *advice, *([""] if offered else []), *offered])
+    return replace(result, text=text, warning=target.warning(settings))
 
 
 def _proxies(
@@ -203,9 +204,7 @@ def write_stack_file(  # noqa: PLR0913 - the last four are optional
     values.update(chosen)
     settings = _with_chosen(settings, chosen)
     if crds:
-        crds.append(
-            f"To use the Integration API instead, run {wording.for_stack('init')} {target.FLAGS}"
-        )
+        crds += _other_target()
     missing = [
         *crds,
         *_missing_permissions(transport, settings),

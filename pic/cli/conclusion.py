@@ -27,7 +27,6 @@ from pic.report.text import View
 from pic.run import failing, plan_log, planning, published_status, standby
 from pic.run.plan_log import LogLine
 from pic.run.situation import Situation
-from pic.settings.parse import Unpublish
 from pic.settings.targets import CAPABILITIES
 
 STILL_SERVED = text_report.STILL_SERVED
@@ -169,8 +168,7 @@ def _print_changes(output: Output, situation: Situation, result: DeployResult) -
     deleted -= {it.host for it in result.failures} | {it.host for it in situation.plan.resources}
     settings = situation.settings
     is_direct = settings.capabilities.direct
-    is_kept = bool(changes.removed) and settings.unpublish is Unpublish.OFF
-    is_left = not is_direct and bool(deleted or changes.collected or is_kept)
+    is_left = not is_direct and bool(deleted or changes.collected or changes.removed)
     is_known = output.is_on_screen and changes.names == situation.changes.names and not deleted
     if output.log_only:
         if is_left:

@@ -27,7 +27,7 @@ from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.model import names
-from pic.model.operators import Schema
+from pic.model.operators import Schema, use_the_api
 from pic.settings.kinds import (
     BY_NAME,
     CONFIG_MAP,
@@ -408,7 +408,7 @@ def read_schema(transport: Transport, settings: Settings) -> Schema:
     except StatusError as error:
         if error.status == 404:
             raise ClusterError(
-                f"the cluster has no CRD for PangolinResource: {INSTALL_HINT}"
+                f"the cluster has no CRD for PangolinResource: {install_or_switch()}"
             ) from error
         remedy = f"set {wording.setting('resourceSchema')} to targets (for bovf's CRD, to target)"
         raise _refused("the CRD of PangolinResource", "get", error, remedy) from error
@@ -568,6 +568,11 @@ def _page(answer: object, listing: Listing) -> ListPage:
     raise ClusterError(f"listing {listing} gave {kind or 'no kind'}, not a whole {expected}")
 
 
+def install_or_switch() -> str:
+    """Return the remedy for a missing CRD. The operator is the default, so few have chosen it."""
+    return f"{INSTALL_HINT}. Or {use_the_api()}"
+
+
 def listing_error(listing: Listing, verb: str, error: StatusError) -> ClusterError:
     """Return the error for a collection that the API server did not return.
 
@@ -587,7 +592,7 @@ def _refused(what: str, verb: str, error: StatusError, alternative: str) -> Clus
             remedy = f"grant the verb {verb} to the account that runs pic"
             remedy += f", or {alternative}" if alternative else ""
         case 404:
-            remedy = INSTALL_HINT
+            remedy = install_or_switch()
         case _:
             remedy = "try again when the API server is healthy"
     denied, why = f"cannot {verb} {what}", f"{error} (HTTP {error.status}); {remedy}"

@@ -23,6 +23,7 @@ VERSION = 1
 # Characters of a message in a table row.
 LONGEST_MESSAGE = 160
 NONE_LIVE = "This stack has no live host."
+_UNCHECKED = "ACCESS is what pic asked the operator for. It was not checked in Pangolin."
 
 _OURS = (OwnerKind.OURS, OwnerKind.STRIPPED)
 
@@ -241,7 +242,9 @@ def as_text(
             for row in report.rows
             if row.url not in ("", f"https://{row.host}")
         )
-    return "\n\n".join(filter(None, (table(cells, width), urls, counts_line(report))))
+    is_unchecked = any(row.access and not row.is_direct for row in report.rows)
+    caveat = _UNCHECKED if is_unchecked and not whole else ""
+    return "\n\n".join(filter(None, (table(cells, width), urls, caveat, counts_line(report))))
 
 
 def _cells(row: StatusRow, *, has_probes: bool, has_sites: bool, whole: bool) -> dict[str, str]:

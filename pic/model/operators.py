@@ -3,13 +3,18 @@
 from collections.abc import Iterator, Mapping
 from dataclasses import field
 
+from pic.core import wording
 from pic.core.frozen import frozen
 
 # Every known operator sets it on each PangolinResource.
 FINALIZER = "resource.pangolin.io/finalizer"
 DEPLOYMENT_LABEL = "app.kubernetes.io/name=pangolin-operator"
-# The page of Pangolin's list that the known operators read.
-LIST_PAGE = 20
+# The failure was observed. Its first version follows from Pangolin's source, which since then
+# rejects the query with which the operators list the resources.
+FAILURE = (
+    "The operators of stefb69 and niki-on-github failed on Pangolin 1.22.0, and probably do from"
+    " 1.20 on (bovf's was not tested). A host can stay public although you add a login or a block"
+)
 
 
 @frozen
@@ -27,7 +32,7 @@ class KnownOperator:
 
 _ALL = (
     "it leaves the route of a deleted object in Pangolin",
-    f"it finds at most {LIST_PAGE} resources in Pangolin",
+    "even in an older Pangolin it finds at most 20 resources",
 )
 _CURRENT = (
     "it does not send paths to Pangolin",
@@ -38,12 +43,31 @@ _OLDER = (
     "it supports neither a login nor a block",
     "it uses the wrong domain unless domainId is set",
 )
-_LEAK = "it writes the API key to its log: use another image"
+_LEAK = "it writes its root key of Pangolin to its log: use another image"
 
 STEFB69 = KnownOperator("stefb69/pangolin-operator", (*_ALL, *_CURRENT))
 NIKI = KnownOperator("niki-on-github/pangolin-operator", (*_ALL, *_CURRENT, _LEAK))
 BOVF = KnownOperator("bovf/pangolin-operator", (*_ALL, *_OLDER))
 OPERATORS = (STEFB69, NIKI, BOVF)
+
+
+def use_the_api() -> str:
+    """Return the step from an operator to the Integration API, as a clause."""
+    return f"use Pangolin's Integration API, with pangolin-api in {wording.setting('targets')}"
+
+
+def way_out() -> str:
+    """Return the advice that follows `FAILURE`."""
+    see = wording.command("help")
+    return (
+        f"Instead, {use_the_api()} ({see} pangolin-api). If the stack has hosts already, see"
+        f" {see} migrating#from-the-operator-to-the-integration-api"
+    )
+
+
+def or_the_api(pangolin_org: str | None) -> str:
+    """Return what ends the error of a missing tunnel, if the user may have meant the API."""
+    return f". Or {use_the_api()}" if pangolin_org else ""
 
 
 def of_image(image: str) -> KnownOperator | None:

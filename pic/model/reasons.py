@@ -10,6 +10,7 @@ from typing import Any, Self
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.remedies import Deploy, Init
+from pic.model import operators
 
 
 class Level(StrEnum):
@@ -771,12 +772,12 @@ class Reason(StrEnum):
     )
     TOO_MANY_HOSTS = _warning(
         "TooManyHosts",
-        "The cluster has more PangolinResources than the Pangolin operator can find. The operator"
-        " reads only the first page of Pangolin's list, which has 20 resources. It cannot change"
-        " any other resource, for example to require a login.",
+        "The cluster has more PangolinResources than the Pangolin operator can find. Even in an"
+        " older Pangolin, it reads only the first page of the list, which has 20 resources."
+        f" {operators.FAILURE}.",
         lambda: (
-            f"Check with {wording.command('status')} whether all hosts are ready. If your operator"
-            f" reads the whole list, set {wording.setting('operatorLimit')} to 0."
+            f"{operators.way_out()}. If your operator finds all resources, set"
+            f" {wording.setting('operatorLimit')} to 0."
         ),
     )
     TUNNEL_FILTERED = _normal(

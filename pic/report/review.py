@@ -30,7 +30,7 @@ from pic.model.serialise import Json, held_json
 from pic.planning.changes import Changes, Move, RecordChanges, Update
 from pic.planning.guard.refusals import Refusal
 from pic.report import accounts, groups
-from pic.settings.parse import Settings, Unpublish
+from pic.settings.parse import Settings
 
 if TYPE_CHECKING:
     from pic.planning.explain.explanation import Explainer
@@ -107,7 +107,6 @@ class Review:
         partial: Whether files were left out, or not rendered, so that they may change more.
         unrendered: What the branch changes, or may change, and whose output is not among the files.
         direct: Whether the stack uses the Integration API, where hosts have no objects.
-        unpublishes: Whether a host that pic removes is known to leave Pangolin.
         offline: Whether two sets of files were compared. A digest depends on the cluster, so such
             a review has none, and offers no approval.
         caveat: What the review cannot know, in one line.
@@ -134,7 +133,6 @@ class Review:
     partial: bool = False
     unrendered: tuple[Unrendered, ...] = ()
     direct: bool = False
-    unpublishes: bool = True
     offline: bool = False
     caveat: str = ""
     changes_settings: bool = False
@@ -143,10 +141,8 @@ class Review:
     @property
     def is_still_served(self) -> bool:
         """Whether Pangolin may keep serving a host that is removed."""
-        changes = self.changes
-        return not self.direct and bool(
-            changes.collected or (changes.removed and not self.unpublishes)
-        )
+        # Also with `pic:unpublish`, since only the operator says that its block has arrived.
+        return not self.direct and bool(self.changes.collected or self.changes.removed)
 
     @property
     def has_changes(self) -> bool:
@@ -229,8 +225,7 @@ def build(
 
 def of_stack(review: Review, settings: Settings) -> Review:
     """Return a review that knows how the stack reaches Pangolin."""
-    unpublishes = settings.unpublish is not Unpublish.OFF
-    return replace(review, direct=settings.capabilities.direct, unpublishes=unpublishes)
+    return replace(review, direct=settings.capabilities.direct)
 
 
 def _unresolved(plan: Plan) -> Iterator[Record]:

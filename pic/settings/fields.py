@@ -538,8 +538,8 @@ class Settings:
         Values(_unpublish, "off or block"),
         lambda: (
             "With block, pic sets blockAccess on an object and waits for the operator before it"
-            " deletes the object, so that a removed host does not stay public. Use it with"
-            " operators that leave the route of a deleted object in Pangolin. It needs"
+            " deletes the object. pic cannot check that the block reaches Pangolin, so the host may"
+            " still stay public. It needs"
             f" {wording.setting('ownerReferences')} false. See operator.md."
         ),
         not_in_component=(

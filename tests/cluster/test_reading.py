@@ -210,7 +210,7 @@ def test_init_names_the_missing_crds(
         capsys.readouterr().out,
         *(f"{plural}.tunnel.pangolin.io" for plural in plurals),
         listing.INSTALL_HINT,
-        "pic init --stack prod --pangolin-url URL --pangolin-org ID",
+        "pic init --stack prod --config targets=pangolin-api --pangolin-url URL --pangolin-org ID",
         "kubectl create namespace tunnels",
         "pic init --stack prod --register-namespace NAMESPACE",
     )

@@ -8,6 +8,7 @@ from pic.cli import main
 from pic.cli.setup import newt
 from pic.core import pod_wording
 from pic.core.pod_wording import Chart, Pod
+from pic.model.operators import FAILURE
 from pic.settings.chart_values import settings_of
 from pic.settings.parse import parse
 from pic.settings.permissions import watch_permissions
@@ -430,3 +431,13 @@ def test_the_notes_warn_one_team_that_has_no_limit_for_lost_logins(settings, war
     printed = helm("install", "pic", CHART, "--namespace=pic", "--dry-run=client", values=values)
 
     assert ("settings.maxWeakened" in printed.partition("NOTES:")[2]) == warns
+
+
+@pytest.mark.parametrize(
+    ("values", "warns"),
+    [({"pangolin": PANGOLIN}, False), ({"settings": {"tunnelNamespace": "edge"}}, True)],
+)
+def test_the_notes_first_warn_of_an_operator_in_the_words_of_pic(values, warns):
+    printed = helm("install", "pic", CHART, "--namespace=pic", "--dry-run=client", values=values)
+
+    assert (FAILURE in printed.partition("NOTES:\n")[2].splitlines()[0]) == warns

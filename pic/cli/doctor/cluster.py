@@ -150,7 +150,7 @@ def _crds(transport: Transport, settings: Settings) -> Iterator[Finding]:
     served = review_access.served_kinds(transport)
     missing = [plural for plural in review_access.CRDS if plural not in served]
     for plural in missing:
-        yield failed(name, f"{plural}.{PANGOLIN} is missing", listing.INSTALL_HINT)
+        yield failed(name, f"{plural}.{PANGOLIN} is missing", listing.install_or_switch())
     if not missing:
         yield passed(name, _generation(transport, settings))
 

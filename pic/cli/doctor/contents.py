@@ -14,7 +14,7 @@ from pic.core import wording
 from pic.core.resolver import Resolver
 from pic.model.names import HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ending, Reason
-from pic.model.operators import Organization, Tunnel
+from pic.model.operators import Organization, Tunnel, or_the_api
 from pic.model.plan import Plan, Snapshot
 from pic.planning.trail import FullTrail
 from pic.report import groups
@@ -66,7 +66,7 @@ def _examine(
     if not config.settings.capabilities.objects:
         yield from (not_needed(name) for name in (TUNNELS, DOMAINS))
         return
-    yield from _tunnels(snapshot, plan)
+    yield from _tunnels(snapshot, plan, config.settings)
     yield from _domains(snapshot, plan)
 
 
@@ -104,11 +104,12 @@ def _gateways(snapshot: Snapshot, plan: Plan, settings: Settings) -> Iterator[Fi
     yield from _problems(GATEWAYS, plan, _ROUTE_REASONS)
 
 
-def _tunnels(snapshot: Snapshot, plan: Plan) -> Iterator[Finding]:
+def _tunnels(snapshot: Snapshot, plan: Plan, settings: Settings) -> Iterator[Finding]:
     tunnels: Sequence[Tunnel] = snapshot.tunnels or ()
     problems = list(_problems(TUNNELS, plan, _TUNNEL_REASONS))
     if not tunnels:
-        yield failed(TUNNELS, "the namespaces that pic reads have no PangolinTunnel", no_tunnel())
+        remedy = no_tunnel() + or_the_api(settings.pangolin_org)
+        yield failed(TUNNELS, "the namespaces that pic reads have no PangolinTunnel", remedy)
     elif problems:
         yield from problems
     else:

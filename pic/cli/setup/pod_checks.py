@@ -11,6 +11,7 @@ from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.core import wording
 from pic.core.errors import EngineError, SettingsError
+from pic.model.operators import or_the_api
 from pic.settings.kinds import BY_NAME, TUNNEL
 from pic.settings.parse import Settings
 from pic.snapshot.parse import identity
@@ -67,11 +68,12 @@ def check_tunnels(transport: Transport, settings: Settings) -> None:
     if settings.tunnel_namespaces:
         # Tenants may bring their tunnels later.
         return
+    hint = or_the_api(settings.pangolin_org)
     if not namespace:
         raise SettingsError(
             [
                 f"{wording.setting('tunnelNamespace')} is not set, so set it to the namespace of"
-                " the operator's PangolinTunnels"
+                f" the operator's PangolinTunnels{hint}"
             ]
         )
     listed = listing.list_objects(transport, listing.Listing(BY_NAME[TUNNEL], namespace))
@@ -80,7 +82,7 @@ def check_tunnels(transport: Transport, settings: Settings) -> None:
         raise SettingsError(
             [
                 f"namespace {namespace} has no PangolinTunnel, so create one there, or correct"
-                f" {wording.setting('tunnelNamespace')}"
+                f" {wording.setting('tunnelNamespace')}{hint}"
             ]
         )
     if default not in names and not settings.tunnel_class_mapping:

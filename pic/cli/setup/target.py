@@ -4,11 +4,13 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from pic.cli.setup.questions import confirm
 from pic.core import wording
+from pic.model import operators
 from pic.settings.parse import Settings
 from pic.targets.base.setup import NEEDED, Ask, setting
 
 PANGOLIN_API = {"targets": ["pangolin-api"]}
-API_QUESTION = """pic can use Pangolin's Integration API, or the operator in this cluster.
+API_QUESTION = f"""pic can use Pangolin's Integration API, or the operator in this cluster.
+{operators.FAILURE}.
 The Integration API is recommended. Only it supports passwords, roles, rules and
 ports, and only it deletes a removed host from Pangolin.
 Use the Integration API? [Y/n] """
@@ -68,6 +70,13 @@ def corrected(settings: Settings, problems: Sequence[str], ask: Ask) -> dict[str
     url = setting(ask, f"{said}\nURL [{settings.pangolin_url}]: ", "pangolinUrl")
     org = setting(ask, f"Organisation [{settings.pangolin_org}]: ", "pangolinOrg")
     return {key: it for key, it in (("pangolinUrl", url), ("pangolinOrg", org)) if it}
+
+
+def warning(settings: Settings) -> Sequence[str]:
+    """Return what the user of an operator must read before anything else."""
+    if not settings.capabilities.objects:
+        return ()
+    return (f"Warning: this stack uses an operator. {operators.FAILURE}.", operators.way_out(), "")
 
 
 def advice(settings: Settings) -> Iterator[str]:

@@ -209,6 +209,7 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
         )
     except ClusterError as error:
         raise ClusterError(f"{error}\n{NO_CLUSTER}") from error
+    _print(result.warning)
     _print(scaffold.write(root, for_job=is_schedule))
     if url:
         _print(backend.record(root, url, has_schedule=is_schedule))

@@ -4,18 +4,16 @@ from collections.abc import Iterator
 
 from pic.cluster import listing, operator
 from pic.cluster.listing import Transport
-from pic.core import wording
 from pic.core.json_values import Raw, mapping, sequence, text
 from pic.model import operators
-from pic.model.operators import Schema
-from pic.report.findings import Finding, failed, not_needed, passed, warned
-from pic.settings.parse import Settings, Unpublish
+from pic.report.findings import Finding, failed, not_needed, warned
+from pic.settings.parse import Settings
 
 NAME = "operator"
 
 
 def examine(transport: Transport, settings: Settings) -> Iterator[Finding]:
-    """Yield the finding on the operator: it names the limits, and what to set because of them.
+    """Yield the finding on the operator: a warning with its limits, unless it is down.
 
     Raises:
         ClusterError: The API server did not return the CRD or the Deployments.
@@ -28,17 +26,17 @@ def examine(transport: Transport, settings: Settings) -> Iterator[Finding]:
     deployments = operator.deployments(transport)
     if deployments is None:
         where = "recognised by its CRD, because pic may not list Deployments"
-        yield _finding(by_crd, where, schema, settings)
+        yield _finding(by_crd, where)
     for deployment in deployments or ():
         known = operators.of_image(_image(deployment)) or by_crd
         where = f"Deployment {_name(deployment)}, image {_image(deployment)}"
         if problem := _problem(deployment):
             yield failed(NAME, f"{where} {problem[0]}", problem[1])
         else:
-            yield _finding(known, where, schema, settings)
+            yield _finding(known, where)
     if deployments == []:
         where = "recognised by its CRD, because no Deployment has the usual label"
-        yield _finding(by_crd, where, schema, settings)
+        yield _finding(by_crd, where)
 
 
 def _problem(deployment: Raw) -> tuple[str, str] | None:
@@ -52,16 +50,9 @@ def _problem(deployment: Raw) -> tuple[str, str] | None:
     return None
 
 
-def _finding(
-    known: operators.KnownOperator, where: str, schema: Schema, settings: Settings
-) -> Finding:
-    unpublishes = settings.unpublish is Unpublish.BLOCK
-    advice = "" if unpublishes else _unpublish_advice() if schema.protection else _by_hand_advice()
-    # That operator writes the API key to its log.
-    is_safe = unpublishes and schema.protection and known is not operators.NIKI
-    return (passed if is_safe else warned)(
-        NAME, f"{known.name} ({where}): {', '.join(known.limits)}", advice
-    )
+def _finding(known: operators.KnownOperator, where: str) -> Finding:
+    limits = f"{known.name} ({where}): {', '.join(known.limits)}"
+    return warned(NAME, f"{operators.FAILURE}\n{limits}", operators.way_out())
 
 
 def _name(deployment: Raw) -> str:
@@ -76,18 +67,3 @@ def _image(deployment: Raw) -> str:
     # Another container, such as a proxy for metrics, may stand before it.
     main = next((it for it in containers if it.get("name") == "manager"), None)
     return text((main or (containers[0] if containers else {})).get("image"))
-
-
-def _unpublish_advice() -> str:
-    return (
-        "a removed host stays public. To block such hosts, set"
-        f" {wording.setting('ownerReferences')} to false and {wording.setting('unpublish')} to"
-        f" block ({wording.command('help')} operator)"
-    )
-
-
-def _by_hand_advice() -> str:
-    return (
-        "a removed host stays public until you delete its resource in the dashboard of Pangolin"
-        f" ({wording.command('help')} operator)"
-    )

@@ -9,12 +9,13 @@ it takes the tunnel in the namespace of the Ingress, or else the only one of tha
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 
 from pic.core import wording
 from pic.core.remedies import Init
 from pic.core.text import not_filled_in
-from pic.model import names, serialise
+from pic.model import names, operators, serialise
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.operators import Organization, Tunnel
 from pic.model.plan import KIND, LiveResource, Resource, Snapshot, TunnelRef
@@ -62,7 +63,11 @@ class OperatorRules(HostRules):
         """Find a PangolinTunnel, or say why it cannot be used."""
         key = (namespace, reference)
         if key not in self._answers:
-            self._answers[key] = _answer(partial(self._find, reference, namespace))
+            answer = _answer(partial(self._find, reference, namespace))
+            if isinstance(answer, Problem):
+                hint = operators.or_the_api(self._settings.pangolin_org)
+                answer = replace(answer, message=answer.message + hint)
+            self._answers[key] = answer
         return self._answers[key]
 
     @property
@@ -218,9 +223,8 @@ def too_many(snapshot: Snapshot, planned: Sequence[Resource], limit: int) -> Seq
     if not limit or count <= limit:
         return ()
     message = (
-        f"there are {count} PangolinResources, but the known operators find only {limit} resources"
-        " in Pangolin. The other hosts may never become ready, and may not get a login or a block"
-        " that is added later"
+        f"there are {count} PangolinResources, but even in an older Pangolin the known operators"
+        f" find only {limit} resources. {operators.FAILURE}"
     )
     return (Notice(Reason.TOO_MANY_HOSTS, Ref("Setting", "", "operatorLimit"), message),)
 

@@ -139,7 +139,7 @@ def test_without_the_target_pangolin_the_crd_is_not_looked_up() -> None:
 
 
 def test_a_missing_crd_is_an_error_with_an_install_hint() -> None:
-    assert says(schema_error(StatusError(404, "no")), "PangolinResource", listing.INSTALL_HINT)
+    assert says(schema_error(StatusError(404, "no")), listing.INSTALL_HINT, "pic:targets")
 
 
 def test_a_forbidden_crd_is_an_error_that_names_the_setting() -> None:

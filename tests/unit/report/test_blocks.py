@@ -26,7 +26,8 @@ def live(name: str) -> LiveResource:
 
 
 def reviewed(*notices: Notice, **parts: object) -> Review:
-    return build(StackRef("pic", "prod"), Plan(notices=notices), replace(Changes("s", ""), **parts))
+    changes = replace(Changes("s", ""), **parts)
+    return replace(build(StackRef("pic", "prod"), Plan(notices=notices), changes), direct=True)
 
 
 def test_held_changes_and_warnings_come_before_the_changes_and_the_counts() -> None:
@@ -60,7 +61,7 @@ def test_only_verbose_names_an_object_and_only_if_it_exists() -> None:
 
 
 def test_a_removal_warns_above_the_changes_if_pangolin_may_keep_the_host() -> None:
-    review = replace(reviewed(removed=(live("a.org"),)), unpublishes=False)
+    review = replace(reviewed(removed=(live("a.org"),)), direct=False)
 
     report = text.render_review(review)
 

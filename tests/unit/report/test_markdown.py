@@ -139,15 +139,16 @@ def test_a_text_that_fits_is_not_trimmed() -> None:
     text = markdown.render_review(large(100))
 
     assert len(text) < markdown.LIMIT
-    # One more row counts the notices of the only reason, and one names the cluster.
-    assert len(table_rows(text)) == 4 * 100 + 2
+    # One more row counts the notices of the only reason, one warns of the removed hosts, and one
+    # names the cluster.
+    assert len(table_rows(text)) == 4 * 100 + 3
     assert "--output" not in text
 
 
 @pytest.mark.parametrize("count", [400, 1000, 5000])
 def test_a_text_that_does_not_fit_loses_its_least_important_rows_and_says_so(count: int) -> None:
     text = markdown.render_review(large(count))
-    whole = 4 * count + 2
+    whole = 4 * count + 3
     hidden = [min(numbers(line)) for line in text.splitlines() if re.match(r"_\d", line)]
     [trimmed] = [line for line in text.splitlines() if "--output" in line]
     left, total = sorted(numbers(trimmed))
@@ -163,7 +164,7 @@ def test_a_trimmed_text_says_at_its_top_that_it_is_trimmed() -> None:
     text = markdown.render_review(large(1000))
 
     lines = text.splitlines()
-    assert says(lines[1:6], 1000, 4002, 4002 - len(table_rows(text)), "--output html")
+    assert says(lines[1:6], 1000, 4003, 4003 - len(table_rows(text)), "--output html")
 
 
 def test_characters_that_count_twice_in_utf_16_fit_as_well() -> None:

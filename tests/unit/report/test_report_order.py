@@ -192,7 +192,7 @@ def test_a_long_table_has_the_worst_changes_and_the_others_are_folded() -> None:
         removed=tuple(live(f"r{at}.org") for at in range(count)),
     )
 
-    review = build(PROD, Plan(), changes)
+    review = replace(build(PROD, Plan(), changes), direct=True)
     document = markdown.render_review(review)
 
     for form in (document, page.render_review(review)):

@@ -40,7 +40,7 @@ def reviewed(changes: Changes, *notices: Notice) -> Review:
 
 
 def counts(changes: Changes, *notices: Notice) -> str:
-    return summary.totals(reviewed(changes, *notices))
+    return summary.totals(replace(reviewed(changes, *notices), direct=True))
 
 
 def test_counts_leave_out_what_is_zero() -> None:
@@ -73,7 +73,9 @@ def test_the_riskiest_change_comes_first_and_empty_lists_are_left_out() -> None:
         updated=(Update(wanted("u"), live("u"), fields),),
     )
 
-    warned, changed = comment_lists.lists(build(PROD, Plan(notices=(WARNING,)), changes))
+    review = replace(build(PROD, Plan(notices=(WARNING,)), changes), direct=True)
+
+    warned, changed = comment_lists.lists(review)
 
     assert [it.label for _, it in warned.items] == ["NoRules"]
     blocks = [it for _, it in changed.items]

@@ -77,6 +77,19 @@ def test_a_cluster_whose_ingresses_have_other_classes_gets_advice(
     )
 
 
+def test_no_tunnel_names_the_targets_if_the_organisation_is_set(
+    api: Api, transport: Transport
+) -> None:
+    fill_cluster(api, [])
+    api.set_objects(f"{PANGOLIN}/pangolintunnels")
+
+    _, tunnels, _ = contents.examine(
+        transport, stack_config.of("prod", Settings(pangolin_org="home"))
+    )
+
+    assert fails(tunnels, "tunnels", "pic:targets", "pangolin-api")
+
+
 def test_a_cluster_without_tunnels_and_domains_fails(api: Api, transport: Transport) -> None:
     fill_cluster(api, [])
     api.set_objects(f"{PANGOLIN}/pangolintunnels")

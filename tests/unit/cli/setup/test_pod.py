@@ -281,8 +281,9 @@ def test_pihole_waits_for_pangolin_only_until_the_sites_exist(chart, down, has_s
         ({"tunnelNamespace": "edge"}, ["home"], ("settings.defaultTunnel", "home")),
         ({"tunnelNamespace": "edge"}, [], ("settings.tunnelNamespace", "edge")),
         ({}, [], ("settings.tunnelNamespace",)),
+        ({"tunnelNamespace": "edge", "pangolinOrg": "home"}, [], ("settings.targets",)),
     ],
-    ids=["default", "mapped", "of tenants", "other name", "no tunnel", "no namespace"],
+    ids=["default", "mapped", "of tenants", "other name", "no tunnel", "no namespace", "meant API"],
 )
 def test_an_operator_needs_its_tunnel(chart, settings, names, facts):
     leave_out_pangolin(chart, targets=["pangolin"], **settings)

@@ -10,6 +10,7 @@ from pic.cli import main
 from pic.cli.setup.target import API_QUESTION, FLAGS
 from pic.cluster.listing import PANGOLIN
 from pic.cluster.review_access import REVIEWS_PATH
+from pic.model.operators import FAILURE
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, Answer, Api, fill_cluster, ingress, serving
 from tests.support.command_line import complains, lines_with
@@ -63,6 +64,24 @@ def test_init_writes_the_stack_file_and_prints_the_next_steps(
     )
     stack_id = str(StackFile(root, "prod").settings()["stackId"])
     assert says(out, *written, stack_id, "pic up --stack prod", varying={stack_id: "<stack id>"})
+
+
+@pytest.mark.parametrize(
+    ("flags", "warns"),
+    [
+        ("", True),
+        ("--config targets=pangolin", True),
+        ("--pangolin-url https://api.example.com --pangolin-org home --site lab", False),
+    ],
+)
+def test_init_first_warns_a_stack_that_uses_an_operator(root, capsys, api, flags, warns):
+    is_ready(api)
+
+    code, out, _ = run_pic(
+        capsys, "init", "--register-namespace", "pic", *flags.split(), **equipped(root / "home")
+    )
+
+    assert (code, FAILURE in out.splitlines()[0], FAILURE in out) == (0, warns, warns)
 
 
 def test_in_a_clone_the_next_steps_are_those_of_pulumi(root, capsys, api):
@@ -127,7 +146,7 @@ def test_init_asks_a_user_at_a_terminal(
     code, text = init_at_terminal(monkeypatch, Keyboard("one\nn\n pic \n"))
 
     assert code == 0
-    assert says(text, "many", "one", API_QUESTION, "ConfigMaps")
+    assert says(text, "many", "one", "1.22.0", "Use the Integration API?", "ConfigMaps")
     settings = StackFile(root, "prod").settings()
     assert (settings["tenants"], settings["registerNamespace"]) == ("one", "pic")
     # What the file says is not asked again.
@@ -172,8 +191,10 @@ def test_init_does_not_ask_what_a_flag_says(
 
     code, text = init_at_terminal(monkeypatch, Keyboard("n\n"), *words)
 
-    assert text.endswith(API_QUESTION)
-    assert asks_nothing((code, text.removesuffix(API_QUESTION)), 0)
+    before, first_line, rest = text.partition(API_QUESTION.splitlines()[0])
+    # The terminal wraps the question.
+    assert (first_line + rest).split() == API_QUESTION.split()
+    assert asks_nothing((code, before), 0)
     assert StackFile(root, "prod").settings()["tenants"] == "many"
 
 
@@ -281,7 +302,7 @@ def test_without_an_operator_init_names_the_flags_and_takes_them(
     flags = ["--pangolin-url", "https://api.example.com", "--pangolin-org", "home", "--site", "lab"]
 
     code, out, _ = run_pic(capsys, "init", HOME=str(root))
-    assert (code, f"pic init {FLAGS}" in out) == (5, True)
+    assert (code, f"pic init --config targets=pangolin-api {FLAGS}" in out) == (5, True)
     code, out, _ = run_pic(capsys, "init", *flags, "--register-namespace", "pic", HOME=str(root))
 
     assert (code, "export PANGOLIN_API_KEY" in out) == (0, True)

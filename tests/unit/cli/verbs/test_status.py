@@ -62,6 +62,13 @@ def test_the_table_shows_the_phase_and_the_exit_code_says_if_all_are_ready(
     )
 
 
+def test_only_the_text_says_that_the_access_was_not_checked(api: Api, capsys: Capture) -> None:
+    set_phases(api, "Ready")
+
+    assert "not checked" in run_pic(capsys, "status")[1]
+    assert "not checked" not in run_pic(capsys, "status", "--output", "json")[1]
+
+
 def test_the_json_goes_to_standard_output(api: Api, capsys: Capture) -> None:
     set_phases(api, "Error")
 

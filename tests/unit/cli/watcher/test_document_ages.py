@@ -11,6 +11,7 @@ from pic.cluster.status import StatusReport, StatusRow
 from pic.core.remedies import Deploy
 from pic.model.knowledge import Knowledge
 from pic.model.problems import ReadyState, not_in_force
+from pic.report.text import View
 from pic.run.status_checks.records import RecordRow
 
 NOW = "2026-01-01T00:00:00Z"
@@ -49,3 +50,13 @@ def test_the_general_caveat_of_an_earlier_release_marks_each_row(is_quick):
 
     assert read.is_remembered == is_quick
     assert read.having(not_in_force("open")).message == "off; open"
+
+
+@pytest.mark.parametrize("is_direct", [True, False])
+def test_a_published_status_says_that_an_operators_access_was_not_checked(is_direct):
+    row = StatusRow("a.org", "red", "a", ReadyState.READY, access="login")
+    shown = Shown(StatusReport((row,)), is_direct=is_direct)
+
+    read = document.load(document.dump(document.Status("prod", NOW, NOW, shown))).shown
+
+    assert ("not checked" in read.as_text("", View())) != is_direct

@@ -7,6 +7,7 @@ import pytest
 
 from pic.cluster.listing import CRD, StatusError
 from pic.core.errors import ClusterError
+from pic.model.operators import FAILURE
 from pic.report.findings import Finding
 from pic.settings.parse import ResourceSchema, Settings, TargetName, Unpublish
 from pic.targets.operator import doctor as operator
@@ -16,7 +17,7 @@ from tests.support.wording import says
 
 PASSED, FAILED = [("operator", "pass", 0)], [("operator", "fail", 5)]
 DEPLOYMENT = "pangolin-operator-system/manager"
-ADVICE = ("pic:ownerReferences", "pic:unpublish")
+ADVICE = ("1.22.0", "1.20", "pic:targets", "pangolin-api")
 CURRENT = Settings(resource_schema=ResourceSchema.TARGETS)
 OLDER = Settings(resource_schema=ResourceSchema.TARGET)
 
@@ -102,16 +103,6 @@ def test_without_the_permission_to_list_deployments_the_crd_tells_the_operator()
     assert says(words(*results), "stefb69/pangolin-operator", *ADVICE)
 
 
-def test_a_stack_that_blocks_hosts_first_gets_no_advice() -> None:
-    settings = Settings(
-        resource_schema=ResourceSchema.TARGETS,
-        owner_references=False,
-        unpublish=Unpublish.BLOCK,
-    )
-
-    assert [finding.remedy for finding in findings({"items": [deployment("op")]}, settings)] == [""]
-
-
 def test_an_error_of_the_api_server_is_reported() -> None:
     with pytest.raises(ClusterError) as raised:
         findings(StatusError(500, "broken"))
@@ -129,15 +120,11 @@ def test_a_stack_without_pangolin_needs_no_operator() -> None:
     assert says(words(*results), "pic:targets")
 
 
-@pytest.mark.parametrize(
-    ("owner", "unpublishes", "level"),
-    [("stefb69", False, "warn"), ("stefb69", True, "pass"), ("niki-on-github", True, "warn")],
-)
-def test_an_operator_that_leaves_hosts_public_or_logs_the_key_is_a_warning(
-    owner: str, level: str, *, unpublishes: bool
-) -> None:
-    settings = replace(CURRENT, unpublish=Unpublish.BLOCK) if unpublishes else CURRENT
+@pytest.mark.parametrize("owner", ["stefb69", "niki-on-github", "bovf"])
+def test_every_operator_is_a_warning_even_if_the_stack_blocks_removed_hosts(owner: str) -> None:
+    settings = replace(CURRENT, owner_references=False, unpublish=Unpublish.BLOCK)
 
     (finding,) = findings({"items": [deployment(f"registry.example/{owner}/op:1")]}, settings)
 
-    assert finding.level == level
+    assert (finding.level, finding.exit_code) == ("warn", 0)
+    assert finding.message.startswith(FAILURE)

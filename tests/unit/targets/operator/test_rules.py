@@ -32,6 +32,14 @@ def test_a_tunnel_is_found_with_its_organisation_and_its_status() -> None:
     assert tunnels.find("far", "prod") == ResolvedTunnel(TunnelRef("far", "net"), None, "none")
 
 
+def test_a_missing_tunnel_names_the_targets_only_if_the_organisation_is_set() -> None:
+    meant_api = OperatorRules(SNAPSHOT, Settings(tunnel_namespace="net", pangolin_org="home"))
+    plain = OperatorRules(SNAPSHOT, Settings(tunnel_namespace="net"))
+
+    assert says(not_found(meant_api.find("gone", "prod")), "gone", "pic:targets", "pangolin-api")
+    assert "pic:targets" not in not_found(plain.find("gone", "prod"))
+
+
 def test_answers_are_remembered() -> None:
     tunnels = OperatorRules(SNAPSHOT, Settings())
 
