@@ -223,10 +223,10 @@ class Exposure(pulumi.ComponentResource):
                 target gateway; a list of middleware@provider, Kind namespace/name or
                 annotation=value).
             controllers: Your ingress controllers. An Ingress of such a class goes out through its
-                controller if its annotation enabled is true. See keep-your-ingress-controller.md.
-                Allowed: a list of maps with class, service (namespace/name:port), and optionally
-                tunnel, scheme (http or https) and trusted (a list of middleware@provider, Kind
-                namespace/name or annotation=value).
+                controller if its annotation pangolin.ingress.k8s.io/enabled is true. See
+                keep-your-ingress-controller.md. Allowed: a list of maps with class, service
+                (namespace/name:port), and optionally tunnel, scheme (http or https) and trusted (a
+                list of middleware@provider, Kind namespace/name or annotation=value).
             pangolin_url: The URL of Pangolin's Integration API, such as https://api.example.com,
                 for the target pangolin-api. Allowed: an http or https URL without user, password
                 and query.
@@ -250,8 +250,8 @@ class Exposure(pulumi.ComponentResource):
                 Allowed: hosts without wildcards, and single ports such as tcp:15432, as a list or
                 separated by commas.
             default_login: Require Pangolin's login on each new host that has no annotation for a
-                login. Hosts that are already public stay public. To opt out, set the annotation sso
-                to "false".
+                login. Hosts that are already public stay public. To opt out, set the annotation
+                pangolin.ingress.k8s.io/sso to "false".
             pihole_url: The URL of Pi-hole. Allowed: an http or https URL without user, password and
                 query.
             pihole_target_ip: The address in DNS records, unless an annotation of the Ingress sets

@@ -150,7 +150,8 @@ class Reason(StrEnum):
         "The appProtocol of a Service port names neither HTTP nor HTTPS.",
         lambda: (
             f"Nothing, if the port speaks the protocol in {wording.setting('backendScheme')}."
-            " Otherwise set the annotation backend-scheme, or appProtocol to http or https."
+            " Otherwise set the annotation pangolin.ingress.k8s.io/backend-scheme, or appProtocol"
+            " to http or https."
         ),
     )
     BACKEND_INVALID = _warning(
@@ -177,7 +178,8 @@ class Reason(StrEnum):
         "BlockAccess",
         "The annotation block-access makes Pangolin block all access, even for users who are"
         " logged in.",
-        "Nothing, if you want that. To require a login instead, use the annotation sso.",
+        "Nothing, if you want that. To require a login instead, use the annotation"
+        " pangolin.ingress.k8s.io/sso.",
     )
     CANARY_IGNORED = _normal(
         "CanaryIgnored",
@@ -255,10 +257,10 @@ class Reason(StrEnum):
         " load balancer of a Service restricts access to the host or port. Pangolin does not apply"
         " that restriction, so the host or port is public. If pic:foreignProtection is hold, pic"
         " does not expose a new host, path or port like this.",
-        'Set the annotation sso to "true", or to "false" if the host should be public. Access'
-        " rules also count as protection if they end by denying everyone. A SecurityPolicy"
-        ' applies if you use `target: gateway`. For a port, set sso to "false" on the Service'
-        " to confirm that everyone may connect.",
+        'Set the annotation pangolin.ingress.k8s.io/sso to "true", or to "false" if the host should'
+        " be public. Access rules also count as protection if they end by denying everyone. A"
+        " SecurityPolicy applies if you use `target: gateway`. For a port, set that annotation to"
+        ' "false" on the Service to confirm that everyone may connect.',
     )
     HELD = _warning(
         "Held",
@@ -406,7 +408,7 @@ class Reason(StrEnum):
         "The host has a login, but an `allow` rule that pic did not set lets visitors skip it."
         " Every run repeats this warning, and creates no Event. A watcher raises an alarm instead.",
         "Delete the rule in Pangolin's dashboard. To keep a rule for one path or range, add it to"
-        " the annotation `rules`.",
+        " the annotation pangolin.ingress.k8s.io/rules.",
     )
     MISSPELT_OBJECT = _warning(
         "MisspeltObject",
@@ -485,7 +487,7 @@ class Reason(StrEnum):
         " for another stack, such as an Ingress of another class.",
         "Write an Ingress or an HTTPRoute for the hosts, and move the annotations there. For a"
         " TCP or UDP port, annotate the Service. If the object is not meant for pic, remove pic's"
-        " annotations, or set the annotation enabled to false.",
+        " annotations, or set the annotation pangolin.ingress.k8s.io/enabled to false.",
     )
     OPENED_UNAPPROVED = _warning(
         "OpenedUnapproved",
@@ -524,8 +526,8 @@ class Reason(StrEnum):
         "A path uses the pattern syntax of another controller. `/*` at the end of an"
         " ImplementationSpecific path matches all paths below it. Any other pattern matches only"
         " its literal text, so pic warns about it.",
-        'For a pattern, set the annotation path-regex to "true" and the path type to '
-        "ImplementationSpecific.",
+        'For a pattern, set the annotation pangolin.ingress.k8s.io/path-regex to "true" and the'
+        " path type to ImplementationSpecific.",
     )
     PATH_RULE_EVADABLE = _warning(
         "PathRuleEvadable",
@@ -692,8 +694,8 @@ class Reason(StrEnum):
         "SchemeGuess",
         "The port of a Service is 443 or has the name https, but nothing says that it speaks "
         "HTTPS, so pic uses http.",
-        "If it speaks HTTPS, set the annotation backend-scheme, or appProtocol of the Service "
-        "port, to https.",
+        "If it speaks HTTPS, set the annotation pangolin.ingress.k8s.io/backend-scheme, or"
+        " appProtocol of the Service port, to https.",
     )
     SECRET_UNREAD = _normal(
         "SecretUnread",
@@ -826,7 +828,8 @@ class Reason(StrEnum):
         "UnsupportedProtocol",
         "The port of the Service speaks HTTP/2 without TLS, as gRPC does. The operator cannot "
         "forward that.",
-        "Offer HTTP or HTTPS on a port, or set the annotation backend-scheme.",
+        "Offer HTTP or HTTPS on a port, or set the annotation"
+        " pangolin.ingress.k8s.io/backend-scheme.",
         Fate.HELD,
     )
     UNTRACKED_ORPHAN = _warning(

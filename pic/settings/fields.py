@@ -631,7 +631,8 @@ class Settings:
             " namespace/name or annotation=value)",
         ),
         "Your ingress controllers. An Ingress of such a class goes out through its controller if"
-        " its annotation enabled is true. See keep-your-ingress-controller.md.",
+        " its annotation pangolin.ingress.k8s.io/enabled is true. See"
+        " keep-your-ingress-controller.md.",
     )
     pangolin_url: str = setting(
         "",
@@ -691,7 +692,8 @@ class Settings:
         False,
         _BOOLEAN,
         "Require Pangolin's login on each new host that has no annotation for a login. Hosts that"
-        ' are already public stay public. To opt out, set the annotation sso to "false".',
+        " are already public stay public. To opt out, set the annotation"
+        ' pangolin.ingress.k8s.io/sso to "false".',
     )
     pihole_url: str = setting("", _URL, "The URL of Pi-hole.", environment=("PIHOLE_URL",))
     pihole_target_ip: str = setting(

@@ -259,7 +259,7 @@ def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     entry = explained.entry
     message, fix = "the host is blocked", _reopening(explained)
     if Reason.BLOCK_ACCESS in reasons:
-        message += " by the annotation block-access"
+        message += " by the annotation pangolin.ingress.k8s.io/block-access"
         fix = "If that is not intended, remove the annotation"
     elif live.published and entry and not (entry.block_access or entry.withheld):
         message += ", and pic did not set the block"
@@ -267,7 +267,7 @@ def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
         if explained.resource and not explained.resource.policy.blocked:
             fix = (
                 f"To lift the block, {wording.step(Deploy('--full'))}. To keep it, set the"
-                " annotation block-access, or a later run lifts it"
+                " annotation pangolin.ingress.k8s.io/block-access, or a later run lifts it"
             )
     yield suspect(Link.PROTECTION, message, fix)
 

@@ -29,7 +29,7 @@ from pic.settings.parse import ForeignProtection, Settings
 _ANY_GATEWAY = GatewayEntry("*/*")
 _NO_SOURCE = (
     "pic does not expose a Service by itself. Write an Ingress for its host, or list its ports in"
-    f" {annotations.PREFIX}tcp-ports or udp-ports"
+    f" {annotations.PREFIX}tcp-ports or {annotations.PREFIX}udp-ports"
 )
 
 

@@ -77,7 +77,7 @@ def advice_on_skipping(rules: Sequence[AccessRule]) -> str:
     advice = "Delete the rule in Pangolin's dashboard"
     if any(it.concerns_everyone for it in rules):
         return advice
-    return f"{advice}, or add it to the annotation rules"
+    return f"{advice}, or add it to the annotation {PREFIX}rules"
 
 
 def with_skipped_logins(held: Sequence[Held], warnings: Sequence[Notice]) -> Iterator[Held]:

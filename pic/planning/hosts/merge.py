@@ -382,8 +382,9 @@ class Merger:
             return None
         message = (
             f"{head.host} is its own base domain, and {self._crd} requires a subdomain. Use a"
-            " subdomain, name a parent domain in the annotation domain-name or in"
-            f" {wording.setting('domains')}, or upgrade the Pangolin operator"
+            " subdomain, name a parent domain in the annotation"
+            f" pangolin.ingress.k8s.io/domain-name or in {wording.setting('domains')}, or upgrade"
+            " the Pangolin operator"
         )
         return Problem(Reason.APEX_UNSUPPORTED, message, head.host)
 

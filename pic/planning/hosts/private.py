@@ -8,7 +8,7 @@ from pic.model.notices import Reason
 from pic.model.pass_through import HOST_HEADER
 from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim
-from pic.planning.sources.keys import PASSING, VISIBILITY
+from pic.planning.sources.keys import PASSING, PREFIX, VISIBILITY
 from pic.planning.trail import Problem
 
 _PUBLIC_ONLY = ("emails", "rules", *LOCKS)
@@ -31,7 +31,7 @@ def beyond(access: Access, targets: Sequence[Backend]) -> Problem | None:
     if len(targets) > 1 or target.path is not None:
         return _problem("has one backend and no paths", "give it only the Prefix /")
     if target.method == "h2c":
-        return _problem("cannot use h2c", "set backend-scheme to http or https")
+        return _problem("cannot use h2c", f"set {PREFIX}backend-scheme to http or https")
     headers = access.pass_through.get(HOST_HEADER), access.headers, access.response_headers
     if target.rewrite or any(headers):
         what = "cannot rewrite paths, set headers, or lead through a Gateway or ingress controller"

@@ -290,15 +290,15 @@ def _scheme_of(service: str, port: ServicePort) -> tuple[str | None, Problem | N
             Reason.UNSUPPORTED_PROTOCOL,
             f"port {port.port} of Service {service} speaks HTTP/2 without TLS (appProtocol"
             f" {word}), which the operator cannot forward. Offer HTTP or HTTPS, or set the"
-            " annotation backend-scheme",
+            f" annotation {PREFIX}backend-scheme",
         )
     if not word or word in _SCHEMES:
         return _SCHEMES.get(word), None
     # Kubernetes allows any other name here, and it does not say whether TLS is used.
     message = (
         f"appProtocol {port.app_protocol[:40]} of port {port.port} of Service {service} names"
-        " neither http nor https, so pic ignores it. Set the annotation backend-scheme if the"
-        " port speaks HTTPS"
+        f" neither http nor https, so pic ignores it. Set the annotation {PREFIX}backend-scheme if"
+        " the port speaks HTTPS"
     )
     return None, Problem(Reason.APP_PROTOCOL_IGNORED, message)
 

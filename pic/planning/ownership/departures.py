@@ -186,10 +186,11 @@ def dropped(
     had = {SSO: entry.sso and not is_implied, BLOCK: False}
     if ingress is None or ingress.route or not all(had.get(it, True) for it in names_):
         return ""
-    if any(f"{annotations.PREFIX}{it}" in ingress.annotations for it in names_):
+    keys = [f"{annotations.PREFIX}{it}" for it in names_]
+    if any(key in ingress.annotations for key in keys):
         return ""
     noun = "annotation" if len(names_) == 1 else "annotations"
-    return f"{ingress.about.title} no longer has the {noun} {' and '.join(names_)}"
+    return f"{ingress.about.title} no longer has the {noun} {' and '.join(keys)}"
 
 
 def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
@@ -204,14 +205,13 @@ def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
 
 def _says(ingress: Ingress, name: str) -> Why:
     key = f"{annotations.PREFIX}{name}"
-    says = f"has no annotation {name}"
+    says = f"has no annotation {key}"
+    members = [f"{annotations.PREFIX}{it}" for it in annotations.MEMBERS]
     if key in ingress.annotations:
-        says = f"sets {name} to {str(ingress.annotations[key])[:20]}"
-    elif name == SSO and not any(
-        f"{annotations.PREFIX}{it}" in ingress.annotations for it in annotations.MEMBERS
-    ):
+        says = f"sets {key} to {str(ingress.annotations[key])[:20]}"
+    elif name == SSO and ingress.annotations.keys().isdisjoint(members):
         # Each of these requires a login, and any of them may have been the last to be removed.
-        says = f"{says}, {' or '.join(annotations.MEMBERS)}"
+        says = f"{says}, {' or '.join(members)}"
     return Why(f"{ingress.about.title} {says}", ingress.origin)
 
 

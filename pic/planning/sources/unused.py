@@ -208,7 +208,7 @@ def _way(it: Unused, settings: Settings) -> str:
             f" {wording.setting('gateways')}{also}. To expose only some, first set {_ENABLED} to"
             ' "false" on the Gateway, and to "true" on those routes'
         )
-    ports = f"write {PREFIX}tcp-ports or udp-ports on"
+    ports = f"write {PREFIX}tcp-ports or {PREFIX}udp-ports on"
     if kind == SERVICE:
         if all(key.startswith(_DNS) for key in it.keys) and it.keys:
             return (

@@ -12,13 +12,14 @@ IGNORED_ADVICE: Mapping[Ignored, Advice] = {
         "The class of the Ingress is not one of pic:ingressClasses.",
         lambda: (
             f"To expose it through its controller, add that to {wording.setting('controllers')},"
-            " and set the annotation enabled to true. To bypass the controller, give the Ingress a"
-            " class of pic."
+            " and set the annotation pangolin.ingress.k8s.io/enabled to true. To bypass the"
+            " controller, give the Ingress a class of pic."
         ),
     ),
     Ignored.LOCAL: Advice(
         "The Ingress belongs to an ingress controller of pic:controllers, and has not opted in.",
-        "To expose it through its controller, set the annotation enabled to true.",
+        "To expose it through its controller, set the annotation pangolin.ingress.k8s.io/enabled"
+        " to true.",
     ),
     Ignored.MISSPELT_CLASS: Advice(
         "The class of the Ingress looks like a misspelling of one in pic:ingressClasses.",
@@ -37,7 +38,7 @@ IGNORED_ADVICE: Mapping[Ignored, Advice] = {
         "Nothing. Pangolin redirects every host to HTTPS.",
     ),
     Ignored.DISABLED: Advice(
-        "The annotation enabled of the Ingress is false.",
+        "The annotation pangolin.ingress.k8s.io/enabled of the Ingress is false.",
         "Remove the annotation, or set it to true.",
     ),
     Ignored.NO_RECORDS: Advice(

@@ -182,14 +182,14 @@ def _remarks(host: Host) -> Iterator[HostProblem]:
 
 def _of_rules(has: AccessPolicy, asked: AccessPolicy) -> Iterator[HostProblem]:
     """Yield remarks on rules that decide for every visitor."""
-    rules = reached(has.rules)
+    rules, annotation = reached(has.rules), "the annotation pangolin.ingress.k8s.io/rules"
     for rule in rules:
         is_opening = rule.action == ALLOW and rule.concerns_everyone
         if is_opening and asked.has_login and rule in asked.rules:
             message = f"its own rule {rule} lets visitors in without the login"
-            yield remark(message, "If that is not intended, remove it from the annotation rules")
+            yield remark(message, f"If that is not intended, remove it from {annotation}")
     if is_exhaustive(rules) and all(it.action == DENY for it in rules):
-        place = "the annotation rules" if rules[-1] in asked.rules else "Pangolin's dashboard"
+        place = annotation if rules[-1] in asked.rules else "Pangolin's dashboard"
         message = f"its rules refuse every visitor ({_some(list(map(str, rules)))})"
         advice = f"If that is not intended, change them in {place}"
         yield replace(remark(message, advice), may_stop=True)

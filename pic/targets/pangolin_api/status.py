@@ -71,7 +71,10 @@ def _problems(live: LiveResource, row: PublicResource, planned: Spec) -> Iterato
         # A plan that does not mention the switch enables the host.
         if planned.enabled is not False:
             problem = problem.cured_by(Deploy())
-        advice = f"{problem.advice}. To keep the host closed, set the annotation block-access"
+        advice = (
+            f"{problem.advice}. To keep the host closed, set the annotation"
+            " pangolin.ingress.k8s.io/block-access"
+        )
         yield replace(problem, advice=advice)
     if live.renamed:
         yield _error(f"someone has moved it to {live.renamed}").cured_by(Deploy())

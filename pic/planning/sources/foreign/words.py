@@ -133,10 +133,12 @@ REMEDIES: Mapping[Topic, Remedy] = {
         " clear text"
     ),
     Topic.SECRET: _protection(
-        f"{_API}, `{_OURS}password-secret-ref`, `pincode-secret-ref` and `basic-auth-secret-ref`"
-        " name a Secret each"
+        f"{_API}, `{_OURS}password-secret-ref`, `{_OURS}pincode-secret-ref` and"
+        f" `{_OURS}basic-auth-secret-ref` name a Secret each"
     ),
-    Topic.MEMBERS: _protection(f"{_API}, `{_OURS}sso-roles` and `sso-users` name who may log in"),
+    Topic.MEMBERS: _protection(
+        f"{_API}, `{_OURS}sso-roles` and `{_OURS}sso-users` name who may log in"
+    ),
     Topic.EMAILS: _protection(
         f"{_API}, `{_OURS}whitelist-emails` lets in email addresses with a one-time code"
     ),
@@ -157,7 +159,7 @@ REMEDIES: Mapping[Topic, Remedy] = {
     Topic.INTERNAL: _protection(
         f"{_API}, `{_OURS}visibility: private` keeps a host off the internet"
     ),
-    Topic.SNIPPET: Remedy(Effect.LOST, "it is not run; if it checks visitors, use sso"),
+    Topic.SNIPPET: Remedy(Effect.LOST, f"it is not run; if it checks visitors, {_SSO}"),
     Topic.SCHEME: Remedy(
         Effect.LOST,
         "set `pangolin.ingress.k8s.io/backend-scheme`, or appProtocol of the Service port",
@@ -175,8 +177,8 @@ REMEDIES: Mapping[Topic, Remedy] = {
     Topic.PASSTHROUGH: Remedy(
         Effect.LOST,
         'Pangolin terminates TLS; with `pangolin.ingress.k8s.io/backend-scheme: "https"` the'
-        f" connection to the backend is encrypted again; {_API}, `tcp-ports` on the Service passes"
-        " TLS on, at a port of its own",
+        f" connection to the backend is encrypted again; {_API}, `{_OURS}tcp-ports` on the Service"
+        " passes TLS on, at a port of its own",
     ),
     Topic.HEADERS: Remedy(
         Effect.LOST,
@@ -194,12 +196,12 @@ REMEDIES: Mapping[Topic, Remedy] = {
     ),
     Topic.HEALTH: Remedy(
         Effect.LOST,
-        f"{_API}, set `{_OURS}health-check-path`, `health-check-interval`, `health-check-port`,"
-        " `health-check-mode` or `health-check-status`",
+        f"{_API}, set `{_OURS}health-check-path`; docs/annotations.md has the other options of a"
+        " health check",
     ),
     Topic.SITE: Remedy(Effect.LOST, f"set `{_OURS}tunnel-name`"),
     Topic.PORTS: Remedy(
-        Effect.LOST, f"{_API}, set `{_OURS}tcp-ports` or `udp-ports` on the Service"
+        Effect.LOST, f"{_API}, set `{_OURS}tcp-ports` or `{_OURS}udp-ports` on the Service"
     ),
     Topic.SOURCE: Remedy(Effect.LOST, "write it in the spec of an Ingress or an HTTPRoute"),
     Topic.DASHBOARD: Remedy(

@@ -146,7 +146,7 @@ def test_runs_warn_of_a_rule_that_skips_the_login(stack):
         result = stack.world.ask("prod", *command.split())
         assert (result.code, "LoginSkipped" in result.out + result.err) == (0, True), command
     assert stack.world.ask("prod", "explain", "a.example.com").out.count("pic did not set") == 1
-    assert "annotation rules" not in stack.row()[1]["message"]
+    assert "k8s.io/rules" not in stack.row()[1]["message"]
 
 
 def test_a_hold_promises_no_login_that_a_rule_skips(stack):
@@ -186,4 +186,4 @@ def test_a_held_block_from_the_dashboard_is_no_lost_annotation(stack):
 
     (held,) = stack.status()[1]["held"]
 
-    assert says(held["reason"], "has no annotation block-access")
+    assert says(held["reason"], "pangolin.ingress.k8s.io/block-access")
