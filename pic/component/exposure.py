@@ -159,7 +159,8 @@ class Exposure(pulumi.ComponentResource):
                 different backends. pic then stops warning about them. Allowed: warn or trusted.
             foreign_protection: What pic does with a host that only another controller's annotations
                 protect. warn exposes the host with a warning, hold does not expose a new host or
-                path, and ignore exposes it silently. See migrating.md. Allowed: warn, hold or
+                path, and ignore exposes it silently. With hold, a new host also waits for every
+                unknown annotation with pic's prefix. See migrating.md. Allowed: warn, hold or
                 ignore.
             operator_limit: The number of PangolinResources beyond which pic warns that the Pangolin
                 operator does not find all of them in Pangolin. 0 means that there is no limit.

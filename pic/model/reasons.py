@@ -809,10 +809,9 @@ class Reason(StrEnum):
     UNKNOWN_ANNOTATION = _warning(
         "UnknownAnnotation",
         "An annotation has pic's prefix, or looks like one of pic's annotations, but pic does not"
-        " know it. The notice also appears if one of pic's annotations is written as a label. If"
-        " you misspell sso or block-access, pic still applies the protection. If you misspell an"
-        " annotation that says who gets in, or misspell `enabled` with a value other than true,"
-        " existing hosts change only to gain protection, and new hosts are not exposed.",
+        " know it. The notice also appears if one of pic's annotations lacks its prefix, or is"
+        " written as a label. If the annotation may ask for protection, no new host becomes public."
+        " The message says what happens to existing hosts.",
         "Correct the name of the annotation. The message suggests the right one.",
     )
     UNKNOWN_FILTER = _warning(

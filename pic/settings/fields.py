@@ -346,7 +346,8 @@ class Settings:
         Values(readers.one_of(ForeignProtection), "warn, hold or ignore"),
         "What pic does with a host that only another controller's annotations protect. warn"
         " exposes the host with a warning, hold does not expose a new host or path, and ignore"
-        " exposes it silently. See migrating.md.",
+        " exposes it silently. With hold, a new host also waits for every unknown annotation with"
+        " pic's prefix. See migrating.md.",
     )
     operator_limit: int = setting(
         20,

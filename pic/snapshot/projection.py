@@ -239,6 +239,7 @@ _INGRESS_ANNOTATIONS = (
     annotations.LEGACY_CLASS,
     annotations.CANARY,
     *(f"{annotations.PREFIX}{name}" for name in annotations.NAMES),
+    *annotations.NAMES,  # their authors may have forgotten the prefix
     *(f"{dns_requests.PREFIX}{name}" for name in ("register", "hosts", "target-ip")),
     # pic writes it: the watcher needs it to tell whose a record without a marker is, and to see
     # when the annotation is lost.

@@ -113,7 +113,9 @@ def _named(
 
 
 def _hint(name: str) -> str:
-    return f"did you mean {PREFIX}{name}?" if name else f"the known ones are {', '.join(NAMES)}"
+    if name:
+        return f"did you mean {PREFIX}{name}?"
+    return f"after {PREFIX}, pic knows {', '.join(NAMES)}"
 
 
 def _nearest(name: str) -> str:

@@ -61,8 +61,7 @@ class Logins:
         flaws = [*private.flaws(contest.claims), *_conflicts(contest)]
         claims = [self._stamped(claim, flaws) for claim in contest.claims]
         # Without the claim that asks for protection, the others would expose a new host openly.
-        unread = [(it, it.blocked) for it in claims if it.blocked and it.options.unmet]
-        for cause, problem in (*flaws, *unread)[:1]:
+        for cause, problem in flaws[:1]:
             for at, claim in enumerate(claims):
                 if not claim.blocked and all(it.ingress != claim.ingress for it, _ in flaws):
                     message = f"the host waits for the protection of {cause.ingress.about.title}"

@@ -23,7 +23,7 @@ from pic.model.operators import Schema
 from pic.model.plan import HttpConfig, LiveResource, Resource, Spec, TunnelRef
 from pic.model.policy import AccessLevel, declared
 from pic.model.widening import restrict, widenings
-from pic.planning.hosts import abilities, access_merge, logins, private, routes, weakening
+from pic.planning.hosts import abilities, access_merge, logins, private, routes, unplaced, weakening
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.routes import Resolver, Route, Routes
 from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel, crd_name
@@ -89,6 +89,7 @@ class Merger:
 
     def resource(self, contest: Contest) -> Resource | None:
         """Return what should exist for a host; None for nothing."""
+        contest = unplaced.checked(contest, self.inventory, self.settings, self.notices)
         self.notices.trail.keep(contest.host, contest)
         is_plain = contest.is_plain
         if not is_plain:

@@ -221,6 +221,9 @@ def _protected(service: Ingress) -> Problem | None:
         for key, value in sorted({**service.labels, **service.annotations}.items())
         if annotations.is_guard(key, value) and annotations.LOOK_ALIKES.labelled(key) != "enabled"
     ]
+    # Without the prefix, only sso and block-access count as misspelt.
+    bare = sorted(annotations.PROTECTING & service.annotations.keys())
+    keys += (it for it in bare if annotations.is_guard(f"{PREFIX}{it}", service.annotations[it]))
     if not keys:
         return None
     message = (

@@ -58,13 +58,13 @@ T = TypeVar("T")
 LEGACY_CLASS = "kubernetes.io/ingress.class"
 CANARY = "nginx.ingress.kubernetes.io/canary"
 
-_PROTECTING = frozenset({"sso", "block-access"})
+PROTECTING = frozenset({"sso", "block-access"})
 # Keys that decide the public hosts.
 _MOVING = frozenset({"domain-name", "subdomain"})
 # Keys that close a host by something else than a login, so that pic has nothing to fall back on.
 _CLOSING = frozenset({*SECRET_REFS.values(), VISIBILITY})
 # Keys that keep visitors out of a host that stays.
-_RESTRICTING = _PROTECTING.union(WHO_PASSES)
+RESTRICTING = PROTECTING.union(WHO_PASSES)
 # The similarity of a name with two slips, such as `blok-acess`, to the right one.
 _ALMOST = 0.85
 
@@ -180,7 +180,8 @@ def read(
     ours = {
         key.removeprefix(PREFIX): value for key, value in values.items() if key.startswith(PREFIX)
     }
-    alikes = tuple(LOOK_ALIKES.of(values, labels or {}))
+    bare = (LookAlike(key, key, values[key]) for key in sorted(values) if key in NAMES)
+    alikes = (*bare, *LOOK_ALIKES.of(values, labels or {}))
     return _Reader(ours, alikes).options(namespace, inherited) if ours or alikes else NO_OPTIONS
 
 
@@ -190,7 +191,22 @@ def is_guard(key: str, value: str | None) -> bool:
     if name is None:
         return False
     alike = LookAlike(key, name, value)
-    return _holds(alike) or (name in _PROTECTING and _asks(alike))
+    return _holds(alike) or (name in PROTECTING and _asks(alike))
+
+
+def is_unknown(key: str) -> bool:
+    """Say whether a key has our prefix, and is neither ours nor that of another controller."""
+    name = key.removeprefix(PREFIX)
+    return name != key and name not in NAMES and key not in peers.KEYS
+
+
+def is_almost_guard(key: str, value: str | None) -> bool:
+    """Say whether a key is about two slips away from a protection, and does not say false.
+
+    That is too vague to apply the protection, but clear enough not to publish without it.
+    """
+    near = get_close_matches(key.removeprefix(PREFIX), RESTRICTING, cutoff=_ALMOST)
+    return bool(near) and not LOOK_ALIKES.meant(key) and switch({key: value}, key) is not Switch.OFF
 
 
 def with_misplaced(
@@ -210,7 +226,7 @@ def with_misplaced(
         unusable=options.unusable or problem,
         problems=problems,
         unmet=options.unmet or not _CLOSING.isdisjoint(meant),
-        unclear=options.unclear or not _RESTRICTING.isdisjoint(meant),
+        unclear=options.unclear or not RESTRICTING.isdisjoint(meant),
     )
 
 
@@ -267,7 +283,7 @@ class _Reader:
             holds=bool(self.unreadable),
             hosts_unknown=bool(moving),
             unmet=not _CLOSING.isdisjoint(self.unreadable),
-            unclear=not _RESTRICTING.isdisjoint(self.unreadable),
+            unclear=not RESTRICTING.isdisjoint(self.unreadable),
             unusable=next(iter([*moving, *self.unreadable.values()]), None),
             problems=tuple(self.problems),
         )
@@ -278,9 +294,8 @@ class _Reader:
             self.problems.append(problem)
             if _holds(alike):
                 self.unreadable[alike.name] = problem
-        alike_keys = {alike.key.removeprefix(PREFIX) for alike in self.alikes}
-        others = self.values.keys() - set(NAMES) - alike_keys
-        unknown = sorted(name for name in others if f"{PREFIX}{name}" not in peers.KEYS)
+        others = self.values.keys() - {alike.key.removeprefix(PREFIX) for alike in self.alikes}
+        unknown = sorted(name for name in others if is_unknown(f"{PREFIX}{name}"))
         if len(unknown) > MOST_KEYS:
             message = (
                 f"{len(unknown) - MOST_KEYS} more annotations with the prefix {PREFIX} are not"
@@ -292,23 +307,15 @@ class _Reader:
             hint = (
                 f"did you mean {PREFIX}{near[0]}?"
                 if near
-                else (f"the known ones are {', '.join(NAMES)}")
+                else (f"after that prefix, pic knows {', '.join(NAMES)}")
             )
             message = f"{PREFIX}{name} is not a known annotation; {hint}"
-            if self.may_protect(name):
+            if is_almost_guard(f"{PREFIX}{name}", self.values.get(name)):
                 problem = Problem(Reason.UNKNOWN_ANNOTATION, f"{message} Until then {HOLDS}")
                 self.unreadable[name] = problem
             else:
                 problem = Problem(Reason.UNKNOWN_ANNOTATION, message)
             self.problems.append(problem)
-
-    def may_protect(self, name: str) -> bool:
-        """Say whether an unknown name is almost that of a protection, and does not say false.
-
-        That is too vague to apply the protection, but clear enough not to publish without it.
-        """
-        near = get_close_matches(name, _RESTRICTING, cutoff=_ALMOST)
-        return bool(near) and switch(self.values, name) is not Switch.OFF
 
     def report(self, name: str, allowed: str, effect: str = "") -> None:
         """Report an unreadable value; without an effect of its own it holds the hosts."""
@@ -355,7 +362,7 @@ class _Reader:
             asked
             or is_private
             or bool(members)
-            or any(alike.name in MEMBERS for alike in self.alikes)
+            or any(alike.name in MEMBERS and _holds(alike) for alike in self.alikes)
         )
 
     def access(self, namespace: str, inherited: Access) -> Access:
@@ -456,6 +463,9 @@ def _asks(alike: LookAlike) -> bool:
 
 def _holds(alike: LookAlike) -> bool:
     """Say whether a look-alike keeps visitors out in a way that pic must not guess."""
+    # Another tool may own a name without a prefix. `hosts.unplaced` makes only new hosts wait.
+    if alike.key == alike.name:
+        return False
     # To take it for `enabled: "false"` would delete a live host.
     if alike.name == "enabled":
         return switch({alike.key: alike.value}, alike.key) is not Switch.ON
@@ -467,11 +477,13 @@ def _holds(alike: LookAlike) -> bool:
 def _alike_message(alike: LookAlike) -> str:
     key, right = alike.key[:MOST_SHOWN], f"{PREFIX}{alike.name}"
     message = f"{key} is not a known annotation; did you mean {right}?"
+    if key == alike.name:
+        message = f"the annotation {key} lacks pic's prefix; did you mean {right}?"
     if alike.is_label:
         message = f"label {key} has no effect. Write it as the annotation {right}."
     if _holds(alike):
         return f"{message} Until then {HOLDS}"
-    if alike.name not in _PROTECTING or not _asks(alike):
+    if alike.name not in PROTECTING or not _asks(alike):
         return message
     effect = "a login is required" if alike.name == "sso" else "all access is blocked"
     return f"{message} Until then pic applies it anyway, and {effect}"

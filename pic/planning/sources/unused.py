@@ -148,6 +148,8 @@ def _misspelt_opt_ins(sources: Sequence[Ingress], trail: Trail) -> Iterator[Noti
 
 
 def _reads_like_opt_in(key: str) -> bool:
+    if key == "enabled":
+        return True
     if meant := annotations.LOOK_ALIKES.meant(key):
         return meant == "enabled"
     # Any unknown word below the prefix may be meant as one, such as `enable` or `expose`.

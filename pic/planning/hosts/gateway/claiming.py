@@ -49,7 +49,7 @@ def gateway_defaults(gateway: Ingress) -> dict[str, str | None]:
     return {
         key: value
         for key, value in gateway.annotations.items()
-        if key.startswith(PREFIX) or annotations.LOOK_ALIKES.meant(key)
+        if key.startswith(PREFIX) or key in annotations.NAMES or annotations.LOOK_ALIKES.meant(key)
     }
 
 

@@ -375,7 +375,7 @@ def protecting(
     found = [it for it in others if it.effect is Effect.PROTECTS]
     if _SSO in annotations and not options.sso:
         # A controller with our prefix reads sso too: there, false stands beside a password.
-        found = [it for it in found if it.key.startswith(PREFIX)]
+        found = [it for it in found if it.key.startswith(PREFIX) and it.key in peers.KEYS]
     denies = any(rule.action == DENY for rule in options.access.rules or ())
     return tuple(
         it.guard or Misplaced(it.key)

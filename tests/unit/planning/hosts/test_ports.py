@@ -11,6 +11,7 @@ from dev.gateway_api.objects import Object, named
 from pic.model.notices import Reason, Verdict
 from pic.model.plan import Plan, Snapshot
 from pic.planning.dns import requests
+from pic.planning.sources.keys import PREFIX
 from pic.planning.trail import FullTrail
 from pic.run import planning
 from pic.settings.parse import ForeignProtection
@@ -263,3 +264,25 @@ def test_a_service_with_2000_refused_ports_costs_little_memory(
 
     # pic takes over 30 MB for any plan, so 100 such Services must take well below that.
     assert 100 * for_each < 10_000_000
+
+
+@pytest.mark.parametrize(
+    ("written", "ports"),
+    [
+        ({"sso": "true"}, []),
+        ({"block-access": "true"}, []),
+        ({"sso": "false"}, [PORT, "udp:53"]),
+        ({"rules": "- deny path /*"}, [PORT]),
+        ({f"{PREFIX}login": "true"}, [PORT]),
+        ({f"{PREFIX}login": "true", f"{PREFIX}sso": "false"}, [PORT, "udp:53"]),
+    ],
+    ids=str,
+)
+def test_a_protection_that_cannot_be_placed_opens_no_new_port(
+    live: Publisher, written: dict[str, str], ports: list[str]
+) -> None:
+    body = service(udp_ports="53")
+    body["metadata"]["annotations"] |= written
+    have(live, body)
+
+    assert kept(live.situation().plan) == dict.fromkeys(ports, False)

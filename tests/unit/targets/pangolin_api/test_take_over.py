@@ -335,3 +335,12 @@ def test_none_is_taken_while_ours_for_the_host_has_another_name(publisher):
     assert [it.published for it in situation.snapshot.live if it.offered] == []
     assert says(said(situation, Reason.HOST_CONFLICT))
     assert made.nice_id in said(situation, Reason.HOST_CONFLICT)
+
+
+@pytest.mark.parametrize("key", ["sso", "sso-roles", f"{PREFIX}login"])
+def test_a_source_whose_protection_cannot_be_placed_takes_nothing(publisher, key):
+    made, source = HandMade.of(publisher.server), ingress("web", HOST)
+    source["metadata"]["annotations"] = {key: "true"}
+    publisher.ingresses(source)
+
+    assert key in said(untouched(publisher, made), Reason.UNKNOWN_ANNOTATION)

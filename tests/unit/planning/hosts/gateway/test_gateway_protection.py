@@ -51,8 +51,8 @@ def test_a_policy_that_denies_holds_too():
 @pytest.mark.parametrize(
     "keys",
     [
-        {f"{PREFIX}basic-auth": "true", f"{PREFIX}sso": "false"},
-        {f"{PREFIX}basic-auth": "true"},
+        {f"{PREFIX}role-ids": "[2]", f"{PREFIX}sso": "false"},
+        {f"{PREFIX}role-ids": "[2]"},
         {"pangolin.p3l1.de/roles": "Staff"},
         {"pangolin-operator/auth-secret": "a"},
     ],

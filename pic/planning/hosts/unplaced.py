@@ -1,0 +1,63 @@
+"""Makes a host wait while one of its sources may ask for a protection that pic cannot place.
+
+Pangolin protects a host as a whole, so all of its sources wait. Without the one that asks for
+protection, the others would expose the host openly.
+"""
+
+from pic.model.notices import Reason
+from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.sources import annotations
+from pic.planning.sources.annotations import MOST_SHOWN, PREFIX
+from pic.planning.sources.foreign import reading
+from pic.planning.sources.foreign.words import Effect
+from pic.planning.trail import NoticeLog, Problem
+from pic.settings.parse import ForeignProtection, Settings
+
+
+def checked(
+    contest: Contest, inventory: Inventory, settings: Settings, notices: NoticeLog
+) -> Contest:
+    """Return a contest with all claims blocked if its host has to wait."""
+    # A host that changes its namespace or its Gateway is not new. To wait would remove it.
+    lives = [contest.live] if contest.live else inventory.ours_for(contest.host)
+    is_new = all(live.is_bare for live in lives)
+    for claim in contest.claims:
+        if claim.blocked and claim.options.unclear:
+            message = f"the host waits for the protection of {claim.ingress.about.title}"
+            return contest.blocked_by(Problem(claim.blocked.reason, message), notices)
+        # A bare or unknown key is too weak a sign to stop the changes of a live host.
+        if is_new and (why := _why_waiting(claim, settings)):
+            message = f"{contest.host} is not exposed, because {why}"
+            return contest.blocked_by(Problem(Reason.UNKNOWN_ANNOTATION, message), notices)
+    return contest
+
+
+def _why_waiting(claim: Claim, settings: Settings) -> str:
+    """Return which key of a source may ask for protection, and what to do; empty for none."""
+    written, source = claim.ingress.annotations, claim.ingress.about.title
+    if claim.ingress.route:
+        source += " or its Gateway"
+    for key, value in sorted(written.items()):
+        right = f"{PREFIX}{key}"
+        if key in annotations.RESTRICTING and annotations.is_guard(right, value):
+            # If the full key says the same, the protection is in place.
+            if (right, value) not in written.items():
+                return f"{source} has the annotation {key}. Rename it to {right}"
+        elif not claim.options.no_sso and _is_doubtful(key, value, settings):
+            return (
+                f"{source} has the unknown annotation {key[:MOST_SHOWN]}, which may ask for"
+                f' protection. Correct or remove it, or set {PREFIX}sso to "false" if everyone may'
+                " get in"
+            )
+    return ""
+
+
+def _is_doubtful(key: str, value: str | None, settings: Settings) -> bool:
+    """Say whether a key has our prefix, is unknown, and may be meant as a protection."""
+    if not annotations.is_unknown(key):
+        return False
+    if settings.foreign_protection is ForeignProtection.HOLD:
+        return True
+    is_guessed = any(it.effect is Effect.PROTECTS for it in reading.read({key: value}))
+    return is_guessed or annotations.is_almost_guard(key, value)
