@@ -209,8 +209,9 @@ def deployable(
     _refuse_foreign(options)
     stack = options.stack or stack_config.only_stack(Path.cwd())
     settings = stack_config.unparsed_settings(Path.cwd(), stack, options.config)
-    if getattr(options, "acknowledge", None):
-        settings["acknowledge"] = options.acknowledge
+    if digests := getattr(options, "acknowledge", None):
+        stored = settings.get("acknowledge")
+        settings["acknowledge"] = [stored, digests] if stored else digests
     if not Path("Pulumi.yaml").is_file():
         raise SettingsError(
             ["Pulumi.yaml is not in this folder. Run pic in the folder of the project"]

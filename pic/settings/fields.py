@@ -185,7 +185,9 @@ def _scheme(value: object) -> str:
 
 
 def _digests(value: object) -> str:
-    return _DIGEST(",".join(readers.list_of(readers.plain_text)(value)))
+    # Each place that approves something adds its own list.
+    places = readers.list_of(readers.list_of(readers.plain_text))(value)
+    return _DIGEST(",".join(dict.fromkeys(it for place in places for it in place)))
 
 
 def _unpublish(value: object) -> Unpublish:

@@ -181,6 +181,10 @@ class _Parsing:
     def _compare(self, row: Field, value: object, variable: str) -> None:
         text = self._environment[variable]
         try:
+            if row.key == "acknowledge":
+                # Approvals add up, or a used digest in the stack would hide each new one.
+                self.parsed[row.attribute] = row.reader([value, text])
+                return
             differs = row.reader(text) != self.parsed[row.attribute]
             problem = (
                 f"is {describe(text)} and {wording.setting(row.key)} is {describe(value)}. pic"

@@ -173,6 +173,21 @@ def test_a_refusal_is_reported_and_its_digest_allows_the_changes(
     assert prints(allowed, 0, OLD, "prod/web", STILL_SERVED, 1)
 
 
+@pytest.mark.parametrize("place", ["setting", "variable", "flag"])
+def test_used_digests_in_other_places_do_not_hide_an_approval(
+    api: Api, root: Path, capsys: Capture, engines: UseEngine, place: str
+) -> None:
+    fill_cluster(api, [], live_object(OLD))
+    engines(FakeEngine(root, None, None, Outcome(), Outcome({"delete": [urn(OLD)]})))
+    given = {"setting": "aa", "variable": "bb", "flag": "cc"}
+    given[place] = digest_in(run_pic(capsys, "up")[2])
+    flags = (f"--config=acknowledge={given['setting']}", f"--acknowledge={given['flag']}")
+
+    code, out, err = run_pic(capsys, "up", *flags, PIC_ACKNOWLEDGE=given["variable"])
+
+    assert (code, "SettingDiffers" in out + err) == (0, False)
+
+
 def test_a_report_that_cannot_be_written_is_exit_code_2(
     root: Path, capsys: Capture, engines: UseEngine
 ) -> None:

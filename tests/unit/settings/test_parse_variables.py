@@ -86,6 +86,19 @@ def test_the_stack_wins_over_a_variable_and_a_notice_reports_the_difference() ->
     assert says(notices[2].message, "PIC_RESYNC_PERIOD", "'10m'", "pic:resyncPeriod", "'5m'")
 
 
+@pytest.mark.parametrize("stored", ["ab,12", ["ab", 12], '["ab", "12"]'])
+def test_approvals_of_the_stack_and_the_variable_add_up(stored: object) -> None:
+    parsed, notices = parse({"acknowledge": stored}, {"PIC_ACKNOWLEDGE": "cd,ab"})
+
+    assert (parsed.acknowledge, notices) == ("ab,12,cd", ())
+
+
+def test_an_invalid_approval_in_the_variable_leaves_that_of_the_stack() -> None:
+    parsed, (notice,) = parse({"acknowledge": "ab"}, {"PIC_ACKNOWLEDGE": "yes"})
+
+    assert (parsed.acknowledge, notice.reason) == ("ab", Reason.SETTING_DIFFERS)
+
+
 def test_a_variable_does_not_replace_a_wrong_value_of_the_stack() -> None:
     found = problems({"keepHistory": "x", "logLevel": "loud"}, {"PIC_LOG_LEVEL": "warn"})
 
