@@ -84,11 +84,12 @@ def record(outputs: Raw) -> Record | None:
     listed = [text(it).split("/") for it in sequence(stored.get("sources"), "sources")]
     if any(len(parts) != 3 for parts in listed):
         raise MalformedError("a source is not Kind/namespace/name")
+    sources = frozenset(Ref(kind, namespace, name) for kind, namespace, name in listed)
     return Record(
         text(stored.get("urn")),
         text(stored.get("identity")),
         mapping(stored.get("settings"), "settings"),
-        frozenset(Ref(*parts) for parts in listed) if "sources" in stored else None,
+        sources if "sources" in stored else None,
         mapping(stored.get("outputs"), "outputs"),
     )
 

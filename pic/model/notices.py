@@ -27,12 +27,14 @@ class Ref:
 
     Attributes:
         shown: What texts call it, if that is not its kind and name. JSON always has those.
+        sources: For a DNS record, the Ingresses and routes that get its Events.
     """
 
     kind: str
     namespace: str
     name: str
     shown: str = field(default="", compare=False, repr=False)
+    sources: tuple["Ref", ...] = field(default=(), compare=False, repr=False)
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name}" if self.namespace else self.name

@@ -56,8 +56,9 @@ def warnings(notices: Iterable[Notice], ingresses: Iterable[Ingress]) -> tuple[E
     for notice in notices:
         if notice.reason is Reason.LOGIN_SKIPPED:
             continue  # it depends on how much a run reads, and a watcher's alarm has an Event
-        if notice.level is Level.WARNING and (source := sources.get(notice.about.key)):
-            messages.setdefault((source.owner, notice.reason.value), []).append(notice)
+        for about in notice.about.sources or (notice.about,):
+            if notice.level is Level.WARNING and (source := sources.get(about.key)):
+                messages.setdefault((source.owner, notice.reason.value), []).append(notice)
     # Sorted before the limit, so that every run picks the same warnings.
     ordered = sorted(messages, key=lambda key: (key[0].about.key, key[1]))
     chosen = shares.shared_out(ordered, WARNINGS_A_RUN, lambda key: key[0].namespace)

@@ -8,7 +8,7 @@ from pic.core.frozen import frozen
 from pic.core.remedies import Approve
 from pic.core.wording import Renderer
 from pic.model.ingress import Ingress
-from pic.model.notices import Held, Level, Notice, Reason, Ref
+from pic.model.notices import Held, Level, Notice, Reason, Ref, acknowledging
 
 # An annotation may contain 256 KiB. A log line shows this many characters of its value.
 MAX_VALUE = 80
@@ -63,6 +63,11 @@ def lines(
             "digest": change.digest,
         }
         yield LogLine(logging.WARNING, message, fields)
+    if len(held) > 1 and (digest := acknowledging(held)):
+        message = (
+            f"{len(held):,} changes are held. To approve all, {renderer.step(Approve(digest))}"
+        )
+        yield LogLine(logging.WARNING, message, {"digest": digest})
 
 
 def notice_line(notice: Notice, values: Values) -> LogLine:
@@ -80,4 +85,6 @@ def notice_line(notice: Notice, values: Values) -> LogLine:
     subject_field = "ingress" if notice.about.kind == "Ingress" else "object"
     host = {"host": notice.host} if notice.host else {}
     fields = {"reason": notice.reason.value, subject_field: subject, **host, "text": notice.message}
+    if notice.about.sources:
+        fields["ingress"] = ",".join(it.short for it in notice.about.sources)
     return LogLine(level, "notice", fields)

@@ -220,8 +220,12 @@ class DnsRecord:
 
     @property
     def about(self) -> Ref:
-        """What a notice is about."""
-        return Ref("DNS record", "", self.id)
+        """What a notice is about. Those who ask for the record, or had it, must know."""
+        sources = [it.about for it in self.planned.owners] if self.planned else []
+        kind, _, name = self.entry.source.partition("/")
+        if name:
+            sources.append(Ref(kind, self.entry.namespace, name))
+        return Ref("DNS record", "", self.id, sources=tuple(dict.fromkeys(sources)))
 
     def claim(self) -> tuple[Difference, Difference, str] | None:
         """Return how it would go to another namespace, in words and for a digest, and who asks."""

@@ -385,7 +385,8 @@ def test_each_held_change_is_logged_once_and_again_after_it_has_gone() -> None:
     for _ in range(4):
         stage.loop._evaluate()  # noqa: SLF001
 
-    line, other, again = stage.lines
+    line, other, both, again = stage.lines
+    assert says(both, 2, f"{up} --acknowledge {notices.acknowledging((weak, move))}")
     assert says(line, "a.example.com", "weakened", f"{up} --acknowledge {weak.digest}")
     assert says(other, "b.example.com", "moved", f"{up} --acknowledge {move.digest}")
     assert again == line

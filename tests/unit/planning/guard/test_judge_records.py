@@ -11,6 +11,8 @@ from pic.model.register import GoneBy, RecordEntry
 from pic.planning.dns import records as dns_records
 from pic.planning.dns.requests import REGISTER
 from pic.planning.trail import NoticeLog
+from pic.report import event_texts
+from pic.run import plan_log
 from pic.settings.parse import Settings, Tenants
 from tests.support.memories import NOW, register
 from tests.support.tenants import PIHOLE, RECENTLY, SINCE, cluster, held, plan, settled
@@ -70,6 +72,31 @@ def test_more_removals_than_the_limit_are_held_as_they_are() -> None:
     notice, [reason] = planned.notices[0], set(sentences(planned.held))
     assert notice == Notice(Reason.HELD, Ref("DNS record", "", f"{A}/A"), notice.message, f"{A}/A")
     assert says(notice.message, f"{A}/A", IP, "lab/nas", "pic:maxRemovals", reason)
+
+
+def told(snapshot: Snapshot, **fields: object) -> set[str]:
+    """Return the Ingresses that get an Event for a held change."""
+    events = event_texts.warnings(plan(snapshot, settings(**fields)).notices, snapshot.ingresses)
+    return {str(it.ingress.about) for it in events if it.reason == Reason.HELD}
+
+
+def test_a_held_removal_is_an_event_at_the_ingress_that_had_the_record() -> None:
+    snapshot = removing(6)
+    successor = requesting(HOSTS[6], name="other")
+
+    assert told(snapshot) == {"lab/nas"}
+    assert told(replace(snapshot, ingresses=(successor,))) == set()
+
+
+def test_a_held_address_is_an_event_at_each_ingress_that_asks_for_the_record() -> None:
+    ingresses = [requesting(A), requesting(A, name="twin")]
+    snapshot = world(ingresses, live(A, ip=OTHER), [remembered(A, ip=OTHER)])
+
+    (notice,) = plan(snapshot, settings(max_retargeted=0)).notices
+
+    assert told(snapshot, max_retargeted=0) == {"lab/nas", "lab/twin"}
+    fields = plan_log.notice_line(notice, {}).fields
+    assert (fields["object"], fields["ingress"]) == (f"{A}/A", "lab/nas,lab/twin")
 
 
 def test_removals_up_to_the_limit_leave_tombstones() -> None:
