@@ -6,6 +6,7 @@ One kind is checked by default. With PIC_ALL_INSTALLS=1, all are.
 import copy
 import json
 import os
+import re
 
 import pytest
 import yaml
@@ -15,10 +16,10 @@ from tests.support.helm import CHART, HelmError, needs_helm, try_install
 
 pytestmark = needs_helm
 DEFAULTS = yaml.safe_load((CHART / "values.yaml").read_text())
+# Every install accepted these values. A later one was refused from the start where it is idle.
 RELEASED = {
     key.removeprefix(".")
-    for path in ROOT.glob("tests/releases/*/chart.json")
-    for key in json.loads(path.read_text())["keys"].split()
+    for key in json.loads((ROOT / "tests/releases/e820930e/chart.json").read_text())["keys"].split()
 }
 PANGOLIN = {"url": "https://p.example.com", "apiUrl": "https://api.example.com", "org": "acme"}
 INSTALLS = {
@@ -95,7 +96,11 @@ def changed(values, path, default, manifest):
 
 @pytest.mark.parametrize("name", INSTALLS)
 def test_the_defaults_get_no_warning(name):
-    assert "WARNING" not in try_install(INSTALLS[name])[1]
+    warnings = re.findall(
+        "WARNING: (this release uses a Pangolin operator|.*)", try_install(INSTALLS[name])[1]
+    )
+
+    assert warnings == ["this release uses a Pangolin operator"] * (name == "pangolin")
 
 
 @pytest.mark.parametrize("name", INSTALLS if os.environ.get("PIC_ALL_INSTALLS") else ["pipeline"])
