@@ -100,11 +100,13 @@ def conclude(
     failing.post_events(situation, result.reasons)
     logs.end_progress()
     plan = situation.plan
-    warnings = 0 if is_destroy else len(_warnings(plan, plan.notices))
+    if not is_destroy:
+        _begin_with_unread(output, situation, result)
     if result.outcome is None:
-        _raise_unread(result)
         _print_held(output, result.changes.held)
+        _raise_unread(result)
         _log_idle(output, situation)
+        warnings = 0 if is_destroy else len(_warnings(plan, plan.notices))
         output.line(deploying.idle_line(warnings, len(result.changes.held)), logs.INFO)
         _print_going(output, situation)
         return
@@ -118,11 +120,25 @@ def conclude(
         step = f"set {wording.setting('fullHours')} to 0, and report this as a defect of pic"
         logs.log(logs.ERROR, f"only a full pass found that {names} differed: {step}")
     left = _print_changes(output, situation, result)
-    _end(output, result, left, warnings, is_destroy=is_destroy)
+    _end(output, situation, result, left, is_destroy=is_destroy)
+
+
+def _begin_with_unread(output: Output, situation: Situation, result: DeployResult) -> None:
+    """Say first which targets were not read, and end a run that has nothing else to say."""
+    if not situation.unread_targets or output.log_only or output.options.log_format:
+        return
+    if not (result.changes or result.changes.held or result.failures or result.error):
+        _raise_unread(result)
+    logs.log(logs.ERROR, text_report.unread(situation.plan.unread))
 
 
 def _end(
-    output: Output, result: DeployResult, left: Sequence[str], warnings: int, *, is_destroy: bool
+    output: Output,
+    situation: Situation,
+    result: DeployResult,
+    left: Sequence[str],
+    *,
+    is_destroy: bool,
 ) -> None:
     """Print the counts of a run, and raise what has failed."""
     changed, bookkeeping = counting.once_each(result), counting.of_result(result)[1]
@@ -142,8 +158,12 @@ def _end(
             f" {wording.command('up')} again, or delete it in the dashboard of Pangolin."
         )
     done = counts_as_text(changed) or "nothing changed"
+    plan, verdict = situation.plan, "Done"
+    warnings = 0 if is_destroy else len(_warnings(plan, plan.notices))
     remaining = deploying.left_open(warnings, len(result.changes.held))
-    output.line(f"Done: {', '.join([done, *remaining])}.", logs.INFO)
+    if situation.unread_targets and not is_destroy:
+        verdict = f"Incomplete without {' and '.join(situation.unread_targets)}"
+    output.line(f"{verdict}: {', '.join([done, *remaining])}.", logs.INFO)
     _raise_unread(result)
 
 
@@ -336,7 +356,9 @@ def _failure(result: DeployResult) -> FailedError:
     only_records = all(CAPABILITIES[failure.target].records for failure in failures)
     noun = "DNS record" if only_records else "resource"
     noun = noun if len(failures) == 1 else f"{noun}s"
-    summary = f"{len(failures)} {noun} failed; the others are done"
+    summary = f"{len(failures)} {noun} failed"
+    if result.changes.names.difference(it.host for it in failures):
+        summary += "; the others are done"
     message = "\n".join([f"{summary}:", *causes(failures)])
     # The engine never got a host that was withheld, so no line of the log names it.
     return FailedError(message) if result.withheld else LoggedError(message, summary)

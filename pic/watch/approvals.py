@@ -19,7 +19,7 @@ from pic.settings.stack_file import PROJECT
 VALID = timedelta(hours=1)
 # `pic:acknowledge` holds 4,096 characters. Further approvals wait for the next run.
 _MOST = 100
-_DIGEST = re.compile("[0-9a-f]{12}([0-9a-f]{4})?")
+DIGEST = re.compile("[0-9a-f]{12}([0-9a-f]{4})?")
 
 
 def mailbox_of(transport: Transport, config: StackConfig) -> Mailbox:
@@ -49,7 +49,7 @@ class Approvals:
     def check(self) -> bool:
         """Read the approvals, and say whether `digests` has changed. This never fails."""
         try:
-            found = [it for it in self._mailbox.approvals() if _DIGEST.fullmatch(it.digest)]
+            found = [it for it in self._mailbox.approvals() if DIGEST.fullmatch(it.digest)]
         except (StatusError, ClusterError) as error:
             if not self._has_warned:
                 self.log(logs.WARN, f"the watcher cannot read approvals: {error}")

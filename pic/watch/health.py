@@ -146,18 +146,22 @@ class Health:
 
     def evaluated(self, plan: Plan, notices: Sequence[Notice], refused: int = 0) -> None:
         """Report a plan, its notices, and how many removals the guard refuses."""
-        hosts = probes.host_counts(plan, notices, self._targets)
+        unread = {gap.target for gap in plan.unread if not gap.partly}
+        hosts = probes.host_counts(plan, notices, set(self._targets) - unread)
         counts = Counter(notice.reason.value for notice in notices)
-        held = Counter(change.verdict for change in plan.held)
+        held = Counter(change.verdict.value for change in plan.held)
+        if not unread:
+            # Alerts can compare a 0. It is known only if every target was read.
+            counts.update(dict.fromkeys((reason.value for reason in Reason), 0))
+            held.update(dict.fromkeys((verdict.value for verdict in Verdict), 0))
         with self._lock:
             self._state.checked_at = self._clock()
             self._values = replace(
                 self._values,
                 hosts=hosts,
-                # A reason without a notice is 0 and not absent, so that alerts can compare it.
-                notices={reason.value: counts[reason.value] for reason in Reason},
-                held={verdict: held[verdict] for verdict in Verdict},
-                removals_refused=refused,
+                notices=counts,
+                held=held,
+                removals_refused=None if unread and not refused else refused,
             )
 
     def sites_read(self, online: Mapping[str, bool]) -> None:

@@ -225,7 +225,8 @@ class Loop:
             self.publisher.handover = self.evaluator.audit.handover(is_current=False)
             digest = text(report.raw.get("acknowledge"))
             self.publisher.run_ended(text(report.raw.get("error")), digest)
-        if not report.temporary:
+        # An approval may be for a change in the target that was not read.
+        if not report.temporary and not self.evaluator.unread:
             self._spend_approvals()
         if self.state.retry_at < schedule.NEVER:
             wait = self.state.retry_at - now

@@ -73,7 +73,7 @@ class MetricValues:
         notices: The number of notices by reason; empty before the first plan.
         held: The number of changes that wait for an acknowledgement, by verdict; empty before the
             first plan.
-        removals_refused: How many removals the guard refuses now.
+        removals_refused: How many removals the guard refuses now; None if that is unknown.
         queue_age: How long the oldest change has waited for a run, in seconds.
         unexpected: How many changes only a full pass has found.
         sites: Whether each site is online, by its niceId; without those whose state is unknown.
@@ -86,7 +86,7 @@ class MetricValues:
     hosts: Mapping[tuple[str, str], int] = field(default_factory=dict)
     notices: Mapping[str, int] = field(default_factory=dict)
     held: Mapping[str, int] = field(default_factory=dict)
-    removals_refused: int = 0
+    removals_refused: int | None = 0
     queue_age: float = 0.0
     leader: bool = False
     unexpected: int = 0

@@ -14,6 +14,7 @@ from pic.core.errors import ClusterError, SettingsError
 from pic.core.remedies import Approve
 from pic.core.text import visible
 from pic.settings.stack_file import stacks
+from pic.watch.approvals import DIGEST
 
 
 def add(verbs: common.Verbs) -> None:
@@ -51,7 +52,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise ClusterError("\n".join([str(error), *instead])) from error
     for digest, holder in holders.items():
         _approve(digest, holder)
-        print(f"Approved {visible(holder.status.offers[digest])}.")
+        unknown = f"{digest}. Its change is unknown until the watcher can read all its targets"
+        print(f"Approved {visible(holder.status.offers.get(digest, unknown))}.")
     print(f"The watcher has yet to deploy that. To see the result, run {wording.command('status')}")
     return 0
 
@@ -71,10 +73,13 @@ def _in_project(
 
 
 def _holder(digest: str, found: Sequence[Found]) -> Found:
-    """Return the watcher that offers a digest, if its status is up to date."""
+    """Return the watcher that offers a digest, or that cannot tell since it lacks a target."""
     for it in found:
         if digest in it.status.offers:
             it.end_if_stale()
+            return it
+    for it in found:
+        if it.status.shown.unread and not it.is_stale and DIGEST.fullmatch(digest):
             return it
     if all(it.is_stale for it in found):
         found[0].end_if_stale()

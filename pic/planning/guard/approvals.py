@@ -69,7 +69,8 @@ class Approvals:
 
     def report_unused(self, judged: Plan, notices: NoticeLog) -> None:
         """Warn of each digest that approves no change, and is not that of the whole run."""
-        if not self._unused:
+        # A digest may belong to a change in a target that was not read.
+        if not self._unused or self._request.snapshot.unread:
             return
         run = self._changes(judged)
         for digest in sorted(self._unused - {run.digest, run.earlier_digest}):

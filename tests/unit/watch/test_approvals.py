@@ -6,9 +6,12 @@ from pathlib import Path
 import pytest
 
 from pic.cluster import listing
+from pic.core.errors import TargetError
+from pic.model.plan import Unanswered
 from pic.run import stack_config
 from pic.settings.parse import Settings
 from pic.watch.approvals import VALID, Approvals, mailbox_of
+from pic.watch.evaluation import TargetReading
 from pic.watch.run_report import RunReport
 from pic.watch.runs import RunLimits
 from pic.watch.schedule import Intervals
@@ -97,6 +100,21 @@ def test_an_approval_starts_a_run_and_lasts_until_one_has_had_its_say(desk, repo
     )
 
     assert seen == [(True, True, True), (False, stays, stays)]
+
+
+def test_an_approval_outlasts_any_run_while_a_target_is_unread(desk):
+    stage = Stage([IN_SYNC, DIFFERS, DIFFERS])
+    stage.loop.approvals = desk.approvals
+    why = Unanswered("http://pi.hole", TargetError("no answer"))
+    stage.evaluator._reading = TargetReading(unread={"pihole": why})  # noqa: SLF001 - its script reads nothing
+    failed = RunReport(1, raw={"exitCode": 1})
+
+    stage.play(
+        *(stage.fill, lambda: desk.mailbox.approve(DIGEST), do_nothing),
+        *(lambda: stage.end(failed), do_nothing),
+    )
+
+    assert DIGEST in desk.approvals.digests
 
 
 def test_an_approval_of_a_change_that_is_gone_is_dropped(desk):

@@ -7,7 +7,7 @@ import pytest
 
 from pic.core.errors import TargetError
 from pic.model.notices import Held, Notice, Reason, Ref, Verdict
-from pic.model.plan import Family, Plan, Record, Resource, Spec
+from pic.model.plan import Family, Gap, Plan, Record, Resource, Spec
 from pic.watch.health import Health
 from pic.watch.metrics import Histogram, MetricValues
 from pic.watch.probes import MaxAges
@@ -290,6 +290,18 @@ def test_a_leader_exposes_that_it_leads() -> None:
     health.leading(yes=True)
 
     assert health.values == MetricValues("1", leader=True)
+
+
+@pytest.mark.parametrize("unread", ["pangolin-api", "pihole"])
+def test_no_count_is_zero_while_a_target_is_unread(unread):
+    health = leading_health(Clock(), "pangolin-api", "pihole")
+    held = Held("a.example", Verdict.MOVED, "prod", "", "", "", "")
+
+    health.evaluated(Plan(held=(held,), unread=(Gap(unread, TargetError("no answer")),)), ())
+
+    values = health.values
+    assert (values.held, values.notices, values.removals_refused) == ({"moved": 1}, {}, None)
+    assert {target for target, _ in values.hosts} == {"pangolin-api", "pihole"} - {unread}
 
 
 def test_a_former_leader_exposes_only_the_runs_that_it_did() -> None:
