@@ -19,6 +19,8 @@ from pic.cluster.review_access import CRDS, is_allowed, served_kinds
 from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.frozen import frozen
+from pic.core.remedies import Set
+from pic.planning.ownership import rebuild
 from pic.settings.kinds import PANGOLIN, register_namespace
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import StackFile
@@ -183,7 +185,7 @@ def write_stack_file(  # noqa: PLR0913 - the last four are optional
             [
                 f"stack {file.stack} belongs to cluster {settings.cluster_id}, but this is cluster"
                 f" {cluster_id}. Check {wording.setting('context')} and KUBECONFIG, or use another"
-                " stack"
+                f" stack. {rebuild.advice(settings, [Set('clusterId', cluster_id)])}"
             ]
         )
     found = tunnels.read(transport, settings)

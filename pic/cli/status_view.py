@@ -246,6 +246,7 @@ def _concerns_the_status(notice: Notice, plan: Plan) -> bool:
         is_planned = any(it.host == notice.host for it in plan.resources)
         return is_planned and notice.level is Level.WARNING
     return notice.reason in (
+        Reason.STACK_REBUILT,
         Reason.STALE_ADDRESS,
         Reason.PATH_RULE_EVADABLE,
         Reason.INVISIBLE_CHARACTER,

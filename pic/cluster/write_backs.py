@@ -244,10 +244,10 @@ def stale(
     # The status of a route or a Service belongs to its controller, and pic may write neither.
     ingresses = [ingress for ingress in snapshot.ingresses if ingress.kind == INGRESS]
     missing = [record for record in plan.records if record_id(record) in unsure]
-    return (
-        *stale_annotations(ingresses, plan, settings, missing),
-        *stale_addresses(snapshot, plan, settings, removed, unsure),
-    )
+    addresses = stale_addresses(snapshot, plan, settings, removed, unsure)
+    if snapshot.unanswered:
+        return addresses
+    return (*stale_annotations(ingresses, plan, settings, missing), *addresses)
 
 
 def write(

@@ -265,7 +265,8 @@ class Exposure(pulumi.ComponentResource):
             pihole_take_over: Take over existing DNS records that this stack did not create. With
                 the value pic, these are the records that pic created in another cluster or for
                 another stack. With all, they are all records that no other stack of this cluster
-                created. Allowed: pic, all or none; true is all, false is none.
+                created. With either value, the records of this stack's id in another cluster become
+                its own. Allowed: pic, all or none; true is all, false is none.
             pihole_annotate: Annotate each Ingress with the hosts that pic registered in Pi-hole.
             pihole_ca: A PEM file with certificates that pic trusts when it connects to Pi-hole.
                 Allowed: a path.

@@ -108,8 +108,8 @@ def _head(bucket: Bucket) -> dict[str, object]:
 def _host_value(entry: HostEntry) -> dict[str, object]:
     usual = usual_name(entry.namespace, entry.source, entry.host)
     move = entry.last_move
-    return _present(
-        namespace=entry.namespace,
+    # The namespace says that the value has a host, so it is there even if it is unknown.
+    return {"namespace": entry.namespace} | _present(
         name="" if entry.name == usual else entry.name,
         source=entry.source,
         tunnel=entry.tunnel,

@@ -395,8 +395,9 @@ class LiveRecord:
         legacy: Whether it carries the marker of earlier versions, which all stacks of a cluster
             share, and nothing has shown that this stack made it. `pic.targets.pihole.live`
             decides. Until then `ours` is true.
-        maker: Which other pic made it; always unknown if it is ours.
-        doubt: Why pic never removes it although it has our marker (`pic.planning.ownership.twins`).
+        maker: Which other pic made it. If it is ours, this stack did so in another cluster.
+        doubt: Why its marker does not prove that it is ours (`pic.planning.ownership.twins`).
+        stack_id: The id in the marker of that other pic; empty if it has none.
     """
 
     host: str
@@ -406,6 +407,11 @@ class LiveRecord:
     legacy: bool = False
     maker: Maker = Maker.UNKNOWN
     doubt: str = ""
+    stack_id: str = field(default="", compare=False)
+
+    def is_outdated(self, ip: object) -> bool:
+        """Say whether a record of ours lacks an address, or has the marker of another cluster."""
+        return self.ip != ip or self.maker is Maker.OTHER_CLUSTER
 
     @property
     def key(self) -> tuple[str, Family]:

@@ -544,8 +544,7 @@ class Reason(StrEnum):
     PIHOLE_UNREADABLE = _warning(
         "PiholeUnreadable",
         "pic could not read the records of Pi-hole, so it does not know what would change there.",
-        "Fix the cause that the message names. Until then pic plans records from the Ingresses"
-        " alone, and deletes none.",
+        "Fix the cause that the message names. Until then pic changes nothing in Pi-hole.",
     )
     POLICIES_UNREAD = _warning(
         "PoliciesUnread",
@@ -585,10 +584,10 @@ class Reason(StrEnum):
     RECORD_LEFT = _warning(
         "RecordLeft",
         "A DNS record has the marker of this stack, and no Ingress of this stack asks for it."
-        " Another stack with the same pic:stackId also has the record, or may have created it, so"
-        " pic does not delete it.",
+        " Another stack with the same pic:stackId also has the record, so pic does not delete"
+        " it.",
         "Nothing, if another stack needs the record. If that stack no longer exists, delete its"
-        " register. If no stack has the record, delete it by hand. See docs/pihole.md.",
+        " register. See docs/pihole.md.",
     )
     RECORD_LINE_EDITED = _warning(
         "RecordLineEdited",
@@ -754,6 +753,13 @@ class Reason(StrEnum):
         "The stack has no id, so pic cannot tell its hosts from those of another stack with the"
         " same name.",
         _set_stack_id,
+    )
+    STACK_REBUILT = _warning(
+        "StackRebuilt",
+        "Pangolin or Pi-hole has hosts or DNS records that this stack may have created under"
+        " another id, or in another cluster.",
+        "If the old cluster is gone, change the settings that the message names. If it still runs"
+        " pic, change nothing, because both stacks would then manage the same hosts.",
     )
     STALE_ADDRESS = _warning(
         "StaleAddress",

@@ -24,6 +24,9 @@ from pic.model.published import Known
 BUCKETS = "0123456789abcdef"
 # Stands in place of a digit for the ConfigMap of `Register.known`.
 ORGANISATION = "org"
+# The marks of an entry whose source has not arrived since a rebuild. With the first, pic has only
+# found the host or the record with its marker. With the second, the entry is from the old cluster.
+INFERRED, AWAITED = "inferred", "awaited"
 _LATEST = datetime(9000, 1, 1, tzinfo=UTC)
 
 
@@ -98,7 +101,8 @@ class HostEntry(HostOrPort):
         shared: A token for each thing at its proxy that someone has approved (`guard.consent`).
         gateways: The Gateways that it was published through, each as `namespace/name`.
         last_move: How it came to its namespace; None once it has changed after that.
-        held: A mark for each kind of change that a limit holds (`guard.hold_marks`).
+        held: A mark for each kind of change that a limit holds, and `INFERRED` or `AWAITED`
+            (`guard.hold_marks`).
         proxy: None if it leads to no proxy, or an earlier release has written the entry.
         login_by_default: Whether its login came from `pic:defaultLogin`, and not from the
             annotation `sso`. Only the words of a hold depend on it.
@@ -155,12 +159,12 @@ class HostEntry(HostOrPort):
         # An entry that was made from the state or from an object has no serial, and no tenants.
         if self.source.startswith(f"{GATEWAY}/") or not (self.source or self.serial):
             return ()
-        return (self.namespace,)
+        return () if INFERRED in self.held else (self.namespace,)
 
     @property
     def owners_in_words(self) -> str:
         """What a report calls its owners."""
-        return " and ".join(self.tenants) or self.namespace
+        return " and ".join(self.tenants) or self.namespace or "an unknown namespace"
 
     def passes_to(self, namespaces: Collection[str]) -> bool:
         """Say whether it would lose all its known owners if only some namespaces had it."""

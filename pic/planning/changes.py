@@ -104,7 +104,9 @@ def _updates(planned: Sequence[Record], ours: Sequence[LiveRecord]) -> tuple[Rec
     return tuple(
         RecordUpdate(record, outdated[0])
         for record in planned
-        if (outdated := [live for live in by_key.get(record.key, ()) if live.ip != record.ip])
+        if (
+            outdated := [live for live in by_key.get(record.key, ()) if live.is_outdated(record.ip)]
+        )
     )
 
 

@@ -14,7 +14,7 @@ from pic.planning import gaps
 from pic.planning.explain import accounting
 from pic.planning.guard import judge, register_room
 from pic.planning.hosts import abilities, api_host
-from pic.planning.ownership import registering
+from pic.planning.ownership import rebuild, registering
 from pic.planning.ownership.memory import Planner, PlanRequest
 from pic.planning.sources import files, secret_names, unreadable, unused
 from pic.planning.trail import FullTrail, NoticeLog, Trail
@@ -57,6 +57,7 @@ def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None
     if request.memory.ownership.stack:
         plan = judge.judge(request, register_room.fitted(request, plan, notices), notices)
         registering.report(request, notices)
+        rebuild.report(request, plan, notices)
     for planner in planners:
         plan = planner.finish(request, plan, notices)
     skipped = list(abilities.skipped_logins(plan.resources, notices.trail))

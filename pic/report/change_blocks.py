@@ -136,7 +136,10 @@ class Listing:
             what = f"{record.ip}   {ingress_words.sources(record.owners)}".rstrip()
             yield Block("+", record.host, DNS, what, routine=True)
         for it in self.changes.records.updated:
-            yield Block("~", it.record.host, DNS, f"{it.live.ip} → {it.record.ip}")
+            what = f"{it.live.ip} → {it.record.ip}"
+            if it.live.ip == it.record.ip:
+                what = f"{it.live.ip}   taken over from the old cluster"
+            yield Block("~", it.record.host, DNS, what)
 
 
 def _label(host: Resource, opened: Mapping[str, int]) -> str:

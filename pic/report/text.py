@@ -94,7 +94,7 @@ def unread(gaps: Sequence[Gap]) -> str:
 
 def _besides_gaps(notices: Sequence[Notice], gaps: Sequence[Gap]) -> tuple[Notice, ...]:
     """Return the notices for a report that says itself why Pi-hole was not read."""
-    brief = "pic neither compares nor holds the DNS records"
+    brief = "pic neither compares nor changes the DNS records"
     return tuple(
         Notice(it.reason, it.about, brief) if gaps and it.reason is Reason.PIHOLE_UNREADABLE else it
         for it in notices

@@ -729,7 +729,8 @@ class Settings:
         ),
         "Take over existing DNS records that this stack did not create. With the value pic, these"
         " are the records that pic created in another cluster or for another stack. With all, they"
-        " are all records that no other stack of this cluster created.",
+        " are all records that no other stack of this cluster created. With either value, the"
+        " records of this stack's id in another cluster become its own.",
     )
     pihole_annotate: bool = setting(
         True, _BOOLEAN, "Annotate each Ingress with the hosts that pic registered in Pi-hole."

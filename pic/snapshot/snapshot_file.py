@@ -47,7 +47,7 @@ _SCHEMA = {
 _LATER_SCHEMA = {"domainId": "domain_id"}
 _RECORD = {"host": str, "ip": str, "ours": bool, "alone": bool}
 # Present only if true, so files of earlier versions can be read.
-_OPTIONAL = {"legacy": bool, "maker": str}
+_OPTIONAL = {"legacy": bool, "maker": str, "stack_id": str}
 _MAKERS = frozenset(map(str, Maker))
 
 

@@ -10,12 +10,13 @@ import signal
 from dataclasses import replace
 
 from dev.controlplane import ControlPlane
+from dev.faults import Fault
 from dev.pihole import QUICK, PiHole
 from dev.toolchain import Toolchain
 from tests.engine.destroying import destroy
 from tests.engine.policies import denied
 from tests.engine.processes import is_pic, only
-from tests.engine.records import MANUAL, OTHER_IP, Registry, set_registry
+from tests.engine.records import IP, MANUAL, OTHER_IP, Registry, set_registry
 from tests.engine.stage import PicRun
 from tests.support.waiting import until, until_moment
 
@@ -194,3 +195,19 @@ def test_without_markers_only_our_records_are_changed_and_deleted(
         run = registry.stage.pic("up")
         assert (run.code, run.changed) == (0, {"delete": 1, "update": 1})
         assert sorted(pihole.lines) == sorted((*manual, *registry.lines("www", ip=OTHER_IP)))
+
+
+def test_a_refresh_that_reaches_pihole_writes_nothing_that_pic_has_not_read(registry):
+    stage, pihole = registry.stage, registry.pihole
+    registry.register("web", "app", "www")
+    assert stage.pic("up").code == 0
+    pihole.lines = [it.replace(IP, OTHER_IP) for it in pihole.lines if "www" not in it]
+    registry.register("new", "new")
+    lines = pihole.lines
+    pihole.inject(Fault("answer", method="GET", path="/api/config", status=400))
+
+    answer = stage.pulumi("up", "--yes", "--skip-preview", "--run-program", "--continue-on-error")
+
+    assert (answer.code != 0, pihole.lines) == (True, lines), answer
+    assert "not written, because this run could not read pihole" in answer.printed
+    assert stage.host("new") in stage.remembered

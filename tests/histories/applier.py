@@ -245,6 +245,7 @@ class Operation(mocks.MockMonitor):
         self._store(new | {"id": number, "outputs": outputs})
 
     def _update(self, old, new):
+        self._call_hooks("beforeUpdate", new, new["inputs"], old["inputs"], None, old["outputs"])
         try:
             outputs = self._provider(new).update(old, new["inputs"])
         except StepError as error:

@@ -93,17 +93,19 @@ def test_nothing_is_registered_anew_while_pangolin_does_not_answer(
 
     result = up()
 
-    assert [it["type"] for it in ours(result)] == ["pulumi:providers:pangolin"]
+    own = [it["type"] for it in result.resources if "kubernetes" not in it["type"]]
+    assert own == ["pulumi:providers:pangolin"]
+    assert str(result.error).startswith("pangolin-api was not read")
 
 
-def test_a_host_of_the_register_is_reported_at_its_ingress(
+def test_a_host_that_only_its_marker_shows_to_be_ours_stays_declared(
     api: Api, up: RunProgram, server: Pangolin
 ) -> None:
     publish(server, HOST)
     publish(server, "gone.example.com")
     fill_cluster(api, [ingress("web", HOST)])
 
-    assert [it["name"] for it in ours(up())] == ["pangolin", HOST]
+    assert {it["name"] for it in ours(up())} == {"pangolin", HOST, "gone.example.com"}
 
 
 def test_the_host_of_the_api_is_not_registered_and_that_of_the_pihole_waits(

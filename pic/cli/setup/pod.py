@@ -29,12 +29,14 @@ from pic.core.errors import (
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
 from pic.core.pod_wording import Chart, Pod
+from pic.core.remedies import Set
 from pic.core.yaml_text import YamlError
 from pic.engine.drive.engine import Engine
 from pic.model.ingress import Owner
 from pic.model.names import POD
 from pic.model.notices import Level
 from pic.planning.guard import refusals as guard
+from pic.planning.ownership import rebuild
 from pic.run import stack_config
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
@@ -122,20 +124,23 @@ def _write_stack(
     guard.check_cluster(cluster_id, settings)
     file.merge(given)
     if values.settings.keys().isdisjoint(("stackId", "clusterId")):
-        _refuse_other_cluster(file, cluster_id, environment)
+        _refuse_other_cluster(file, settings, environment)
     logs.log(logs.INFO, f"stack {file.stack} has the id {settings.stack_id}")
     return settings
 
 
-def _refuse_other_cluster(file: StackFile, cluster_id: str, environment: Mapping[str, str]) -> None:
+def _refuse_other_cluster(
+    file: StackFile, settings: Settings, environment: Mapping[str, str]
+) -> None:
     """Refuse the state of another cluster, which a derived `pic:clusterId` would never notice."""
     engine = Engine(file.root, file.stack, environment, command=Command(environment))
     deployed = mapping((engine.outputs() or {}).get("deployed"), "deployed")
-    if (other := text(deployed.get("cluster"))) not in ("", cluster_id):
+    if (other := text(deployed.get("cluster"))) not in ("", settings.cluster_id):
+        old_id = stack_config.derived_id(other, settings.register_namespace, file.stack)
+        step = Set("stackId", f'"{old_id}"')
         raise RefusedError(
             f"the state of stack {file.stack} belongs to the cluster {other}, so give this release"
-            f" another value for stack, or set {wording.setting('stackId')} to the old id if the"
-            " stack has moved here"
+            f" another value for stack. {rebuild.advice(settings, [step])}"
         )
 
 

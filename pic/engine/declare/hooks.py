@@ -105,9 +105,7 @@ class Hooks:
         if entry is None or not entry.hook_prefix:
             return Bindings(usual, usual, usual)
 
-        def hook(moment: str) -> ResourceHook:
-            return self._registered[entry.hook_prefix + moment]
-
+        hook = partial(self._hook, entry)
         for binding in (usual, adopting, replacing):
             if deletions:
                 binding.before_delete = [hook(BEFORE_DELETE)]
@@ -119,7 +117,14 @@ class Hooks:
         if entry.checks_writes:
             adopting.before_update = [hook(BEFORE_ADOPT)]
             replacing.before_create = [hook(BEFORE_REPLACE)]
+        if self._unread_reason(targets.target_of(token)):
+            # The engine writes even what is declared unchanged, if its refresh finds a difference.
+            # The check before a deletion refuses any step in such a target.
+            usual.before_update = usual.before_create = [hook(BEFORE_DELETE)]
         return Bindings(usual, adopting, replacing)
+
+    def _hook(self, entry: Entry, moment: str) -> ResourceHook:
+        return self._registered[entry.hook_prefix + moment]
 
     def bind(self, context: RunContext) -> None:
         """Set the context of the run, before the first resource is declared."""
@@ -137,10 +142,14 @@ class Hooks:
         results = await asyncio.gather(*jobs, return_exceptions=True)
         return sum(isinstance(result, Exception) for result in results)
 
+    def _unread_reason(self, target: str) -> str:
+        return self._context.unread_reasons.get(target, "") if self._context else ""
+
     async def _check(self, target: str, moment: str, args: ResourceHookArgs) -> None:
         context, is_deletion = self._context, moment == BEFORE_DELETE
-        if context and is_deletion and (reason := context.unread_reasons.get(target)):
-            raise RuntimeError(f"not deleted, because this run could not read {target}: {reason}")
+        if reason := self._unread_reason(target):
+            done = "written" if args.new_inputs else "deleted"
+            raise RuntimeError(f"not {done}, because this run could not read {target}: {reason}")
         hooks = _hooks_of(target)
         check, what = {
             BEFORE_DELETE: (hooks.before_delete, "deleted"),

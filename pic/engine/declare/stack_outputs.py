@@ -38,7 +38,7 @@ def of(situation: Situation) -> dict[str, object]:
     """Return the outputs of a run."""
     plan = situation.plan
     outputs: dict[str, object] = {
-        "resources": len(plan.resources),
+        "resources": None if situation.lacks_hosts else len(plan.resources),
         DIGEST: fingerprint.digest(plan, situation.settings, situation.changes.going),
         "deployed": fingerprint.conditions(situation),
         "told": event_texts.digests(situation.warnings),

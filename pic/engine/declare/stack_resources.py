@@ -31,7 +31,6 @@ from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.names import BUCKET_TYPE
 from pic.model.notices import Level
 from pic.model.plan import RECORD_TYPE
-from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
 from pic.report import event_texts
 from pic.run import failing
@@ -232,7 +231,7 @@ async def register(
     situation: FinalPlan, batches: Sequence[Batch], hooks: Hooks, checks: Checks
 ) -> None:
     """Register what `guarded` has returned, and report on it."""
-    order = _order(batches, situation.changes)
+    order = _order(batches, situation)
     if checks.is_refresh:
         await registration.register_in_order(order)
         return
@@ -275,7 +274,7 @@ async def _conclude(final: FinalPlan, failed: Collection[str], checks: Checks) -
             f" {wording.command('diff')}"
         )
         checks.fail(f"{error}\n{doubt}" if checks.may_skip else str(error))
-    _fail_if_open(final, checks)
+    _fail_if_incomplete(final, checks)
 
 
 def _write_backs(
@@ -289,9 +288,11 @@ def _write_backs(
     )
 
 
-def _fail_if_open(situation: Situation, checks: Checks) -> None:
-    """Fail a run that leaves a host more open than asked, since Pangolin withholds a list."""
-    error, changes = revocations.undone(situation), situation.changes
+def _fail_if_incomplete(situation: Situation, checks: Checks) -> None:
+    """Fail a run that has not read a target, or leaves a host open for lack of a list."""
+    errors = [f"{gap}." for gap in situation.plan.unread if not gap.partly]
+    errors += filter(None, [revocations.undone(situation)])
+    error, changes = "\n".join(errors), situation.changes
     if error and (changes.removed or changes.records.removed):
         # The engine deletes nothing after a program has failed, so these would stay for as long.
         checks.warn(f"{error} This run goes on to delete hosts, and the next one fails.")
@@ -322,14 +323,17 @@ async def _preview(order: Order, checks: Checks) -> None:
             checks.warn(preview_stops())
 
 
-def _order(batches: Sequence[Batch], changes: Changes) -> Order:
+def _order(batches: Sequence[Batch], situation: Situation) -> Order:
     """Return what the engine gets first, after that, and meanwhile.
 
     The register comes before what changes: a run that is killed must not have forgotten what it
     exposed. A host that stays as it is is exposed already, so it waits for nothing. Moves come
     last, since others can hold up their deletions, and a failure may end a plain `pulumi up`.
     """
-    changing = stack_outputs.written(changes)
+    changes = situation.changes
+    # Only the register can say of a host in the state that its owner is unknown.
+    unowned = (it.host for it in situation.plan.resources if not it.owners)
+    changing = stack_outputs.written(changes).union(unowned)
     moving = {move.resource.host for move in changes.moved if not move.live.published}
     first, then, meanwhile, last = list[Batch](), list[Batch](), list[Batch](), list[Batch]()
     for batch in batches:

@@ -33,13 +33,11 @@ def full_removal(situation: Situation) -> Changes:
     """
     config, snapshot = situation.config, situation.snapshot
     memory = situation.memory
+    if memory.stored.status is RegisterStatus.READ and snapshot.records:
+        proven = tuple(it for it in snapshot.records if it.doubt != twins.UNPROVEN)
+        snapshot = replace(snapshot, records=proven)
     changes = comparing.between(snapshot, Plan(), config.label, memory)
-    is_blind = memory.stored.status is not RegisterStatus.READ
-    unclear = tuple(
-        it
-        for it in snapshot.records or ()
-        if departures.is_unclear(it) or (is_blind and it.doubt == twins.UNPROVEN)
-    )
+    unclear = tuple(filter(departures.is_unclear, snapshot.records or ()))
     records = replace(
         changes.records,
         live_count=changes.records.live_count + len(unclear),

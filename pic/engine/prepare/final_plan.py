@@ -130,7 +130,7 @@ def _with_memory(situation: Situation, state: StackState | None, way: Way) -> Si
         return situation
     if is_unread:
         situation = unread_register.kept(situation, state)
-    if situation.kept_register or last_run.register_has_gaps(situation, state.outputs):
+    if last_run.register_has_gaps(situation, state.outputs):
         return state_memory.with_state(situation, state, state.outputs)
     return situation
 
@@ -139,7 +139,7 @@ def _fitted(situation: Situation, state: StackState | None, way: Way) -> Situati
     """Fit a plan to the engine, which compares it with the state and not with what is live."""
     if state is None and way is Way.PULUMI:
         # A stack that runs a program exists. Its state is unread, which is not empty.
-        return situation
+        return kept_resources.without_unread(situation, StackState())
     situation = with_own_records(situation, state)
     state = state or StackState()
     if situation.settings.migrates:
@@ -149,6 +149,8 @@ def _fitted(situation: Situation, state: StackState | None, way: Way) -> Situati
     # This plans again, so it has to come before the steps that edit the plan.
     strays = repair.strays(situation.changes, state)
     situation = with_details(situation, (*strays, *_may_lose_block(situation, state)))
+    if unread_register.is_unread(situation):
+        situation = unread_register.without_inferred(situation, state)
     situation = forced_updates.with_locks(situation, state)
     situation = kept_resources.withhold(situation, state, refreshes=way is Way.PULUMI)
     situation = forced_updates.with_repairs(situation, state)

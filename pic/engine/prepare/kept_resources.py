@@ -4,27 +4,28 @@ The engine would wait for the end of a deletion that Kubernetes has begun, or wr
 that is about to go. And it would fail to delete an object that someone has taken over since pic
 made it. So such an object stays declared exactly as the state has it, for which the engine makes no
 call, until a run finds it gone. An object that the state does not have is not declared at all.
-A DNS record stays in the same way while another stack with our id has it too.
+A DNS record stays in the same way while another stack with our id has it too, and so does all of a
+target that the run has not read.
 """
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Mapping
 from dataclasses import replace
+from operator import attrgetter
 
 from pic.backend.state import StackState, StateResource
 from pic.core import wording
 from pic.core.json_values import mapping
-from pic.engine.outcome.events import Failure, target_of
+from pic.engine.outcome.events import Failure, host_of, target_of
 from pic.engine.prepare import unread
 from pic.model.ingress import Deletion
 from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import KIND, RECORD_TYPE, LiveRecord, LiveResource, record_id
+from pic.model.plan import KIND, LiveRecord, LiveResource, record_id
 from pic.planning.ownership.memory import OwnerKind
 from pic.planning.ownership.twins import UNPROVEN
 from pic.planning.sources.deletions import description
 from pic.report import hosts_output
 from pic.run.situation import Situation
-from pic.targets import registry as targets
 from pic.targets.base.interface import Declaration
 
 _OURS = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED})
@@ -39,16 +40,32 @@ def withhold(situation: Situation, state: StackState, *, refreshes: bool = False
         refreshes: Whether the engine refreshes first. To declare an object that someone has taken
             over would then put our labels back, so the hook before a delete has to protect it.
     """
-    situation = _with_hosts(situation, state, refreshes=refreshes)
-    planned = set(map(record_id, situation.plan.records))
+    situation = _with_hosts(without_unread(situation, state), state, refreshes=refreshes)
     # With the live address, since the twin may have changed it.
-    shared = [
-        Declaration(name, {"host": live.host, "ip": live.ip})
-        for name, live in sorted(shared_records(situation, state).items())
-        if name not in planned
-    ]
-    kept = {**situation.kept, targets.target_of(RECORD_TYPE): shared}
-    return replace(situation, kept=kept) if shared else situation
+    shared = {
+        name: replace(state.records[name], ip=live.ip)
+        for name, live in shared_records(situation, state).items()
+    }
+    # The engine would report these as deleted, although their lines wait for pic:piholeTakeOver.
+    of_old_cluster = (
+        record_id(it)
+        for it in situation.snapshot.records or ()
+        if not it.ours and it.stack_id and situation.settings.stack_id.startswith(it.stack_id)
+    )
+    staying = {*shared, *of_old_cluster}.difference(map(record_id, situation.plan.records))
+    return _keeping(situation, replace(state, records={**state.records, **shared}), staying)
+
+
+def without_unread(situation: Situation, state: StackState) -> Situation:
+    """Replace the plan of each target that was not read by what the state has of that target."""
+    plan = situation.plan
+    if situation.lacks_hosts:
+        situation = replace(situation, last_hosts=state.outputs.get(hosts_output.NAME))
+    if situation.snapshot.unanswered:
+        # These say only what the sources ask for. The guard has not judged them.
+        situation = replace(situation, plan=replace(plan, records=()))
+    names = map(host_of, unread.urns(state, situation.unread_targets))
+    return _keeping(situation, state, set(names))
 
 
 def with_unplanned(situation: Situation, state: StackState) -> Situation:
@@ -57,18 +74,8 @@ def with_unplanned(situation: Situation, state: StackState) -> Situation:
     With a wrong `pic:namespaces`, the state has hosts that the run has not even listed.
     """
     plan = situation.plan
-    declared = {it.host for it in plan.resources}
-    declared.update(map(record_id, plan.records), _names(situation.kept))
-    more = dict(_kept(state, state.resources.keys() - declared))
-    more[targets.target_of(RECORD_TYPE)] = [
-        Declaration(name, {"host": record.host, "ip": record.ip})
-        for name, record in sorted(state.records.items())
-        if name not in declared
-    ]
-    kept = dict(situation.kept)
-    for target, declarations in more.items():
-        kept[target] = [*kept.get(target, ()), *declarations]
-    return replace(situation, kept=kept)
+    planned = {it.host for it in plan.resources} | set(map(record_id, plan.records))
+    return _keeping(situation, state, {*state.resources, *state.records} - planned)
 
 
 def shared_records(situation: Situation, state: StackState) -> dict[str, LiveRecord]:
@@ -78,7 +85,7 @@ def shared_records(situation: Situation, state: StackState) -> dict[str, LiveRec
 
 
 def _with_hosts(situation: Situation, state: StackState, *, refreshes: bool) -> Situation:
-    situation = _without_private(_without_silent(situation, state), state)
+    situation = _without_private(situation, state)
     disowned = {
         name: live
         for name, live in _disowned(situation, state).items()
@@ -91,25 +98,14 @@ def _with_hosts(situation: Situation, state: StackState, *, refreshes: bool) -> 
     config = waiting.config
     # The plan reports what the stack in pic:adoptFrom has left behind.
     lost = (it for it in disowned.values() if config.ownership.of(it) is not OwnerKind.EARLIER)
-    return replace(
-        waiting,
-        config=replace(config, remarks=(*config.remarks, *map(_disowned_notice, lost))),
-        kept=_kept(state, {*disowned, *_names(waiting.kept)}),
-    )
+    config = replace(config, remarks=(*config.remarks, *map(_disowned_notice, lost)))
+    return _keeping(replace(waiting, config=config), state, disowned)
 
 
 def _was_relabelled(live: LiveResource, entry: StateResource) -> bool:
     """Say whether declaring an object as the state has it would write other labels to it."""
     labels = mapping(mapping(entry.inputs.get("metadata"), "metadata").get("labels"), "labels")
     return any(live.labels.get(key) != value for key, value in labels.items())
-
-
-def _without_silent(situation: Situation, state: StackState) -> Situation:
-    """Keep all that is in Pangolin itself as the state has it, if Pangolin does not answer."""
-    if not situation.lacks_hosts:
-        return situation
-    last_hosts = state.outputs.get(hosts_output.NAME)
-    return replace(situation, kept=_kept(state, _published(state)), last_hosts=last_hosts)
 
 
 def _without_private(situation: Situation, state: StackState) -> Situation:
@@ -122,11 +118,7 @@ def _without_private(situation: Situation, state: StackState) -> Situation:
         it for it in situation.plan.resources if it.spec.access.private or it.host not in names
     )
     plan = replace(situation.plan, resources=tuple(planned))
-    return replace(situation, plan=plan, kept=_kept(state, names))
-
-
-def _published(state: StackState) -> set[str]:
-    return {name for name, resource in state.resources.items() if resource.published}
+    return _keeping(replace(situation, plan=plan), state, names)
 
 
 def _disowned(situation: Situation, state: StackState) -> Mapping[str, LiveResource]:
@@ -183,10 +175,6 @@ def _disowned_notice(live: LiveResource) -> Notice:
     return Notice(Reason.NO_LONGER_OURS, about, message, live.host or None)
 
 
-def _names(kept: Mapping[str, Sequence[Declaration]]) -> Iterator[str]:
-    return (declaration.name for declarations in kept.values() for declaration in declarations)
-
-
 def _without_waiting(situation: Situation, state: StackState) -> Situation:
     going = {live.key: live for live in situation.changes.going}
     blockers = {
@@ -198,21 +186,23 @@ def _without_waiting(situation: Situation, state: StackState) -> Situation:
         return situation
     planned = {resource.host: resource for resource in situation.plan.resources}
     ready = tuple(planned[host] for host in planned if host not in blockers)
-    return replace(
-        situation,
-        plan=replace(situation.plan, resources=ready),
-        withheld={host: blockers[host] for host in planned if host in blockers},
-        kept=_kept(state, {*blockers, *_names(situation.kept)}),
-    )
+    withheld = {host: blockers[host] for host in planned if host in blockers}
+    plan = replace(situation.plan, resources=ready)
+    return _keeping(replace(situation, plan=plan, withheld=withheld), state, blockers)
 
 
-def _kept(state: StackState, names: Collection[str]) -> Mapping[str, Sequence[Declaration]]:
-    """Return what the state declares under these names, by target."""
-    kept: dict[str, list[Declaration]] = {}
-    for name in sorted(state.resources.keys() & set(names)):
-        entry = state.resources[name]
-        kept.setdefault(target_of(entry.urn), []).append(Declaration(name, entry.inputs))
-    return kept
+def _keeping(situation: Situation, state: StackState, names: Collection[str]) -> Situation:
+    """Declare some hosts and records as the state has them."""
+    kept = {target: list(declarations) for target, declarations in situation.kept.items()}
+    declared = {it.name for declarations in kept.values() for it in declarations}
+    for name in set(names) - declared:
+        if entry := state.resources.get(name):
+            kept.setdefault(target_of(entry.urn), []).append(Declaration(name, entry.inputs))
+        elif record := state.records.get(name):
+            inputs = {"host": record.host, "ip": record.ip}
+            kept.setdefault(target_of(record.urn), []).append(Declaration(name, inputs))
+    by_name = attrgetter("name")
+    return replace(situation, kept={it: sorted(kept[it], key=by_name) for it in kept})
 
 
 def failures(withheld: Mapping[str, LiveResource]) -> tuple[Failure, ...]:

@@ -45,9 +45,7 @@ def register_has_gaps(situation: Situation, outputs: Raw) -> bool:
     memory = situation.memory
     stored = memory.stored
     written = serials(outputs)
-    if stored.status is RegisterStatus.FORBIDDEN and written:
-        return True
-    if stored.status is RegisterStatus.ABSENT or stored.unreadable:
+    if stored.status in (RegisterStatus.ABSENT, RegisterStatus.FORBIDDEN) or stored.unreadable:
         return True
     if any(
         digit not in stored.buckets or stored.buckets[digit].serial < serial

@@ -4,7 +4,7 @@ The state has the whole data of each ConfigMap that the last deployment wrote. A
 `pic:registerNamespace`, the ConfigMaps in the former namespace may be newer than that.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from pic.backend.state import StackState
@@ -13,8 +13,9 @@ from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.core.json_values import Raw, mapping, text
 from pic.model.access import NO_ACCESS
-from pic.model.register import Register, RegisterStatus, bucket_of
+from pic.model.register import AWAITED, Register, RegisterStatus, bucket_of
 from pic.model.writes import NO_WRITES
+from pic.planning.ownership.registering import Entry
 from pic.run.situation import Situation
 from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.snapshot import failures, register
@@ -50,6 +51,9 @@ def carried(situation: Situation, state: StackState) -> tuple[Situation, Registe
             it.stack_id in ("", situation.settings.stack_id) for it in copy.buckets.values()
         ):
             entries = _with_newer(entries, copy, newest)
+    clusters = {bucket.cluster_id for bucket in entries.buckets.values()}
+    if clusters - {"", situation.snapshot.cluster_id}:
+        entries = replace(entries, hosts=_awaited(entries.hosts), records=_awaited(entries.records))
     before = situation.snapshot.writes.get(label, NO_WRITES)
     noted = failures.read_writes(former).get(label, NO_WRITES)
     noted = noted.with_failed(failures.read(former).get(label, ()))
@@ -67,6 +71,11 @@ def carried(situation: Situation, state: StackState) -> tuple[Situation, Registe
         return situation, entries
     every = {**situation.snapshot.writes, label: replace(writes, is_stored=False)}
     return replace(situation, snapshot=replace(situation.snapshot, writes=every)), entries
+
+
+def _awaited(entries: Mapping[str, Entry]) -> dict[str, Entry]:
+    """Mark the entries of another cluster: a source that is absent here was not deleted."""
+    return {name: replace(it, held=(*it.held, AWAITED)) for name, it in entries.items()}
 
 
 def _former(situation: Situation, state: StackState) -> Iterator[Raw]:

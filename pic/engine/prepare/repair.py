@@ -20,6 +20,7 @@ from pic.model.access import LOCKS
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import (
     KIND,
+    LiveRecord,
     LiveResource,
     Plan,
     Record,
@@ -151,14 +152,14 @@ def _lost_buckets(snapshot: Snapshot, plan: Plan, state: StackState) -> Iterator
 def _stale_records(snapshot: Snapshot, plan: Plan, state: StackState) -> Iterator[str]:
     if snapshot.records is None:
         return
-    addresses: dict[str, set[str]] = {}
+    lives: dict[str, list[LiveRecord]] = {}
     for live in snapshot.records:
         if live.ours:
-            addresses.setdefault(record_id(live), set()).add(live.ip)
+            lives.setdefault(record_id(live), []).append(live)
     for record in plan.records:
-        last = state.records.get(record_id(record))
-        # An interrupted change leaves a second address next to the recorded one.
-        is_as_declared = addresses.get(record_id(record)) == {record.ip}
+        last, found = state.records.get(record_id(record)), lives.get(record_id(record), ())
+        # An interrupted change leaves a second line next to the recorded one.
+        is_as_declared = found and not any(it.is_outdated(record.ip) for it in found)
         if last and last.ip == record.ip and not is_as_declared:
             yield last.urn
 

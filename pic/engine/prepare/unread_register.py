@@ -10,6 +10,8 @@ from dataclasses import replace
 from pic.backend.state import StackState
 from pic.core.errors import RefusedError
 from pic.model import names
+from pic.model.ingress import Owner
+from pic.model.plan import record_id
 from pic.run.situation import Situation
 from pic.settings.kinds import register_namespace
 from pic.settings.parse import Settings
@@ -39,6 +41,19 @@ def kept(situation: Situation, state: StackState) -> Situation:
     # and the digest would work again.
     config = replace(situation.config, settings=replace(situation.settings, acknowledge=""))
     return replace(situation, config=config, kept_register=declarations)
+
+
+def without_inferred(situation: Situation, state: StackState) -> Situation:
+    """Keep out of the state what pic has only found, since no register can note that doubt."""
+    plan, memory = situation.plan, situation.memory
+    needed = {*state.resources, *state.records, *situation.changes.names}
+
+    def is_left(name: str, owners: Sequence[Owner]) -> bool:
+        return not owners and name not in needed and memory.is_inferred(name)
+
+    resources = tuple(it for it in plan.resources if not is_left(it.host, it.owners))
+    records = tuple(it for it in plan.records if not is_left(record_id(it), it.owners))
+    return replace(situation, plan=replace(plan, resources=resources, records=records))
 
 
 def due_serials(declarations: Sequence[Declaration]) -> dict[str, int]:

@@ -196,10 +196,7 @@ def _incumbents_first(requests: Sequence[DnsRequest], memory: Memory | None) -> 
 
 
 def _unanswered(url: str, problem: str) -> Notice:
-    message = (
-        "pic could not read the records of Pi-hole, so it neither compares nor holds them:"
-        f" {problem}"
-    )
+    message = f"pic could not read the records of Pi-hole, so it changes none of them: {problem}"
     return Notice(Reason.PIHOLE_UNREADABLE, Ref("Pi-hole", "", url), message)
 
 
@@ -316,6 +313,8 @@ def _may_declare(record: Record, ingress: Ingress, context: _Context) -> bool:
             return True
     if record.held or not others:
         return True
+    if memory and _had_other_id(record, others, memory):
+        return True
     shadowed = record.host in context.shadows
     holder = conflicts.holder(memory.other_records(record_id(record))) if memory else None
     stack = holder.stack if holder else ""
@@ -327,6 +326,14 @@ def _may_declare(record: Record, ingress: Ingress, context: _Context) -> bool:
     if not may:
         context.notices.trail.refuse_record(ingress, record.host, problem)
     return may
+
+
+def _had_other_id(record: Record, others: Sequence[LiveRecord], memory: Memory) -> bool:
+    """Say whether the lines of a record are those that this stack wrote under its former id."""
+    mode = memory.limits.settings.pihole_take_over
+    if not memory.has_new_id or mode is not TakeOver.PIC or memory.is_inferred(record_id(record)):
+        return False
+    return all(it.maker is Maker.OTHER_STACK and it.alone for it in others)
 
 
 def report_lost(request: PlanRequest, planned: Iterable[Record], notices: NoticeLog) -> None:

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from pic.core.frozen import frozen
 from pic.model import unmanaged
 from pic.model.notices import Held, Notice, Reason, Verdict
-from pic.model.plan import LiveResource, Plan, Record, Resource, record_id
+from pic.model.plan import LiveResource, Plan, Resource, record_id
 from pic.model.policy import OPEN
 from pic.model.register import GoneBy, Register, moment, timestamp
 from pic.planning.guard import closings, hold_marks, protection, refused_run, removals
@@ -138,10 +138,10 @@ class _Guard:
             withheld=draft.withheld,
             untouched=draft.untouched,
             leaving=hosts.leaving(draft.resources),
-            marks=hold_marks.after(request, decision.waiting, draft),
+            marks=hold_marks.after(request, decision.waiting, draft, hosts, self._records),
             default_logins=protection.default_logins(request, hosts.planned, draft.resources),
         )
-        return registrar.register(draft.resources, _registered(request, draft.records), reasons)
+        return registrar.register(draft.resources, draft.records, reasons)
 
     def _used(self, decision: _Decision) -> set[str]:
         """Return the subjects of which this run uses a digest."""
@@ -255,17 +255,6 @@ def _unmoved(
     return staying
 
 
-def _registered(request: PlanRequest, records: Mapping[str, Record]) -> Mapping[str, Record]:
-    """Return the records that the register gets: without an answer of Pi-hole no new ones.
-
-    Pi-hole may refuse a new one, since another client has a record of that host. If the register
-    had it nevertheless, the next run would take the record of that client as ours.
-    """
-    if request.snapshot.records is not None:
-        return records
-    return {name: it for name, it in records.items() if request.memory.record(name)}
-
-
 def _registrar(
     request: PlanRequest, inventory: Inventory, waiting: Collection[str], used: Collection[str]
 ) -> Registrar:
@@ -280,6 +269,7 @@ def _registrar(
         waiting,
         used,
         keeps_hosts=request.snapshot.silent is not None,
+        keeps_records=request.snapshot.unanswered is not None,
         keeps_protection=not request.snapshot.schema.protection,
         pihole="" if request.snapshot.records is None else request.settings.pihole_url,
         role_ids={role.name: role.id for role in members.roles} if members else {},

@@ -12,9 +12,10 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.core.frozen import frozen
-from pic.core.remedies import Adopt, Approve
+from pic.core.remedies import Adopt, Approve, Set
 from pic.model.plan import LiveResource
 from pic.planning.changes import Changes
+from pic.planning.ownership import rebuild
 from pic.planning.ownership.memory import Limits
 from pic.settings.parse import Settings
 
@@ -158,8 +159,8 @@ def _identity(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
             choice = "the kubeconfig and context of the Kubernetes provider"
         yield Refusal(
             f"This is cluster {cluster_id or '(unknown)'}, but the stack belongs to"
-            f" {settings.cluster_id} ({wording.setting('clusterId')}). Check {choice}. If you"
-            f" moved the stack to a new cluster, set {wording.setting('clusterId')} to its id.",
+            f" {settings.cluster_id} ({wording.setting('clusterId')}). Check {choice}."
+            f" {rebuild.advice(settings, [Set('clusterId', cluster_id)])}.",
             acknowledgeable=False,
         )
 

@@ -31,7 +31,7 @@ def restrict(draft: Draft, request: PlanRequest, hosts: Hosts, trail: Trail) -> 
                 # To give it its name back would publish it there.
                 draft.resources[name] = replace(draft.resources[name], keeps_rename=True)
     draft.records = _live_records(draft, request)
-    draft.untouched.update(register.records, draft.records)
+    draft.untouched.update(register.records)
 
 
 def _changing(draft: Draft, request: PlanRequest) -> frozenset[str]:
@@ -55,9 +55,5 @@ def _kept(host: Host, draft: Draft) -> Hold:
 
 
 def _live_records(draft: Draft, request: PlanRequest) -> dict[str, Record]:
-    if request.snapshot.records is None:
-        # Without an answer of Pi-hole, the register says what the last run has declared.
-        entries = (it for it in request.memory.register.records.values() if not it.gone)
-        return {it.record: Record(it.host, it.ip, (), held=True) for it in entries}
-    live = departures.counted(request.snapshot.records, draft.records)
+    live = departures.counted(request.snapshot.records or (), draft.records)
     return {record_id(it): Record(it.host, it.ip, (), held=True) for it in live}

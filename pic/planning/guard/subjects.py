@@ -26,6 +26,7 @@ from pic.planning.ownership import conflicts, departures, moves
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import entry_of_live, tunnel_of
+from pic.planning.ownership.twins import UNPROVEN
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import Switch
 from pic.settings.parse import Settings
@@ -45,6 +46,7 @@ class Host:
         objects: `live`, and what else protects the host: one that is going, or is taken over.
         is_confirmed: Whether its last write is known to be complete.
         ending: The locks that an unconfirmed write was to end, and that the entry no longer has.
+        is_awaited: Whether its source may just not have arrived yet, as after a rebuild.
     """
 
     id: str
@@ -55,6 +57,7 @@ class Host:
     objects: tuple[LiveResource, ...] = ()
     is_confirmed: bool = True
     ending: frozenset[str] = frozenset()
+    is_awaited: bool = False
 
     @property
     def port(self) -> Port | None:
@@ -106,7 +109,8 @@ class Host:
     @property
     def place(self) -> str:
         """What stays while its removal is held."""
-        return f"{' and '.join(self.owners)} ({protections.shown(self.approved)})"
+        owners = " and ".join(self.owners) or self.entry.owners_in_words
+        return f"{owners} ({protections.shown(self.approved)})"
 
     @property
     def named_place(self) -> str:
@@ -195,6 +199,7 @@ class DnsRecord:
     live: LiveRecord | None
     planned: Record | None
     stack: str = ""
+    is_awaited: bool = False
 
     @property
     def port(self) -> None:
@@ -403,13 +408,9 @@ class Hosts:
     def may_vacate(self, host: str) -> bool:
         """Say whether a host may go that the plan gives to another namespace.
 
-        A live one stays if nothing says whose it is, since its owner may be among the claimants.
-        So does one whose owner only asks for it through a Gateway of another namespace, or back.
+        It stays if its owner only asks for it through a Gateway of another namespace, or back.
         """
-        known = self.known[host]
-        if not moves.changes_hands(known.entry, self.planned[host]):
-            return False
-        return known.live is None or bool(known.live.namespace)
+        return moves.changes_hands(self.known[host].entry, self.planned[host])
 
     def is_disabled(self, subject: Subject) -> bool:
         """Say whether every Ingress of a live host has switched pic off."""
@@ -456,7 +457,9 @@ class Hosts:
         ended = self._memory.ended(host)
         unnamed = (it for it in LOCKS if it not in entry.access.locks)
         ending = frozenset(it for it in unnamed if getattr(ended, it) is not None)
-        return Host(host, entry, live, planned, stack, objects, is_confirmed, ending)
+        # An operator's object says itself whose it is.
+        is_awaited = bool(live and live.published) and self._memory.is_awaited(host)
+        return Host(host, entry, live, planned, stack, objects, is_confirmed, ending, is_awaited)
 
     def _others(self, host: str, planned: Resource | None) -> list[LiveResource]:
         inventory = self._inventory
@@ -489,7 +492,7 @@ class Records:
         records = request.snapshot.records
         self._live = {record_id(it): it for it in departures.counted(records or (), planned)}
         self.planned = planned
-        # Without an answer of Pi-hole, nothing there is known, and pic removes nothing.
+        # Records that were not read cannot be judged, and no run deploys them.
         self.known = {} if records is None else {it: self._subject(it) for it in planned}
         self.entries = self._memory.register.records.values()
         self.live_ids = set(self._live)
@@ -508,6 +511,10 @@ class Records:
     def gone(self, staying: Collection[str]) -> Iterator[DnsRecord]:
         """Yield each live record that pic would delete."""
         return map(self._subject, sorted(self.live_ids.difference(staying)))
+
+    def live(self, name: str) -> DnsRecord | None:
+        """Return a record that is live, whether it is planned or not; else None."""
+        return self._subject(name) if name in self._live else None
 
     def keep_a_source(self, staying: Collection[str]) -> bool:
         """Say whether the Ingress of a live record has one of those that stay."""
@@ -548,7 +555,9 @@ class Records:
         if name not in self._live and (theirs := self._memory.inherited_record(name)):
             return DnsRecord(name, theirs.entry, None, self.planned.get(name), theirs.stack)
         entry = self._memory.record(name) or RecordEntry(name, "", "")
-        return DnsRecord(name, entry, self._live.get(name), self.planned.get(name))
+        live = self._live.get(name)
+        is_awaited = live is not None and (live.doubt == UNPROVEN or self._memory.is_awaited(name))
+        return DnsRecord(name, entry, live, self.planned.get(name), is_awaited=is_awaited)
 
 
 def is_outside(namespace: str | None, settings: Settings) -> bool:

@@ -15,6 +15,11 @@ from pic.planning.ownership.memory import PlanRequest
 from pic.planning.trail import Trail
 from pic.settings.ports import allows
 
+_AWAITED = (
+    "nothing asks for it, but its source may still arrive, because the cluster was rebuilt or pic"
+    " has lost its register and its state"
+)
+
 
 class Verdicts:
     """Decides about the subjects of one kind: each limit counts hosts and records separately.
@@ -43,7 +48,7 @@ class Verdicts:
         staying = subjects.planned.keys() - self._vacating.difference(permitted)
         self.gone: list[Subject] = list(subjects.gone(staying))
         self.nothing_survives = (
-            not all(map(self.is_free, self.gone))
+            not all(it.is_awaited or self.is_free(it) for it in self.gone)
             and subjects.live_ids.isdisjoint(staying)
             and not subjects.keep_a_source(staying)
             and not self._are_dropped()
@@ -66,15 +71,24 @@ class Verdicts:
             *shadowing.changes(self._request, self._subjects, ids_of(self._moves)),
             *self._weakened(),
             *self._beyond(self._retargeted(), self._limits.retargeted(self._subjects.count)),
+            *self._awaited(),
             # `pic.planning.guard.refusals` stops such a run as a whole.
             *(() if self.nothing_survives else self._removed()),
         ]
+
+    def _awaited(self) -> Iterator[Change]:
+        """Yield the removals that would rest on a guess. No limit lets them through."""
+        for subject in self.gone:
+            if subject.is_awaited and not self.is_free(subject):
+                change = _removal(Verdict.REMOVED, subject, _AWAITED)
+                yield replace(change, meanwhile="stays as it is")
 
     def is_free(self, subject: Subject) -> bool:
         """Say whether no limit counts a removal: its owner wants it, or another stack has it."""
         if self._is_api(subject):
             return True
-        is_ephemeral = all(map(self._limits.is_ephemeral, subject.owners or ("",)))
+        owners = subject.owners or ("",)
+        is_ephemeral = not subject.is_awaited and all(map(self._limits.is_ephemeral, owners))
         is_wanted = self._subjects.is_disabled(subject) or self._is_closed(subject)
         return is_ephemeral or is_wanted or self._subjects.yields(subject)
 
@@ -93,8 +107,13 @@ class Verdicts:
     def _moved(self) -> Iterator[Change]:
         for subject in self._subjects.known.values():
             if claim := subject.claim():
-                if self._request.settings.host_policy is None or subject.port:
-                    places, named, reason = claim
+                places, named, reason = claim
+                if subject.is_awaited:
+                    # Its owner may still arrive, so pic cannot know that it has given the host up.
+                    yield Change(
+                        Verdict.MOVED, subject, places, reason, named=named, ignores_limit=True
+                    )
+                elif self._request.settings.host_policy is None or subject.port:
                     reason = reason if subject.live else f"the name is still reserved, and {reason}"
                     vacates = self._subjects.may_vacate(subject.id)
                     yield Change(Verdict.MOVED, subject, places, reason, vacates, named)
@@ -140,7 +159,7 @@ class Verdicts:
 
     def _removed(self) -> Iterator[Change]:
         subjects, counted = self._subjects, {}
-        for subject in self.gone:
+        for subject in (it for it in self.gone if not it.is_awaited):
             is_closed = self._is_api(subject) or self._is_closed(subject)
             places = subject.namespace, *subject.owners
             outside = [it for it in places if is_outside(it, self._request.settings)]

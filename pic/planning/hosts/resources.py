@@ -6,9 +6,10 @@ host into one resource. What differs between targets, they ask `rules`. `ports` 
 public ports of Services.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from dataclasses import fields, replace
 from itertools import chain
+from types import ModuleType
 
 from pic.model import names
 from pic.model.plan import Resource
@@ -38,12 +39,6 @@ def plan(request: PlanRequest, rules: HostRules, notices: NoticeLog) -> tuple[Re
         return ()
     inventory = Inventory(snapshot.live, request.memory)
     absences = rules.absences
-    claims = Claims(rules, inventory, settings, notices)
-    of_hosts = (it for it in snapshot.ingresses if it.kind != names.SERVICE)
-    selected = select(of_hosts, snapshot.classes, settings, notices, absences)
-    claimed = [claim for ingress in selected for claim in claims.of(ingress)]
-    # An Ingress with an error may still want its hosts, so its live hosts stay as they are.
-    claimed += [claim for ingress in snapshot.unreadable for claim in claims.of_unreadable(ingress)]
     stack = names.label_value(request.stack)
     merger = merge.Merger(
         rules,
@@ -56,7 +51,7 @@ def plan(request: PlanRequest, rules: HostRules, notices: NoticeLog) -> tuple[Re
         snapshot.now,
         on_cluster=bool(snapshot.cluster_id),
     )
-    contests = _contests(request, claimed, claims, inventory, notices)
+    contests = _contests(request, rules, inventory, notices)
     resources = tuple(filter(None, _merged(request, merger, contests)))
     if ports := _ports(request, merger):
         resources = tuple(sorted((*resources, *ports), key=lambda it: it.host))
@@ -102,22 +97,36 @@ def _ports(request: PlanRequest, merger: merge.Merger) -> list[Resource]:
     return list(PortMerger(**shared).resources(request, services))
 
 
-def _contests(
-    request: PlanRequest,
-    claimed: Sequence[Claim],
-    claims: Claims,
-    inventory: Inventory,
-    notices: NoticeLog,
-) -> Iterable[Contest]:
-    """Add the claims of the other sources to those of Ingresses, and decide who gets each host."""
-    planners = list(sources.planners(request.settings))
+def claims(request: PlanRequest, rules: HostRules, notices: NoticeLog) -> Iterable[Claim]:
+    """Return the claims of all sources of hosts, whoever gets them."""
+    inventory = Inventory(request.snapshot.live, request.memory)
+    claimed, added = _claims(request, rules, inventory, notices)
+    return chain(claimed, *added.values())
+
+
+def _claims(
+    request: PlanRequest, rules: HostRules, inventory: Inventory, notices: NoticeLog
+) -> tuple[list[Claim], dict[ModuleType, list[Claim]]]:
+    """Return the claims of the Ingresses with pic's class, and those of each other planner."""
+    snapshot, settings = request.snapshot, request.settings
+    reader = Claims(rules, inventory, settings, notices)
+    of_hosts = (it for it in snapshot.ingresses if it.kind != names.SERVICE)
+    selected = select(of_hosts, snapshot.classes, settings, notices, rules.absences)
+    claimed = [claim for ingress in selected for claim in reader.of(ingress)]
+    # An Ingress with an error may still want its hosts, so its live hosts stay as they are.
+    claimed += [claim for ingress in snapshot.unreadable for claim in reader.of_unreadable(ingress)]
     # The routes claim last, because a detached one looks at the hosts that others have claimed.
-    added = {
-        planner: planner.claims_of(request, claims, inventory, notices)
-        for planner in reversed(planners)
-    }
-    every = [*chain(claimed, *added.values())]
+    planners = reversed(list(sources.planners(settings)))
+    return claimed, {it: it.claims_of(request, reader, inventory, notices) for it in planners}
+
+
+def _contests(
+    request: PlanRequest, rules: HostRules, inventory: Inventory, notices: NoticeLog
+) -> Iterable[Contest]:
+    """Decide who gets each host."""
+    claimed, added = _claims(request, rules, inventory, notices)
+    every = chain(claimed, *added.values())
     contests: Iterable[Contest] = settle(every, inventory, request.memory, notices)
-    for planner in planners:
+    for planner in reversed(added):
         contests = planner.whole_hosts(contests, added[planner], request.snapshot, notices)
     return contests

@@ -16,6 +16,7 @@ from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Record, R
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.twins import UNPROVEN
 from pic.planning.sources import annotations
 from pic.planning.trail import Key, Trail, Why, join
 
@@ -221,13 +222,13 @@ def is_unclear(record: LiveRecord) -> bool:
 
 
 def counted(records: Iterable[LiveRecord], planned: Collection[str]) -> Iterator[LiveRecord]:
-    """Yield our records, of those that are unclear or in doubt only the planned ones.
+    """Yield our records, of those that are unclear or shared with a twin only the planned ones.
 
     Args:
         records: All records in Pi-hole.
         planned: The ids of the planned records.
     """
     for record in records:
-        is_sure = not is_unclear(record) and not record.doubt
+        is_sure = not is_unclear(record) and record.doubt in ("", UNPROVEN)
         if record.ours and (is_sure or record_id(record) in planned):
             yield record

@@ -20,6 +20,8 @@ from pic.model.plan import LiveResource, Plan, Snapshot
 from pic.model.policy import OPEN
 from pic.model.published import Known
 from pic.model.register import (
+    AWAITED,
+    INFERRED,
     HostEntry,
     RecordEntry,
     Register,
@@ -177,7 +179,7 @@ class Ownership:
         if self.stack == label:
             # Objects of earlier releases bear no id.
             is_ours = not stack_id or not self.stack_id or stack_id == self.stack_id
-            return OwnerKind.OURS if is_ours else OwnerKind.OTHER_STACK
+            return OwnerKind.OURS if is_ours or label == self.earlier else OwnerKind.OTHER_STACK
         # Without pic:adoptFrom, `earlier` is empty. An empty label must not match it.
         return OwnerKind.EARLIER if label and label == self.earlier else OwnerKind.OTHER_STACK
 
@@ -220,6 +222,28 @@ class Memory:
         is_noted = self.writes.is_all or host in self.writes.unconfirmed
         return not is_noted and self._unnoted(host) is None
 
+    def is_inferred(self, name: str) -> bool:
+        """Say whether only its marker shows that a live host or record is ours, as after a rebuild.
+
+        A stack that keeps no register always goes by the marker.
+        """
+        if self.stored.status is RegisterStatus.UNSET:
+            return False
+        if host := self.register.hosts.get(name):
+            return INFERRED in host.held or not host.namespace
+        record = self.register.records.get(name)
+        return record is None or INFERRED in record.held
+
+    def is_awaited(self, name: str) -> bool:
+        """Say whether the source of a live host or record may just not have arrived yet."""
+        entry = self.register.hosts.get(name) or self.register.records.get(name)
+        return self.is_inferred(name) or (entry is not None and AWAITED in entry.held)
+
+    @property
+    def has_new_id(self) -> bool:
+        """Whether `pic:adoptFrom` names this stack, to keep what it made under another id."""
+        return bool(self.ownership.earlier) and self.ownership.earlier == self.ownership.stack
+
     def ended(self, host: str) -> Access:
         """Return an empty value for each part of access that an unconfirmed write was to end."""
         noted, unnoted = self.writes.unconfirmed.get(host, NO_ACCESS), self._unnoted(host)
@@ -232,6 +256,8 @@ class Memory:
     @property
     def other_stack_id(self) -> str:
         """The id of another stack that wrote the register; empty if none has."""
+        if self.has_new_id:
+            return ""
         ids = {bucket.stack_id for bucket in self.stored.buckets.values()}
         others = ids - {"", self.ownership.stack_id}
         return next(iter(sorted(others)), "")

@@ -34,6 +34,8 @@ def recorded(resource: Resource, lives: Sequence[LiveResource], memory: Memory) 
     if not lives or not lives[0].published:
         return None
     live, entry = lives[0], memory.register.hosts.get(resource.host)
+    if memory.is_inferred(resource.host):
+        entry = None
     ending = tuple(sorted(_backends(live.spec) - _backends(resource.spec)))
     if live.namespace != resource.namespace or (entry and changes_hands(entry, resource)):
         return LastMove(live.namespace, ending)

@@ -83,6 +83,7 @@ class Registrar:
         waiting: The hosts and records with a change that waits.
         used: Those with a change that this run lets through, since it is acknowledged.
         keeps_hosts: Whether the hosts stay as they are, since Pangolin did not answer.
+        keeps_records: The same for the records and Pi-hole.
         keeps_protection: Whether to remember logins and blocks, since the CRD cannot keep them.
         pihole: The URL of the Pi-hole that this run has read; empty if it has read none.
         moved_from: As in `Trail`, like `gateways` and `joins`.
@@ -102,6 +103,7 @@ class Registrar:
     waiting: Collection[str] = ()
     used: Collection[str] = ()
     keeps_hosts: bool = False
+    keeps_records: bool = False
     keeps_protection: bool = False
     pihole: str = ""
     moved_from: Mapping[str, str] = field(default_factory=dict)
@@ -141,10 +143,13 @@ class Registrar:
             host: moves.without_idle_write(self._marked(host, entry), known.get(host))
             for host, entry in self._after(known, planned, reasons)
         }
-        if self.keeps_hosts:
-            hosts = {**self.memory.stored.hosts, **self.memory.carried.hosts}
         after = self._after(old.records, dict(self._records(records)), reasons)
         entries = {name: self._marked(name, entry) for name, entry in after}
+        stored, carried = self.memory.stored, self.memory.carried
+        if self.keeps_hosts:
+            hosts = {**stored.hosts, **carried.hosts}
+        if self.keeps_records:
+            entries = {**stored.records, **carried.records}
         return self._with_buckets(hosts, entries)
 
     def _marked(self, name: str, entry: Entry) -> Entry:

@@ -17,7 +17,7 @@ from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 
 # A register is written before the records, so this is a record of a twin with its register
-# elsewhere, or one that outlived register and state.
+# elsewhere, or one that outlived register and state. The guard holds its removal.
 UNPROVEN = "the register of this stack does not have"
 _IN_MARKER, _IN_NICE_ID = 8, 60  # characters of the id, and of the name
 _MOST_NAMED = 3
@@ -76,13 +76,10 @@ def notices(live: Iterable[LiveRecord], planned: Iterable[Record], url: str) -> 
     """Yield a notice for the records with our marker that no Ingress asks for, and that stay."""
     wanted, by_doubt = set(map(record_id, planned)), dict[str, set[str]]()
     for record in live:
-        if record.ours and record.doubt and record_id(record) not in wanted:
+        if record.ours and record.doubt not in ("", UNPROVEN) and record_id(record) not in wanted:
             by_doubt.setdefault(record.doubt, set()).add(record_id(record))
     for doubt, names in sorted(by_doubt.items()):
-        unless = ", unless the state has them" if doubt == UNPROVEN else ""
-        message = (
-            f"pic does not delete the records with its marker that {doubt}{unless}: {listed(names)}"
-        )
+        message = f"pic does not delete the records with its marker that {doubt}: {listed(names)}"
         yield Notice(Reason.RECORD_LEFT, Ref("Pi-hole", "", url), message)
 
 

@@ -8,7 +8,6 @@ a resource that was not read on its own is *shallow*. No I/O.
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import cache, partial
 
 from pic.core.frozen import frozen
 from pic.model import names
@@ -22,8 +21,10 @@ from pic.planning.ownership.inventory import live_form
 from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.planning.sources import annotations
 from pic.settings.parse import Settings
+from pic.settings.stack_file import PROJECT
 from pic.targets.pangolin_api import owners, specs
 from pic.targets.pangolin_api.client import naming
+from pic.targets.pangolin_api.rules import is_usual
 
 # How the niceId of a resource begins that a stack of pic made.
 MARK = "pic-"
@@ -73,7 +74,8 @@ def with_live(snapshot: Snapshot, memory: Memory, markers: Markers) -> Snapshot:
     snapshot = replace(snapshot, live=others, operated=tuple(operated.values()))
     if snapshot.published is None:
         return snapshot
-    conversion = _Conversion(snapshot, snapshot.published, memory, markers)
+    sources = owners.Owners(snapshot, memory)
+    conversion = _Conversion(snapshot, snapshot.published, memory, markers, sources)
     return replace(snapshot, live=(*snapshot.live, *conversion.live()))
 
 
@@ -111,11 +113,6 @@ def unmoved(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[s
         return {}
     moved = {entry.host for entry in memory.register.hosts.values() if entry.form}
     return {live.host: live for live in snapshot.operated if live.host not in moved}
-
-
-def is_usual(row: PublicResource) -> bool:
-    """Say whether a resource is of a kind that pic makes before it can mark it: public."""
-    return not row.private and (row.http or row.port is not None)
 
 
 def of_row(
@@ -160,20 +157,20 @@ class _Conversion:
     published: Published
     memory: Memory
     markers: Markers
+    sources: owners.Owners
 
     def live(self) -> Iterator[LiveResource]:
         ingresses = {ingress.key: ingress for ingress in self.snapshot.ingresses}
-        claimants = cache(partial(owners.claimants, self.snapshot.ingresses))
         taken: set[tuple[str, str]] = set()
-        rows = list(self._relevant(claimants))
+        rows = list(self._relevant())
         twins = _twins(rows)
         hosts = {row.id: row.host for row in rows}
-        for row in sorted((self._as_made(it, claimants) for it in rows), key=self._order):
+        for row in sorted(map(self._as_made, rows), key=self._order):
             stack = self._stack(row)
             if not stack:
                 yield self._foreign(row)
                 continue
-            live = self._ours(row, self._entry(row, claimants), stack, ingresses)
+            live = self._ours(row, self._entry(row), stack, ingresses)
             if hosts[row.id] != row.host:
                 live = replace(live, renamed=hosts[row.id])
             elif twin := next((it for it in twins.get(row.host, ()) if it.id != row.id), None):
@@ -186,22 +183,21 @@ class _Conversion:
         if self.published.private_unread:
             yield from self._unlisted(ingresses, taken)
 
-    def _as_made(
-        self, row: PublicResource, claimants: Callable[[], Collection[str]]
-    ) -> PublicResource:
+    def _as_made(self, row: PublicResource) -> PublicResource:
         """Return a resource of ours with the host that pic gave it, if someone has changed that."""
         if not row.nice_id.startswith(self.markers.own) or naming.is_for(row.nice_id, row.host):
             return row
-        return replace(row, host=owners.made_for(row, (*self.memory.register.hosts, *claimants())))
+        hosts = (*self.memory.register.hosts, *self.sources.claimants)
+        return replace(row, host=owners.made_for(row, hosts))
 
-    def _relevant(self, claimants: Callable[[], Collection[str]]) -> Iterable[PublicResource]:
+    def _relevant(self) -> Iterable[PublicResource]:
         """Return the rows, without those of other stacks that this one cannot ask for."""
         rows, markers = self.published.resources, self.markers
         is_needed = self.memory.neighbours is None or self.memory.limits.settings.take_over
         if is_needed or any(map(_may_rename, self.snapshot.ingresses)):
             return rows
         ours = tuple(filter(None, (markers.own, markers.earlier)))
-        asked = {*claimants(), *self.memory.register.hosts}
+        asked = {*self.sources.claimants, *self.memory.register.hosts}
         return (
             row
             for row in rows
@@ -232,8 +228,21 @@ class _Conversion:
         is_own = row.nice_id.startswith(self.markers.own)
         if is_own or self._is_unfinished(row) or self._moves(row):
             return ownership.stack
+        if (
+            self.memory.has_new_id
+            and self._other_id(row)
+            and row.host in self.memory.register.hosts
+        ):
+            return ownership.stack
         is_earlier = bool(self.markers.earlier) and row.nice_id.startswith(self.markers.earlier)
         return ownership.earlier if is_earlier else ""
+
+    def _other_id(self, row: PublicResource) -> str:
+        """Return the id of the stack that made a resource, if it had the name of this one."""
+        name = self.memory.ownership.stack.removeprefix(f"{PROJECT}.")
+        if naming.is_of_stack(row.nice_id, name):
+            return row.nice_id.split("-")[-2]
+        return ""
 
     def _moves(self, row: PublicResource) -> bool:
         """Say whether an operator made it for an object of ours, whose host moves."""
@@ -248,11 +257,11 @@ class _Conversion:
         is_marked = row.nice_id.startswith(self.markers.any)
         return is_bare and not is_marked and row.host in self.memory.register.hosts
 
-    def _entry(self, row: PublicResource, claimants: Callable[[], owners.Claimants]) -> HostEntry:
+    def _entry(self, row: PublicResource) -> HostEntry:
         entry = self.memory.register.hosts.get(row.host)
-        if entry is not None and entry.namespace:
+        if entry and not self.memory.is_inferred(row.host):
             return entry
-        return owners.guessed(row, claimants().get(row.host, ()))
+        return self.sources.entry(row)
 
     def _ours(
         self,
@@ -274,6 +283,8 @@ class _Conversion:
         is_stack = row.nice_id.startswith(self.markers.any)
         # The label of another stack, whose name nothing here says.
         labels = {names.STACK_LABEL: row.nice_id} if is_stack else {}
+        if other_id := self._other_id(row):
+            labels[names.STACK_ID_LABEL] = other_id
         return LiveResource(
             "",
             row.nice_id,

@@ -1,45 +1,89 @@
-"""Says whose a resource is when neither register nor state has it, and which host it is for.
+"""Infers whose a resource is when neither register nor state knows, and which host it is for.
 
 Pangolin knows no namespace. But pic addresses a backend by the DNS name of its Service, and derives
 the niceId from the host. No I/O.
 """
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
+from functools import cached_property
 
 from pic.model import names
-from pic.model.ingress import Ingress, services_at
+from pic.model.ingress import Ingress, Owner, ServiceBackend, services_at
+from pic.model.plan import Snapshot
 from pic.model.published import PublicResource
 from pic.model.register import HostEntry
+from pic.planning.hosts import resources
+from pic.planning.hosts.claims import Claim
+from pic.planning.ownership.memory import Memory, PlanRequest
+from pic.planning.trail import NoticeLog
 from pic.targets.pangolin_api.client import naming
-
-# The sources with a rule for each host, the oldest first.
-Claimants = Mapping[str, Sequence[Ingress]]
+from pic.targets.pangolin_api.rules import ApiRules
 
 
-def claimants(ingresses: Iterable[Ingress]) -> Claimants:
-    """Return the sources of each host that a rule names."""
-    found: dict[str, list[Ingress]] = {}
-    for ingress in sorted(ingresses, key=lambda it: it.age):
-        for rule in ingress.rules:
-            try:
-                host = rule.host if rule.port else names.normalise(rule.host)
-            except names.UnusableHostError:
-                continue
-            found.setdefault(host, []).append(ingress)
-    return found
+class Owners:
+    """Matches resources with the sources of a snapshot."""
+
+    def __init__(self, snapshot: Snapshot, memory: Memory) -> None:
+        self._snapshot, self._memory = snapshot, memory
+
+    @cached_property
+    def claimants(self) -> Mapping[str, Sequence[Ingress]]:
+        """The sources of each host that a rule names, the oldest first."""
+        found: dict[str, list[Ingress]] = {}
+        for ingress in sorted(self._snapshot.ingresses, key=lambda it: it.age):
+            for rule in ingress.rules:
+                try:
+                    host = rule.host if rule.port else names.normalise(rule.host)
+                except names.UnusableHostError:
+                    continue
+                found.setdefault(host, []).append(ingress)
+        return found
+
+    @cached_property
+    def _claims(self) -> Mapping[str, Sequence[Claim]]:
+        """The same as claims. Only planning knows which sources count, and what their proxy is."""
+        snapshot, memory = self._snapshot, self._memory
+        request = PlanRequest(snapshot, memory.limits.settings, memory.ownership.stack, memory)
+        claims = resources.claims(request, ApiRules(snapshot, {}), NoticeLog())
+        found: dict[str, list[Claim]] = {}
+        for claim in sorted(claims, key=lambda it: it.ingress.age):
+            found.setdefault(claim.host, []).append(claim)
+        return found
+
+    def entry(self, row: PublicResource) -> HostEntry:
+        """Return an entry that puts a resource where the source that may adopt it has its hosts.
+
+        Without such a source, the resource is in the namespace of its backends.
+        """
+        backends = services_at(it.ip for it in row.targets)
+        claims = self._claims.get(row.host, ())
+        for claim in claims:
+            if _may_adopt(claim, backends):
+                return _entry(row.host, claim.ingress.owner)
+        namespace = min((it.namespace for it in backends), default="")
+        # The hosts of a Gateway are in its namespace, so a route would get this one there.
+        if any(it.ingress.home == namespace for it in claims):
+            namespace = ""
+        # A source that makes no claim may still close the host, or switch it off.
+        sources = (it.owner for it in self.claimants.get(row.host, ()) if it.namespace == namespace)
+        return _entry(row.host, next(sources, Owner(namespace, "", "")))
 
 
-def guessed(row: PublicResource, asking: Sequence[Ingress]) -> HostEntry:
-    """Return the entry of a resource that pic has forgotten; without a namespace if in doubt."""
-    backends = {it.namespace for it in services_at(it.ip for it in row.targets)}
-    # A route may lead to another namespace, such as that of its Gateway.
-    is_telling = len(backends) == 1 and not any(it.route for it in asking)
-    candidates = backends if is_telling else {it.namespace for it in asking}
-    candidates = candidates & backends or candidates
-    namespace = candidates.pop() if len(candidates) == 1 else ""
-    source = next((it for it in asking if it.namespace == namespace), None)
-    name = names.object_name(namespace, source.name if source else "", row.host)
-    return HostEntry(row.host, namespace, name, source.owner.entry if source else "")
+def _may_adopt(claim: Claim, backends: Collection[ServiceBackend]) -> bool:
+    """Say whether the live backends are in the namespace of a claim, or are its proxy."""
+    source = claim.ingress
+    if not backends or any(it.namespace == source.namespace for it in backends):
+        return True
+    if not (source.gateway or source.controller):
+        return False
+    asked = (it.backend for it in claim.paths)
+    return any(replace(it, port=None) in backends for it in asked if isinstance(it, ServiceBackend))
+
+
+def _entry(host: str, owner: Owner) -> HostEntry:
+    name = names.object_name(owner.namespace, owner.name, host)
+    return HostEntry(host, owner.namespace, name, owner.entry if owner.name else "")
 
 
 def made_for(row: PublicResource, hosts: Iterable[str]) -> str:

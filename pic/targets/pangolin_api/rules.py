@@ -10,6 +10,7 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.remedies import CreateSite
 from pic.model.access import Access
+from pic.model.names import STACK_ID_LABEL
 from pic.model.notices import Notice, Reason
 from pic.model.operators import Organization
 from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef, listed_sites
@@ -21,7 +22,6 @@ from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.planning.trail import Problem
 from pic.targets.pangolin_api import members
 from pic.targets.pangolin_api.client import naming
-from pic.targets.pangolin_api.live import is_usual
 
 OFFLINE = "offline"
 _MOST_NAMES = 10
@@ -178,7 +178,9 @@ class ApiRules(HostRules):
                 f" {wording.command('help')} state#an-abandoned-stack)"
             )
         name = stack.partition(".")[2] or naming.stack_of(other.name)
-        if not name or ((other.published.private or applicant.is_private) and not stack):
+        if not name or STACK_ID_LABEL in other.labels:
+            return way_out  # for a stack with our name, `ownership.rebuild` has the advice
+        if (other.published.private or applicant.is_private) and not stack:
             return way_out
         also = "" if stack else f" and {wording.setting('takeOver')} to {host}"
         return (
@@ -223,6 +225,11 @@ def unusable(site: Site) -> str:
         f"site {site.nice_id} is of the kind WireGuard. Pangolin takes only addresses of its subnet"
         " as targets, and not the name of a Service. Use a site of the kind newt"
     )
+
+
+def is_usual(row: PublicResource) -> bool:
+    """Say whether a resource is of a kind that pic makes before it can mark it: public."""
+    return not row.private and (row.http or row.port is not None)
 
 
 def hindrance(row: PublicResource, snapshot: Snapshot) -> str:

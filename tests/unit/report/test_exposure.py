@@ -9,7 +9,7 @@ from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord, LiveResource, Snapshot, Unreadable
 from pic.model.problems import Link
-from pic.model.register import HostEntry
+from pic.model.register import HostEntry, RecordEntry
 from pic.planning.dns.requests import REGISTER
 from pic.planning.explain.past import Deployment, Happening, Past, What
 from pic.planning.explain.steps import State as StepState
@@ -23,7 +23,7 @@ from pic.run.situation import gather
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from tests.support.facts import numbers
-from tests.support.memories import NOW, OURS, entry
+from tests.support.memories import NOW, OURS, entry, register
 from tests.support.tenants import PIHOLE, STACK, cluster, ingress, live, settled
 from tests.support.wording import says
 
@@ -115,7 +115,9 @@ def test_hosts_with_dns_records_only_have_a_state() -> None:
     web = replace(ingress("new.lan", "kept.lan"), annotations=ASKED)
     records = [LiveRecord(f"{name}.lan", "192.0.2.1", ours=True) for name in ("gone", "kept")]
 
-    rows = shown(cluster([web], records=records), settled(**DNS))
+    known = register((), [RecordEntry(f"{it.host}/A", it.ip, "prod") for it in records])
+
+    rows = shown(cluster([web], (), known, records=records), settled(**DNS))
 
     assert {host: (row.state, row.access, row.change) for host, row in rows.items()} == {
         "gone.lan": (State.LEAVING, "dns", "removed"),

@@ -10,6 +10,7 @@ from dev.pihole.server import PiHole
 from pic.backend.state import StackState, StateRecord
 from pic.cluster import listing
 from pic.core.errors import FailureClass
+from pic.engine.prepare import state_memory
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord
 from pic.planning.changes import RecordChanges
@@ -73,7 +74,8 @@ def test_records_of_the_state_can_be_taken_as_ours(tmp_path: Path) -> None:
     unmarked = replace(situation.settings, pihole_api=PiholeApi.DNS_LOCAL)
     situation = replace(situation, config=replace(situation.config, settings=unmarked))
 
-    owned = situations.with_own_records(situation, state_of("web.lan", "gone.lan"))
+    state = state_of("web.lan", "gone.lan")
+    owned = situations.with_own_records(state_memory.with_state(situation, state, {}), state)
 
     assert situation.changes.records == RecordChanges(compared=True)
     assert [notice.reason for notice in situation.plan.notices] == [Reason.RECORD_EXISTS]

@@ -2,7 +2,8 @@
 
 A line is ours if it has the form that pic writes: one name, and the marker of the stack as its
 whole comment. Where a list is long, names with one address share a line. Then the marker ends with
-the number of names, so that a line to which a user adds a name is not ours any more.
+the number of names, so that a line to which a user adds a name is not ours any more. With
+`pic:piholeTakeOver`, the marker may name another cluster, and an edit then writes the line again.
 
 Earlier versions wrote a marker that all stacks of a cluster share. A line with that one is ours
 only for an edit that says so. Every other line is foreign, and stays as it is, byte for byte
@@ -36,7 +37,7 @@ Key = tuple[str, Family]
 
 PREFIX = "k8s:"
 SHOWN = 8  # characters of an id in a marker
-_OF_PIC = re.compile(r"k8s:(?P<cluster>[0-9A-Za-z-]+)(\.[0-9A-Za-z-]+)?(\*[0-9]+)?")
+_OF_PIC = re.compile(r"k8s:(?P<cluster>[0-9A-Za-z-]+)(\.(?P<stack>[0-9A-Za-z-]+))?(\*[0-9]+)?")
 
 
 @frozen
@@ -52,6 +53,16 @@ class Rules:
     marker: str
     take_over: TakeOver = TakeOver.NONE
     legacy: str | None = None
+
+    def is_ours(self, text: str) -> bool:
+        """Return whether this stack wrote a line, here or in a cluster that it takes over from."""
+        if is_ours(text, self.marker):
+            return True
+        line = parse(text)
+        if self.take_over is TakeOver.NONE or line is None or not _stack_id(line):
+            return False
+        marker = (line.comment or "").partition("*")[0]
+        return self.marker.endswith(f".{_stack_id(line)}") and is_ours(text, marker)
 
     def is_legacy(self, text: str) -> bool:
         """Return whether an earlier version wrote a line, for any stack of the cluster."""
@@ -130,10 +141,16 @@ def records(lines: Sequence[str], rules: Rules) -> tuple[LiveRecord, ...]:
 
 def _records(text: str, line: Line, rules: Rules) -> Iterator[LiveRecord]:
     legacy = rules.is_legacy(text)
-    ours = legacy or is_ours(text, rules.marker)
-    maker = Maker.UNKNOWN if ours else rules.maker(line)
+    ours = legacy or rules.is_ours(text)
+    maker = Maker.UNKNOWN if legacy else rules.maker(line)
+    alone, stack_id = ours or len(line.names) == 1, _stack_id(line) if maker else ""
     for name in line.names:
-        yield LiveRecord(name, line.ip, ours, ours or len(line.names) == 1, legacy, maker)
+        yield LiveRecord(name, line.ip, ours, alone, legacy, maker, stack_id=stack_id)
+
+
+def _stack_id(line: Line) -> str:
+    match = _OF_PIC.fullmatch(line.comment or "")
+    return (match and match["stack"]) or ""
 
 
 def _record_order(record: LiveRecord) -> tuple[object, ...]:
@@ -217,7 +234,7 @@ class _Lines:
 
     def kind(self, text: str, rules: Rules) -> dict[int, Line]:
         """Return the lines to which a line belongs."""
-        if is_ours(text, rules.marker):
+        if rules.is_ours(text):
             return self.ours
         return self.legacy if rules.is_legacy(text) else self.foreign
 
@@ -247,14 +264,18 @@ def _decide(edit: RecordEdit, live: _Lines, rules: Rules) -> Change | None:
     # A line of ours stays up to date even next to a foreign line with another address.
     if ours:
         # An interrupted update may have left several lines. The correct one stays where it is.
-        keep = next((index for index, line in live.ours.items() if line.ip == ip), None)
+        correct = (at for at, it in ours.items() if it.ip == ip and written_names(it, rules.marker))
+        keep = next(correct, None)
         return _update(edit, text, ours, keep)
     if not foreign:
         return Change(edit, text)
+    may_replace = all(map(rules.may_take_over, foreign.values()))
+    if may_replace and all(rules.maker(it) is Maker.OTHER_STACK for it in foreign.values()):
+        return Change(edit, text, tuple(foreign))  # this stack may have had that id before
     # The host resolves as wanted already; a second line with the same address adds nothing.
     if any(line.ip == ip for line in foreign.values()):
         return None
-    if not all(map(rules.may_take_over, foreign.values())):
+    if not may_replace:
         raise conflict_error(edit, [line.ip for line in foreign.values()], rules)
     return Change(edit, text, tuple(foreign))
 

@@ -13,7 +13,8 @@ from pulumi.provider.experimental import provider as sdk
 from pulumi.provider.experimental.property_value import PropertyValue
 
 from pic.core.errors import PiholeError
-from pic.model.plan import Family, record_id
+from pic.model.plan import Family, Maker, record_id
+from pic.settings.field import TakeOver
 from pic.settings.parse import PiholeApi, Settings
 from pic.targets.base import NOT_CONFIGURED, values
 from pic.targets.base.values import Values, plain, wrapped
@@ -59,9 +60,13 @@ class Pihole(sdk.Provider):
         return values.checked(request.new_inputs, inputs, problems)
 
     async def diff(self, request: sdk.DiffRequest) -> sdk.DiffResponse:
-        """Compare: a new address is an update, a new name or family is a replacement."""
+        """Compare: a new address or marker is an update, a new name or family is a replacement."""
         old, new = plain(request.old_state), plain(request.new_inputs)
-        return values.diffed(resource.differences(old, new), stable="host")
+        differences = list(resource.differences(old, new))
+        has_other_marker = old.get(resource.MARKER) not in (None, self._rules.marker)
+        if has_other_marker and self._settings.pihole_take_over is not TakeOver.NONE:
+            differences.append((resource.MARKER, False))
+        return values.diffed(differences, stable="host")
 
     async def create(self, request: sdk.CreateRequest) -> sdk.CreateResponse:
         """Create a record; an equal record that exists is fine."""
@@ -86,6 +91,8 @@ class Pihole(sdk.Provider):
             return sdk.ReadResponse("")
         inputs = wrapped({"host": record.host, "ip": record.ip})
         outputs = inputs if record.legacy else self._outputs(inputs)
+        if record.maker is Maker.OTHER_CLUSTER:
+            outputs = {**inputs, **wrapped({resource.MARKER: "another cluster"})}
         return sdk.ReadResponse(request.resource_id, outputs, inputs)
 
     async def update(self, request: sdk.UpdateRequest) -> sdk.UpdateResponse:

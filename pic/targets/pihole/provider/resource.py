@@ -131,5 +131,5 @@ def find_live(
         and (legacy or not record.legacy)
         and record.key == key
     ]
-    differing = [record for record in ours if record.ip != state_ip]
+    differing = [record for record in ours if record.is_outdated(state_ip)]
     return next(iter([*differing, *ours]), None)

@@ -291,7 +291,7 @@ def written_annotations(situation: Situation) -> list[dict[str, str]]:
 
 @pytest.mark.parametrize("same", [True, False])
 def test_a_pihole_that_does_not_answer_is_in_the_result(tmp_path: Path, same: bool) -> None:  # noqa: FBT001
-    situation = make_situation(None, A)
+    situation = make_situation(None)
     engine = (
         FakeEngine(tmp_path, outputs_of(situation))
         if same

@@ -56,7 +56,7 @@ def ours(host: str, *, managed: bool = True) -> LiveResource:
         ({STACK: KNOWN}, {DIGIT: 1, "f": 1}, True),
         ({STACK: replace(KNOWN, unreadable=("f",))}, {DIGIT: 1}, True),
         (ABSENT, {}, True),
-        (None, {}, False),
+        (None, {}, True),
         (None, {DIGIT: 1}, True),
     ],
 )

@@ -7,6 +7,7 @@ import pytest
 from pic.model.ingress import Ingress
 from pic.model.notices import Ending
 from pic.model.plan import LiveRecord, Snapshot, Unreadable
+from pic.model.register import RecordEntry
 from pic.planning import changes as comparing
 from pic.planning.dns.requests import REGISTER, TARGET_IP
 from pic.planning.explain.explanation import Explainer, Explanation
@@ -15,7 +16,7 @@ from pic.planning.sources.annotations import LEGACY_CLASS, PREFIX
 from pic.planning.trail import FullTrail
 from pic.report import explanation as report
 from pic.settings.parse import Settings
-from tests.support.memories import OURS, entry
+from tests.support.memories import OURS, entry, register
 from tests.support.tenants import PIHOLE, STACK, cluster, ingress, live, plan, settled
 from tests.support.wording import says
 
@@ -151,7 +152,8 @@ def test_a_dns_record_says_what_a_deployment_does_to_it() -> None:
         LiveRecord("waits.lan", "192.0.2.1", ours=True),
     ]
     settings = settled(targets=PIHOLE, pihole_target_ip="192.0.2.1")
-    every = explainer(cluster([web, waits], records=old), settings)
+    known = register((), [RecordEntry(f"{it.host}/A", it.ip, "prod") for it in old])
+    every = explainer(cluster([web, waits], (), known, records=old), settings)
 
     records = {host: report.as_json(every.explain(host))["records"] for host in every.hosts}
 

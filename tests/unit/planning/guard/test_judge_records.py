@@ -7,7 +7,7 @@ import pytest
 from pic.model.ingress import Ingress, Rule
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import LiveRecord, Plan, Snapshot
-from pic.model.register import GoneBy, RecordEntry
+from pic.model.register import GoneBy, RecordEntry, StateMemory
 from pic.planning.dns import records as dns_records
 from pic.planning.dns.requests import REGISTER
 from pic.planning.trail import NoticeLog
@@ -135,7 +135,8 @@ def test_the_last_records_go_with_their_preview_environment() -> None:
 
 
 def test_before_the_first_register_all_records_count_together() -> None:
-    snapshot = replace(removing(6), registers={})
+    entries = tuple(RecordEntry(f"{host}/A", IP, "") for host in HOSTS)
+    snapshot = replace(removing(6), registers={}, state=StateMemory(records=entries))
 
     assert len(plan(snapshot, settings()).held) == 6
     assert {it.namespace for it in plan(snapshot, settings()).held} == {""}

@@ -46,12 +46,6 @@ def test_only_the_closing_is_planned_and_the_digest_stays(asked, field, class_na
     assert not run(after, closes_only=True)[1].needs_run
 
 
-def test_the_records_stay_declared_while_pihole_does_not_answer():
-    planned, _ = run(replace(LIVE, ingresses=(), records=None), closes_only=True)
-
-    assert [(it.host, it.ip) for it in planned.records] == [("dns.lan", "192.0.2.1")]
-
-
 def test_a_run_that_doubts_its_cluster_or_its_stack_may_close_nothing():
     refused = run(replace(LIVE, ingresses=()), closes_only=False)[1]
 

@@ -45,7 +45,8 @@ def is_removed(
     config = stack_config.of("prod", replace(SETTINGS, adopt_from=adopt_from))
     # A run decides once without the state, and again if it has read it.
     snapshot = planning.decided(config, replace(planning.decided(config, snapshot), state=state))
-    return bool(planning.changes_for(config, snapshot, Plan()).records.removed)
+    plan = planning.plan_for(config, snapshot)
+    return bool(planning.changes_for(config, snapshot, plan).records.removed)
 
 
 @pytest.mark.parametrize(
@@ -103,7 +104,10 @@ def test_a_record_that_a_run_without_state_has_left_goes_with_the_next() -> None
 def test_what_stays_has_one_notice() -> None:
     records = tuple(LiveRecord(f"{word}.lan", IP, ours=True) for word in "abcde")
     config = stack_config.of("prod", SETTINGS)
-    snapshot = planning.decided(config, Snapshot(CLUSTER, records=records, registers={}))
+    twin = memories.register(records=[replace(LIVE, record=f"{it.host}/A") for it in records])
+    entries = twin.records.values()
+    registers = {"pic.copy": twin, "pic.prod": memories.register(records=entries)}
+    snapshot = planning.decided(config, Snapshot(CLUSTER, records=records, registers=registers))
 
     [notice] = planning.plan_for(config, snapshot).notices
 

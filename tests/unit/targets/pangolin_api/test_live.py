@@ -24,6 +24,7 @@ ROW = PublicResource(ResourceId(7), "pic-prod-0a0a0a0a-1", HOST, HOST)
 
 def test_an_ingress_with_an_impossible_host_has_no_resource() -> None:
     odd = Ingress("prod", "odd", "uid-1", rules=(Rule("not a host"), Rule(HOST)))
+    odd = replace(odd, class_name="pangolin")
     snapshot = Snapshot(ingresses=(odd,), published=Published(resources=(ROW,)))
 
     [live] = publishing.with_live(snapshot, forgetful(OURS), MARKERS).live

@@ -155,7 +155,7 @@ def test_a_resource_of_ours_that_nothing_asks_for_is_found_without_a_register(
     publisher.remember(Register())
     publisher.ingresses(ingress("web", HOST))
 
-    assert [live.host for live in publisher.situation().changes.removed] == [OTHER]
+    assert [(it.host, it.verdict) for it in publisher.situation().plan.held] == [(OTHER, "removed")]
 
 
 def test_what_a_killed_create_left_is_taken_up(publisher: Publisher) -> None:

@@ -1,0 +1,60 @@
+"""Says how a stack gets its hosts and DNS records back after its id or its cluster has changed.
+
+pic cannot tell a cluster that is gone from one that still runs a stack with the same name. So it
+only names the settings, and the user decides.
+"""
+
+from collections.abc import Sequence
+
+from pic.core import wording
+from pic.core.remedies import Adopt, Remedy, Set
+from pic.model.names import STACK_ID_LABEL
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import Maker, Plan
+from pic.planning.ownership.memory import PlanRequest
+from pic.planning.trail import NoticeLog
+from pic.settings.field import TakeOver
+from pic.settings.parse import Settings
+
+_IN_MARK = 8  # characters of the id
+_CONFLICTS = (Reason.HOST_CONFLICT, Reason.RECORD_EXISTS, Reason.RECORD_CONFLICT)
+
+
+def advice(settings: Settings, steps: Sequence[Remedy], *, has_records: bool = True) -> str:
+    """Return the sentence with some steps, and with the one for the records of the old cluster."""
+    if has_records and settings.capabilities.records and settings.pihole_take_over is TakeOver.NONE:
+        steps = [*steps, Set("piholeTakeOver", "pic")]
+    return f"Only if the old cluster is gone for good, {', and '.join(map(wording.step, steps))}"
+
+
+def report(request: PlanRequest, plan: Plan, notices: NoticeLog) -> None:
+    """Name the settings, if a target has what this stack may have made under other ids."""
+    snapshot, settings = request.snapshot, request.settings
+    refused = {it.host for it in notices.sorted() if it.reason in _CONFLICTS}
+    records = [it for it in snapshot.records or () if it.stack_id and not it.ours]
+    lives = (it for it in snapshot.live if it.published and it.host in refused)
+    ids = [it.labels.get(STACK_ID_LABEL, "")[:_IN_MARK] for it in lives]
+    ids += [it.stack_id for it in records if it.host in refused]
+    # A stack with a register in this cluster is not gone.
+    buckets = (
+        it for register in (snapshot.registers or {}).values() for it in register.buckets.values()
+    )
+    own = settings.stack_id[:_IN_MARK]
+    present = {"", own, *(it.stack_id[:_IN_MARK] for it in buckets)}
+    former = next((it for it in ids if it not in present), own)
+    has_records = any(it.stack_id == former and it.maker is Maker.OTHER_CLUSTER for it in records)
+    if former == own and not (has_records and settings.pihole_take_over is TakeOver.NONE):
+        return
+    steps: list[Remedy] = []
+    if former != own:
+        steps.append(Set("stackId", f'"{former}"'))
+        if plan.register and plan.register.buckets and not wording.is_component():
+            # What the stack has made under its present id has to come along.
+            steps.append(Adopt(request.stack.partition(".")[2]))
+            has_records |= bool(plan.records)
+    message = (
+        f"a stack with the id {former} has created hosts or DNS records that this stack cannot"
+        " manage. That may be this stack, before its cluster was rebuilt or its id was lost."
+        f" {advice(settings, steps, has_records=has_records)} (docs/state.md#a-new-cluster)"
+    )
+    notices.put(Notice(Reason.STACK_REBUILT, Ref("Setting", "", "stackId"), message, urgent=True))
