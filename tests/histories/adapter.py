@@ -216,6 +216,7 @@ class _Engine(Engine):
 
     def _run(self, operation, *, program, target=None, **_):
         self.site.passes += 1
+        self.site.server.luck.is_reading = False
         start = functools.partial(self._start, getattr(program, "variables", {}))
         applier = Operation(self.stack, self.site.states[self.stack], start)
         if operation == "refresh":

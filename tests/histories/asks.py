@@ -145,10 +145,10 @@ class Tenants:
     def is_asking(self, ingress, host):
         return self.ingresses[ingress].get("enabled") != "false" and self._host(ingress) == host
 
-    def is_switched_off(self, host):
+    def is_switched_off(self, host, namespaces=NAMESPACES):
         """Say whether an Ingress that has had a host says `enabled: "false"`."""
-        asking = (it for name, it in self.ingresses.items() if host in self.asked[name])
-        return any(it.get("enabled") == "false" for it in asking)
+        off = (name for name, it in self.ingresses.items() if it.get("enabled") == "false")
+        return any(host in self.asked[it] and it.partition("/")[0] in namespaces for it in off)
 
     def on_gateway(self, namespace):
         """Return the annotations of a Gateway."""

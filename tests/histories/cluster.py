@@ -29,6 +29,8 @@ _TERM = re.compile(r"(!?)([\w./-]+)(?:(!=|=| in | notin )(\([^)]*\)|[^,]*))?")
 # As from an operator that takes no time.
 _READY = {"status": {"status": "Ready"}}
 _NOT_FOUND = 404, {"kind": "Status", "message": "not found"}
+_FORBIDDEN = 403, {"kind": "Status", "message": "forbidden"}
+_SYSTEM = "Namespace", "", "kube-system"
 
 
 class Cluster:
@@ -37,8 +39,17 @@ class Cluster:
     def __init__(self):
         self.now = datetime(2026, 1, 1, tzinfo=UTC)
         self.objects, self.unlisted = {}, set()
-        self._version = 0
-        self.put("Namespace", "", "kube-system", {})["metadata"]["uid"] = ID
+        self._version, self.id, self._shows_id = 0, ID, True
+        self.put(*_SYSTEM, {})["metadata"]["uid"] = ID
+
+    def rebuild(self, *, shows_id):
+        """Create each object but the ConfigMaps anew, in a cluster with another id."""
+        old, self.objects = self.objects, {}
+        for key, body in old.items():
+            if key[0] != "ConfigMap":
+                self.put(*key, body)
+        self.id, self._shows_id = f"{self._version:08}{ID[8:]}", shows_id
+        self.objects[_SYSTEM]["metadata"]["uid"] = self.id
 
     def advance(self, **duration):
         self.now += timedelta(**duration)
@@ -92,7 +103,7 @@ class Cluster:
 
     def _list(self, kind, namespace, query):
         if kind in self.unlisted:
-            return 403, {"kind": "Status", "message": "forbidden"}
+            return _FORBIDDEN
         items = [it for it in self.all(kind, namespace) if _is_selected(it["metadata"], query)]
         return 200, {"kind": f"{kind}List", "metadata": {}, "items": items}
 
@@ -101,6 +112,8 @@ class Cluster:
             assert "kind" in body, "a patch that is no whole object would have to be merged"
             is_resource = key[0] == "PangolinResource"
             return 200, self.put(*key, body | _READY if is_resource else body)
+        if key == _SYSTEM and not self._shows_id:
+            return _FORBIDDEN
         if key not in self.objects:
             return _NOT_FOUND
         return 200, self.objects.pop(key) if method == "DELETE" else self.objects[key]

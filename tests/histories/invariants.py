@@ -13,6 +13,9 @@
    register alone that it cannot read.
 7. What needs an approval waits until it has one, and a digest works once. `holds` and `approvals`
    check this.
+8. A run leaves a target that it has not read as it is, with its entries in the register and its
+   digests. What neither register nor state knows stays until a source adopts it, or someone
+   approves its removal. `outages` and `strays` check this.
 
 `proxies` and `tenancy` say what they mean behind a proxy. `exceptions` has the cases in which they
 do not hold.
@@ -221,6 +224,8 @@ def unclosed(case, sight, held, *, is_deep=False, is_refused=False):
         return
     asks = case.own(live)
     is_unowned = case.record.lost and (not asks or asks != case.asks)
+    # Its backends may be at a proxy that its source no longer uses.
+    is_unowned = is_unowned or (case.record.lost == "both" and "moved" in held)
     if excuse(Excuse.MEMORY_LOST, applies=bool(is_unowned)):
         return
     if missing := [*unblocked(case, sight), *without_login(case, sight)]:

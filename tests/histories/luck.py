@@ -1,6 +1,6 @@
-"""Spoils one request of a deployment, or kills it there."""
+"""Spoils one request of a deployment, kills it there, or keeps it from reading a target."""
 
-from tests.histories.steps import Fail, Kill
+from tests.histories.steps import Fail, Kill, Outage
 
 
 class Killed(BaseException):
@@ -12,11 +12,14 @@ class Luck:
 
     Attributes:
         struck: Whether the fault has happened.
+        unread: The target that has failed a request in an outage.
+        is_reading: Whether the engine has yet to start.
     """
 
     def __init__(self, step=None):
         self.step, self.struck = step, False
         self._count, self._spoiled = 0, None
+        self.unread, self.is_reading = "", True
 
     @property
     def is_killed(self):
@@ -27,9 +30,16 @@ class Luck:
         """The kind of request that it answers with 403, which pic takes for a missing right."""
         return self.step.of if isinstance(self.step, Fail) and self.step.status == 403 else ""
 
+    def is_down(self, target):
+        """Say whether an outage fails a request to a target."""
+        if isinstance(self.step, Outage) and self.step.of == target and self.is_reading:
+            self.unread = target
+            return True
+        return False
+
     def of(self, server, method, path):
         """Return the step that spoils a request to `pangolin` or `cluster`; None if none does."""
-        if self.step is None:
+        if not isinstance(self.step, (Fail, Kill)):
             return None
         if self.struck:
             is_again = self._spoiled == (method, path)

@@ -4,7 +4,7 @@ from collections import Counter
 from dataclasses import dataclass, field
 from random import Random
 
-from tests.histories import choosing, replaying
+from tests.histories import choosing, replaying, troubles
 from tests.histories.steps import Settle
 
 STEPS = 30
@@ -38,6 +38,7 @@ def history(seed, number, *, gateways=False, watcher=False):
     """Return the steps of a history, which depend on nothing but the arguments."""
     random = Random(f"{seed} {number}")  # noqa: S311 - it chooses steps
     chosen = choosing.history(random, STEPS, gateways=gateways)
+    chosen = troubles.woven(random, chosen)
     if watcher:
         chosen = choosing.watched(random, chosen)
     return [*chosen, Settle()]

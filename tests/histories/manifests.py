@@ -64,6 +64,18 @@ class Manifests:
         kind = "HTTPRoute" if self._tenants.parents.get(step.ingress) else "Ingress"
         self._put(kind, *step.ingress.split("/"), None)
 
+    def delete_sources(self):
+        tenants = self._tenants
+        for ingress in [*tenants.ingresses]:
+            self.delete(steps.Delete(ingress))
+        tenants.asked.clear()
+        for namespace, record in [*tenants.records]:
+            self.dns(steps.Dns(namespace, record, 0))
+        for namespace in [*tenants.services]:
+            self.ports(steps.Ports(namespace, None))
+        for namespace in [*tenants.shares]:
+            self.share(steps.Share(namespace, None))
+
     def filter(self, step):
         self._install_traefik()
         self._tenants.filters[step.ingress] = step

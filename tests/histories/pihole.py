@@ -5,6 +5,7 @@ from itertools import count
 
 from dev.pihole.messages import Request
 from dev.pihole.server import PiHole
+from tests.histories import cluster
 from tests.histories.dashboard import Live, stack_in
 from tests.histories.doors import OPEN
 from tests.histories.steps import NAMESPACES, full_name
@@ -15,6 +16,7 @@ class Records(PiHole):
         # A second passes at each look at the clock, so the limit on logins is never reached.
         clock = count(1_700_000_000).__next__
         super().__init__(records=["192.168.9.9 printer.example.com"], clock=clock)
+        self.cluster_id = cluster.ID
 
     @property
     def by_hand(self):
@@ -32,5 +34,6 @@ class Records(PiHole):
             address, *names = line.partition("#")[0].split()
             if full_name(record[0]) in names:
                 owner = frozenset({NAMESPACES[int(address.split(".")[2])]})
-                found.append(Live((record,), OPEN, stack_in(line), owner, frozenset({address})))
+                stack = stack_in(line) if f"k8s:{self.cluster_id[:8]}" in line else ""
+                found.append(Live((record,), OPEN, stack, owner, frozenset({address})))
         return tuple(found)

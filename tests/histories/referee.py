@@ -10,7 +10,9 @@ from tests.histories.exceptions import Excuse
 from tests.histories.holds import Holds
 from tests.histories.invariants import Case, Sight, Violation
 from tests.histories.ledger import LISTED, Record
+from tests.histories.outages import target_of
 from tests.histories.steps import HOSTS, PORTS, RECORDS, full_name
+from tests.histories.strays import Strays
 from tests.histories.tenancy import Tenancy
 
 # Without these, pic cannot know that a host is its own, or cannot send a block.
@@ -32,6 +34,7 @@ class Referee:
         self.violations, self.excused, self.forbidden = [], Counter(), ""
         self.cases, self._made, self._spoiled = {}, set(), set()
         self.tenancy = Tenancy(server, tenants, self)
+        self.strays = Strays(tenants, self)
         self.elsewhere, self.holds = {}, Holds(tenants)
         # The hosts that their owner, an administrator or pic has had a reason to close.
         self._closable = set()
@@ -236,13 +239,16 @@ class Referee:
             self._check_reached(result, is_done=is_done, is_deep=is_deep)
 
     def _check_refused(self, result, before):
-        is_hindered = self._server.luck.struck or bool(self.forbidden)
+        luck = self._server.luck
+        is_hindered = luck.struck or bool(self.forbidden)
         for host, case in self.cases.items():
             old, new = before[host], self.sights[host]
             self.report(2, host, invariants.beyond_closing(case, old, new))
             if not result.would_remove_all:
                 if old != new:
                     self.report(2, host, [("a run in doubt writes", f"{old} becomes {new}")])
+            elif target_of(host) == luck.unread:
+                continue
             elif not self._excuse(Excuse.NOT_RUN, applies=is_hindered):
                 found = invariants.unclosed(case, new, set(), is_refused=True)
                 self.report(2, host, found, "after a refused run, ")
@@ -250,6 +256,8 @@ class Referee:
 
     def _check_reached(self, result, *, is_done, is_deep):
         for host, case in self.cases.items():
+            if target_of(host) == self._server.luck.unread:
+                continue
             sight, held = self.sights[host], result.held.get(full_name(host), set())
             held = held | {"removed"} if self.may_leave(result) else held
             if is_done or not self.forbidden:

@@ -15,6 +15,8 @@ class Registers:
         self._stateless, self._moving, self._unfinished = set(STACKS), set(), set()
         # The hosts with news that a stack could not put into its hidden register.
         self._unrecorded = {stack: set() for stack in STACKS}
+        # What each stack has lost since it last ran: its `state`, its `register`, or both.
+        self._missing = {stack: set() for stack in STACKS}
         self.move()
 
     @property
@@ -41,8 +43,16 @@ class Registers:
         self._site.put("Namespace", "", self.namespace, objects.namespace())
         for stack in sorted((self._stateless | self._moving) & self._places.keys()):
             self.forget(stack, "both")
+        for stack in STACKS:
+            self._miss(stack, "register")
+
+    def _miss(self, stack, what):
+        self._missing[stack] |= {"state", "register"} if what == "both" else {what}
+        if self._missing[stack] == {"state", "register"}:
+            self._referee.strays.lost(stack)
 
     def lose(self, stack, what):
+        self._miss(stack, what)
         if what != "register":
             self._site.lose_state(stack)
             self._stateless.add(stack)
@@ -68,6 +78,7 @@ class Registers:
     def deployed(self, stack, result, before, held):
         """Note the end of a deployment, with the sights and the held changes from before it."""
         self._unfinished.add(stack)
+        self._missing[stack].clear()
         if self._places.setdefault(stack, self._number) != self._number:
             # Until a run completes, the state need not know that there is a register here.
             self._moving.add(stack)

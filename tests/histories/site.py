@@ -101,6 +101,11 @@ class Site:
             if it["metadata"]["name"].startswith(f"pic-{stack}-"):
                 self.delete("ConfigMap", namespace, it["metadata"]["name"])
 
+    def rebuild(self, *, new_id):
+        self.cluster.rebuild(shows_id=new_id)
+        if new_id:
+            self.settings["clusterId"] = self.pihole.cluster_id = self.cluster.id
+
     def register(self, namespace):
         """Return the contents of the ConfigMaps with hosts, by name."""
         found = {it["metadata"]["name"]: it for it in self.cluster.all("ConfigMap", namespace)}
@@ -151,6 +156,11 @@ class Site:
 
     def send(self, method, url, body, headers):
         """Return status, headers and body of the answer to a request."""
+        luck = self.server.luck
+        for target, address in (("pihole", PIHOLE_URL), ("pangolin", PANGOLIN_URL)):
+            if url.startswith(address) and luck.is_down(target):
+                self.note(f"{luck.step.status} {method} {url}")
+                return luck.step.status, {}, "outage"
         if url.startswith(PIHOLE_URL):
             return self._ask_pihole(method, url.removeprefix(PIHOLE_URL), body, headers)
         if url.startswith(PANGOLIN_URL):

@@ -439,6 +439,17 @@ class Fail(Step):
 
 
 @step
+class Outage(Step):
+    """Let `pangolin` or `pihole` fail in the next deployment, until pic starts the engine."""
+
+    of: str
+    status: int = 500
+
+    def details(self):
+        return [self.of]
+
+
+@step
 class Forbid(Step):
     """Take one action from the key until the next such step; an empty one gives all back."""
 
@@ -457,6 +468,24 @@ class Lose(Step):
 
     def details(self):
         return [self.what]
+
+
+@step
+class Rebuild(Step):
+    """Replace the cluster, and lose the registers and the states with it. The targets stay.
+
+    The new cluster has all objects with new uids, but no source until a later step applies it.
+
+    Attributes:
+        new_id: Whether `pic:clusterId` gets the id of the new cluster, so that the records in
+            Pi-hole are those of another one. Otherwise it keeps the old id, which pic trusts
+            since it may not read `kube-system`.
+    """
+
+    new_id: bool = False
+
+    def details(self):
+        return ["new id"] * self.new_id
 
 
 @step

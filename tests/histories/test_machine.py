@@ -7,7 +7,7 @@ from random import Random
 import pytest
 
 from dev.pangolin_api.messages import Request
-from tests.histories import choosing, replaying, steps
+from tests.histories import choosing, replaying, steps, troubles
 from tests.histories.exceptions import Excuse
 from tests.histories.steps import Apply, Approve, Create, Pause, Settle, Status, Up
 
@@ -19,7 +19,9 @@ BLUE = {"siteId": 1, "ip": "web.blue.svc.cluster.local", "port": 80, "method": "
 @pytest.fixture(scope="module")
 def histories():
     plain = [choosing.history(Random(seed), 30) for seed in range(1000)]  # noqa: S311
-    return [*(choosing.watched(Random(1), it) for it in plain[:10]), *plain]  # noqa: S311
+    random = Random(1)  # noqa: S311
+    woven = [troubles.woven(random, it) for it in plain]
+    return [*(choosing.watched(random, it) for it in woven[:10]), *woven]
 
 
 def test_a_thousand_histories_have_each_step_and_each_annotation(histories):

@@ -5,7 +5,7 @@ import re
 import traceback
 from collections import Counter
 from copy import deepcopy
-from functools import cache
+from functools import cache, partial
 
 from dev.pangolin_api.store import ACTIONS
 from tests.histories import dashboard, steps
@@ -14,6 +14,7 @@ from tests.histories.asks import Tenants
 from tests.histories.invariants import ENDS_WELL
 from tests.histories.luck import Luck
 from tests.histories.manifests import Manifests
+from tests.histories.outages import Outages
 from tests.histories.pangolin_resources import PangolinResources
 from tests.histories.proxies import Proxies
 from tests.histories.referee import Referee
@@ -67,6 +68,7 @@ class World:
         self._approvals, self._operator = Approvals(self.referee, self.tenants), None
         self._registers = Registers(site, self.referee, self._approvals)
         self.history, self.counts, self.trace = [], Counter(), []
+        self._outages = Outages(site, self.referee, self._registers, self.counts)
         self._settings, self._namespaces = dict(SETTINGS), {"prod": ()}
         self._luck, self._copy, self._watchers = None, None, {}
         self.server.watch, site.note = self._heard, lambda line: self.trace.append(f"    {line}")
@@ -155,7 +157,7 @@ class World:
     def _kill(self, step):
         self._luck = step
 
-    _fail = _kill
+    _fail = _outage = _kill
 
     def _forbid(self, step):
         allowed = set(ACTIONS) - {step.action}
@@ -167,6 +169,17 @@ class World:
 
     def _lose(self, step):
         self._registers.lose(step.stack, step.what)
+
+    def _rebuild(self, step):
+        if self._operator:
+            return
+        self._manifests.delete_sources()
+        for stack in STACKS:
+            self._registers.lose(stack, "both")
+        self.site.rebuild(new_id=step.new_id)
+        self._watchers.clear()
+        self._approvals.expire()
+        self.referee.edited()
 
     def _hide_register(self, step):
         self._registers.hide(is_hidden=step.is_hidden)
@@ -344,17 +357,18 @@ class World:
         if step.stack in self._approvals.posted:
             watcher = self.site.watcher(step.stack, settings)
             settings = settings | {"acknowledge": watcher.digests()}
-        luck = self.server.luck = Luck(self._luck)
-        self._luck = None
+        luck, self._luck = Luck(self._luck), None
+        self._outages.deploying(step.stack, luck.step, partial(self._document, step.stack))
         if luck.forbids == "cluster":
             # pic goes on without the Namespaces or the registers if it may not read them.
             self._begin(step.stack, sees_namespaces=False)
             for stack in STACKS:
                 self._registers.forget(stack, "both")
-        self.proxies.deploying(offers)
-        self.referee.tenancy.deploying(offers)
+        for judge in (self.proxies, self.referee.tenancy, self.referee.strays):
+            judge.deploying(offers)
         self.trace.append("  pic up")
         before, untouchable = self.referee.sights, self._untouchable(settings)
+        self.server.luck = luck
         result = self._run(self.site.up, step.stack, settings, full=step.full)
         self.referee.deployed(result, before, is_deep=step.full)
         for name, now in self._untouchable(settings).items():
@@ -362,13 +376,18 @@ class World:
                 self.referee.report(6, "", [(f"{name} is changed", f"{now}")])
         self.server.luck = Luck()
         is_done = result.code in (0, 8) and not luck.struck and not self.referee.forbidden
-        review = cache(lambda: json.loads(self.ask(step.stack, "diff", "--output", "json").out))
+        review = cache(partial(self._document, step.stack))
+        self.referee.strays.deployed(result, luck.unread, is_done=is_done)
         self.proxies.deployed(review, is_done=is_done, is_deep=step.full)
         self.referee.tenancy.deployed(result, is_done=is_done)
+        self._outages.deployed(luck.unread, result, review)
         if watcher and result.code is not None:
             watcher.run_ended(result.report, result.code)
         self._count(result, luck)
         return result
+
+    def _document(self, stack):
+        return json.loads(self.ask(stack, "diff", "--output", "json").out or "{}")
 
     def _untouchable(self, settings):
         found = {}
