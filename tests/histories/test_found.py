@@ -311,14 +311,17 @@ FOUND = {
         Lose("both"),
         Up(),
     ],
-    "a rebuilt cluster adopts a host behind a Gateway without an approval": [
+    "a rebuilt cluster adopts a host behind a Gateway, and sees no move in that": [
+        Neighbour("blue", "a", "HTTPRoute"),
         Apply("red/a", route="gateway"),
         Up(),
+        Up(acknowledge="all"),
         Rebuild(),
         Apply("red/a", route="gateway"),
         Up(),
     ],
     "a rebuilt cluster keeps a host whose application has not synced yet": [
+        Set({"hostPolicy": {"red": ("*.example.com",), "blue": ("*.example.com",)}}),
         Apply("red/a"),
         Share("red", {}),
         Up(),
