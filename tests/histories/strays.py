@@ -82,11 +82,12 @@ class Strays:
             else:
                 found = self._kept(host, old, new, settings, held)
             self._referee.report(8, host, found)
-            is_left = is_done and new and new.stack == stack and not (asking or held)
+            # A record of another cluster has no stack.
+            is_own = new and stack == stray.stack and (new.stack or "piholeTakeOver" in settings)
+            is_left = is_done and is_own and not (asking or held)
             if is_left and not self._referee.may_leave(result):
                 self._referee.report(8, host, [("a forgotten host is not shown as held", f"{new}")])
-            is_taken = heirs and new and new.stack == stack and "moved" not in held
-            if is_taken and target_of(host) != unread:
+            if is_own and heirs and "moved" not in held and target_of(host) != unread:
                 del self._strays[host]
 
     def _asking(self, host, settings):
