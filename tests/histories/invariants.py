@@ -23,6 +23,7 @@ do not hold.
 
 from typing import NamedTuple
 
+from tests.histories import serving
 from tests.histories.doors import (
     ANONYMOUS,
     HAND,
@@ -223,10 +224,7 @@ def unclosed(case, sight, held, *, is_deep=False, is_refused=False):
     if live is None or not sight.visits or case.is_moving(live):
         return
     asks = case.own(live)
-    is_unowned = case.record.lost and (not asks or asks != case.asks)
-    # Its backends may be at a proxy that its source no longer uses.
-    is_unowned = is_unowned or (case.record.lost == "both" and "moved" in held)
-    if excuse(Excuse.MEMORY_LOST, applies=bool(is_unowned)):
+    if excuse(Excuse.MEMORY_LOST, applies=_is_unowned(case, live, held)):
         return
     if missing := [*unblocked(case, sight), *without_login(case, sight)]:
         yield from missing
@@ -239,6 +237,15 @@ def unclosed(case, sight, held, *, is_deep=False, is_refused=False):
             yield "what nothing asks for stays", f"{sight}"
     elif case.host in WORDS and not excuse(Excuse.SHARED_POLICY, applies=live.is_shared):
         yield from _unprotected(case, sight, held, is_deep=is_deep)
+
+
+def _is_unowned(case, live, held):
+    """Say whether pic may no longer know who can close a host."""
+    asks, lost = case.own(live), case.record.lost
+    # The address of a Gateway says nothing of a source that does not lead through it.
+    if lost == "both" and held & {"moved", "removed"} and serving.gateways_at(live.targets):
+        return True
+    return bool(lost) and (not asks or asks != case.asks)
 
 
 def unblocked(case, sight):

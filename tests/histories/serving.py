@@ -39,6 +39,10 @@ def proxies_at(targets):
     return found
 
 
+def gateways_at(targets):
+    return proxies_at(targets).keys() - CONTROLLERS.keys()
+
+
 def served(tenants, host, proxy):
     """Return the routes that a proxy surely serves. pic may have to count more."""
     gateway = tenants.gateways.get(proxy)

@@ -136,7 +136,7 @@ class Strays:
 
     def _leads_to(self, ask, live):
         """Say whether the backends of a host are in the namespace of a source, or are its proxy."""
-        gateways = serving.proxies_at(live.targets).keys() - serving.CONTROLLERS.keys()
+        gateways = serving.gateways_at(live.targets)
         return not gateways or (gateways == {ask.gateway} and self._tenants.target == "gateway")
 
 

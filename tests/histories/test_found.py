@@ -330,6 +330,13 @@ FOUND = {
         Up(),
         Pause(31 * 24),
     ],
+    "a disabled route of another namespace does not delete a forgotten host": [
+        Apply("red/a", route="hosted"),
+        Up(),
+        Rebuild(),
+        Neighbour("blue", "a", "HTTPRoute"),
+        Up(),
+    ],
 }
 
 

@@ -12,7 +12,7 @@ SEED = 1
 # A history in which each verdict matters. After a change to `choosing`, it may be another.
 WITNESSES = {
     "weakened": 0,
-    "moved": 12,
+    "moved": 6,
     "removed": 0,
     "outside": 42,
     "retargeted": 0,
