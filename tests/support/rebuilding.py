@@ -37,8 +37,8 @@ class Lab:
         for name in ("public", "direct"):
             self.site.put("Gateway", "edge", name, objects.gateway({}, admits=True))
 
-    def expose(self, word, way="own", namespace="red", *, dns=False, **annotations):
-        """Apply the source of a host."""
+    def expose(self, word, way="own", namespace="red", *, dns=False, bare=(), **annotations):
+        """Apply the source of a host. The annotations in `bare` get no prefix."""
         annotations = {key.replace("_", "-"): it for key, it in annotations.items()}
         if way in ("gateway", "backends"):
             body = objects.route("a", annotations, 80)
@@ -50,6 +50,7 @@ class Lab:
             annotations = annotations if is_own else {"enabled": "true", **annotations}
             body = objects.ingress("a", annotations, 80, "pangolin" if is_own else "traefik")
             body["spec"]["rules"][0]["host"] = host(word)
+        body["metadata"]["annotations"].update(bare)
         if dns:
             body["metadata"]["annotations"]["pihole.io/register"] = "true"
         self.site.put(body["kind"], namespace, word, body)

@@ -4,7 +4,7 @@ The state has the whole data of each ConfigMap that the last deployment wrote. A
 `pic:registerNamespace`, the ConfigMaps in the former namespace may be newer than that.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import replace
 
 from pic.backend.state import StackState
@@ -53,7 +53,9 @@ def carried(situation: Situation, state: StackState) -> tuple[Situation, Registe
             entries = _with_newer(entries, copy, newest)
     clusters = {bucket.cluster_id for bucket in entries.buckets.values()}
     if clusters - {"", situation.snapshot.cluster_id}:
-        entries = replace(entries, hosts=_awaited(entries.hosts), records=_awaited(entries.records))
+        hosts = {name: _awaited(it) for name, it in entries.hosts.items()}
+        records = {name: _awaited(it) for name, it in entries.records.items()}
+        entries = replace(entries, hosts=hosts, records=records)
     before = situation.snapshot.writes.get(label, NO_WRITES)
     noted = failures.read_writes(former).get(label, NO_WRITES)
     noted = noted.with_failed(failures.read(former).get(label, ()))
@@ -73,9 +75,9 @@ def carried(situation: Situation, state: StackState) -> tuple[Situation, Registe
     return replace(situation, snapshot=replace(situation.snapshot, writes=every)), entries
 
 
-def _awaited(entries: Mapping[str, Entry]) -> dict[str, Entry]:
-    """Mark the entries of another cluster: a source that is absent here was not deleted."""
-    return {name: replace(it, held=(*it.held, AWAITED)) for name, it in entries.items()}
+def _awaited(entry: Entry) -> Entry:
+    """Mark an entry of another cluster: a source that is absent here was not deleted."""
+    return replace(entry, held=(*entry.held, AWAITED))
 
 
 def _former(situation: Situation, state: StackState) -> Iterator[Raw]:

@@ -1,0 +1,30 @@
+"""A protection that pic cannot place, on a host that is new, live, or back after a rebuild."""
+
+import pytest
+
+from tests.support.rebuilding import WAYS, host, new_lab
+
+A = host("a")
+LOGIN = {"pangolin.ingress.k8s.io/login": "true"}
+
+
+@pytest.mark.parametrize("way", WAYS)
+@pytest.mark.parametrize(
+    ("keys", "access"),
+    [({"sso": "true"}, "login"), ({"sso-roles": "Devs"}, "open"), (LOGIN, "open")],
+)
+def test_only_a_new_host_waits(way, keys, access):
+    with new_lab() as lab:
+        lab.expose("a", way, bare=keys)
+        assert (lab.up().code, lab.ids) == (0, {})
+
+        lab.expose("a", way)
+        lab.up()
+        ids = lab.ids
+        lab.expose("a", way, bare=keys)
+        assert (lab.up().code, lab.server.reach(A)) == (0, access)
+
+        lab.rebuild()
+        lab.up()
+        lab.expose("a", way, bare=keys)
+        assert (lab.up().code, lab.ids, lab.server.reach(A)) == (0, ids, access)
