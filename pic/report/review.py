@@ -485,7 +485,10 @@ def _json_place(key: tuple[str, str]) -> Json:
 
 
 def _unknown_counts(changes: Changes) -> dict[str, int | None]:
-    """Return null for each count of hosts that would make an unread target look empty."""
+    """Return null for each count that would make an unread target look empty."""
     is_blank = bool(changes.unread) and not (changes.live_count or changes.planned_count)
     counts = ("live", "planned", "public", "weakened", "removed", "moved", "created", "updated")
-    return dict.fromkeys(counts if is_blank or hosts_unread(changes.unread) else ())
+    unknown = [*counts] if is_blank or hosts_unread(changes.unread) else []
+    if not changes.held and not all(gap.partly for gap in changes.unread):
+        unknown.append("held")
+    return dict.fromkeys(unknown)

@@ -8,7 +8,7 @@ from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.text import table, visible
 from pic.model.notices import Held, Level, Notice, Reason, Source, acknowledging
-from pic.model.plan import Gap, OutsideExposure, Plan, Record, Resource
+from pic.model.plan import Gap, OutsideExposure, Plan, Record, Resource, hosts_unread
 from pic.model.policy import AccessLevel
 from pic.planning.changes import Changes
 from pic.report import (
@@ -111,7 +111,10 @@ def sources(rows: Sequence[Source], view: View) -> str:
 def counts(plan: Plan) -> str:
     """Return the counts of a plan in one line."""
     levels = Counter(notice.level for notice in plan.notices)
-    parts = [*summary.incomplete(plan.unread), blocks.counted(len(plan.resources), "resource")]
+    resources = blocks.counted(len(plan.resources), "resource")
+    if hosts_unread(plan.unread):
+        resources = "resources unknown"
+    parts = [*summary.incomplete(plan.unread), resources]
     parts += _held_count(plan.resources, plan)
     if plan.records:
         parts += [blocks.counted(len(plan.records), "DNS record"), *_held_count(plan.records, plan)]

@@ -1,5 +1,6 @@
 """A target fails while pic reads it, and answers again when the engine runs."""
 
+import json
 from contextlib import contextmanager
 from unittest.mock import patch
 
@@ -77,6 +78,17 @@ def test_a_record_is_neither_removed_nor_moved_nor_forgotten(lab):
 
     assert (failed.code, failed.failed, lab.lines, lab.register) == (5, {""}, lines, register)
     assert failed.out == ""
+
+
+@pytest.mark.parametrize("url", [PANGOLIN_URL, PIHOLE_URL])
+def test_no_report_counts_zero(lab, url):
+    with down_until_the_engine_runs(lab, url):
+        counts, plan = (
+            json.loads(lab.pic("diff", "--output", "json").out)["counts"],
+            lab.pic("plan"),
+        )
+
+    assert (counts["held"], "0 resources" in plan.out, "0 DNS" in plan.out) == (None, False, False)
 
 
 def test_the_engine_may_not_finish_an_earlier_write_there(lab):
