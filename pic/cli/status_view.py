@@ -294,4 +294,5 @@ def _asked(hosts: Sequence[Json], kept: Collection[str], width: int) -> str:
 def _source(host: Json) -> str:
     """Return what asks for a host, such as `Service apps/game`. Only an Ingress has no kind."""
     kind, _, name = str(host["ingress"]).rpartition("/")
-    return f"{kind or 'Ingress'} {host['namespace']}/{name}"
+    place = f"{host['namespace']}/{name}".removeprefix("/")
+    return f"{kind or 'Ingress'} {place}"

@@ -187,6 +187,13 @@ class FromVariables(Pod):
         """Return the variable, or else the flag."""
         return _VARIABLES.get(key, f"--config {key}")
 
+    def step(self, remedy: Remedy) -> str:
+        """Return a flag as it has to be typed. No shell removes quotes from a pod's arguments."""
+        if isinstance(remedy, Set) and remedy.value and remedy.key not in _VARIABLES:
+            value = remedy.value.strip('"')
+            return f"add --config={remedy.key}={value} to the watcher's arguments"
+        return super().step(remedy)
+
     def pihole_password(self) -> str:
         """Return the variable that goes with the other two."""
         return credentials.PIHOLE_TOKEN

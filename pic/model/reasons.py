@@ -579,7 +579,8 @@ class Reason(StrEnum):
     RECORD_EXISTS = _normal(
         "RecordExists",
         "Pi-hole already has the requested record, which this stack did not create.",
-        "Nothing. The record stays unchanged, even when the Ingress is deleted.",
+        "Usually nothing. The record stays unchanged, even when the Ingress is deleted. To get it"
+        " back after a rebuild, see docs/state.md#a-new-cluster.",
     )
     RECORD_LEFT = _warning(
         "RecordLeft",

@@ -27,6 +27,7 @@ class Alarms:
     _waiting: dict[str, Finding] = field(default_factory=dict, init=False)
     _tried: dict[str, str] = field(default_factory=dict, init=False)
     _last_answer: Findings = field(default=UNKNOWN, init=False)
+    _is_answering: bool = field(default=False, init=False)
 
     def evaluated(self, findings: Findings, *, run_follows: bool) -> None:
         """Take in what an evaluation has found in a new reading of the target."""
@@ -41,7 +42,7 @@ class Alarms:
                 self._waiting[host] = finding
             else:
                 self._raise(host, finding)
-        self._tried = {}
+        self._tried, self._is_answering = {}, findings.answered
         if findings.answered:
             self._last_answer = findings
 
@@ -68,9 +69,9 @@ class Alarms:
 
     @property
     def values(self) -> HostValues:
-        """The values for the metrics, absent while the watcher knows nothing of its hosts."""
+        """The values for the metrics, absent in place of 0 while the hosts are unknown."""
         last = self._last_answer
-        if not last.answered and not self.raised:
+        if not (self._is_answering or self.raised or last.errors):
             return HostValues()
         risks = [it.risk for it in self.raised.values()]
         return HostValues(

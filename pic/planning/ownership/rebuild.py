@@ -46,15 +46,18 @@ def report(request: PlanRequest, plan: Plan, notices: NoticeLog) -> None:
     if former == own and not (has_records and settings.pihole_take_over is TakeOver.NONE):
         return
     steps: list[Remedy] = []
+    key, found = "piholeTakeOver", "Pi-hole has DNS records of this stack from another cluster."
     if former != own:
+        key = "stackId"
+        found = (
+            f"a stack with the id {former} has created hosts or DNS records that this stack asks"
+            " for. That may be this stack, before its cluster was rebuilt or its id was lost."
+        )
         steps.append(Set("stackId", f'"{former}"'))
         if plan.register and plan.register.buckets and not wording.is_component():
             # What the stack has made under its present id has to come along.
             steps.append(Adopt(request.stack.partition(".")[2]))
             has_records |= bool(plan.records)
-    message = (
-        f"a stack with the id {former} has created hosts or DNS records that this stack cannot"
-        " manage. That may be this stack, before its cluster was rebuilt or its id was lost."
-        f" {advice(settings, steps, has_records=has_records)} (docs/state.md#a-new-cluster)"
-    )
-    notices.put(Notice(Reason.STACK_REBUILT, Ref("Setting", "", "stackId"), message, urgent=True))
+    how = advice(settings, steps, has_records=has_records)
+    message = f"{found} {how} (docs/state.md#a-new-cluster)"
+    notices.put(Notice(Reason.STACK_REBUILT, Ref("Setting", "", key), message, urgent=True))

@@ -58,8 +58,8 @@ def test_a_doubt_that_is_confirmed_is_logged_again():
     assert [it[0] for it in lines] == [BEGUN[Risk.UNVERIFIED], BEGUN[Risk.NOT_IN_FORCE]]
 
 
-def test_the_metrics_are_absent_before_the_first_answer():
-    assert after(UNKNOWN)[0].values == HostValues()
+def test_the_metrics_are_absent_while_there_is_no_answer():
+    assert after(UNKNOWN)[0].values == after(Findings(), UNKNOWN)[0].values == HostValues()
 
 
 def test_a_change_is_no_alarm_as_long_as_a_run_follows():

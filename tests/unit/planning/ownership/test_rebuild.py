@@ -2,6 +2,10 @@
 
 import pytest
 
+from pic.core import pod_wording, wording
+from pic.core.remedies import Set
+from pic.planning.ownership import rebuild
+from pic.settings.parse import Settings, TargetName
 from tests.support.facts import mentions
 from tests.support.rebuilding import IP, NEW_CLUSTER, WAYS, digest, host, new_lab
 
@@ -249,3 +253,12 @@ def test_the_settings_of_the_warning_get_everything_back_from_a_new_id(lab, has_
     assert (settled.code, settled.report["changed"], settled.err, lab.ids) == (0, {}, "", ids)
     assert lab.lines == [f"{IP} {it} # k8s:99999999.0a0a0a0a" for it in sorted(ids)]
     assert all("-0a0a0a0a-" in it["niceId"] for it in lab.server.store.resources.values())
+
+
+def test_a_watcher_from_variables_gets_flags_that_work_as_printed():
+    with wording.using(pod_wording.FromVariables()):
+        text = rebuild.advice(
+            Settings(targets=(TargetName.PIHOLE,)), [Set("stackId", '"0a0a0a0a"')]
+        )
+
+    assert mentions(text, " --config=stackId=0a0a0a0a ", " --config=piholeTakeOver=pic ")
