@@ -224,7 +224,7 @@ def unclosed(case, sight, held, *, is_deep=False, is_refused=False):
     if live is None or not sight.visits or case.is_moving(live):
         return
     asks = case.own(live)
-    if excuse(Excuse.MEMORY_LOST, applies=_is_unowned(case, live, held)):
+    if excuse(Excuse.MEMORY_LOST, applies=_is_unowned(case, live, held, is_refused)):
         return
     if missing := [*unblocked(case, sight), *without_login(case, sight)]:
         yield from missing
@@ -239,11 +239,12 @@ def unclosed(case, sight, held, *, is_deep=False, is_refused=False):
         yield from _unprotected(case, sight, held, is_deep=is_deep)
 
 
-def _is_unowned(case, live, held):
+def _is_unowned(case, live, held, is_refused):
     """Say whether pic may no longer know who can close a host."""
-    asks, lost = case.own(live), case.record.lost
+    asks, lost, gateways = case.own(live), case.record.lost, serving.gateways_at(live.targets)
     # The address of a Gateway says nothing of a source that does not lead through it.
-    if lost == "both" and held & {"moved", "removed"} and serving.gateways_at(live.targets):
+    is_elsewhere = gateways and any(it.gateway not in gateways for it in asks)
+    if lost == "both" and is_elsewhere and (is_refused or held & {"moved", "removed"}):
         return True
     return bool(lost) and (not asks or asks != case.asks)
 

@@ -337,6 +337,17 @@ FOUND = {
         Neighbour("blue", "a", "HTTPRoute"),
         Up(),
     ],
+    "a route closes its forgotten host although its Gateway no longer admits it": [
+        Apply("red/a", route="hosted"),
+        Up(),
+        Rebuild(),
+        Gateway("for-red", {}, admits=False),
+        Apply("red/b"),
+        Up(),
+        Apply("red/a", annotations=BLOCK, route="hosted"),
+        Set({"hostPolicy": {"red": ("a.example.com",), "blue": ("b.example.com",)}}),
+        Up(),
+    ],
 }
 
 

@@ -2,7 +2,8 @@
 
 The sources of such a host may no longer count, for example because `pic:hostPolicy` has forgotten
 the host. They can still close it, and so can the Gateways that it was published through. No source
-of another namespace can.
+of another namespace can. Behind a proxy, pic may not know the owner after a rebuild. Then a source
+that names the same proxy can close the host, since it could also adopt it.
 """
 
 from collections import defaultdict
@@ -13,6 +14,7 @@ from functools import cached_property
 
 from pic.model import names
 from pic.model.ingress import Ingress
+from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
 from pic.model.policy import LOGINS, AccessPolicy, Part
 from pic.model.widening import widenings
@@ -93,13 +95,30 @@ class _Owners:
 
     def __init__(self, request: PlanRequest, trail: Trail) -> None:
         self._snapshot, self._settings, self._trail = request.snapshot, request.settings, trail
+        self._memory = request.memory
         heads = (it.head for it in request.snapshot.gateways if not it.parent)
         self._gateways = {str(it.about): it for it in heads}
 
     def sources(self, host: Host) -> list[Ingress]:
         """Return the sources that a host came from, and those of its owners that name it."""
-        naming = (it for it in self._naming.get(host.id, ()) if it.namespace in host.owners)
+        naming = (it for it in self._naming.get(host.id, ()) if self._may_own(it, host))
         return [*self._origins(host), *naming]
+
+    def _may_own(self, source: Ingress, host: Host) -> bool:
+        if source.namespace in host.owners:
+            return True
+        if not (host.live and host.is_awaited and self._memory.is_inferred(host.id)):
+            return False
+        from pic.planning.hosts.proxies.directory import Directory  # noqa: PLC0415 - few runs need it
+
+        proxy = Directory(self._snapshot, self._settings).of(host.live)
+        if proxy is None:
+            return False
+        if source.route:
+            return any(
+                Ref(it.kind, it.namespace, it.name) in proxy.listed for it in source.route.parents
+            )
+        return selection.class_of(source) in proxy.classes
 
     def gateways(self, host: Host) -> list[Ingress]:
         """Return the Gateways that a host was published through, or that its routes ask for."""

@@ -204,6 +204,8 @@ def _losses(changes: Changes) -> Iterator[Refusal]:
             noun = part.noun
             count = part.live_count
             subject = f"The only live {noun.one}" if count == 1 else f"All {count} live {noun.many}"
+            if changes.held and len(part.removals) < count:
+                subject = f"All {noun.many} that pic has seen with a source"
             yield Refusal(f"{subject} would be removed: {_listed(part.removals)}.")
 
 

@@ -192,6 +192,25 @@ def test_another_namespace_cannot_switch_a_host_off(lab, way):
     assert (lab.up().held[A], lab.ids) == ({"removed"}, ids)
 
 
+@pytest.mark.parametrize(
+    ("old", "new", "access"),
+    [
+        ("gateway", "gateway", "blocked"),
+        ("controller", "controller", "blocked"),
+        ("gateway", "own", "open"),
+        ("own", "gateway", "open"),
+    ],
+)
+def test_a_source_that_cannot_adopt_a_host_closes_it_only_at_the_same_proxy(lab, old, new, access):
+    deployed(lab, old)
+    lab.rebuild()
+    lab.expose("a", new, "blue", block_access="true")
+
+    held = lab.up(hostPolicy={"red": [B]}).held
+
+    assert (held[A], lab.server.reach(A)) == ({"removed"}, access)
+
+
 def test_a_destroy_takes_what_is_held(lab):
     deployed(lab)
     lab.rebuild()
