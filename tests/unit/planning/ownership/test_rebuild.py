@@ -274,6 +274,19 @@ def test_the_settings_of_the_warning_get_everything_back_from_a_new_id(lab, has_
     assert all("-0a0a0a0a-" in it["niceId"] for it in lab.server.store.resources.values())
 
 
+def test_a_private_host_is_found_when_the_old_id_comes_back(lab):
+    lab.expose("a", visibility="private")
+    lab.expose("b")
+    assert lab.up().code == 0
+    lab.rebuild()
+    lab.expose("b")
+    lab.up(stackId="0b0b0b0b")
+
+    held = lab.up().report["held"]
+
+    assert [(it["host"], it["verdict"]) for it in held] == [(A, "removed")]
+
+
 def test_a_watcher_from_variables_gets_flags_that_work_as_printed():
     with wording.using(pod_wording.FromVariables()):
         text = rebuild.advice(
