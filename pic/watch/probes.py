@@ -160,7 +160,8 @@ def host_counts(
     it is about, so a refused host counts for each target.
     """
     states = {str(target.name): target.hosts(plan) for target in map(all_targets.load, targets)}
-    warned = {notice.host for notice in notices if notice.level is Level.WARNING and notice.host}
+    # The notice of a held DNS record names it with its family, as in `a.example.com/A`.
+    warned = {it.host.partition("/")[0] for it in notices if it.level is Level.WARNING and it.host}
     refused = warned.difference(*states.values())
     counts: dict[tuple[str, str], int] = {}
     for target in targets:

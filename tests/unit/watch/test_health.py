@@ -345,6 +345,7 @@ def test_hosts_and_notices_are_those_of_the_last_plan() -> None:
         Notice(Reason.TUNNEL_NOT_FOUND, WEB, "held", "b.example"),
         Notice(Reason.HOST_CONFLICT, WEB, "belongs to another Ingress", "c.example"),
         Notice(Reason.HOST_CONFLICT, WEB, "belongs to another Ingress", "d.example"),
+        Notice(Reason.TUNNEL_NOT_FOUND, WEB, "about a record", "c.example/A"),
         Notice(Reason.SOLVER_IGNORED, WEB, "only normal", "e.example"),
         Notice(Reason.NO_RULES, WEB, "about no host"),
     )
@@ -357,7 +358,7 @@ def test_hosts_and_notices_are_those_of_the_last_plan() -> None:
     held = Held("a.example", Verdict.MOVED, "prod", "prod", "team", "why", "0" * 16)
     health.evaluated(Plan(resources, (record, ipv6), held=(held, held)), notices, refused=4)
 
-    counts = {"TunnelNotFound": 1, "HostConflict": 2, "SolverIgnored": 1, "NoRules": 1}
+    counts = {"TunnelNotFound": 2, "HostConflict": 2, "SolverIgnored": 1, "NoRules": 1}
     assert health.values == MetricValues(
         "1",
         hosts={
