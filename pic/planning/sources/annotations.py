@@ -483,9 +483,13 @@ def _alike_message(alike: LookAlike) -> str:
         message = f"label {key} has no effect. Write it as the annotation {right}."
     if _holds(alike):
         return f"{message} Until then {HOLDS}"
+    waits = f"{message} Until then a new host waits, and for an existing one"
     if alike.name not in PROTECTING or not _asks(alike):
-        return message
+        is_ignored = key == alike.name and key in RESTRICTING and is_guard(right, alike.value)
+        return f"{waits} it has no effect" if is_ignored else message
     effect = "a login is required" if alike.name == "sso" else "all access is blocked"
+    if key == alike.name:
+        return f"{waits} {effect}"
     return f"{message} Until then pic applies it anyway, and {effect}"
 
 

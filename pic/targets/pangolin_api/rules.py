@@ -178,8 +178,10 @@ class ApiRules(HostRules):
                 f" {wording.command('help')} state#an-abandoned-stack)"
             )
         name = stack.partition(".")[2] or naming.stack_of(other.name)
+        if STACK_ID_LABEL in other.labels and not stack:
+            return "a stack with this name and another id created it. See the warning StackRebuilt"
         if not name or STACK_ID_LABEL in other.labels:
-            return way_out  # for a stack with our name, `ownership.rebuild` has the advice
+            return way_out
         if (other.published.private or applicant.is_private) and not stack:
             return way_out
         also = "" if stack else f" and {wording.setting('takeOver')} to {host}"
