@@ -27,6 +27,7 @@ from tests.histories.steps import (
     Settle,
     Share,
     Status,
+    Target,
     Up,
     UseOperator,
 )
@@ -347,6 +348,15 @@ FOUND = {
         Apply("red/a", annotations=BLOCK, route="hosted"),
         Set({"hostPolicy": {"red": ("a.example.com",), "blue": ("b.example.com",)}}),
         Up(),
+    ],
+    "a host that has to stay at a Gateway which the settings have lost is still watched": [
+        Apply("red/a", route="gateway"),
+        Up(),
+        Target("routes"),
+        Neighbour("red", "a", "HTTPRoute", filter="login"),
+        Up(),
+        Up(),
+        Up(acknowledge="all"),
     ],
 }
 
