@@ -10,8 +10,6 @@ from dataclasses import dataclass, field, replace
 
 from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, Access
-from pic.model.ingress import Owner
-from pic.model.names import GATEWAY
 from pic.model.notices import Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Record, Resource
 from pic.model.policy import AccessPolicy, Part
@@ -170,13 +168,11 @@ def as_it_is(host: Host) -> Hold:
 def _at_its_address(resource: Resource, live: LiveResource, *, is_private: bool) -> Resource:
     """Return a host that leads where it does now, with a visibility if it can have that there."""
     kept = live_form(live)
-    # If the settings no longer name a Gateway's Service, only the owner shows where a host leads.
-    owners = live.owners or Owner.of_labels(live.namespace, live.labels)
-    if any(it.kind == GATEWAY for it in owners) and not resource.tenants:
-        kept = replace(kept, owners=owners)
-    elif resource.namespace == kept.namespace:
+    if resource.namespace == kept.namespace:
         # A live resource in Pangolin has no owners, and the register would forget its source.
-        kept = replace(kept, owners=resource.owners, labels=resource.labels)
+        kept = replace(
+            kept, owners=resource.owners, labels=resource.labels, tenants=resource.tenants
+        )
     spec = kept.spec
     if is_private == bool(spec.access.private):
         return kept

@@ -177,7 +177,8 @@ class Sharing:
         for change in passing:
             tokens[change.subject.id].update(change.tokens)
         judged = ids_of(it for it in self.changes if it.verdict is Verdict.SHARED)
-        for host, resource in list(draft.resources.items()):
+        for host in list(draft.resources):
+            resource = self._with_its_gateway(draft.resources[host])
             approved, planned = self._approved(resource), self._hosts.planned.get(host)
             # What was approved for new owners does not count while their move is held.
             if planned and self._entry(planned) is self._entry(resource):
@@ -189,6 +190,18 @@ class Sharing:
             elif resource.held and (entry := self._entry(resource)):
                 shared = tuple(sorted(approved))
                 draft.resources[host] = replace(resource, shared=shared, proxy=entry.proxy)
+
+    def _with_its_gateway(self, resource: Resource) -> Resource:
+        """Return a held host with the Gateway that it still leads to as its source.
+
+        If the settings no longer name the Gateway's Service, nothing else shows that it is a proxy.
+        """
+        host = self._hosts.known.get(resource.host)
+        if not (resource.held and host and host.live) or self._serving.at(resource):
+            return resource
+        if not self._serving.at(host.live):
+            return resource
+        return replace(resource, owners=host.live.sources, labels=host.live.labels)
 
     def _noted(self, resource: Resource, asked: _Questions, approved: set[str]) -> Resource:
         """Return a host with what the register has to remember of its proxy."""
