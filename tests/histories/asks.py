@@ -42,6 +42,7 @@ class Ask(NamedTuple):
         says_no_sso: Whether it opts out of `pic:defaultLogin`.
         is_unmet: Whether a Secret is unusable, or the target lacks a protection that it names.
         gateway: The Gateway, for an HTTPRoute.
+        is_proxied: Whether it asks for a way through a controller or a Gateway.
     """
 
     namespace: str
@@ -52,6 +53,7 @@ class Ask(NamedTuple):
     says_no_sso: bool = False
     is_unmet: bool = False
     gateway: str = ""
+    is_proxied: bool = False
 
     @property
     def touched(self):
@@ -226,6 +228,7 @@ class Tenants:
             says_no_sso=annotations.get("sso") == "false",
             is_unmet=is_unmet,
             gateway=self.parents[ingress],
+            is_proxied=bool(self.ways[ingress]),
         )
 
     def _parts(self, namespace, annotations):

@@ -40,6 +40,10 @@ def completed(situation: Situation, rows: Iterable[StatusRow], *, by_plan: bool)
 
 def _differences(host: Host, row: StatusRow) -> Iterator[HostProblem]:
     if host.planned is None:
+        # Its source still asks for it, perhaps with a protection that it will never get.
+        for notice in host.told(Reason.HOST_NOT_ALLOWED)[:1]:
+            message = f"the next deployment removes it: {notice.message}"
+            yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message)
         return
     if any(path.startswith(_ROUTING) for path in host.differing):
         state, message = ReadyState.PENDING, "its paths or backends differ from the plan"
