@@ -9,7 +9,7 @@ from dataclasses import field, replace
 from pic.core.frozen import frozen
 from pic.model import rule_lists
 from pic.model.access import LOCKS
-from pic.model.policy import LOGINS, MEMBERS, SECRETS, AccessPolicy, Part
+from pic.model.policy import LOGINS, MEMBERS, SECRETS, AccessLevel, AccessPolicy, Part
 
 # Digests are made of tokens, so no token may ever change.
 LOGIN, BLOCK, SSO_ADDED = "login", "access block", "sso added"
@@ -46,6 +46,27 @@ def widenings(before: AccessPolicy, after: AccessPolicy) -> list[Widening]:
     if before == after:
         return []
     return [*_served(before, after), *_logins(before, after), *_rules(before, after)]
+
+
+def counted(before: AccessPolicy, wanted: AccessPolicy) -> list[Widening]:
+    """Return the widenings of a change without those that docs/safety.md names as allowed."""
+    return [it for it in widenings(before, wanted) if not _is_allowed(it, before, wanted)]
+
+
+def _is_allowed(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) -> bool:
+    if widening.token == SSO_ADDED:
+        # Ingresses whose whitelists share no address fall back on a login for administrators.
+        # Each role and user that comes with a login is a widening of its own.
+        is_named = bool(wanted.roles or wanted.users)
+        replaces_whitelist = wanted.emails is None and not widening.remark
+        is_told = is_named and (wanted.private or not before.locks)
+        return is_told or (not before.locks and (wanted.private or replaces_whitelist))
+    # To leave the internet is worth more than the rules of a host that anyone can open.
+    is_leaving = wanted.private and not before.has_login and not before.unread(Part.RULES)
+    is_public = (
+        is_leaving and replace(before, enabled=True, blocked=False).level is AccessLevel.PUBLIC
+    )
+    return widening.part is Part.RULES and is_public
 
 
 def _served(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:

@@ -392,6 +392,15 @@ FOUND = {
         Apply("red/a", annotations=BLOCK, route="gateway"),
         Up(),
     ],
+    "a whitelist that ended while the register was hidden does not come back": [
+        Apply("red/a", annotations={"whitelist-emails": "joe@example.org"}),
+        Up(),
+        HideRegister(),
+        Apply("red/a", annotations=SSO),
+        Up(),
+        Apply("red/a"),
+        Up(),
+    ],
 }
 
 

@@ -15,7 +15,7 @@ from pic.model.names import GATEWAY, INGRESS
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import KIND, Resource
 from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part
-from pic.model.widening import BLOCK, LOGIN, Widening, restrict
+from pic.model.widening import BLOCK, LOGIN, Widening, counted, restrict
 from pic.planning.guard.subjects import Change, Difference, Host, Hosts
 from pic.planning.hosts import protections, weakening
 from pic.planning.ownership import departures
@@ -60,7 +60,7 @@ def weakened(request: PlanRequest, hosts: Hosts, moving: Collection[str]) -> Ite
         before, wanted = host.approved, weakening.after(resource, host.current)
         if name in moving:
             before = replace(before, private=wanted.private)
-        if weakening.counted(before, wanted):
+        if counted(before, wanted):
             # No acknowledgement decides about what the CRD cannot keep (`expressed`).
             is_judged = name not in moving and request.snapshot.schema.protection
             judged = _Judged(host, resource, wanted, ingresses, names_loss=is_judged)
@@ -160,11 +160,11 @@ class _Judged:
         current = self.host.current
         if current and (not current.published or weakening.keeps(self.resource, current)):
             return False
-        by_annotations = weakening.counted(self.host.entry.declared, self.wanted)
-        return not {*weakening.counted(before, self.wanted)} <= {*by_annotations}
+        by_annotations = counted(self.host.entry.declared, self.wanted)
+        return not {*counted(before, self.wanted)} <= {*by_annotations}
 
     def _changes(self, before: AccessPolicy) -> Iterator[Change]:
-        found = weakening.counted(before, self.wanted)
+        found = counted(before, self.wanted)
         lost = [it.token for it in found if it.token in _PARTS]
         others = [it for it in found if it.token not in _PARTS]
         ending = frozenset(part for it in lost for part in _PARTS[it])

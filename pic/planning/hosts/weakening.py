@@ -5,9 +5,9 @@ from dataclasses import replace
 
 from pic.model.access import DENY, AccessRule
 from pic.model.plan import LiveResource, Resource
-from pic.model.policy import MEMBERS, OPEN, AccessLevel, AccessPolicy, Part
+from pic.model.policy import MEMBERS, OPEN, AccessPolicy, Part
 from pic.model.register import HostEntry
-from pic.model.widening import BLOCK, LOGIN, SSO_ADDED, Widening, widenings
+from pic.model.widening import BLOCK, LOGIN, counted
 from pic.planning.sources.access_values import is_possible
 
 # What the JSON of a review, and so the digest of a whole run, calls these losses.
@@ -102,27 +102,6 @@ def _with_denials(own: Sequence[AccessRule], live: Sequence[AccessRule]) -> tupl
         if rule in rules:
             at = max(at, rules.index(rule) + 1)
     return tuple(rules)
-
-
-def counted(before: AccessPolicy, wanted: AccessPolicy) -> list[Widening]:
-    """Return the widenings of a change without those that docs/safety.md names as allowed."""
-    return [it for it in widenings(before, wanted) if not _is_allowed(it, before, wanted)]
-
-
-def _is_allowed(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) -> bool:
-    if widening.token == SSO_ADDED:
-        # Ingresses whose whitelists share no address fall back on a login for administrators.
-        # Each role and user that comes with a login is a widening of its own.
-        is_named = bool(wanted.roles or wanted.users)
-        replaces_whitelist = wanted.emails is None and not widening.remark
-        is_told = is_named and (wanted.private or not before.locks)
-        return is_told or (not before.locks and (wanted.private or replaces_whitelist))
-    # To leave the internet is worth more than the rules of a host that anyone can open.
-    is_leaving = wanted.private and not before.has_login and not before.unread(Part.RULES)
-    is_public = (
-        is_leaving and replace(before, enabled=True, blocked=False).level is AccessLevel.PUBLIC
-    )
-    return widening.part is Part.RULES and is_public
 
 
 def lost(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:

@@ -31,7 +31,7 @@ from pic.model.register import (
     moment,
     timestamp,
 )
-from pic.model.widening import restrict, widenings
+from pic.model.widening import counted, restrict, widenings
 from pic.model.writes import NO_WRITES, Writes, ended_by
 from pic.planning.ownership.neighbours import Entry, Neighbours, Theirs, has_yielded, neighbours_of
 from pic.planning.trail import NoticeLog
@@ -474,7 +474,9 @@ def _with_state(register: Register, snapshot: Snapshot) -> Register:
     stale = {digit for digit, it in buckets.items() if it.serial < state.serials.get(digit, 0)}
     for entry in state.hosts:
         known = hosts.get(entry.host, entry)
-        if bucket_of(entry.host) in stale and known.key == entry.key:
+        # A run that may not list the register deploys without a change to its copy in the state.
+        is_stale = bucket_of(entry.host) in stale or register.status is RegisterStatus.FORBIDDEN
+        if is_stale and known.key == entry.key:
             hosts[entry.host] = _narrowed(known, entry)
         else:
             hosts[entry.host] = _protected(known, entry)
@@ -526,7 +528,9 @@ def _with_role_names(register: Register, snapshot: Snapshot) -> Register:
 
 def _narrowed(stale: HostEntry, deployed: HostEntry) -> HostEntry:
     """Return an entry without the ways in that later deployments have closed."""
-    policy = restrict(stale.declared, deployed.declared)
+    policy = deployed.declared
+    if counted(stale.declared, policy):
+        policy = restrict(stale.declared, policy)
     access = policy.into(stale.access.over(deployed.access)).kept
     role_ids = stale.role_ids if access.roles == stale.access.roles else ()
     return replace(

@@ -17,6 +17,7 @@ from pic.model.policy import MEMBERS, WORDS, AccessPolicy, Part
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
+from pic.model.widening import counted
 from pic.planning.hosts import resources, weakening
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.trail import NoticeLog
@@ -86,7 +87,7 @@ def _keeps(resource: Resource, live: LiveResource, memory: Memory) -> bool:
     """Say whether a resource would keep its id and its protection."""
     if resource.held or resource.key != live.key or resource.spec.access.private:
         return False
-    opens = weakening.counted(weakening.found(live), weakening.after(resource, live))
+    opens = counted(weakening.found(live), weakening.after(resource, live))
     return not opens or _guard_holds(memory)
 
 
