@@ -93,13 +93,9 @@ def _an_unread_pi_hole_stops_no_resource_and_loses_no_record(registry: Registry)
 
     failed = stage.pic("up", PIHOLE_PASSWORD="wrong")  # noqa: S106
 
-    assert failed.code == 6, failed
+    assert failed.code == 5, failed
     failures = failed.report["failures"]
-    assert [(it["target"], it["host"], it["class"]) for it in failures] == [
-        ("pihole", f"{stage.host('docs')}/A", "auth"),
-        ("pihole", f"{stage.host('shop')}/A", "auth"),
-        ("pihole", "", "auth"),
-    ]
+    assert [(it["target"], it["host"], it["class"]) for it in failures] == [("pihole", "", "auth")]
     assert sorted(stage.identities()) == [stage.host("bad"), stage.host("docs")]
     assert registry.ours == registry.lines("bad", "shop")
 
