@@ -47,8 +47,10 @@ def test_stacks_with_a_copied_id_leave_each_others_records(
     asks_for(twin, "x")
     run = twin.stage.pic("up")
 
-    assert (run.code, "RecordLeft" in run.err) == (0, True), run
-    assert (registry.stage.pic("up").is_idle, names(registry)) == (True, ["a", "b", "both", "x"])
+    # They look like those of a rebuilt cluster, so their removal is held.
+    held = [it["host"] for it in run.report["held"]]
+    assert (run.code, held) == (8, ["a.lan/A", "b.lan/A", "both.lan/A"]), run
+    assert (registry.stage.pic("up").code, names(registry)) == (8, ["a", "b", "both", "x"])
     assert (destroy(twin.stage).code, names(registry)) == (0, ["a", "b", "both"])
 
 

@@ -15,11 +15,12 @@ from pic.engine.drive.passes import Tell, counted, declaring, releasing
 from pic.engine.outcome.events import Outcome
 from pic.engine.prepare import kept_resources, repair, unread
 from pic.engine.prepare.final_plan import FinalPlan
-from pic.model.plan import Plan, Record
+from pic.model.plan import Plan, Record, record_id
 from pic.model.register import Register, RegisterStatus
 from pic.planning import changes as comparing
 from pic.planning.changes import Changes
 from pic.planning.ownership import departures, twins
+from pic.planning.ownership.memory import Memory
 from pic.run.situation import Situation, with_details, with_own_records
 from pic.settings.targets import capabilities
 from pic.targets.base import register
@@ -34,7 +35,9 @@ def full_removal(situation: Situation) -> Changes:
     config, snapshot = situation.config, situation.snapshot
     memory = situation.memory
     if memory.stored.status is RegisterStatus.READ and snapshot.records:
-        proven = tuple(it for it in snapshot.records if it.doubt != twins.UNPROVEN)
+        inferred = _inferred_records(memory)
+        known = (it for it in snapshot.records if record_id(it) not in inferred)
+        proven = tuple(it for it in known if it.doubt != twins.UNPROVEN)
         snapshot = replace(snapshot, records=proven)
     changes = comparing.between(snapshot, Plan(), config.label, memory)
     unclear = tuple(filter(departures.is_unclear, snapshot.records or ()))
@@ -50,6 +53,11 @@ def full_removal(situation: Situation) -> Changes:
         no_record_survives=bool(records.removed),
         namesake=situation.changes.namesake,
     )
+
+
+def _inferred_records(memory: Memory) -> set[str]:
+    """Return the records that the register has only for their marker. A twin may own them."""
+    return set(filter(memory.is_inferred, memory.register.records))
 
 
 def until_failure(passes: Iterable[Outcome]) -> Iterator[Outcome]:
@@ -121,6 +129,9 @@ class Destruction:
         if shared := kept_resources.shared_records(self.situation, state):
             warning = f"pic did not delete the records that {shared[min(shared)].doubt}"
             yield f"{warning}: {twins.listed(shared)}", [state.records[it].urn for it in shared]
+        if names := (_inferred_records(self.situation.memory) & state.records.keys()) - {*shared}:
+            warning = "pic did not delete the records that only have the marker of this stack"
+            yield f"{warning}: {twins.listed(names)}", [state.records[it].urn for it in names]
 
     def _register(self, state: StackState) -> Register | None:
         """Return the register as it is, unless this run has to leave it alone."""

@@ -211,14 +211,14 @@ def test_a_source_that_cannot_adopt_a_host_closes_it_only_at_the_same_proxy(lab,
     assert (held[A], lab.server.reach(A)) == ({"removed"}, access)
 
 
-def test_a_destroy_takes_what_is_held(lab):
-    deployed(lab)
+def test_a_destroy_takes_the_held_hosts_and_leaves_records_that_a_twin_may_own(lab):
+    _, lines = deployed(lab)
     lab.rebuild()
     lab.up()
     approval = lab.pic("destroy").err.split()[-1]
 
     assert lab.pic("destroy", "--acknowledge", approval).code == 0
-    assert (lab.ids, lab.lines) == ({}, [])
+    assert (lab.ids, lab.lines) == ({}, lines)
 
 
 def test_the_refusal_of_a_new_cluster_names_every_setting(lab):
