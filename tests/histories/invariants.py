@@ -264,6 +264,8 @@ def without_login(case, sight):
     live = case.live(sight)
     asks, excuse = [it for it in case.closings(live) if it.needs_login], case.record.excuse
     strangers = (sight.visits & ANONYMOUS) - admitted(live.door.but(sso=True))
+    # A login is not meant for those whom the rules of every such source let past it.
+    strangers = {it for it in strangers if not all(it in admitted(ask.door) for ask in asks)}
     if not asks or not strangers or excuse(Excuse.SHARED_POLICY, applies=live.is_shared):
         return
     is_unmet = any(it.is_unmet for it in asks) and not any(it.door.sso for it in asks)

@@ -17,6 +17,7 @@ from tests.histories.steps import (
     Local,
     Lose,
     MoveRegister,
+    Namespace,
     Neighbour,
     Outage,
     Pause,
@@ -399,6 +400,13 @@ FOUND = {
         Apply("red/a", annotations=SSO),
         Up(),
         Apply("red/a"),
+        Up(),
+    ],
+    "a host that admits only whom its rules allow needs no login from its Namespace": [
+        Apply("red/a", annotations={"rules": "- pass cidr 10.0.0.0/8\n- deny country NL"}),
+        Up(),
+        Apply("red/a", annotations={"rules": "- allow cidr 10.0.0.0/8\n- deny path /*"}),
+        Namespace("red", SSO),
         Up(),
     ],
 }
