@@ -71,6 +71,9 @@ def digest(plan: Plan, settings: Settings, going: Iterable[LiveResource] = ()) -
     parts = [serialise.canonical(_declared(it, direct=direct)) for it in plan.resources]
     parts += [serialise.canonical([record.host, record.ip]) for record in plan.records]
     parts += [serialise.canonical(["going", *live.key]) for live in going]
+    if plan.register is None:
+        # The outputs show a login from the dashboard, and only a register would notice a new one.
+        parts += [f"login {it.host}" for it in plan.resources if it.unmanaged.has_login]
     text = serialise.canonical([installed_version(), settings.owner_references, parts])
     return hashlib.sha256(text.encode()).hexdigest()
 

@@ -409,6 +409,13 @@ FOUND = {
         Namespace("red", SSO),
         Up(),
     ],
+    "a password from the dashboard reaches the outputs while the register is hidden": [
+        HideRegister(),
+        Apply("red/a"),
+        Up(),
+        Edit("a", "password", value=True),
+        Up(),
+    ],
 }
 
 
