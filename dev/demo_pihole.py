@@ -15,7 +15,7 @@ from time import monotonic
 
 from dev import standalone, toolchain
 from dev.controlplane import ControlPlane, ControlPlaneError
-from dev.demo_steps import FAILED, HELD, REFUSED, DemoError, Steps, say, step
+from dev.demo_steps import HELD, REFUSED, UNREACHABLE, DemoError, Steps, say, step
 from dev.pihole import PiHole, PiHoleError
 from dev.probing import Probe
 from dev.workspace import ROOT, workspace
@@ -133,7 +133,7 @@ class Demo(Steps):
         self.kubectl(*self.annotate_command("chat", text="pihole.io/hosts=chat.lan,talk.lan"))
         command = ("patch", "ingress", "media", "--namespace", NAMESPACE, "--type=merge")
         self.kubectl(*command, '--patch={"spec":{"ingressClassName":"pangolin"}}')
-        self.pic("up", code=FAILED)
+        self.pic("up", code=UNREACHABLE)
         self.check(
             "tv.example.com" in self.exposed(),
             "Pangolin is up to date, and the exit code reports the failure",

@@ -14,7 +14,7 @@ from dev.workspace import Workspace
 from pic.settings.stack_file import StackFile
 
 STACK = "demo"
-REFUSED, FAILED, HELD = 3, 6, 8  # exit codes of pic
+REFUSED, UNREACHABLE, HELD = 3, 5, 8  # exit codes of pic
 
 
 class DemoError(Exception):
