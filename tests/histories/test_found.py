@@ -416,6 +416,15 @@ FOUND = {
         Edit("a", "password", value=True),
         Up(),
     ],
+    "a forgotten host stays beside a host with a lock while the register is hidden": [
+        HideRegister(),
+        Apply("red/c"),
+        Up(),
+        Rebuild(),
+        Apply("red/b", annotations=PASSWORD),
+        Up(),
+        Up(),
+    ],
 }
 
 

@@ -149,9 +149,10 @@ def _fitted(situation: Situation, state: StackState | None, way: Way) -> Situati
     # This plans again, so it has to come before the steps that edit the plan.
     strays = repair.strays(situation.changes, state)
     situation = with_details(situation, (*strays, *_may_lose_block(situation, state)))
+    # This compares again, and would count a host as removed that an edit has left out.
+    situation = forced_updates.with_locks(situation, state)
     if unread_register.is_unread(situation):
         situation = unread_register.without_inferred(situation, state)
-    situation = forced_updates.with_locks(situation, state)
     situation = kept_resources.withhold(situation, state, refreshes=way is Way.PULUMI)
     situation = forced_updates.with_repairs(situation, state)
     if way is not Way.PULUMI:
