@@ -20,7 +20,7 @@ from dev.browser import Browser, BrowserError
 from pic.planning.ownership.memory import Ownership
 from pic.planning.trail import FullTrail
 from pic.report import exposure, page
-from pic.report.exposure import Exposure
+from pic.report.exposure import ExposureReport
 from pic.run import explaining
 from pic.run.reading import Reading
 from pic.run.situation import gather
@@ -66,7 +66,7 @@ def make(hosts: int) -> tuple[str, float]:
     read = Reading(make_snapshot(hosts // HOSTS_PER_INGRESS))
     explainer = explaining.explainer(gather(config, read, FullTrail))
     start = time.perf_counter()
-    text = page.render(Exposure("What stack bench exposes", exposure.rows(explainer)))
+    text = page.render(ExposureReport("What stack bench exposes", exposure.rows(explainer)))
     return text, time.perf_counter() - start
 
 

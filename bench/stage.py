@@ -25,7 +25,7 @@ from pic.engine.declare import scope
 from pic.model.names import BUCKET_LABEL
 from pic.model.plan import KIND
 from pic.run import stack_config
-from pic.run.situation import Situation, read_and_plan
+from pic.run.situation import RunContext, read_and_plan
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
@@ -62,7 +62,7 @@ class Stage:
         """The file with the objects that pic deploys."""
         return self.project.path / "objects.json"
 
-    def situation(self, config: StackConfig) -> Situation:
+    def situation(self, config: StackConfig) -> RunContext:
         """Read the cluster and plan, as a run of a stack would."""
         return read_and_plan(config, self.transport, {})
 
@@ -158,7 +158,7 @@ def open_stage(tools: Toolchain, hosts: int) -> Iterator[Stage]:
         yield stage
 
 
-def declared(situation: Situation) -> list[Object]:
+def declared(situation: RunContext) -> list[Object]:
     """Return all that a run would give the engine: the register and the objects."""
     return [dict(it.inputs) for batch in scope.declarations(situation) for it in batch.resources]
 

@@ -10,7 +10,7 @@ from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
 from pic.model.notices import Ref
 
 TYPE = "pic:index:Exposure"
-# The output of a component with its `Record`.
+# The output of a component with its `ComponentRecord`.
 OUTPUT = "pic"
 FORMAT = 1
 # A URN omits the name of its parent. So the name of a child is that of its component, this, and the
@@ -19,7 +19,7 @@ SEPARATOR = "/"
 
 
 @frozen
-class Record:
+class ComponentRecord:
     """What a deployment of a component tells the next one, and the verbs.
 
     Attributes:
@@ -51,7 +51,7 @@ class Record:
 
 
 @frozen
-class Component:
+class StoredComponent:
     """One component in a state.
 
     Attributes:
@@ -61,7 +61,7 @@ class Component:
 
     urn: str
     outputs: Raw
-    record: Record | None
+    record: ComponentRecord | None
     children: Sequence[Raw] = ()
 
     @property
@@ -70,7 +70,7 @@ class Component:
         return self.urn.rpartition("::")[2]
 
 
-def record(outputs: Raw) -> Record | None:
+def record(outputs: Raw) -> ComponentRecord | None:
     """Return the record in the outputs of a component; None if they have none.
 
     Raises:
@@ -85,7 +85,7 @@ def record(outputs: Raw) -> Record | None:
     if any(len(parts) != 3 for parts in listed):
         raise MalformedError("a source is not Kind/namespace/name")
     sources = frozenset(Ref(kind, namespace, name) for kind, namespace, name in listed)
-    return Record(
+    return ComponentRecord(
         text(stored.get("urn")),
         text(stored.get("identity")),
         mapping(stored.get("settings"), "settings"),
@@ -104,7 +104,7 @@ def entries(export: Raw) -> list[Raw]:
     return [mapping(it, "resource") for it in sequence(deployment.get("resources"), "resources")]
 
 
-def find(listed: Sequence[Raw]) -> Mapping[str, Component]:
+def find(listed: Sequence[Raw]) -> Mapping[str, StoredComponent]:
     """Return the components among the resources of a state, by URN.
 
     Raises:
@@ -114,7 +114,7 @@ def find(listed: Sequence[Raw]) -> Mapping[str, Component]:
     for entry in (it for it in listed if it.get("type") == TYPE):
         urn, outputs = text(entry.get("urn")), mapping(entry.get("outputs"), "outputs")
         children = [it for it in listed if it.get("parent") == urn and name_of(it)]
-        found[urn] = Component(urn, outputs, record(outputs), children)
+        found[urn] = StoredComponent(urn, outputs, record(outputs), children)
     return found
 
 

@@ -17,7 +17,7 @@ from enum import Enum
 from pathlib import Path
 
 from pic.backend import processes
-from pic.backend.processes import PROC, Fate
+from pic.backend.processes import PROC, ProcessState
 from pic.backend.run_records import RunRecord
 from pic.backend.stores import ATTRIBUTES, Store
 from pic.core.frozen import frozen
@@ -33,7 +33,7 @@ _LOCKED = "the stack is currently locked by"
 _CONFLICT = re.compile(r"\[409\] Conflict: Another update|/update-conflicts\b|#conflict\b")
 
 
-class Owner(Enum):
+class LockOwner(Enum):
     """Says what became of the run that made a lock.
 
     Attributes:
@@ -75,34 +75,36 @@ class Judge:
     host: str = field(default_factory=socket.gethostname)
     proc: Path = PROC
 
-    def owner(self, lock: Lock) -> Owner:
+    def owner(self, lock: Lock) -> LockOwner:
         """Say what became of the run that made a lock."""
         fates = {
             processes.fate(record.process, self.proc)
             for record in self.records
             if _is_of(lock, record)
         }
-        if Fate.RUNNING in fates or self._may_run_here(lock, fates):
-            return Owner.RUNNING
-        return Owner.ENDED if fates == {Fate.ENDED} else Owner.UNKNOWN
+        if ProcessState.RUNNING in fates or self._may_run_here(lock, fates):
+            return LockOwner.RUNNING
+        return LockOwner.ENDED if fates == {ProcessState.ENDED} else LockOwner.UNKNOWN
 
     def is_dead(self, lock: Lock) -> bool:
         """Say whether the owner of a lock has certainly ended, or has abandoned it."""
-        return self.owner(lock) is Owner.ENDED or self.is_abandoned(lock)
+        return self.owner(lock) is LockOwner.ENDED or self.is_abandoned(lock)
 
     def is_abandoned(self, lock: Lock) -> bool:
         """Say whether a lock of an unknown owner is too old."""
         before = self.abandoned_before
-        return before is not None and lock.since < before and self.owner(lock) is Owner.UNKNOWN
+        return before is not None and lock.since < before and self.owner(lock) is LockOwner.UNKNOWN
 
     def is_unowned_since(self, written: datetime) -> bool:
         """Say whether a lock that names no owner is too old, and no run here may have made it."""
         before = self.abandoned_before
         if before is None or written >= before:
             return False
-        return all(processes.fate(it.process, self.proc) is not Fate.RUNNING for it in self.records)
+        return all(
+            processes.fate(it.process, self.proc) is not ProcessState.RUNNING for it in self.records
+        )
 
-    def _may_run_here(self, lock: Lock, fates: set[Fate]) -> bool:
+    def _may_run_here(self, lock: Lock, fates: set[ProcessState]) -> bool:
         # Such as `pulumi refresh`, which runs no program that could write a record.
         return not fates and lock.host == self.host and processes.is_cli(lock.pid, self.proc)
 

@@ -19,7 +19,7 @@ _CLI = "pulumi"
 _LANGUAGE_HOST = "pulumi-languag"
 
 
-class Fate(Enum):
+class ProcessState(Enum):
     """Says what became of a process, as far as this process can see."""
 
     RUNNING = "running"
@@ -57,11 +57,13 @@ def this_machine(proc: Path = PROC) -> Machine | None:
         return None
 
 
-def fate(process: Process, proc: Path = PROC) -> Fate:
+def fate(process: Process, proc: Path = PROC) -> ProcessState:
     """Say what became of a process. What ran elsewhere, this process cannot see."""
     if this_machine(proc) != process.machine:
-        return Fate.UNKNOWN
-    return Fate.RUNNING if start_of(process.pid, proc) == process.start else Fate.ENDED
+        return ProcessState.UNKNOWN
+    return (
+        ProcessState.RUNNING if start_of(process.pid, proc) == process.start else ProcessState.ENDED
+    )
 
 
 def start_of(pid: int, proc: Path = PROC) -> int | None:

@@ -19,7 +19,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from pic.backend import processes
-from pic.backend.processes import PROC, Fate, Machine, Process
+from pic.backend.processes import PROC, Machine, Process, ProcessState
 from pic.core import private_folder
 from pic.core.frozen import frozen
 from pic.core.json_values import mapping, text
@@ -173,7 +173,7 @@ def _tidy(own: Path, key: str, proc: Path = PROC) -> None:
     """Remove the records of ended runs of a stack: its lock belongs to the run of `own`."""
     for path in {*_paths(own.parent, key)} - {own}:
         record = _read(path)
-        if record is None or processes.fate(record.process, proc) is not Fate.RUNNING:
+        if record is None or processes.fate(record.process, proc) is not ProcessState.RUNNING:
             path.unlink(missing_ok=True)
 
 

@@ -23,7 +23,7 @@ from pic.report import blocks, notice_blocks, text
 from pic.report import review as reviews
 from pic.report.text import View
 from pic.run import situation as situations
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.stack_file import PROJECT
 
 _YES = frozenset({"y", "yes"})
@@ -70,7 +70,7 @@ class Dialogue:
                 f" {wording.step(Deploy('--yes'))}"
             )
 
-    def before_destroy(self, situation: Situation, removal: Changes) -> Situation:
+    def before_destroy(self, situation: RunContext, removal: Changes) -> RunContext:
         """Ask whether to delete everything, and return a situation that acknowledges a yes.
 
         Raises:
@@ -97,12 +97,12 @@ class Dialogue:
             if self._agrees(f"{visible(it.host)} {notice_blocks.would(it)}. Approve?")
         ]
 
-    def read_again(self, situation: Situation, digests: Sequence[str] = ()) -> Situation:
+    def read_again(self, situation: RunContext, digests: Sequence[str] = ()) -> RunContext:
         """Return a new situation with these approvals, which the user has yet to see."""
         self.has_shown = False
         return self._acknowledged(situation, digests)
 
-    def _acknowledged(self, situation: Situation, digests: Sequence[str]) -> Situation:
+    def _acknowledged(self, situation: RunContext, digests: Sequence[str]) -> RunContext:
         """Read and plan as a run does that gets some more digests with `--acknowledge`."""
         given = ",".join(filter(None, (situation.settings.acknowledge, *digests)))
         config = replace(situation.config, settings=replace(situation.settings, acknowledge=given))
@@ -111,7 +111,7 @@ class Dialogue:
             config, situation.transport, self.environment, focus=situation.closer.focus
         )
 
-    def _show(self, situation: Situation, plan: Plan, changes: Changes) -> None:
+    def _show(self, situation: RunContext, plan: Plan, changes: Changes) -> None:
         review = reviews.build(reviews.StackRef(PROJECT, self.stack), plan, changes)
         review = reviews.of_stack(review, situation.settings)
         width = screen.width(sys.stderr)

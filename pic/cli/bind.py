@@ -25,7 +25,7 @@ from pic.settings.kinds import PANGOLIN, register_namespace
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import StackFile
 from pic.targets import registry
-from pic.targets.base.setup import Ask, Line, Rerun, Review, setting
+from pic.targets.base.setup import Ask, Line, Rerun, SetupResult, setting
 from pic.targets.registry import permissions_for_up
 
 NEXT_VERBS = ("diff", "up")
@@ -136,12 +136,12 @@ def _proxies(
 
 def _review(
     file: StackFile, environment: Mapping[str, str], ask: Ask, settings: Settings, *, has_site: bool
-) -> Review:
+) -> SetupResult:
     reviews = (
         it.review(file, settings, environment, partial(setting, ask, key=_SITE), has_site=has_site)
         for it in registry.active(settings)
     )
-    first, *others = [*filter(None, reviews), Review()]
+    first, *others = [*filter(None, reviews), SetupResult()]
     # Only the first target asks questions.
     return replace(
         first,
@@ -169,7 +169,7 @@ def write_stack_file(  # noqa: PLR0913 - the last four are optional
     transport: Transport,
     ask: Ask = lambda _: "",
     *,
-    review: Review | None = None,
+    review: SetupResult | None = None,
     is_asked: bool = False,
     next_verbs: Sequence[str] = NEXT_VERBS,
 ) -> BindResult:
@@ -189,7 +189,7 @@ def write_stack_file(  # noqa: PLR0913 - the last four are optional
             ]
         )
     found = tunnels.read(transport, settings)
-    chosen, review = tunnels.choose(found or {}, settings, ask), review or Review()
+    chosen, review = tunnels.choose(found or {}, settings, ask), review or SetupResult()
     crds = list(_missing_crds(transport)) if settings.capabilities.objects else []
     with_tunnels = _with_chosen(settings, chosen)
     needed = () if found is None else tunnels.still_needed(found, with_tunnels)
@@ -309,7 +309,7 @@ def _result(
     done: Sequence[str],
     missing: Sequence[str],
     needed: Sequence[Line],
-    review: Review,
+    review: SetupResult,
     next_verbs: Sequence[str],
 ) -> BindResult:
     lines = list(done)

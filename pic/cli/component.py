@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from pic.backend import components, location
-from pic.backend.components import Component, Record
+from pic.backend.components import ComponentRecord, StoredComponent
 from pic.cli.foreign import Project
 from pic.cluster import listing
 from pic.core import component_wording, logs, windows, wording
@@ -74,7 +74,7 @@ def choose(project: Project, options: argparse.Namespace, environment: Mapping[s
     component = _named(list(found.values()), options.exposure, stack)
     config = stack_config.of_component(_record(component, stack), options.config)
     # Not earlier, because a mistake in --config must be named as that flag spells it.
-    wording.choose(component_wording.Component(program=wording.current().program))
+    wording.choose(component_wording.ComponentRenderer(program=wording.current().program))
     return Chosen(stack, component.name, config)
 
 
@@ -132,7 +132,7 @@ def _exported(project: Project, stack: str, environment: Mapping[str, str]) -> R
     return exported
 
 
-def _named(found: Sequence[Component], name: str, stack: str) -> Component:
+def _named(found: Sequence[StoredComponent], name: str, stack: str) -> StoredComponent:
     if not found:
         raise AbsentError([f"the state of stack {stack} has no pic.Exposure yet. {_first_steps()}"])
     matching = [it for it in found if name in ("", it.name, it.urn)]
@@ -145,7 +145,7 @@ def _named(found: Sequence[Component], name: str, stack: str) -> Component:
     raise SettingsError([f"stack {stack} has {problem}. Name one with --exposure: {names}"])
 
 
-def _record(component: Component, stack: str) -> Record:
+def _record(component: StoredComponent, stack: str) -> ComponentRecord:
     if component.record is None:
         raise SettingsError(
             [

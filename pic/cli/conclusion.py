@@ -26,7 +26,7 @@ from pic.report import text as text_report
 from pic.report.text import View
 from pic.run import failing, plan_log, planning, published_status, standby
 from pic.run.plan_log import LogLine
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.targets import CAPABILITIES
 
 STILL_SERVED = text_report.STILL_SERVED
@@ -60,7 +60,7 @@ class Output:
         """Whether standard output would repeat what the question has shown."""
         return self.was_shown and screen.is_terminal(sys.stdout)
 
-    def view(self, situation: Situation) -> View:
+    def view(self, situation: RunContext) -> View:
         """Return how much of a report to show."""
         direct = situation.settings.capabilities.direct
         return View(verbose=self.options.verbose, width=screen.width(sys.stdout), direct=direct)
@@ -81,14 +81,14 @@ class Output:
             )
 
 
-def log_start(situation: Situation) -> None:
+def log_start(situation: RunContext) -> None:
     """Log the Ingresses that the run changes something for."""
     context = LogContext(situation.plan, situation.changes, situation.snapshot.ingresses)
     _log(run_log.start_lines(context))
 
 
 def conclude(
-    output: Output, situation: Situation, result: DeployResult, *, is_destroy: bool = False
+    output: Output, situation: RunContext, result: DeployResult, *, is_destroy: bool = False
 ) -> None:
     """Log and print what the run did.
 
@@ -123,7 +123,7 @@ def conclude(
     _end(output, situation, result, left, is_destroy=is_destroy)
 
 
-def _begin_with_unread(output: Output, situation: Situation, result: DeployResult) -> None:
+def _begin_with_unread(output: Output, situation: RunContext, result: DeployResult) -> None:
     """Say first which targets were not read, and end a run that has nothing else to say."""
     if not situation.unread_targets or output.log_only or output.options.log_format:
         return
@@ -134,7 +134,7 @@ def _begin_with_unread(output: Output, situation: Situation, result: DeployResul
 
 def _end(
     output: Output,
-    situation: Situation,
+    situation: RunContext,
     result: DeployResult,
     left: Sequence[str],
     *,
@@ -167,7 +167,7 @@ def _end(
     _raise_unread(result)
 
 
-def say_if_none_exposed(situation: Situation) -> None:
+def say_if_none_exposed(situation: RunContext) -> None:
     """Warn that Ingresses ask for hosts and get none, also in a run that has nothing to do."""
     if situation.plan.resources or not situation.plan.notices:
         return
@@ -177,7 +177,7 @@ def say_if_none_exposed(situation: Situation) -> None:
         logs.log(logs.WARN, f"{line}: {wording.command('status')} says why")
 
 
-def _print_changes(output: Output, situation: Situation, result: DeployResult) -> Sequence[str]:
+def _print_changes(output: Output, situation: RunContext, result: DeployResult) -> Sequence[str]:
     """Print the changes that the engine has made, and return the removed hosts that are left."""
     failed = {failure.host for failure in result.failures}
     taken = result.outcome.taken if result.outcome else frozenset[str]()
@@ -223,7 +223,7 @@ def _without(changes: Changes, failed: Collection[str]) -> Changes:
 
 
 def _unpublished(
-    output: Output, situation: Situation, lives: Sequence[LiveResource]
+    output: Output, situation: RunContext, lives: Sequence[LiveResource]
 ) -> Sequence[str]:
     """Look whether Pangolin has given resources up, and return the hosts that are left."""
     if not lives:
@@ -252,7 +252,7 @@ def _print_held(output: Output, held: Sequence[Held]) -> None:
         output.section(text_report.render_held(held))
 
 
-def _print_going(output: Output, situation: Situation) -> None:
+def _print_going(output: Output, situation: RunContext) -> None:
     """Print what finalizers keep from being deleted, since there may be nothing else to tell."""
     notices = situation.plan.notices
     for notice in [it for it in notices if it.reason is Reason.HELD_BY_FINALIZER]:
@@ -265,7 +265,7 @@ def _raise_unread(result: DeployResult) -> None:
 
 
 def _log_outcome(
-    output: Output, situation: Situation, result: DeployResult, outcome: Outcome
+    output: Output, situation: RunContext, result: DeployResult, outcome: Outcome
 ) -> None:
     """Log what the run did. Without `--log-format`, the printed changes already show most of it."""
     notices = [*situation.config.remarks, *situation.plan.notices]
@@ -289,7 +289,7 @@ def _log_outcome(
         _log(run_log.outcome_lines(outcome, context))
 
 
-def _log_idle(output: Output, situation: Situation) -> None:
+def _log_idle(output: Output, situation: RunContext) -> None:
     """Show the warnings of a run that has nothing to deploy."""
     plan, settings = situation.plan, situation.settings
     # Any warning may be why a run takes no host, although its settings ask for that.
@@ -309,7 +309,7 @@ def _warnings(plan: Plan, notices: Sequence[Notice]) -> list[Notice]:
     return [it for it in groups.besides(plan.held, notices) if it.level is Level.WARNING]
 
 
-def _show_notices(output: Output, situation: Situation, notices: Sequence[Notice]) -> None:
+def _show_notices(output: Output, situation: RunContext, notices: Sequence[Notice]) -> None:
     """Give a log one line for each notice, and a person the warnings in blocks."""
     if not (output.log_only or output.options.log_format):
         _print_warnings(output, situation, _warnings(situation.plan, notices))
@@ -323,7 +323,7 @@ def _show_notices(output: Output, situation: Situation, notices: Sequence[Notice
         _log(lines)
 
 
-def _print_warnings(output: Output, situation: Situation, warnings: Sequence[Notice]) -> None:
+def _print_warnings(output: Output, situation: RunContext, warnings: Sequence[Notice]) -> None:
     if output.was_shown:
         # The question has shown those of the plan.
         warnings = [it for it in warnings if it not in situation.plan.notices]

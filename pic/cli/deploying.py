@@ -28,7 +28,7 @@ from pic.planning.depths import Focus
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint
 from pic.run import situation as situations
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 
 if TYPE_CHECKING:
     from pic.engine.drive.engine import Engine
@@ -38,15 +38,15 @@ NOTHING_TO_DO = "Nothing to do: everything is as it was deployed."
 
 
 @dataclass
-class Record:
+class RunOutcome:
     """What `--report` says of a run, also of one that ends with an error."""
 
-    situation: Situation | None = None
+    situation: RunContext | None = None
     result: DeployResult | None = None
     for_watcher: list["LogLine"] = field(default_factory=list)
 
 
-def idle_warnings(situation: Situation) -> list[Notice]:
+def idle_warnings(situation: RunContext) -> list[Notice]:
     """Return the warnings that a run shows although it has nothing to deploy.
 
     A terminal gets all of them. A log is spared those that an earlier deployment has reported.
@@ -104,7 +104,7 @@ def read_and_plan(
     *,
     focus: Focus | None = None,
     deploys: bool = True,
-) -> tuple["Engine", Situation]:
+) -> tuple["Engine", RunContext]:
     """Read the settings, the cluster and the targets, and plan; also return the engine.
 
     Args:
@@ -190,7 +190,7 @@ def check_report(path: str | None) -> None:
 
 def write_report(
     path: str | None,
-    record: Record,
+    record: RunOutcome,
     error: PicError | None,
     exit_code: int = 0,
 ) -> None:

@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from pic.cli import asking, common, conclusion, deploying, exits
-from pic.cli.deploying import Record
+from pic.cli.deploying import RunOutcome
 from pic.cli.progress import Progress
 from pic.cluster import status, wait
 from pic.core import logs
@@ -17,21 +17,21 @@ from pic.engine.drive import driver
 from pic.engine.drive.engine import Engine
 from pic.engine.drive.passes import import_ahead
 from pic.engine.outcome.events import DeployResult
-from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
+from pic.engine.prepare.final_plan import FinalPlan, RunMode, finalize
 from pic.model.problems import ReadyState
 from pic.planning.depths import Purpose
 from pic.run import probing, provenance, published_status, settling
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 
 __all__ = ["deploy", "import_ahead", "prepare"]
 
 
 def deploy(
     engine: Engine,
-    situation: Situation,
+    situation: RunContext,
     options: argparse.Namespace,
     environment: Mapping[str, str],
-    record: Record,
+    record: RunOutcome,
 ) -> int:
     """Deploy what a run has planned, and return the exit code."""
     # If a host needs an object to be gone, wait a moment, and read and plan again.
@@ -58,19 +58,19 @@ def deploy(
 
 @contextlib.contextmanager
 def _agreed_plan(
-    engine: Engine, situation: Situation, dialogue: asking.Dialogue
+    engine: Engine, situation: RunContext, dialogue: asking.Dialogue
 ) -> Iterator[FinalPlan]:
     """Lock the stack, and provide the final plan. A user at a terminal has agreed to it."""
     if not dialogue.has_user:
         with engine.exclusive():
-            yield finalize(situation, engine.find_state(), Way.PIC)
+            yield finalize(situation, engine.find_state(), RunMode.PIC)
         return
     while True:
         # The stack is not locked yet, or an open question would keep every other run out.
         state = engine.find_state()
-        final = finalize(situation, state, Way.PIC)
+        final = finalize(situation, state, RunMode.PIC)
         if digests := dialogue.approvals(final):
-            final = finalize(dialogue.read_again(situation, digests), state, Way.PIC)
+            final = finalize(dialogue.read_again(situation, digests), state, RunMode.PIC)
         dialogue.confirm(final)
         with engine.exclusive():
             if final.is_based_on(engine.find_state()):
@@ -97,7 +97,7 @@ def _report(output: conclusion.Output, final: FinalPlan, result: DeployResult) -
 
 def prepare(
     engine: Engine,
-    situation: Situation,
+    situation: RunContext,
     options: argparse.Namespace,
     environment: Mapping[str, str],
 ) -> None:
@@ -116,7 +116,7 @@ def _show_counts(options: argparse.Namespace, counts: str) -> None:
         common.say(options, counts)
 
 
-def _wait(situation: Situation, options: argparse.Namespace) -> None:
+def _wait(situation: RunContext, options: argparse.Namespace) -> None:
     """Wait until the operator, or Pangolin itself, reports every planned host as ready.
 
     Raises:

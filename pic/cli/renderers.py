@@ -18,7 +18,7 @@ _READING_VERBS = ("plan", "diff", "explain", "status")
 _STACK_ID = re.compile(r"(pic:)?stackId=\w+")
 
 
-class PullRequest(Renderer):
+class PullRequestRenderer(Renderer):
     """Advises the readers of a comment, whose head says how to approve the held changes."""
 
     def step(self, remedy: Remedy) -> str:
@@ -54,7 +54,7 @@ def _kind(options: argparse.Namespace, environment: Mapping[str, str]) -> type[R
     if environment.get(SCHEDULE_VARIABLE):
         return GitLabSchedule if environment.get("GITLAB_CI") else Schedule
     if environment.get("PIC_INPUT_VERB") == "diff":
-        return PullRequest
+        return PullRequestRenderer
     if getattr(options, "verb", "") in _READING_VERBS:
         return _by_workflow(getattr(options, "stack", None))
     return Renderer

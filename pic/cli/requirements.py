@@ -26,7 +26,7 @@ NAMES_PIC = re.compile(
 
 
 @dataclass(frozen=True)
-class Source:
+class PackageSource:
     """Where a clone gets the running pic."""
 
     line: str  # of requirements.txt; empty if pip cannot install this pic
@@ -34,11 +34,11 @@ class Source:
     is_wheel: bool = False  # then the line is a path in the project
 
 
-def source_of(origin: Origin) -> Source:
+def source_of(origin: Origin) -> PackageSource:
     """Choose the commit where it is known, and else a wheel of the installed files."""
     if origin.requirement and not origin.url.startswith("file:"):
         pushed = "only what is committed and pushed in your checkout of pic"
-        return Source(
+        return PackageSource(
             origin.requirement, f"A clone gets {pushed}" if origin.kind == "checkout" else ""
         )
     if origin.requirement:
@@ -50,11 +50,11 @@ def source_of(origin: Origin) -> Source:
     if name := wheel.name():
         # Wheels of one release have one name, so the folder tells them apart.
         folder = installed_version().replace("+", "-")
-        return Source(f"./vendor/pic-{folder}/{name}", is_wheel=True)
-    return Source("", f"This pic is not installed as a package. Add its git URL to {FILE}")
+        return PackageSource(f"./vendor/pic-{folder}/{name}", is_wheel=True)
+    return PackageSource("", f"This pic is not installed as a package. Add its git URL to {FILE}")
 
 
-def source_for_job(origin: Origin) -> Source:
+def source_for_job(origin: Origin) -> PackageSource:
     """Prefer a wheel to a folder of this machine or to ssh, since a runner can use neither."""
     is_reachable = origin.requirement and origin.url.startswith(("https://", "http://"))
     if not is_reachable and wheel.name():
@@ -77,7 +77,7 @@ def installed_versions() -> dict[str, str]:
     return versions
 
 
-def text(root: Path, source: Source, versions: Mapping[str, str]) -> str:
+def text(root: Path, source: PackageSource, versions: Mapping[str, str]) -> str:
     """Return the file for a project that already has the wheel, if the source is one."""
     lock = _lock()
     head = (
@@ -92,7 +92,7 @@ def text(root: Path, source: Source, versions: Mapping[str, str]) -> str:
     return f"{head}{source.line}\n{pinned}"
 
 
-def problem(written: str, source: Source, commit: str) -> str:
+def problem(written: str, source: PackageSource, commit: str) -> str:
     """Say why an existing file does not give a clone the running pic; empty if it does."""
     remedy = f"To use this pic, delete {FILE} and .venv, and run {wording.for_stack('init')} again"
     if not NAMES_PIC.search(written):
@@ -121,5 +121,7 @@ def _lock() -> str:
     return (shipped.ROOT / FILE).read_text(encoding="utf-8")
 
 
-def _local(line: str, url: str) -> Source:
-    return Source(line, f"Only this machine has {url}. Put a URL that others can reach into {FILE}")
+def _local(line: str, url: str) -> PackageSource:
+    return PackageSource(
+        line, f"Only this machine has {url}. Put a URL that others can reach into {FILE}"
+    )

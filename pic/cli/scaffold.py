@@ -44,7 +44,7 @@ def write(root: Path, *, for_job: bool = False) -> Iterator[str]:
         raise SettingsError([problem]) from error
 
 
-def _project(root: Path, source: requirements.Source) -> Iterator[str]:
+def _project(root: Path, source: requirements.PackageSource) -> Iterator[str]:
     yield _create(root, ".gitignore", b".venv\n.pulumi/\n__pycache__/\n")
     yield from _requirements(root, source)
     for name in _COPIED:
@@ -73,7 +73,7 @@ def _problem(root: Path) -> str:
     return requirements.problem(written, requirements.source_of(installed), installed.commit)
 
 
-def _requirements(root: Path, source: requirements.Source) -> Iterator[str]:
+def _requirements(root: Path, source: requirements.PackageSource) -> Iterator[str]:
     path = root / requirements.FILE
     if os.path.lexists(path):
         if problem := _problem(root):

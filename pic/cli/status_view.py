@@ -12,7 +12,7 @@ from pic.core.errors import RefusedError
 from pic.core.frozen import frozen
 from pic.core.remedies import Deploy
 from pic.core.text import table, visible
-from pic.model.notices import Ending, Held, Level, Notice, Reason, Source
+from pic.model.notices import Ending, Held, Level, Notice, Reason, SourceAccount
 from pic.model.plan import Gap, Plan, gaps_json, hosts_unread
 from pic.model.policy import AccessLevel
 from pic.model.problems import ReadyState
@@ -23,7 +23,7 @@ from pic.report import accounts, text
 from pic.report.offers import Offer, offers_of
 from pic.report.review import WITHOUT_LOGIN
 from pic.report.text import View
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.run.status_checks import records
 from pic.run.status_checks.backends import NO_BACKEND
 from pic.run.status_checks.records import RecordRow
@@ -47,7 +47,7 @@ class Shown:
 
     report: StatusReport
     held: Sequence[Held] = ()
-    sources: Sequence[Source] = ()
+    sources: Sequence[SourceAccount] = ()
     asked: Sequence[Json] = ()
     absent: Mapping[str, str] = field(default_factory=dict)
     unread: Sequence[Gap] = ()
@@ -59,7 +59,7 @@ class Shown:
     doubts: Sequence[str] = ()
 
     @classmethod
-    def of(cls, situation: Situation, report: StatusReport) -> "Shown":
+    def of(cls, situation: RunContext, report: StatusReport) -> "Shown":
         """Return the state of the live hosts together with what a plan says about the others."""
         plan, changes = situation.plan, situation.changes
         return cls(
@@ -202,7 +202,7 @@ def print_status(
         print(shown.as_text(none, reporting.view(options)))
 
 
-def refusal_of(situation: Situation) -> RefusedError | None:
+def refusal_of(situation: RunContext) -> RefusedError | None:
     """Return why the guard refuses the next run; None if it does not."""
     if situation.lacks_hosts:
         return None
@@ -213,7 +213,7 @@ def refusal_of(situation: Situation) -> RefusedError | None:
     return None
 
 
-def _unexposed(situation: Situation) -> list[Json]:
+def _unexposed(situation: RunContext) -> list[Json]:
     """Return the hosts that are not exposed as asked, and mark those whose resource has gone."""
     entries = situation.memory.stored.hosts.values()
     deployed = {it.host for it in entries if not it.gone and not it.withheld}
@@ -226,14 +226,14 @@ def _unexposed(situation: Situation) -> list[Json]:
     return hosts
 
 
-def _dns_only(situation: Situation) -> list[str]:
+def _dns_only(situation: RunContext) -> list[str]:
     if situation.lacks_hosts:
         return []
     plan = situation.plan
     return sorted({it.host for it in plan.records} - {it.host for it in plan.resources})
 
 
-def _doubts(situation: Situation) -> list[str]:
+def _doubts(situation: RunContext) -> list[str]:
     if situation.memory.stored.status is RegisterStatus.UNSET:
         return []
     reasons = (Reason.REGISTER_MISSING, Reason.REGISTER_STALE)

@@ -11,7 +11,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from pic.cluster import credentials, endpoint, kubeconfig
-from pic.cluster.endpoint import Access
+from pic.cluster.endpoint import ServerAccess
 from pic.cluster.pinned import Pinned, no_access_error, pin
 from pic.core import wording
 from pic.core.errors import ClusterError
@@ -35,10 +35,10 @@ class ClusterAccess:
     """
 
     pinned: Pinned
-    read: Callable[[Pinned], Access]
+    read: Callable[[Pinned], ServerAccess]
     latest: Callable[[], Pinned | None]
 
-    def first(self) -> Access:
+    def first(self) -> ServerAccess:
         """Return the credentials that the context had when the run began.
 
         Raises:
@@ -46,7 +46,7 @@ class ClusterAccess:
         """
         return _checked(self.read(self.pinned))
 
-    def renewed(self) -> Access:
+    def renewed(self) -> ServerAccess:
         """Return the credentials that the context has now, for the same cluster.
 
         Raises:
@@ -75,7 +75,7 @@ class ClusterAccess:
             )
 
 
-def _checked(access: Access) -> Access:
+def _checked(access: ServerAccess) -> ServerAccess:
     if not _HEADER.fullmatch(access.authorization):
         raise no_access_error("the token has a character that a header cannot contain")
     return access
@@ -107,7 +107,7 @@ def resolve(
                 return kubeconfig.read_in_subprocess(current, environment)
             return kubeconfig.read(current)
 
-        def read(current: Pinned) -> Access:
+        def read(current: Pinned) -> ServerAccess:
             return credentials.read(current, environment, provider)
 
         return ClusterAccess(pinned, read, lambda: pin(files, pinned.context))
@@ -173,7 +173,7 @@ def _missing(files: Sequence[Path]) -> str:
 
 
 def _of_pod(environment: Mapping[str, str], folder: Path) -> ClusterAccess:
-    def read(_: Pinned) -> Access:
+    def read(_: Pinned) -> ServerAccess:
         try:
             return endpoint.in_cluster(environment, folder)
         except (OSError, ValueError) as error:

@@ -19,7 +19,7 @@ from typing import Protocol, TypeAlias, TypeVar
 from pic.cluster import endpoint
 from pic.cluster.access import SERVICE_ACCOUNT, ClusterAccess, resolve
 from pic.cluster.credentials import MALFORMED_URL
-from pic.cluster.endpoint import Access
+from pic.cluster.endpoint import ServerAccess
 from pic.cluster.pinned import no_access_error
 from pic.core import http, wording
 from pic.core.errors import ClusterError
@@ -88,12 +88,12 @@ class Credentials:
         renew: Reads them again from their source, such as a rotated file or an exec plugin.
     """
 
-    access: Access
-    renew: Callable[[], Access]
+    access: ServerAccess
+    renew: Callable[[], ServerAccess]
     # Threads that need new ones at once must not each start a login.
     _lock: threading.Lock = field(default_factory=threading.Lock)
 
-    def current(self, pool: http.Pool) -> Access:
+    def current(self, pool: http.Pool) -> ServerAccess:
         """Return the credentials for a request, renewed if it is time."""
         with self._lock:
             now = time.time()
@@ -106,7 +106,7 @@ class Credentials:
                     self._renew(pool)
             return self.access
 
-    def refresh(self, pool: http.Pool, rejected: Access) -> bool:
+    def refresh(self, pool: http.Pool, rejected: ServerAccess) -> bool:
         """Renew credentials that the API server has rejected, and say whether there are others."""
         with self._lock:
             if self.access is rejected:
@@ -190,7 +190,7 @@ class ApiTransport:
     ) -> T:
         """Send a request, and once more if its credentials are rejected and there are new ones."""
 
-        def attempt(access: Access) -> T:
+        def attempt(access: ServerAccess) -> T:
             verb = "PATCH" if method == "APPLY" else method
             return send(self.pool, policy, http.Request(verb, url, _headers(access, method), body))
 
@@ -224,7 +224,7 @@ class ApiTransport:
         return Stream(answer, self.server)
 
 
-def _headers(access: Access, method: str) -> http.Headers:
+def _headers(access: ServerAccess, method: str) -> http.Headers:
     headers = http.Headers([("Accept", "application/json"), *access.impersonation])
     if access.authorization:
         headers["Authorization"] = access.authorization

@@ -12,7 +12,7 @@ from pathlib import Path
 from urllib.parse import quote, urlsplit
 
 from pic.cluster import exec_plugin, proxies
-from pic.cluster.endpoint import REREAD, Access
+from pic.cluster.endpoint import REREAD, ServerAccess
 from pic.cluster.pinned import WRONG_FORM, Pinned, no_access_error, strict_text
 from pic.core.json_values import MalformedError, Raw, mapping, sequence
 
@@ -21,7 +21,7 @@ MALFORMED_URL = "the URL of the server or of its proxy is malformed"
 
 def read(
     pinned: Pinned, environment: Mapping[str, str], provider: Callable[[Pinned], str]
-) -> Access:
+) -> ServerAccess:
     """Return the access that a pinned context describes.
 
     Args:
@@ -45,7 +45,7 @@ def read(
     return access
 
 
-def _server(cluster: Raw, environment: Mapping[str, str]) -> Access:
+def _server(cluster: Raw, environment: Mapping[str, str]) -> ServerAccess:
     server = strict_text(cluster.get("server")).rstrip("/")
     scheme, has_scheme, rest = server.partition("://")
     server = f"{scheme.lower()}://{rest}" if has_scheme else f"http://{server}"
@@ -66,15 +66,15 @@ def _server(cluster: Raw, environment: Mapping[str, str]) -> Access:
     if not is_known:
         raise no_access_error(MALFORMED_URL)
     name = strict_text(cluster.get("tls-server-name"))
-    return Access(server, authority, verify=not insecure, server_name=name, proxy=proxy)
+    return ServerAccess(server, authority, verify=not insecure, server_name=name, proxy=proxy)
 
 
 def _with_user(
-    access: Access,
+    access: ServerAccess,
     pinned: Pinned,
     environment: Mapping[str, str],
     provider: Callable[[Pinned], str],
-) -> Access:
+) -> ServerAccess:
     user = pinned.user
     certificate = _pem(user, "client-certificate")
     key = _pem(user, "client-key") if certificate else ""

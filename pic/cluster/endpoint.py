@@ -37,7 +37,7 @@ KEEP_ALIVE = [
 
 
 @frozen
-class Access:
+class ServerAccess:
     """The address of one API server and the credentials for it.
 
     It holds secrets, so its representation shows the server only.
@@ -90,7 +90,7 @@ def server_of_pod(environment: Mapping[str, str]) -> str:
     return f"https://[{host}]:{port}" if ":" in host else f"https://{host}:{port}"
 
 
-def in_cluster(environment: Mapping[str, str], folder: Path) -> Access:
+def in_cluster(environment: Mapping[str, str], folder: Path) -> ServerAccess:
     """Return the access of a pod to the API server of its cluster.
 
     Args:
@@ -101,7 +101,7 @@ def in_cluster(environment: Mapping[str, str], folder: Path) -> Access:
         OSError: A file cannot be read.
         ValueError: A file is empty, or not text.
     """
-    return Access(
+    return ServerAccess(
         server=server_of_pod(environment),
         authority=_content(folder / "ca.crt"),
         proxy=proxies.of_environment(server_of_pod(environment), environment),
@@ -120,7 +120,7 @@ def _content(file: Path) -> str:
     return content
 
 
-def connection_pool(access: Access) -> http.Pool:
+def connection_pool(access: ServerAccess) -> http.Pool:
     """Return a pool of connections to an API server.
 
     Raises:
@@ -146,7 +146,7 @@ def connection_pool(access: Access) -> http.Pool:
     return http.pool(_context(access) if access.server.startswith("https:") else None, **options)
 
 
-def renew_certificates(pool: http.Pool, access: Access) -> None:
+def renew_certificates(pool: http.Pool, access: ServerAccess) -> None:
     """Let further requests of a pool use the certificates of an access.
 
     Raises:
@@ -170,7 +170,7 @@ def _through_socks(proxy: SplitResult, host: str, port: int, timeout: float) -> 
     return link
 
 
-def _context(access: Access) -> ssl.SSLContext:
+def _context(access: ServerAccess) -> ssl.SSLContext:
     context = http.tls(ca_text=access.authority, verify=access.verify)
     if access.certificate:
         # The ssl module takes a client certificate only from a file, which it reads once. Only this

@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from dataclasses import field, replace
 from datetime import datetime
 
-from pic.cluster.endpoint import Access
+from pic.cluster.endpoint import ServerAccess
 from pic.cluster.pinned import no_access_error, strict_text
 from pic.core import yaml_text
 from pic.core.errors import ClusterError
@@ -74,7 +74,9 @@ def parse(value: Raw) -> Plugin:
     )
 
 
-def run(plugin: Plugin, access: Access, cluster: Raw, environment: Mapping[str, str]) -> Access:
+def run(
+    plugin: Plugin, access: ServerAccess, cluster: Raw, environment: Mapping[str, str]
+) -> ServerAccess:
     """Return an access with the credentials of a plugin.
 
     Raises:
@@ -122,7 +124,7 @@ def _decoded(output: str) -> Raw:
         return mapping(yaml_text.parse(output), _KIND)
 
 
-def _with_answer(plugin: Plugin, access: Access, answer: Raw) -> Access:
+def _with_answer(plugin: Plugin, access: ServerAccess, answer: Raw) -> ServerAccess:
     if (answer.get("apiVersion", plugin.version), answer.get("kind", _KIND)) != (
         plugin.version,
         _KIND,
@@ -144,7 +146,7 @@ def _with_answer(plugin: Plugin, access: Access, answer: Raw) -> Access:
     )
 
 
-def _cluster_info(access: Access, cluster: Raw) -> Raw:
+def _cluster_info(access: ServerAccess, cluster: Raw) -> Raw:
     extensions = [mapping(it, "extension") for it in sequence(cluster.get("extensions"), "them")]
     configs = (it.get("extension") for it in extensions if it.get("name") == f"{_GROUP}/exec")
     values = {

@@ -23,7 +23,7 @@ _NOT_FOUND, _CONFLICT = 404, 409
 
 
 @frozen
-class Credentials:
+class NewtCredentials:
     """With which newt signs in to Pangolin.
 
     Attributes:
@@ -51,7 +51,7 @@ class NewtSecret:
     def __str__(self) -> str:
         return f"Secret {self.namespace}/{self.name}"
 
-    def read(self) -> Credentials | None:
+    def read(self) -> NewtCredentials | None:
         """Return the credentials; None if the Secret does not exist."""
         try:
             return self._parsed(self.transport.get(f"{self._collection}/{self.name}"))
@@ -60,7 +60,7 @@ class NewtSecret:
                 return None
             raise ClusterError(f"cannot read the {self}: {error}") from error
 
-    def create(self) -> Credentials:
+    def create(self) -> NewtCredentials:
         """Store new credentials, and return those that the Secret then has."""
         values = {ID_KEY: _random(_ID_LENGTH), SECRET_KEY: _random(_SECRET_LENGTH)}
         body = {
@@ -90,7 +90,7 @@ class NewtSecret:
     def _collection(self) -> str:
         return f"{CORE}/namespaces/{self.namespace}/secrets"
 
-    def _parsed(self, answer: object) -> Credentials:
+    def _parsed(self, answer: object) -> NewtCredentials:
         body = mapping(answer, "the Secret")
         data = string_map(body.get("data"), "data")
         newt, secret = (
@@ -104,7 +104,7 @@ class NewtSecret:
             )
         metadata = mapping(body.get("metadata"), "metadata")
         annotations = string_map(metadata.get("annotations"), "annotations")
-        return Credentials(newt, secret, annotations.get(SITE_ANNOTATION, ""))
+        return NewtCredentials(newt, secret, annotations.get(SITE_ANNOTATION, ""))
 
 
 def _random(length: int) -> str:

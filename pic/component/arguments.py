@@ -13,7 +13,7 @@ from typing import get_type_hints
 import pulumi
 
 from pic.backend.components import SEPARATOR
-from pic.component.wire import Members
+from pic.component.wire import GroupMembers
 from pic.core import component_wording, wording
 from pic.core.errors import SettingsError
 from pic.settings.field import Field
@@ -80,7 +80,7 @@ def settings(values: Mapping[str, object]) -> dict[str, object]:
     return {key: _without_numbers(value) for key, value in given.items()}
 
 
-def described(field: Field, renderer: component_wording.Component) -> str:
+def described(field: Field, renderer: component_wording.ComponentRenderer) -> str:
     """Return the description of a setting as an argument, with the values that it allows."""
     with wording.using(renderer):
         text = wording.render(field.description)
@@ -100,7 +100,7 @@ def _ingress_problems(ingresses: object) -> Iterator[str]:
     if ingresses is None:
         return
     items = ingresses if isinstance(ingresses, list | tuple) else [ingresses]
-    wrong = (it for it in items if not isinstance(it, pulumi.Resource | Members))
+    wrong = (it for it in items if not isinstance(it, pulumi.Resource | GroupMembers))
     wrong = (it for it in wrong if not _is_pending(it))
     if kinds := sorted({type(it).__name__ for it in wrong}):
         yield (

@@ -10,14 +10,14 @@ import pulumi
 from pic.backend import components
 from pic.component import past as pasts
 from pic.component import protection, repairing
-from pic.component.given import Cluster, Object
-from pic.component.past import Past
-from pic.component.planning import Reader, Request
+from pic.component.given import Object, ProviderCluster
+from pic.component.past import ComponentState
+from pic.component.planning import ComponentReader, ComponentRequest
 from pic.component.program import Program
 from pic.component.wire import UNKNOWN
 from pic.core.json_values import Raw
 from pic.engine.declare import registration, scope, stack_outputs, stack_resources
-from pic.engine.declare.batches import Place
+from pic.engine.declare.batches import ResourcePlace
 from pic.engine.declare.plan_messages import PlanView
 from pic.engine.drive import selection
 from pic.engine.prepare import kept_resources
@@ -25,7 +25,7 @@ from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.plan import READS_SECRETS
 from pic.report import hosts_output
 from pic.run import situation as situations
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.parse import Settings
 from pic.targets.base import kubernetes
 from pic.targets.base.interface import Declarations
@@ -47,7 +47,7 @@ class Children:
         self._program, self._component, self._name = program, component, name
         self.warn, self.info = self._logger(pulumi.log.warn), self._logger(pulumi.log.info)
         outside = program.outside
-        self.reader = Reader(outside.environment, self.warn, self.info, outside.connect)
+        self.reader = ComponentReader(outside.environment, self.warn, self.info, outside.connect)
 
     def _logger(self, log: Callable[[str, pulumi.Resource], None]) -> Callable[[str], None]:
         loop, context = asyncio.get_running_loop(), copy_context()
@@ -57,7 +57,9 @@ class Children:
 
         return tell
 
-    async def keep(self, past: Past, cluster: Cluster, objects: Sequence[Object]) -> None:
+    async def keep(
+        self, past: ComponentState, cluster: ProviderCluster, objects: Sequence[Object]
+    ) -> None:
         """Declare what the state has, where there is nothing to plan from or no use for a plan.
 
         Raises:
@@ -72,7 +74,7 @@ class Children:
             await registration.register_all(batches)
             await self._guard(past, declared, objects)
 
-    async def deploy(self, request: Request) -> Raw:
+    async def deploy(self, request: ComponentRequest) -> Raw:
         """Plan, ask the guard and register; return the outputs of the component.
 
         Raises:
@@ -91,7 +93,7 @@ class Children:
         stored = past.record if request.is_preview else replace(record, outputs=outputs)
         return {hosts_output.NAME: hosts, components.OUTPUT: stored.stored if stored else None}
 
-    async def _register(self, situation: FinalPlan, request: Request) -> dict[str, object]:
+    async def _register(self, situation: FinalPlan, request: ComponentRequest) -> dict[str, object]:
         outside, hooks = self._program.outside, self._program.hooks
         writes_hosts = bool(stack_outputs.written(situation.changes))
         # A run that writes nothing keeps its outputs, also if it targets other resources.
@@ -129,19 +131,21 @@ class Children:
         return outputs
 
     async def _guard(
-        self, past: Past, declared: Sequence[Declarations], objects: Sequence[Object]
+        self, past: ComponentState, declared: Sequence[Declarations], objects: Sequence[Object]
     ) -> None:
         if self._protect or protection.is_stored(past):
             await protection.register(
                 self._component, past.urn, declared, [it.urn for it in objects]
             )
 
-    def _check_moved(self, past: Past, hosts: Collection[str]) -> None:
+    def _check_moved(self, past: ComponentState, hosts: Collection[str]) -> None:
         others = {name: it for name, it in self._program.names.items() if name != self._name}
         is_stored = not pulumi.runtime.is_dry_run()
         pasts.check_moved(past, hosts, others, is_stored=is_stored)
 
-    async def _place(self, cluster: Cluster, declared: Sequence[Declarations]) -> Place:
+    async def _place(
+        self, cluster: ProviderCluster, declared: Sequence[Declarations]
+    ) -> ResourcePlace:
         outside, packages = self._program.outside, {it.provider.package for it in declared}
         version = await asyncio.to_thread(outside.install, packages, outside.environment)
         kubeconfig = _input(cluster.kubeconfig)
@@ -153,10 +157,10 @@ class Children:
         prefix = f"{self._name}{components.SEPARATOR}"
         readers = (it.provider.package for it in declared if READS_SECRETS in it.provider.inputs)
         reaching = dict.fromkeys(("kubernetes", *readers), inputs)
-        return Place(self._component, prefix, reaching, version)
+        return ResourcePlace(self._component, prefix, reaching, version)
 
 
-def _observed(situation: Situation, environment: Mapping[str, str]) -> Mapping[str, object]:
+def _observed(situation: RunContext, environment: Mapping[str, str]) -> Mapping[str, object]:
     """Return the output `hosts` by a second reading: the engine may have skipped any step."""
     after = situations.read_and_plan(situation.config, situation.transport, environment)
     return stack_outputs.hosts(situation if after.unread_targets else after, None)

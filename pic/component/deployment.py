@@ -11,9 +11,9 @@ from pic.component import arguments, given, mocked
 from pic.component import past as pasts
 from pic.component import program as programs
 from pic.component.children import Children
-from pic.component.given import Cluster, Given
-from pic.component.past import Past
-from pic.component.planning import Request
+from pic.component.given import Given, ProviderCluster
+from pic.component.past import ComponentState
+from pic.component.planning import ComponentRequest
 from pic.component.program import Program
 from pic.component.wire import UNKNOWN
 from pic.core import component_wording, wording
@@ -122,7 +122,7 @@ class _Deployment:
         sources = _sources(objects, earlier, values)
         here = [it for it in awaited.objects if clusters[it.provider] == cluster]
         others = ((clusters[it.provider], it.ref) for it in objects.objects)
-        request = Request(
+        request = ComponentRequest(
             past.identity(f"{pulumi.get_project()}.{pulumi.get_stack()}.{self.name}"),
             _with_sources(arguments.settings(values)),
             cluster,
@@ -151,7 +151,9 @@ class _Deployment:
         listed = None if self.ingresses is None else objects
         return {HOSTS: mocked.hosts(self.name, settings, listed, awaited, children.warn)}
 
-    async def _clusters(self, objects: Given, awaited: Given) -> tuple[Cluster, dict[str, Cluster]]:
+    async def _clusters(
+        self, objects: Given, awaited: Given
+    ) -> tuple[ProviderCluster, dict[str, ProviderCluster]]:
         """Return the cluster of the component, and that of each provider by its URN."""
         provider = self.component.get_provider(BUCKET_TYPE)
         urns = [it.provider for it in objects.objects]
@@ -160,7 +162,7 @@ class _Deployment:
         clusters = {urn: await given.cluster_of(urn) for urn in every}
         return clusters[own], clusters
 
-    async def _past(self, urn: str) -> Past:
+    async def _past(self, urn: str) -> ComponentState:
         outputs = mapping((await given.looked_up(urn)).get("state"), "outputs")
         outside = self.program.outside
         try:
@@ -180,7 +182,7 @@ def _sources(objects: Given, earlier: frozenset[Ref] | None, values: Raw) -> fro
     return sources
 
 
-def _is_known(cluster: Cluster) -> bool:
+def _is_known(cluster: ProviderCluster) -> bool:
     return UNKNOWN not in (cluster.kubeconfig, cluster.context)
 
 

@@ -15,7 +15,7 @@ from pulumi.runtime.proto import resource_pb2
 from pulumi.runtime.settings import get_monitor
 
 from pic.component import wire
-from pic.component.wire import UNKNOWN, Members
+from pic.component.wire import UNKNOWN, GroupMembers
 from pic.core import component_wording, wording
 from pic.core.errors import EngineError, SettingsError
 from pic.core.frozen import frozen
@@ -34,7 +34,7 @@ LookUp: TypeAlias = Callable[[str], Awaitable[Raw]]
 
 
 @frozen
-class Cluster:
+class ProviderCluster:
     """The settings of a Kubernetes provider that choose its cluster.
 
     Attributes:
@@ -107,7 +107,7 @@ class Given:
 
 async def resolved(value: object) -> object:
     """Return the value of an Input, or `UNKNOWN`."""
-    if isinstance(value, pulumi.Resource | Members | str):
+    if isinstance(value, pulumi.Resource | GroupMembers | str):
         return value
     output = pulumi.Output.from_input(value)
     return await output.future() if await output.is_known() else UNKNOWN
@@ -139,7 +139,7 @@ async def _add(given: Given, value: object, *, is_strict: bool) -> None:
         await asyncio.gather(*(_add(given, it, is_strict=is_strict) for it in items))
     elif isinstance(value, pulumi.Resource):
         await _add_resource(given, value, is_strict=is_strict)
-    elif isinstance(value, Members):
+    elif isinstance(value, GroupMembers):
         await _add_members(given, value, is_strict=is_strict)
     elif value == UNKNOWN:
         given.is_complete = False
@@ -184,12 +184,12 @@ async def _add_group(given: Given, urn: str, group: pulumi.Resource, *, is_stric
         given.memberless.append(_name(urn))
     if isinstance(members, list):
         items = [UNKNOWN if isinstance(it, pulumi.output.Unknown) else it for it in members]
-        await _add_members(given, Members([urn], items), is_strict=is_strict)
+        await _add_members(given, GroupMembers([urn], items), is_strict=is_strict)
     else:
         await _add(given, listed, is_strict=False)
 
 
-async def _add_members(given: Given, members: Members, *, is_strict: bool) -> None:
+async def _add_members(given: Given, members: GroupMembers, *, is_strict: bool) -> None:
     name = _name(members.groups[0])
     if any(isinstance(it, Mapping) for it in members.items):
         raise SettingsError(
@@ -293,7 +293,7 @@ def shape(body: Raw) -> Sequence[object]:
     return [*map(metadata.get, _SHAPING), body.get("spec")]
 
 
-async def cluster_of(provider: str) -> Cluster:
+async def cluster_of(provider: str) -> ProviderCluster:
     """Return the cluster of a Kubernetes provider by its URN; that of the default one without.
 
     Raises:
@@ -312,7 +312,9 @@ async def cluster_of(provider: str) -> Cluster:
                 " component a provider with only kubeconfig and context"
             ]
         )
-    return Cluster(kubeconfig, context, is_secret=isinstance(stored.get("kubeconfig"), Mapping))
+    return ProviderCluster(
+        kubeconfig, context, is_secret=isinstance(stored.get("kubeconfig"), Mapping)
+    )
 
 
 async def looked_up(urn: str) -> Raw:

@@ -6,7 +6,7 @@ new, and the plan is that of `pic plan --offline`.
 
 from collections.abc import Callable, Iterator, Mapping
 
-from pic.backend.components import Record
+from pic.backend.components import ComponentRecord
 from pic.component import given, planning
 from pic.component.given import Given
 from pic.core.errors import EngineError, SettingsError
@@ -60,7 +60,7 @@ def hosts(
     objects = listed.objects if listed else []
     has_ports = bool(values.get("portPolicy"))
     sources = listed.sources | listed.services(every=has_ports) if listed else None
-    config = stack_config.of_component(Record("", name, values, sources))
+    config = stack_config.of_component(ComponentRecord("", name, values, sources))
     if problems := [*planning.route_problems(objects, config.settings)]:
         raise SettingsError(problems)
     bodies: dict[str, list[Raw]] = {}

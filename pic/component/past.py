@@ -5,7 +5,7 @@ from dataclasses import field
 from itertools import chain, count
 
 from pic.backend import components
-from pic.backend.components import Component, Record
+from pic.backend.components import ComponentRecord, StoredComponent
 from pic.backend.state import PROVIDER_TYPE, StackState
 from pic.core import component_wording
 from pic.core.errors import EngineError, RefusedError
@@ -16,7 +16,7 @@ from pic.snapshot import register
 
 
 @frozen
-class Past:
+class ComponentState:
     """What the state of the stack has of a component.
 
     Attributes:
@@ -30,11 +30,11 @@ class Past:
 
     urn: str
     outputs: Raw = field(default_factory=dict)
-    record: Record | None = None
+    record: ComponentRecord | None = None
     children: Sequence[Raw] = ()
     state: StackState = field(default_factory=StackState)
     entries: Sequence[Raw] = ()
-    others: Sequence[Component] = ()
+    others: Sequence[StoredComponent] = ()
 
     @property
     def cluster_id(self) -> str:
@@ -57,7 +57,7 @@ class Past:
         return self.record.identity if self.record else next(free)
 
 
-def of(urn: str, outputs: Raw, export: Raw | None) -> Past:
+def of(urn: str, outputs: Raw, export: Raw | None) -> ComponentState:
     """Return the past of a component.
 
     Args:
@@ -84,7 +84,7 @@ def of(urn: str, outputs: Raw, export: Raw | None) -> Past:
             "the state backend that this program finds does not have the stack. Set"
             " PULUMI_BACKEND_URL to the state backend that pulumi uses"
         )
-    return Past(urn, outputs, record, children, state, entries, [*found.values()])
+    return ComponentState(urn, outputs, record, children, state, entries, [*found.values()])
 
 
 def unreadable(reason: str) -> EngineError:
@@ -98,7 +98,7 @@ def _hosts(outputs: Raw) -> Raw:
     return {name: it for name, it in outputs.items() if name == hosts_output.NAME}
 
 
-def check_cluster(past: Past, cluster_id: str) -> None:
+def check_cluster(past: ComponentState, cluster_id: str) -> None:
     """Refuse another cluster than that of the last deployment.
 
     Raises:
@@ -114,7 +114,11 @@ def check_cluster(past: Past, cluster_id: str) -> None:
 
 
 def check_moved(
-    past: Past, hosts: Collection[str], names: Mapping[str, Collection[str]], *, is_stored: bool
+    past: ComponentState,
+    hosts: Collection[str],
+    names: Mapping[str, Collection[str]],
+    *,
+    is_stored: bool,
 ) -> None:
     """Refuse to go on where the engine would delete this component's hosts under an earlier URN.
 
@@ -138,11 +142,13 @@ def check_moved(
             raise RefusedError(_moved(past, other, shared, is_stored=is_stored))
 
 
-def _hosts_of(component: Component) -> Iterator[str]:
+def _hosts_of(component: StoredComponent) -> Iterator[str]:
     return (components.name_of(it).partition("/")[0] for it in component.children)
 
 
-def _moved(past: Past, other: Component, shared: Sequence[str], *, is_stored: bool) -> str:
+def _moved(
+    past: ComponentState, other: StoredComponent, shared: Sequence[str], *, is_stored: bool
+) -> str:
     what = f"host {shared[0]}" if shared else "its hosts"
     # A run without a preview has stored the new URN, which the engine prefers to an alias.
     is_stored = is_stored or any(it.get("urn") == past.urn for it in past.entries)

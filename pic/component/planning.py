@@ -6,13 +6,13 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from typing import TypeAlias
 
-from pic.backend.components import Record
+from pic.backend.components import ComponentRecord
 from pic.cluster import access, listing
 from pic.cluster.listing import Transport
 from pic.component import past as pasts
 from pic.component import previewing
-from pic.component.given import Cluster, Object
-from pic.component.past import Past
+from pic.component.given import Object, ProviderCluster
+from pic.component.past import ComponentState
 from pic.core import component_wording, wording
 from pic.core.clock import Clock
 from pic.core.errors import ClusterError, RefusedError, SettingsError, TargetError
@@ -20,7 +20,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.engine.drive import migration, private_kubeconfig
 from pic.engine.prepare import repair, unread, unread_register
-from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
+from pic.engine.prepare.final_plan import FinalPlan, RunMode, finalize
 from pic.model.names import DNS_REGISTER, HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ref
 from pic.planning.depths import Focus, Purpose
@@ -30,8 +30,8 @@ from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.unused import way_to_expose
 from pic.run import reading, settling, stack_config
 from pic.run import situation as situations
-from pic.run.reading import Closer
-from pic.run.situation import Situation
+from pic.run.reading import DetailReader
+from pic.run.situation import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings, parse
 from pic.snapshot.loose import part
@@ -40,11 +40,11 @@ Connect: TypeAlias = Callable[[Settings, Mapping[str, str]], Transport]
 
 
 @frozen
-class Request:
+class ComponentRequest:
     """All that a program says of one component, with its Outputs resolved.
 
     Attributes:
-        identity: As in a `Record`.
+        identity: As in a `ComponentRecord`.
         values: The unparsed settings.
         sources: The only Ingresses and HTTPRoutes that count; None for all.
         objects: Those of `ingresses`.
@@ -57,18 +57,18 @@ class Request:
 
     identity: str
     values: Raw
-    cluster: Cluster
-    past: Past
+    cluster: ProviderCluster
+    past: ComponentState
     sources: frozenset[Ref] | None = None
     objects: Sequence[Object] = ()
     awaited: Sequence[Object] = ()
-    elsewhere: Mapping[Cluster, Ref] = field(default_factory=dict)
+    elsewhere: Mapping[ProviderCluster, Ref] = field(default_factory=dict)
     is_preview: bool = False
     may_refresh: bool = False
 
 
 @frozen
-class Reader:
+class ComponentReader:
     """Reads for components.
 
     Attributes:
@@ -81,7 +81,7 @@ class Reader:
     info: Callable[[str], None]
     connect: Connect = listing.connect
 
-    def plan(self, request: Request) -> tuple[FinalPlan, Record]:
+    def plan(self, request: ComponentRequest) -> tuple[FinalPlan, ComponentRecord]:
         """Return what a component should declare, and its record but for the outputs.
 
         Raises:
@@ -95,14 +95,14 @@ class Reader:
         # An id that followed from the names would give a new stack the hosts of a renamed one.
         values = {"stackId": past.stack_id or secrets.token_hex(8), **request.values}
         values |= {"clusterId": cluster_id, **_place(request.cluster)}
-        record = Record(past.urn, request.identity, values, request.sources)
+        record = ComponentRecord(past.urn, request.identity, values, request.sources)
         config = stack_config.of_component(record)
         problems = stack_config.target_problems(config.settings, self.environment)
         if problems := [*problems, *route_problems(request.objects, config.settings)]:
             raise SettingsError(problems)
         if dropped := unread.unlisted(config.settings, past.state):
             raise SettingsError([unread.not_in_targets(name) for name in dropped])
-        final = finalize(self._gathered(config, transport, request), past.state, Way.COMPONENT)
+        final = finalize(self._gathered(config, transport, request), past.state, RunMode.COMPONENT)
         # Not earlier, since only the state may know why Pangolin does not answer.
         _refuse_unread(final.unread_targets)
         for message in unused(request.objects, final.requested):
@@ -116,7 +116,7 @@ class Reader:
         published = {key: value for key, value in values.items() if key != "acknowledge"}
         return final, replace(record, settings=published)
 
-    def check_destroy(self, past: Past, cluster: Cluster) -> None:
+    def check_destroy(self, past: ComponentState, cluster: ProviderCluster) -> None:
         """Raise a `RefusedError` if a destroy would delete a register that pic may not list."""
         if past.record is None or not past.state.buckets:
             return
@@ -126,13 +126,15 @@ class Reader:
             if not listing.read_register(self._connected(cluster, settings), settings):
                 raise unread_register.refusal(settings)
 
-    def _gathered(self, config: StackConfig, transport: Transport, request: Request) -> Situation:
+    def _gathered(
+        self, config: StackConfig, transport: Transport, request: ComponentRequest
+    ) -> RunContext:
         past = request.past
         purpose = Purpose.REFRESH if request.may_refresh else Purpose.PLAN
-        closer = Closer(self.environment, focus=Focus(purpose), deploys=True)
+        closer = DetailReader(self.environment, focus=Focus(purpose), deploys=True)
         if request.is_preview:
             objects = previewing.changing([*request.objects, *request.awaited], past.entries)
-            preview = previewing.Preview(transport, closer, objects, self.info)
+            preview = previewing.PreviewReader(transport, closer, objects, self.info)
             situation = situations.gather(config, preview)
             for name in map(
                 "/".join, sorted(situation.closer.coming - {*situation.snapshot.secrets})
@@ -143,11 +145,11 @@ class Reader:
                     f" {component_wording.argument('dependsOn')}"
                 )
         else:
-            situation = situations.gather(config, reading.Cluster(transport, closer))
+            situation = situations.gather(config, reading.ClusterReader(transport, closer))
             situation = settling.settle(situation, self.environment, Clock(self.info))
         return situation
 
-    def _connected(self, cluster: Cluster, settings: Settings) -> Transport:
+    def _connected(self, cluster: ProviderCluster, settings: Settings) -> Transport:
         with contextlib.ExitStack() as stack:
             path = cluster.kubeconfig
             if cluster.has_content:
@@ -157,7 +159,9 @@ class Reader:
                 raise SettingsError(problems)
             return self.connect(settings, self.environment)
 
-    def _cluster_id(self, transport: Transport, settings: Settings, request: Request) -> str:
+    def _cluster_id(
+        self, transport: Transport, settings: Settings, request: ComponentRequest
+    ) -> str:
         cluster_id = listing.read_cluster_id(transport, settings)
         guard.check_cluster(cluster_id, settings)
         pasts.check_cluster(request.past, cluster_id)
@@ -172,7 +176,7 @@ class Reader:
         return cluster_id
 
 
-def _place(cluster: Cluster) -> dict[str, object]:
+def _place(cluster: ProviderCluster) -> dict[str, object]:
     """Return the settings with which the verbs find the cluster, as far as they are no secret."""
     path = "" if cluster.has_content or cluster.is_secret else cluster.kubeconfig
     return {key: it for key, it in (("kubeconfig", path), ("context", cluster.context)) if it}
@@ -202,7 +206,7 @@ def _refuse_unread(errors: Mapping[str, TargetError]) -> None:
         raise TargetError(f"{causes}No host was changed.", kind=next(iter(errors.values())).kind)
 
 
-def unused(objects: Sequence[Object], situation: Situation) -> Iterator[str]:
+def unused(objects: Sequence[Object], situation: RunContext) -> Iterator[str]:
     """Yield why a source that the program names has no host, where the plan does not say it."""
     plan, settings = situation.plan, situation.settings
     read = {it.about: it for it in situation.snapshot.ingresses}

@@ -11,7 +11,7 @@ from pic.model.ingress import Ingress, Service, ServiceBackend, ServicePort
 from pic.model.plan import Snapshot
 from pic.planning.sources import locks
 from pic.run import reading
-from pic.run.reading import Closer, Reading
+from pic.run.reading import DetailReader, Reading
 from pic.settings.kinds import INGRESS, NAMESPACE
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
@@ -37,11 +37,11 @@ def _form(body: Raw) -> Sequence[object]:
 
 
 @frozen
-class Preview:
+class PreviewReader:
     """The cluster with objects of the program laid over it, as a `Source`."""
 
     transport: Transport
-    closer: Closer
+    closer: DetailReader
     objects: Sequence[Object]
     tell: Callable[[str], None]
 

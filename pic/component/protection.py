@@ -14,14 +14,14 @@ from pulumi.resource import DependencyResource
 
 from pic.backend.components import SEPARATOR
 from pic.component import given
-from pic.component.past import Past
+from pic.component.past import ComponentState
 from pic.core.errors import EngineError
 from pic.targets.base.interface import Declarations
 
 TYPE = "pic:index:Protection"
 
 
-def is_stored(past: Past) -> bool:
+def is_stored(past: ComponentState) -> bool:
     """Say whether the state has that child, or a protection that the component has inherited."""
     own = {past.urn, past.record.urn if past.record else past.urn}
     return any(

@@ -10,12 +10,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.backend import components
-from pic.component.past import Past
+from pic.component.past import ComponentState
 from pic.core.json_values import Raw, mapping, text
 from pic.engine.prepare.forced_updates import next_count
 from pic.model.names import BUCKET_TYPE, REPAIRS_ANNOTATION
 from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE, REPAIRS, record_id
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.targets.base.interface import Declaration, Declarations, Provider
 
 _PROVIDER = "pulumi:providers:"
@@ -26,7 +26,7 @@ _REPAIR_SECONDS = 60
 
 
 def counted(
-    declared: Sequence[Declarations], situation: Situation, past: Past
+    declared: Sequence[Declarations], situation: RunContext, past: ComponentState
 ) -> list[Declarations]:
     """Return declarations that differ from the state wherever what is live differs from both."""
     stored = {(it.get("type"), components.name_of(it)): it for it in past.children}

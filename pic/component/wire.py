@@ -18,7 +18,7 @@ _GROUP = re.compile(r"kubernetes:(helm\.sh|yaml|kustomize)(/v\d)?:(Chart|Config\
 
 
 @frozen
-class Members:
+class GroupMembers:
     """The output `resources` of charts or groups of files.
 
     Attributes:
@@ -67,7 +67,7 @@ def resources(value: object) -> list[object]:
     if isinstance(value, Mapping) and value.get(_SIGNATURE) in (_SECRET, _OUTPUT):
         items = resources(value.get("value", UNKNOWN))
         groups = [it for it in value.get("dependencies", ()) if is_group(token_of(it))]
-        return [Members(groups, items)] if groups else items
+        return [GroupMembers(groups, items)] if groups else items
     listed = value.values() if isinstance(value, Mapping) else value
     return [it for item in listed for it in ([item] if item == {} else resources(item))]
 

@@ -7,7 +7,7 @@ from pic.core.remedies import Adopt, Approve, Init, Remedy
 OF_PROVIDER = ("kubeconfig", "context")
 
 
-class Component(wording.Renderer):
+class ComponentRenderer(wording.Renderer):
     """Advises the author of a Python program."""
 
     is_component = True
@@ -69,7 +69,7 @@ class Component(wording.Renderer):
         return "the Chart, ConfigFile or ConfigGroup"
 
 
-class Package(Component):
+class Package(ComponentRenderer):
     """Advises the author of a program in any language, so it shows no Python."""
 
     def argument(self, key: str) -> str:
@@ -93,10 +93,10 @@ class Package(Component):
         return "the output resources of the chart"
 
 
-def current() -> Component:
+def current() -> ComponentRenderer:
     """Return the renderer of the package if that is chosen, and otherwise the one for Python."""
     chosen = wording.current()
-    return chosen if isinstance(chosen, Component) else Component()
+    return chosen if isinstance(chosen, ComponentRenderer) else ComponentRenderer()
 
 
 def argument(key: str) -> str:

@@ -176,7 +176,7 @@ class PortableCalls(SystemCalls):
 
     def end_all(self, program: int) -> None:
         """End the same processes as `end_children`, with the same signals in the same order."""
-        family, asked = Family(os.getpid()), {program}
+        family, asked = ProcessTree(os.getpid()), {program}
         # Before the program ends: nothing else ties a child in another session to it.
         living = family.among(process_table())
         with contextlib.suppress(ChildProcessError):
@@ -203,7 +203,7 @@ class PortableCalls(SystemCalls):
                 self.kill(pid, number)
 
 
-class Family:
+class ProcessTree:
     """The processes below one process, and those in a session that one of them has begun.
 
     An orphan loses its parent, but keeps its session, which has the pid of its first process.

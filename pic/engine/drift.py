@@ -20,7 +20,7 @@ from pic.planning.changes import FieldChange, differences
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.report.ingress_words import name_of, shown_value
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.targets.registry import active
 
 NOTHING_PUBLISHED = Published()
@@ -28,7 +28,7 @@ IN_FORCE = "access in force"
 UNTRACKED = "belongs to this stack, but was not part of the last deployment"
 
 
-class Kind(StrEnum):
+class DriftKind(StrEnum):
     """How an object or a record differs from the last deployment.
 
     UNTRACKED belongs to this stack, but the last deployment did not declare it. GOING is being
@@ -51,7 +51,7 @@ class DriftedObject:
 
     host: str
     key: tuple[str, str]
-    kind: Kind
+    kind: DriftKind
     fields: tuple[FieldChange, ...] = ()
 
 
@@ -65,7 +65,7 @@ class DriftedRecord:
     """
 
     host: str
-    kind: Kind
+    kind: DriftKind
     declared: str | None
     live: tuple[str, ...] = ()
 
@@ -92,7 +92,7 @@ class Drift:
         return any(field.path == IN_FORCE for it in self.objects for field in it.fields)
 
 
-def find(state: StackState, situation: Situation) -> Drift:
+def find(state: StackState, situation: RunContext) -> Drift:
     """Compare the objects and the records of the last deployment with what is live."""
     snapshot = situation.snapshot
     silent, is_blind = situation.unread_targets, bool(unread.private_hosts(situation))
@@ -158,8 +158,8 @@ def _record(host: str, declared: str | None, live: tuple[str, ...]) -> DriftedRe
     if live == (declared,):
         return None
     if declared is None:
-        return DriftedRecord(host, Kind.UNTRACKED, None, live)
-    return DriftedRecord(host, Kind.CHANGED if live else Kind.MISSING, declared, live)
+        return DriftedRecord(host, DriftKind.UNTRACKED, None, live)
+    return DriftedRecord(host, DriftKind.CHANGED if live else DriftKind.MISSING, declared, live)
 
 
 def _declared(
@@ -171,9 +171,9 @@ def _declared(
     for host, resource in state.resources.items():
         live = by_identity.get(resource.identity)
         if live is None:
-            yield DriftedObject(host, resource.key, Kind.MISSING)
+            yield DriftedObject(host, resource.key, DriftKind.MISSING)
         elif live.going:
-            yield DriftedObject(host, resource.key, Kind.GOING)
+            yield DriftedObject(host, resource.key, DriftKind.GOING)
         else:
             declared = owner_of(resource.urn).decode(host, resource, published)
             locks = (
@@ -183,7 +183,7 @@ def _declared(
                 for it in by_hand.get(host, ())
             )
             if fields := (*differences(declared, live), *locks, *_bypassed(declared, live)):
-                yield DriftedObject(host, resource.key, Kind.CHANGED, fields)
+                yield DriftedObject(host, resource.key, DriftKind.CHANGED, fields)
 
 
 def _bypassed(declared: Resource, live: LiveResource) -> Iterator[FieldChange]:
@@ -205,7 +205,7 @@ def _untracked(
     known = state.identities
     for live in Inventory(objects, memory).ours:
         if live.identity not in known:
-            yield DriftedObject(live.host, live.key, Kind.UNTRACKED)
+            yield DriftedObject(live.host, live.key, DriftKind.UNTRACKED)
 
 
 def as_text(drift: Drift, *, is_direct: bool = False) -> str:
@@ -225,9 +225,9 @@ def as_text(drift: Drift, *, is_direct: bool = False) -> str:
 
 def _record_line(drifted: DriftedRecord) -> str:
     live = ", ".join(drifted.live)
-    if drifted.kind is Kind.MISSING:
+    if drifted.kind is DriftKind.MISSING:
         return f"- DNS record {drifted.host} {drifted.declared} is missing"
-    if drifted.kind is Kind.UNTRACKED:
+    if drifted.kind is DriftKind.UNTRACKED:
         return f"? DNS record {drifted.host} {live} {UNTRACKED}"
     return f"~ DNS record {drifted.host} was deployed as {drifted.declared}, and is now {live}"
 
@@ -235,11 +235,11 @@ def _record_line(drifted: DriftedRecord) -> str:
 def _object_line(drifted: DriftedObject, *, is_direct: bool) -> str:
     place = f"namespace {drifted.key[0]}" if is_direct else "/".join(drifted.key)
     name = f"{drifted.host} ({place})"
-    if drifted.kind is Kind.MISSING:
+    if drifted.kind is DriftKind.MISSING:
         return f"- {name} is missing"
-    if drifted.kind is Kind.GOING:
+    if drifted.kind is DriftKind.GOING:
         return f"- {name} is being deleted"
-    if drifted.kind is Kind.UNTRACKED:
+    if drifted.kind is DriftKind.UNTRACKED:
         return f"? {name} {UNTRACKED}"
     return f"~ {name}: {'; '.join(map(_field, drifted.fields))}"
 

@@ -31,7 +31,7 @@ from pic.engine.declare.stack_resources import Checks, begun, bind, declare, rel
 from pic.engine.drive import migration, selection
 from pic.engine.drive.engine import Engine
 from pic.engine.prepare import kept_resources, unread, unread_register
-from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
+from pic.engine.prepare.final_plan import FinalPlan, RunMode, finalize
 from pic.model.names import BUCKET_TYPE
 from pic.model.register import Register
 from pic.planning.depths import Focus, Purpose
@@ -39,7 +39,7 @@ from pic.planning.guard import refusals as guard
 from pic.planning.ownership import twins
 from pic.run import reading, settling, stack_config
 from pic.run import situation as situations
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.settings.parse import Settings
@@ -100,7 +100,7 @@ def run(
                 guard.check_cluster(situation.snapshot.cluster_id, config.settings)
             if not pulumi.runtime.is_dry_run():
                 situation = settling.settle(situation, environment, Clock(pulumi.log.info))
-            final = finalize(situation, _find_state(new_engine), Way.PULUMI)
+            final = finalize(situation, _find_state(new_engine), RunMode.PULUMI)
             bind(final, hooks)
             checks = _checks(lambda: cluster.check_unchanged(resolve()), words, environment)
             final, shown = _for_operation(final, checks)
@@ -146,10 +146,10 @@ def _destroy(
 
 def _planned(
     config: StackConfig, transport: Transport, environment: Mapping[str, str]
-) -> Situation:
+) -> RunContext:
     # The guard must see each block that the refresh finds, or the engine would lift it.
-    closer = reading.Closer(environment, focus=Focus(Purpose.REFRESH), deploys=True)
-    return situations.gather(config, reading.Cluster(transport, closer))
+    closer = reading.DetailReader(environment, focus=Focus(Purpose.REFRESH), deploys=True)
+    return situations.gather(config, reading.ClusterReader(transport, closer))
 
 
 def _find_state(new_engine: NewEngine) -> StackState | None:

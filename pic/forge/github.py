@@ -11,7 +11,7 @@ from pathlib import Path
 
 from pic.core.errors import ForgeError, SettingsError
 from pic.core.json_values import mapping
-from pic.forge.http import LARGEST, Client, Json, MissingError, TooLargeError
+from pic.forge.http import LARGEST, AnswerTooLargeError, ForgeClient, Json, MissingError
 from pic.forge.interface import (
     LABEL,
     LONGEST_REPORT,
@@ -40,8 +40,8 @@ class GitHub:
         server = variable(environment, "GITHUB_API_URL")
         repository = variable(environment, "GITHUB_REPOSITORY")
         token = ("Authorization", f"Bearer {variable(environment, 'PIC_COMMENT_TOKEN')}")
-        self._api_root = Client(server, token)
-        self._api = Client(f"{server}/repos/{repository}", token)
+        self._api_root = ForgeClient(server, token)
+        self._api = ForgeClient(f"{server}/repos/{repository}", token)
 
     def bot(self) -> str:
         """Return the user of the token that every job gets."""
@@ -193,5 +193,5 @@ def _unpacked(archive: bytes, name: str, limit: int) -> bytes:
     except (zipfile.BadZipFile, zlib.error, KeyError, RuntimeError, EOFError) as error:
         raise ForgeError(f"the artifact has no readable {name}") from error
     if len(content) > limit:
-        raise TooLargeError(f"{name} has more than {limit:,} bytes")
+        raise AnswerTooLargeError(f"{name} has more than {limit:,} bytes")
     return content

@@ -6,7 +6,7 @@ from functools import partial
 from itertools import islice
 
 from pic.forge.gitlab_snapshots import Snapshots
-from pic.forge.http import Client, Json, MissingError, TooLargeError
+from pic.forge.http import AnswerTooLargeError, ForgeClient, Json, MissingError
 from pic.forge.interface import (
     LABEL,
     LONGEST_REPORT,
@@ -37,8 +37,8 @@ class GitLab:
         self._requests = f"{self._project}/merge_requests"
 
     @property
-    def _api(self) -> Client:
-        return Client(self._server, ("PRIVATE-TOKEN", self._variable("PIC_COMMENT_TOKEN")))
+    def _api(self) -> ForgeClient:
+        return ForgeClient(self._server, ("PRIVATE-TOKEN", self._variable("PIC_COMMENT_TOKEN")))
 
     def bot(self) -> str:
         """Return the user of the token."""
@@ -74,7 +74,7 @@ class GitLab:
         path = f"{self._project}/jobs/{job['id']}/artifacts/{REPORT}"
         try:
             return Report(self._api.send("GET", path, limit=LONGEST_REPORT), failed_run)
-        except (MissingError, TooLargeError):
+        except (MissingError, AnswerTooLargeError):
             # A job that the guard failed had a report, and its comment outlasts the artifact.
             expiry = job.get("artifacts_expire_at")
             if expiry and datetime.fromisoformat(expiry) < datetime.now(UTC):

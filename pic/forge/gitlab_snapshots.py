@@ -13,7 +13,7 @@ from functools import partial
 from urllib.parse import quote
 
 from pic.core.errors import ForgeError
-from pic.forge.http import Client, DeniedError, MissingError
+from pic.forge.http import DeniedError, ForgeClient, MissingError
 from pic.forge.interface import SNAPSHOT, variable
 from pic.snapshot import snapshot_file
 
@@ -34,9 +34,9 @@ class Snapshots:
             or environment.get(SHARE) == "true"
         )
 
-    def _api(self, project: str) -> Client:
+    def _api(self, project: str) -> ForgeClient:
         server = f"{self._variable('CI_API_V4_URL')}/projects/{self._variable(project)}"
-        return Client(server, ("JOB-TOKEN", self._variable("CI_JOB_TOKEN")))
+        return ForgeClient(server, ("JOB-TOKEN", self._variable("CI_JOB_TOKEN")))
 
     def latest(self, now: datetime) -> bytes | str:
         """Return the snapshot for a merge request, or else why there is none."""
@@ -89,7 +89,7 @@ class Snapshots:
         return shared
 
 
-def _delete_older(api: Client, answer: bytes) -> None:
+def _delete_older(api: ForgeClient, answer: bytes) -> None:
     try:
         upload = json.loads(answer)
         files, newest = f"packages/{upload['package_id']}/package_files", upload["id"]

@@ -37,7 +37,7 @@ class RateLimitError(ForgeError):
         self.seconds = seconds
 
 
-class TooLargeError(ForgeError):
+class AnswerTooLargeError(ForgeError):
     """An answer is larger than pic accepts."""
 
 
@@ -50,7 +50,7 @@ _KINDS: dict[int, type[ForgeError]] = {
 
 
 @frozen
-class Client:
+class ForgeClient:
     """The address of an API, and the name and value of the header with its token."""
 
     server: str
@@ -86,7 +86,7 @@ class Client:
         try:
             answer = http.follow(ask, first, to_any_host=True) if method == "GET" else ask(first)
         except http.TooLargeError as error:
-            raise TooLargeError(f"{path} has more than {limit:,} bytes") from error
+            raise AnswerTooLargeError(f"{path} has more than {limit:,} bytes") from error
         except http.NoAnswerError as error:
             raise ForgeError(f"{method} {path}: {error.root}. Run the job again") from error
         except ValueError:

@@ -49,7 +49,7 @@ class Misspelt:
         return f"{self.where}: {self.mistake}"
 
 
-class Output(StrEnum):
+class OutputVisibility(StrEnum):
     """How much the files show of what a producer makes.
 
     SHOWN: They have its output, or it makes nothing that concerns pic.
@@ -77,12 +77,12 @@ class Producer:
 
     about: Ref
     digest: str
-    output: Output
+    output: OutputVisibility
     inputs: tuple[tuple[str, str], ...] = ()
     shown: str | None = None
 
 
-class Change(StrEnum):
+class ProducerChange(StrEnum):
     """What a branch does to a producer. JSON has these words."""
 
     ADDED = "added"
@@ -103,7 +103,7 @@ class Unrendered:
     """
 
     about: Ref
-    change: Change = Change.UNKNOWN
+    change: ProducerChange = ProducerChange.UNKNOWN
     through: tuple[str, ...] = ()
     setting: str = ""
 

@@ -191,7 +191,7 @@ class HostFate:
 
 
 @frozen
-class Source:
+class SourceAccount:
     """What became of one Ingress.
 
     Attributes:
@@ -214,7 +214,7 @@ def best(endings: Iterable[Ending]) -> Ending:
     return min(endings, key=order.index)
 
 
-def counts(sources: Sequence[Source]) -> Mapping[Ending, int]:
+def counts(sources: Sequence[SourceAccount]) -> Mapping[Ending, int]:
     """Return how many Ingresses have each ending."""
     tally = Counter(source.ending for source in sources)
     return {ending: tally[ending] for ending in Ending}

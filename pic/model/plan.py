@@ -33,7 +33,7 @@ from pic.model.ingress import (
     Service,
 )
 from pic.model.knowledge import Basis, Knowledge
-from pic.model.notices import Held, Notice, Ref, Source
+from pic.model.notices import Held, Notice, Ref, SourceAccount
 from pic.model.operators import CURRENT_CRD, Organization, Schema, Tunnel
 from pic.model.policy import OPEN, SWITCHES, AccessPolicy, Part, declared
 from pic.model.ports import HostOrPort
@@ -625,7 +625,7 @@ class Plan:
     no_record_survives: bool = False
     next_change: str = ""
     # These say why and not what, so two plans do not differ by them.
-    sources: tuple[Source, ...] = field(default=(), compare=False)
+    sources: tuple[SourceAccount, ...] = field(default=(), compare=False)
     departures: Mapping[tuple[str, str], str] = field(default_factory=dict, compare=False)
     weakenings: Mapping[str, str] = field(default_factory=dict, compare=False)
     unread: tuple[Gap, ...] = field(default=(), compare=False)

@@ -3,7 +3,7 @@
 import argparse
 from collections.abc import Sequence
 
-from pic.package.provider import Servicer
+from pic.package.provider import PackageServicer
 from pic.targets.base import serving
 
 
@@ -13,7 +13,7 @@ def main(words: Sequence[str]) -> None:
     parser.add_argument("engine")
     parser.add_argument("--tracing")
     engine = parser.parse_known_args(words)[0].engine
-    serving.run_servicer(Servicer(serving.installed_version(), engine), _nothing_to_cancel)
+    serving.run_servicer(PackageServicer(serving.installed_version(), engine), _nothing_to_cancel)
 
 
 async def _nothing_to_cancel() -> None:

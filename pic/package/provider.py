@@ -26,7 +26,7 @@ _ONE_PROCESS = (
 _ATTRIBUTES = {it.key: it.attribute for it in FIELDS if not it.not_in_component}
 
 
-class Servicer(ProviderServicer):
+class PackageServicer(ProviderServicer):
     """Answers the engine. The SDK's own class would lose resources, and print tracebacks."""
 
     def __init__(self, version: str, engine: str) -> None:

@@ -10,16 +10,16 @@ if __name__ == "__main__":
 
 from pic.core import pod_wording, wording
 from pic.targets.base import serving
-from pic.targets.pangolin_api.client.client import Client, Server, connect
-from pic.targets.pangolin_api.client.model import Credentials
+from pic.targets.pangolin_api.client.client import ApiServer, Client, connect
+from pic.targets.pangolin_api.client.model import LockValue
 from pic.targets.pangolin_api.provider.operations import ReadSecret
-from pic.targets.pangolin_api.provider.provider import Connect, OpenSecrets, Pangolin
+from pic.targets.pangolin_api.provider.provider import Connect, OpenSecrets, PangolinProvider
 
 
 def connector(environment: Mapping[str, str]) -> Connect:
     """Return a function that connects with the key of the environment."""
 
-    def connect_to(server: Server) -> Client:
+    def connect_to(server: ApiServer) -> Client:
         return connect(server, environment)
 
     return connect_to
@@ -34,9 +34,9 @@ def opener(environment: Mapping[str, str]) -> OpenSecrets:
 
         secrets = Secrets(kubeconfig, context, environment)
 
-        def read(lock: str, stamp: str) -> Credentials:
+        def read(lock: str, stamp: str) -> LockValue:
             login = secrets(lock, stamp)
-            return Credentials(login.value, login.user)
+            return LockValue(login.value, login.user)
 
         return read
 
@@ -50,7 +50,7 @@ def main(environment: Mapping[str, str]) -> None:
     send.
     """
     wording.choose(pod_wording.inherited(environment))
-    serving.run(Pangolin(connector(environment), secrets=opener(environment)))
+    serving.run(PangolinProvider(connector(environment), secrets=opener(environment)))
 
 
 if __name__ == "__main__":

@@ -12,9 +12,9 @@ if __name__ == "__main__":
 from pic.core import pod_wording, wording
 from pic.settings.parse import Settings
 from pic.targets.base import serving
-from pic.targets.pihole.client.protocol import Hosts
+from pic.targets.pihole.client.protocol import LocalRecords
 from pic.targets.pihole.provider.batching import Owned, window_for
-from pic.targets.pihole.provider.provider import OpenSession, Pihole
+from pic.targets.pihole.provider.provider import OpenSession, PiholeProvider
 
 
 def session_opener(environment: Mapping[str, str]) -> OpenSession:
@@ -22,7 +22,7 @@ def session_opener(environment: Mapping[str, str]) -> OpenSession:
 
     def open_session(
         settings: Settings, cluster_id: str, owned: Owned
-    ) -> AbstractContextManager[Hosts]:
+    ) -> AbstractContextManager[LocalRecords]:
         # A preview or a run without records never loads the client.
         from pic.targets.pihole.client import connect  # noqa: PLC0415
 
@@ -39,7 +39,7 @@ def main(environment: Mapping[str, str]) -> None:
     """
     wording.choose(pod_wording.inherited(environment))
     window = window_for(environment.get("PULUMI_PARALLEL", ""))
-    serving.run(Pihole(session_opener(environment), window))
+    serving.run(PiholeProvider(session_opener(environment), window))
 
 
 if __name__ == "__main__":

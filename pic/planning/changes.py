@@ -301,7 +301,7 @@ HOSTS, DNS_RECORDS = Noun("host", "hosts"), Noun("DNS record", "DNS records")
 
 
 @frozen
-class Part:
+class PartOfChanges:
     """One part of the changes, as the guard counts it.
 
     Attributes:
@@ -425,7 +425,7 @@ class Changes:
         return hashlib.sha256(text.encode()).hexdigest()[:DIGEST_LENGTH]
 
     @property
-    def parts(self) -> tuple[Part, ...]:
+    def parts(self) -> tuple[PartOfChanges, ...]:
         """The parts that the guard counts separately: hosts and DNS records.
 
         A part is a kind of thing and not a target, because two targets may serve the same hosts.
@@ -433,8 +433,12 @@ class Changes:
         hosts = [live.host for live in self.removed] + [move.live.host for move in self.moved]
         addresses = tuple(f"{live.host} ({live.ip})" for live in self.records.removed)
         return (
-            Part(HOSTS, self.live_count, self.planned_count, tuple(hosts), bool(self.moved)),
-            Part(DNS_RECORDS, self.records.live_count, self.records.planned_count, addresses),
+            PartOfChanges(
+                HOSTS, self.live_count, self.planned_count, tuple(hosts), bool(self.moved)
+            ),
+            PartOfChanges(
+                DNS_RECORDS, self.records.live_count, self.records.planned_count, addresses
+            ),
         )
 
     @property

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from pic.core import wording
-from pic.model.notices import Notice, Reason, Ref, Source
+from pic.model.notices import Notice, Reason, Ref, SourceAccount
 from pic.model.plan import Plan
 from pic.planning import gaps
 from pic.planning.explain import accounting
@@ -75,7 +75,7 @@ def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None
     )
 
 
-def _sources(request: PlanRequest, plan: Plan, trail: Trail) -> tuple[Source, ...]:
+def _sources(request: PlanRequest, plan: Plan, trail: Trail) -> tuple[SourceAccount, ...]:
     # Without an answer of Pangolin itself, no Ingress was looked at.
     if not isinstance(trail, FullTrail) or request.snapshot.silent:
         return ()

@@ -9,7 +9,7 @@ from pic.core.remedies import Deploy
 from pic.core.text import visible
 from pic.model import serialise
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
-from pic.model.notices import Ending, HostFate, Ignored, Reason, Source, Stop, counts
+from pic.model.notices import Ending, HostFate, Ignored, Reason, SourceAccount, Stop, counts
 from pic.model.plan import Plan, hosts_unread
 from pic.model.serialise import Json
 from pic.planning.changes import Changes
@@ -48,7 +48,7 @@ def state(fate: HostFate, absent: Mapping[str, str]) -> str:
     return absent.get(fate.host, word) if fate.ending is Ending.EXPOSED else word
 
 
-def state_of(source: Source, absent: Mapping[str, str]) -> str:
+def state_of(source: SourceAccount, absent: Mapping[str, str]) -> str:
     """Return the same for an Ingress, which is as its best host is."""
     words = [state(fate, absent) for fate in source.hosts if fate.ending is Ending.EXPOSED]
     held = [fate.is_kept for fate in source.hosts if fate.ending is Ending.HELD]
@@ -61,7 +61,7 @@ def _tally(words: Iterable[str]) -> str:
     return ", ".join(f"{tally[word]:,} {word}" for word in _STATES if tally[word])
 
 
-def line(sources: Sequence[Source], absent: Mapping[str, str] = ALL_LIVE) -> str:
+def line(sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_LIVE) -> str:
     """Return the counts in one line; empty if no Ingress was accounted for.
 
     Args:
@@ -77,7 +77,7 @@ def line(sources: Sequence[Source], absent: Mapping[str, str] = ALL_LIVE) -> str
     return f"{_kinds(sources)}: {parts}{note}{_hosts(sources, absent)}"
 
 
-def _kinds(sources: Sequence[Source]) -> str:
+def _kinds(sources: Sequence[SourceAccount]) -> str:
     tally = Counter(source.about.kind for source in sources)
     parts = [
         f"{tally[kind]:,} {kind if tally[kind] == 1 else plural}"
@@ -91,7 +91,7 @@ def _kinds(sources: Sequence[Source]) -> str:
     return " and ".join(parts)
 
 
-def _hosts(sources: Sequence[Source], absent: Mapping[str, str]) -> str:
+def _hosts(sources: Sequence[SourceAccount], absent: Mapping[str, str]) -> str:
     """Return the counts of the hosts that the Ingresses ask for; empty for none."""
     by_host: dict[object, str] = {}
     for source in sources:
@@ -105,13 +105,13 @@ def _hosts(sources: Sequence[Source], absent: Mapping[str, str]) -> str:
     return f"; {len(words):,} {noun}: {_tally(words)}" if words else ""
 
 
-def _near(sources: Sequence[Source]) -> list[str]:
+def _near(sources: Sequence[SourceAccount]) -> list[str]:
     """Return what to say about each class that seems to mean one of ours, each of them once."""
     messages = (it.stop.message for it in sources if it.stop.reason == Ignored.MISSPELT_CLASS)
     return [visible(message) for message in dict.fromkeys(messages)]
 
 
-def section(sources: Sequence[Source]) -> Section:
+def section(sources: Sequence[SourceAccount]) -> Section:
     """Return a row for each Ingress, those first that a user should look at."""
     columns = (
         Column("Ingress"),
@@ -129,13 +129,13 @@ def section(sources: Sequence[Source]) -> Section:
     )
 
 
-def _order(source: Source) -> tuple[int, bool, tuple[str, str]]:
+def _order(source: SourceAccount) -> tuple[int, bool, tuple[str, str]]:
     misspelt = source.stop.reason == Ignored.MISSPELT_CLASS
     about = source.about
     return list(Ending).index(source.ending), not misspelt, (about.namespace, about.name)
 
 
-def _row(source: Source) -> tuple[str | None, ...]:
+def _row(source: SourceAccount) -> tuple[str | None, ...]:
     hosts = ", ".join(fate.host for fate in source.hosts if fate.host)
     name = f"{source.about.short} ({source.origin})" if source.origin else source.about.short
     stop = source.stop
@@ -209,7 +209,7 @@ def absent_hosts(plan: Plan, changes: Changes) -> dict[str, str]:
     return {**{host: FAILED if host in failed else PLANNED for host in missing}, **unknown}
 
 
-def none_exposed(sources: Sequence[Source], absent: Mapping[str, str] = ALL_LIVE) -> str:
+def none_exposed(sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_LIVE) -> str:
     """Return the line for a stack in which hosts are asked for and none is exposed; else empty."""
     tally = Counter(state(fate, absent) for it in sources for fate in it.hosts if fate.host)
     count = tally[Ending.REFUSED] + tally[PLANNED] + tally[FAILED]
@@ -218,7 +218,7 @@ def none_exposed(sources: Sequence[Source], absent: Mapping[str, str] = ALL_LIVE
     return f"No host is exposed, although {count:,} {'is' if count == 1 else 'are'} asked for"
 
 
-def as_json(sources: Sequence[Source], *, rows: bool) -> Json:
+def as_json(sources: Sequence[SourceAccount], *, rows: bool) -> Json:
     """Return the counts as JSON, and the rows if they are asked for."""
     listed = [_json_row(source) for source in sorted(sources, key=_order)]
     return {
@@ -228,7 +228,7 @@ def as_json(sources: Sequence[Source], *, rows: bool) -> Json:
     }
 
 
-def _json_row(source: Source) -> Json:
+def _json_row(source: SourceAccount) -> Json:
     return {
         **serialise.source(source.about),
         "file": source.origin or None,

@@ -31,7 +31,7 @@ _LONGEST = 253
 _BELOW = len(".example")  # pic judges a subdomain as part of a host
 
 
-class Action(StrEnum):
+class ValidationAction(StrEnum):
     """What the API server does with an Ingress that a policy refuses."""
 
     DENY = "deny"
@@ -39,7 +39,7 @@ class Action(StrEnum):
     AUDIT = "audit"
 
 
-class Rule(NamedTuple):
+class Validation(NamedTuple):
     """One thing that an Ingress has to fulfil.
 
     Attributes:
@@ -53,7 +53,7 @@ class Rule(NamedTuple):
     message_expression: str = ""
 
 
-def policies(settings: Settings, stack: str, action: Action) -> list[Object]:
+def policies(settings: Settings, stack: str, action: ValidationAction) -> list[Object]:
     """Return the policies and bindings for what a stack deploys.
 
     Args:
@@ -78,7 +78,7 @@ def policies(settings: Settings, stack: str, action: Action) -> list[Object]:
 
 
 def _policy(
-    name: str, variables: Mapping[str, str], rules: Sequence[Rule], plural: str = "ingresses"
+    name: str, variables: Mapping[str, str], rules: Sequence[Validation], plural: str = "ingresses"
 ) -> Object:
     return {
         "apiVersion": VERSION,
@@ -104,7 +104,7 @@ def _policy(
     }
 
 
-def _validation(rule: Rule) -> Object:
+def _validation(rule: Validation) -> Object:
     said = {"messageExpression": rule.message_expression} if rule.message_expression else {}
     return {
         "expression": f"!variables.judged || {rule.expression}",
@@ -114,7 +114,7 @@ def _validation(rule: Rule) -> Object:
     }
 
 
-def _binding(name: str, settings: Settings, action: Action) -> Object:
+def _binding(name: str, settings: Settings, action: ValidationAction) -> Object:
     spec: Object = {"policyName": name, "validationActions": [action.capitalize()]}
     if settings.namespaces:
         label = {
@@ -281,15 +281,15 @@ def _refused(settings: Settings) -> dict[str, str]:
 # Rules
 
 
-def _host_rules(settings: Settings) -> list[Rule]:
+def _host_rules(settings: Settings) -> list[Validation]:
     grammar = (_annotation(PREFIX + name, *row) for name, *row in _GRAMMAR)
     subdomain = f"{PREFIX}subdomain"
-    one_host = Rule(
+    one_host = Validation(
         f"{_is_absent(subdomain)} || variables.names.all(name, name == variables.names[0])",
         f"{subdomain} needs an Ingress with one host",
     )
     reserved = (
-        Rule(
+        Validation(
             f"!({_of_controller(settings)}) || !({cel.text(key)} in variables.annotations)",
             f"{key} could reach another host at the ingress controller",
         )
@@ -298,24 +298,24 @@ def _host_rules(settings: Settings) -> list[Rule]:
     return [*_policy_rules(settings), *grammar, one_host, *reserved]
 
 
-def _record_rules(settings: Settings) -> list[Rule]:
+def _record_rules(settings: Settings) -> list[Validation]:
     # A list may begin with a dash, a bracket, a quote or a comment.
     address = cel.whole(rf"""(?:[-\["',\s]|#.*\n)*{cel.IPV4}(?:[^0-9A-Za-z.](?s:.*))?""")
     key = dns_requests.TARGET_IP
     return [
         *_policy_rules(settings),
         _annotation(dns_requests.REGISTER, _IS_SWITCH, "true or false"),
-        Rule(
+        Validation(
             f"!variables.requested || {_is_absent(key)} || {_value(key)}.matches({address})",
             f"{key} must be an IPv4 address, optionally a comma and an IPv6 address",
         ),
     ]
 
 
-def _policy_rules(settings: Settings) -> Iterator[Rule]:
+def _policy_rules(settings: Settings) -> Iterator[Validation]:
     if settings.host_policy is None:
         return
-    yield Rule(
+    yield Validation(
         "size(variables.refused) == 0",
         f"{wording.setting('hostPolicy')} does not allow a host in this namespace",
         "variables.refused[0] + ' is not allowed in namespace ' + request.namespace + ':"
@@ -324,10 +324,10 @@ def _policy_rules(settings: Settings) -> Iterator[Rule]:
     )
 
 
-def _annotation(key: str, condition: str, allowed: str) -> Rule:
+def _annotation(key: str, condition: str, allowed: str) -> Validation:
     """Return the rule that an annotation, if there is one, fulfils a condition on `{}`."""
     fulfilled = condition.replace("{}", _value(key))
-    return Rule(f"{_is_absent(key)} || {fulfilled}", f"{key} must be {allowed}")
+    return Validation(f"{_is_absent(key)} || {fulfilled}", f"{key} must be {allowed}")
 
 
 def _is_absent(key: str) -> str:
@@ -462,8 +462,8 @@ def _cel_map(entries: Mapping[str, str]) -> str:
     return "{" + ", ".join(f"{key}: {value}" for key, value in entries.items()) + "}"
 
 
-def _port_rule() -> Rule:
-    return Rule(
+def _port_rule() -> Validation:
+    return Validation(
         "size(variables.refused) == 0",
         f"{wording.setting('portPolicy')} does not allow a port in this namespace",
         "variables.refused[0] + ' is not allowed in namespace ' + request.namespace + ': a port"

@@ -15,7 +15,7 @@ _LOSSES = {"sso": "No longer requires a login.", "blockAccess": "No longer block
 
 
 @frozen
-class Listing:
+class ChangeBlocks:
     """The blocks of some changes.
 
     Attributes:

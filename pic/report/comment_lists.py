@@ -81,7 +81,7 @@ def _changes(review: Review, shown: Sequence[Notice]) -> Iterator[BlockList]:
         it.resource.host: it.remark for it in review.openings if it.resource.host not in warned
     }
     namespaces = _namespaces(review)
-    blocks = change_blocks.Listing(review.changes, remarks, review.outside).blocks()
+    blocks = change_blocks.ChangeBlocks(review.changes, remarks, review.outside).blocks()
     items = [(namespaces.get(it.name, ""), it) for it in blocks]
     routine = [it for it in items if it[1].routine]
     if len(routine) <= groups.FEW:

@@ -23,7 +23,7 @@ def render(review: Review, title: str, *, may_skip: bool = False, details: bool 
         may_skip: Whether the engine may leave out some of the changes.
         details: Whether to show paths, backends and other values of the sources.
     """
-    listed = change_blocks.Listing(review.changes).blocks()
+    listed = change_blocks.ChangeBlocks(review.changes).blocks()
     if not listed:
         return ""
     shown = list(_first_of_each_kind(listed))

@@ -26,7 +26,7 @@ _WORDS = {**WORDS, Part.BLOCKED: "block"}
 
 
 @frozen
-class Ways:
+class AccessMethods:
     """The ways into a live host.
 
     Attributes:
@@ -40,7 +40,7 @@ class Ways:
     reach: "Reach | None" = None
 
     @classmethod
-    def of(cls, explained: "Explanation") -> "Ways | None":
+    def of(cls, explained: "Explanation") -> "AccessMethods | None":
         """Return those of a host; None unless it is in Pangolin itself."""
         live, entry, resource = explained.live, explained.entry, explained.resource
         if live is None or not live.published:

@@ -8,7 +8,7 @@ from pic.model import serialise
 from pic.model.backends import Backend
 from pic.model.knowledge import Basis
 from pic.model.names import DNS_REGISTER, SERVICE
-from pic.model.notices import Ending, Notice, Reason, Source
+from pic.model.notices import Ending, Notice, Reason, SourceAccount
 from pic.model.plan import LiveResource, Resource
 from pic.model.policy import UNKNOWN
 from pic.model.problems import Link
@@ -20,11 +20,11 @@ from pic.planning.explain.chain import is_told
 from pic.planning.explain.explanation import (
     CREATED,
     DEFAULT,
-    Change,
     Claimant,
     Explanation,
     Fact,
     PathFact,
+    PlannedAction,
     RecordFact,
 )
 from pic.planning.explain.past import REASONS
@@ -33,7 +33,7 @@ from pic.planning.sources import paths
 from pic.report import accounts, chain, groups, ingress_words
 from pic.report.advice.reasons import advice_on
 from pic.report.chain import Entry
-from pic.report.entrance import Ways
+from pic.report.entrance import AccessMethods
 from pic.report.text import notice_line
 
 VERSION = 1
@@ -43,12 +43,12 @@ WHO = "who gets in"
 _RARE = frozenset({"block-access", "path-regex"})
 
 
-def remedy(explained: Explanation | Source) -> str:
+def remedy(explained: Explanation | SourceAccount) -> str:
     """Return what would change what stopped something; empty if pic does not know."""
     return advice_on(explained.stop.reason).remedy if explained.stop.reason else ""
 
 
-def render_source(source: Source, absent: Mapping[str, str] = accounts.ALL_LIVE) -> str:
+def render_source(source: SourceAccount, absent: Mapping[str, str] = accounts.ALL_LIVE) -> str:
     """Return what became of an Ingress, in a few lines; `absent` is as in `accounts.line`."""
     headline = f"{source.about.title} is {accounts.state_of(source, absent)}"
     return visible_lines([headline, *_lines(_of_source(source, absent))])
@@ -67,7 +67,7 @@ def visible_lines(lines: Sequence[str]) -> str:
 def entries(explained: Explanation, steps: Sequence[Step] = ()) -> Iterator[Entry]:
     """Yield the explanation of a host: what each entry is about, and what it says."""
     yield from chain.lead(steps)
-    if ways := Ways.of(explained):
+    if ways := AccessMethods.of(explained):
         yield WHO, ways.sentence
     yield from _plan(explained, steps)
     yield from chain.links(steps)
@@ -90,7 +90,7 @@ def entries(explained: Explanation, steps: Sequence[Step] = ()) -> Iterator[Entr
 
 def _other_notices(explained: Explanation, steps: Sequence[Step]) -> Iterator[Notice]:
     """Yield the notices that no other entry repeats."""
-    has_logins = explained.reach and explained.reach.logins and Ways.of(explained)
+    has_logins = explained.reach and explained.reach.logins and AccessMethods.of(explained)
     for told in groups.besides(explained.held, explained.notices):
         if told.message == explained.stop.message or is_told(told, steps):
             continue
@@ -114,7 +114,7 @@ def _lines(parts: Iterable[Entry]) -> Iterator[str]:
         yield f"  {name:<{_WIDTH}} {text}"
 
 
-def _of_source(source: Source, absent: Mapping[str, str]) -> Iterator[Entry]:
+def _of_source(source: SourceAccount, absent: Mapping[str, str]) -> Iterator[Entry]:
     if source.origin:
         yield "file", source.origin
     if source.ending is Ending.IGNORED:
@@ -229,7 +229,7 @@ def _next_deployment(explained: Explanation, steps: Sequence[Step]) -> str:
     return text if after == now else f"{text}, and sets the access to {after}"
 
 
-def _stop(explained: Explanation | Source) -> Iterator[Entry]:
+def _stop(explained: Explanation | SourceAccount) -> Iterator[Entry]:
     stop = explained.stop
     if stop.message:
         reason = f"{stop.reason}: " if stop.reason else ""
@@ -286,7 +286,7 @@ def _url(target: Backend) -> str:
     return f"{target.method}://{address}" if target.method else address
 
 
-def _change(change: Change, run: str) -> str:
+def _change(change: PlannedAction, run: str) -> str:
     """Return what a deployment does to a host, in the words of its Ingress."""
     names = dict.fromkeys(map(ingress_words.name_of, change.fields))
     return f"{run} changes {', '.join(names)}" if names else change.text
@@ -318,7 +318,7 @@ def as_json(
     """Return the explanation of a host as JSON."""
     live, resource, entry = explained.live, explained.resource, explained.entry
     planned = resource.policy.label if resource else None
-    ways = Ways.of(explained)
+    ways = AccessMethods.of(explained)
     return {
         "host": explained.host,
         "ending": explained.ending,
@@ -362,7 +362,7 @@ def as_json(
     }
 
 
-def _json_stop(explained: Explanation | Source) -> Json | None:
+def _json_stop(explained: Explanation | SourceAccount) -> Json | None:
     stop = explained.stop
     if not (stop.reason or stop.message):
         return None
@@ -425,7 +425,7 @@ def _key(key: tuple[str, str]) -> Json:
     return dict(zip(("namespace", "name"), key, strict=True))
 
 
-def document(hosts: Sequence[Json], source: Source | None) -> Json:
+def document(hosts: Sequence[Json], source: SourceAccount | None) -> Json:
     """Return the JSON of all hosts that a user asks about, with the Ingress if it is about one."""
     about = None
     if source:

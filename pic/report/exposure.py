@@ -13,12 +13,12 @@ from enum import StrEnum
 from pic.core.frozen import frozen
 from pic.core.remedies import offered
 from pic.core.text import visible
-from pic.model.notices import Ending, Level, Notice, Source
+from pic.model.notices import Ending, Level, Notice, SourceAccount
 from pic.model.plan import Gap, LiveResource, Resource, hosts_unread
 from pic.model.policy import AccessLevel
 from pic.model.register import moment
 from pic.planning.explain.explanation import CREATED, UNREAD, Claimant, Explainer, Explanation
-from pic.planning.explain.past import Past, What
+from pic.planning.explain.past import HostHistory, What
 from pic.planning.explain.steps import Step
 from pic.report import (
     blocks,
@@ -31,7 +31,7 @@ from pic.report import (
     tables,
 )
 from pic.report.chain import Entry
-from pic.report.entrance import Ways
+from pic.report.entrance import AccessMethods
 from pic.report.explanation import access_after
 
 # A host name has at most 253 characters; what is refused may be longer.
@@ -41,7 +41,7 @@ LATELY = timedelta(days=7)
 DNS_ONLY = "dns"
 
 
-class State(StrEnum):
+class HostState(StrEnum):
     """What a host is, in the order of a report: first what needs a look.
 
     FAILED: Its last change failed.
@@ -69,13 +69,13 @@ class State(StrEnum):
 
 
 _STATES = {
-    Ending.REFUSED: State.REFUSED,
-    Ending.HELD: State.HELD,
-    Ending.IGNORED: State.IGNORED,
+    Ending.REFUSED: HostState.REFUSED,
+    Ending.HELD: HostState.HELD,
+    Ending.IGNORED: HostState.IGNORED,
 }
 _CHANGES = ("held", "removed", "moved", "changed", "new", "")
 # pic does not look after these, so a page shows them only if it is asked for everything.
-ASIDE = frozenset({State.IGNORED, State.GONE})
+ASIDE = frozenset({HostState.IGNORED, HostState.GONE})
 
 
 @frozen
@@ -110,7 +110,7 @@ class HostRow:
     """
 
     host: str
-    state: State
+    state: HostState
     access: str = ""
     before: str = ""
     change: str = ""
@@ -129,7 +129,7 @@ class HostRow:
 
 
 @frozen
-class Exposure:
+class ExposureReport:
     """What a page shows.
 
     Attributes:
@@ -149,8 +149,8 @@ class Exposure:
     title: str
     rows: tuple[HostRow, ...]
     notices: tuple[Notice, ...] = ()
-    sources: tuple[Source, ...] = ()
-    past: Past | None = None
+    sources: tuple[SourceAccount, ...] = ()
+    past: HostHistory | None = None
     now: str = ""
     footer: str = ""
     cut: bool = False
@@ -200,7 +200,7 @@ def unplaced(notices: Iterable[Notice], shown: Iterable[HostRow]) -> tuple[Notic
 def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
     """Return the row of a host."""
     readiness, steps = says(explained)
-    errors = list(chain.troubles(steps)) if readiness == State.ERROR else []
+    errors = list(chain.troubles(steps)) if readiness == HostState.ERROR else []
     shown = explained.resource or explained.live
     namespace = _namespace(explained, shown)
     # The state says that a change is held.
@@ -221,7 +221,9 @@ def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
         any(notice.level is Level.WARNING for notice in explained.notices),
         tuple(_story(explained, steps)),
         explained.change == CREATED,
-        who=_clipped(ways.sentence, LONGEST_SENTENCE) if (ways := Ways.of(explained)) else "",
+        who=_clipped(ways.sentence, LONGEST_SENTENCE)
+        if (ways := AccessMethods.of(explained))
+        else "",
         concerns=tuple(_concerns(explained, errors)),
     )
 
@@ -263,8 +265,8 @@ class Attention:
     concerns: tuple[Concern, ...]
 
 
-_TROUBLED = (State.HELD, State.FAILED, State.ERROR, State.REFUSED, State.KEPT)
-_URGENCY = (State.HELD, AccessLevel.PUBLIC, *_TROUBLED[1:], "warning")
+_TROUBLED = (HostState.HELD, HostState.FAILED, HostState.ERROR, HostState.REFUSED, HostState.KEPT)
+_URGENCY = (HostState.HELD, AccessLevel.PUBLIC, *_TROUBLED[1:], "warning")
 
 
 def attention(shown: Iterable[HostRow]) -> list[Attention]:
@@ -280,29 +282,29 @@ def _attention(shown: HostRow) -> Attention | None:
         concerns = (Concern("The next deployment makes this host public."), *concerns)
         label = AccessLevel.PUBLIC
     if any(it.digest for it in concerns):
-        label = State.HELD
+        label = HostState.HELD
     return Attention(shown.host, label, concerns) if label else None
 
 
-def _state(explained: Explanation, readiness: str) -> State:
+def _state(explained: Explanation, readiness: str) -> HostState:
     if explained.failure:
-        return State.FAILED
+        return HostState.FAILED
     if explained.ending is None:
-        return State.LEAVING if _leaves(explained) else State.GONE
+        return HostState.LEAVING if _leaves(explained) else HostState.GONE
     if explained.is_kept:
-        return State.KEPT
+        return HostState.KEPT
     is_exposed = explained.ending is Ending.EXPOSED
     return _exposed(explained, readiness) if is_exposed else _STATES[explained.ending]
 
 
-def _exposed(explained: Explanation, readiness: str) -> State:
+def _exposed(explained: Explanation, readiness: str) -> HostState:
     if readiness:
-        return State(readiness)
+        return HostState(readiness)
     if explained.is_unknown:
-        return State.UNKNOWN
+        return HostState.UNKNOWN
     resolves = any(it.change not in (CREATED, UNREAD) for it in explained.records)
     is_live = explained.live or (resolves and not explained.resource)
-    return State.LIVE if is_live else State.PLANNED
+    return HostState.LIVE if is_live else HostState.PLANNED
 
 
 def _leaves(explained: Explanation) -> bool:
@@ -388,12 +390,19 @@ def _clipped(text: str, longest: int = LONGEST_CELL) -> str:
     return shown if len(shown) <= longest else f"{shown[: longest - 1]}…"
 
 
-def counts(exposure: Exposure) -> str:
+def counts(exposure: ExposureReport) -> str:
     """Return the page in one line: the hosts, those that are public, and what changed lately."""
     rows = [it for it in exposure.rows if it.state not in ASIDE]
     states = Counter(it.state for it in rows)
     parts = [*summary.incomplete(exposure.unread), *_sizes(rows, exposure.unread)]
-    told = (State.FAILED, State.UNKNOWN, State.HELD, State.KEPT, State.REFUSED, State.ERROR)
+    told = (
+        HostState.FAILED,
+        HostState.UNKNOWN,
+        HostState.HELD,
+        HostState.KEPT,
+        HostState.REFUSED,
+        HostState.ERROR,
+    )
     parts += [f"{states[it]:,} {_WORDS.get(it, it)}" for it in told if states[it]]
     aside = len(exposure.rows) - len(rows)
     others = "1 other host is" if aside == 1 else f"{aside:,} other hosts are"
@@ -401,7 +410,7 @@ def counts(exposure: Exposure) -> str:
     return ". ".join([", ".join(parts), *more, *_lately(exposure, {it.host for it in rows})])
 
 
-_WORDS = {State.ERROR: "in error"}
+_WORDS = {HostState.ERROR: "in error"}
 
 
 def _sizes(shown: Sequence[HostRow], gaps: Sequence[Gap]) -> Iterator[str]:
@@ -418,7 +427,7 @@ def _sizes(shown: Sequence[HostRow], gaps: Sequence[Gap]) -> Iterator[str]:
         yield f"{kinds[AccessLevel.RULES_ONLY]:,} {AccessLevel.RULES_ONLY}"
 
 
-def _lately(exposure: Exposure, hosts: set[str]) -> Iterator[str]:
+def _lately(exposure: ExposureReport, hosts: set[str]) -> Iterator[str]:
     """Yield how many of the hosts changed within a week, and how many others were removed."""
     past, now = exposure.past, exposure.now
     if past is None or not now or not (past.deployments or past.happenings):

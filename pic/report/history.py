@@ -10,7 +10,7 @@ from pic.core.text import table, visible
 from pic.model.register import GoneBy
 from pic.model.serialise import Json
 from pic.planning.changes import FieldChange
-from pic.planning.explain.past import AFTER_GAP, REASONS, Deployment, Happening, Past, What
+from pic.planning.explain.past import AFTER_GAP, REASONS, Deployment, Happening, HostHistory, What
 from pic.report import ingress_words, text
 
 VERSION = 1
@@ -24,7 +24,7 @@ COLUMNS = (
 _FORMULA = ("=", "+", "-", "@", "\t", "\r")
 
 
-def render(past: Past, width: int = 0) -> str:
+def render(past: HostHistory, width: int = 0) -> str:
     """Return the past as a table, the latest line first, and how far back it goes."""
     parts = [table(list(rows(past.happenings)), width), *past.remarks, horizon(past)]
     return "\n\n".join(visible_lines(part) for part in parts if part)
@@ -41,7 +41,7 @@ def visible_lines(block: str) -> str:
     return "\n".join(map(visible, block.split("\n")))
 
 
-def horizon(past: Past) -> str:
+def horizon(past: HostHistory) -> str:
     """Say how far back the past goes."""
     if not past.deployments and past.older:
         return (
@@ -126,7 +126,7 @@ def _plain(change: FieldChange) -> FieldChange:
     return FieldChange(change.path, old, new)
 
 
-def as_json(past: Past) -> Json:
+def as_json(past: HostHistory) -> Json:
     """Return the past as JSON; `version` changes when readers have to change."""
     return {
         "version": VERSION,
@@ -165,7 +165,7 @@ def _deployment(made: Deployment) -> Json:
     }
 
 
-def as_csv(past: Past) -> str:
+def as_csv(past: HostHistory) -> str:
     """Return the past as CSV in which no cell is a formula."""
     out = io.StringIO()
     writer = csv.writer(out, lineterminator="\n")

@@ -9,7 +9,7 @@ from operator import attrgetter, itemgetter
 
 from pic.core import wording
 from pic.core.frozen import frozen
-from pic.model.notices import Level, Source
+from pic.model.notices import Level, SourceAccount
 from pic.model.plan import Gap, Plan
 from pic.report import accounts, change_rows, comment_lists, markup, shares, summary, tables
 from pic.report import text as text_report
@@ -74,7 +74,7 @@ def _unread(gaps: Sequence[Gap]) -> list[str]:
     return ["", "> [!CAUTION]", "> This report is incomplete:", ">", *lines] if gaps else []
 
 
-def _sources(sources: Sequence[Source], everything: bool) -> list[Section]:  # noqa: FBT001 - one use
+def _sources(sources: Sequence[SourceAccount], everything: bool) -> list[Section]:  # noqa: FBT001 - one use
     return [tables.folding(accounts.section(sources))] if everything and sources else []
 
 

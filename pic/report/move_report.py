@@ -6,19 +6,19 @@ from collections.abc import Iterator, Sequence
 from pic.core import wording
 from pic.core.text import visible
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
-from pic.planning.explain.moving import Move, Moves, is_pattern
+from pic.planning.explain.moving import Migration, Moves, is_pattern
 from pic.planning.sources.annotations import PREFIX
-from pic.planning.sources.foreign.reading import Found
-from pic.planning.sources.foreign.words import Effect
+from pic.planning.sources.foreign.reading import ForeignAnnotation
+from pic.planning.sources.foreign.words import AnnotationEffect
 from pic.report.markdown import code
 
 _PLURALS = {INGRESS: "Ingresses", HTTP_ROUTE: "HTTPRoutes", SERVICE: "Services"}
 _UNCHANGED = {INGRESS: "nothing but its class changes"}
 _NOTHING_LOST = "nothing in its annotations is lost"
 _LABELS = {
-    Effect.PROTECTS: "this protection is lost",
-    Effect.LOST: "no effect with pic",
-    Effect.NONE: "nothing to do",
+    AnnotationEffect.PROTECTS: "this protection is lost",
+    AnnotationEffect.LOST: "no effect with pic",
+    AnnotationEffect.NONE: "nothing to do",
 }
 
 
@@ -37,18 +37,18 @@ def render_markdown(moves: Moves) -> str:
     return "\n".join([*lines, ""])
 
 
-def _paragraph(move: Move) -> str:
+def _paragraph(move: Migration) -> str:
     hosts = ", ".join(move.hosts) or "no hosts"
     of_class = f" (class {move.class_name or 'none'})" if move.kind == INGRESS else ""
     head = f"{move.kind} {move.namespace}/{move.name}{of_class}: {hosts}"
     return "\n".join(visible(line) for line in (head, *_lines(move)))
 
 
-def _lines(move: Move) -> Iterator[str]:
+def _lines(move: Migration) -> Iterator[str]:
     if move.exposes:
         yield "  ! its hosts become public"
     for found in move.found:
-        sign = "!" if found.effect is Effect.PROTECTS else "-"
+        sign = "!" if found.effect is AnnotationEffect.PROTECTS else "-"
         yield f"  {sign} {found.key}{_there(found)}"
         yield f"      {_said(move, found)}"
     for pattern in move.patterns:
@@ -59,7 +59,7 @@ def _lines(move: Move) -> Iterator[str]:
         yield f"  {_UNCHANGED.get(move.kind, _NOTHING_LOST)}"
 
 
-def _there(found: Found) -> str:
+def _there(found: ForeignAnnotation) -> str:
     return f" ({found.word.there})" if found.word.there else ""
 
 
@@ -72,16 +72,16 @@ def _about_pattern(pattern: str) -> str:
     )
 
 
-def _said(move: Move, found: Found) -> str:
-    if found.effect is Effect.PROTECTS and move.safeguard:
+def _said(move: Migration, found: ForeignAnnotation) -> str:
+    if found.effect is AnnotationEffect.PROTECTS and move.safeguard:
         is_unexposed = move.kind == SERVICE and not move.hosts
         return f"{move.safeguard}: {move.advice(found)}" if is_unexposed else move.safeguard
-    if found.effect is Effect.NONE and found.word.effect is not Effect.NONE:
+    if found.effect is AnnotationEffect.NONE and found.word.effect is not AnnotationEffect.NONE:
         return "nothing to do, because this value has no effect"
     return f"{_LABELS[found.effect]}: {move.advice(found)}"
 
 
-def _bullets(move: Move) -> Iterator[str]:
+def _bullets(move: Migration) -> Iterator[str]:
     of_class = f", class: {code(move.class_name)}" if move.kind == INGRESS else ""
     yield f"Hosts: {code(', '.join(move.hosts))}{of_class}"
     yield ""
@@ -100,7 +100,9 @@ def _bullets(move: Move) -> Iterator[str]:
 def _summary(moves: Moves) -> Iterator[str]:
     controller, kinds = moves.controller, {move.kind for move in moves.moves}
     exposed = [move for move in moves.moves if move.exposes]
-    losing = [move for move in moves.moves if any(it.effect is Effect.LOST for it in move.found)]
+    losing = [
+        move for move in moves.moves if any(it.effect is AnnotationEffect.LOST for it in move.found)
+    ]
     count = _many(moves.moves) or f"0 {_PLURALS[controller.kinds[0]]}"
     yield f"Found {count} of {controller.title}, and {moves.others} of other controllers"
     if exposed:
@@ -124,11 +126,11 @@ def _summary(moves: Moves) -> Iterator[str]:
         yield f"The annotations of {controller.title} are documented at {controller.source}"
 
 
-def _protects(found: Found) -> bool:
-    return found.effect is Effect.PROTECTS
+def _protects(found: ForeignAnnotation) -> bool:
+    return found.effect is AnnotationEffect.PROTECTS
 
 
-def _many(moves: Sequence[Move]) -> str:
+def _many(moves: Sequence[Migration]) -> str:
     counts = Counter(move.kind for move in moves)
     kinds = (kind for kind in _PLURALS if counts[kind])
     return " and ".join(f"{counts[it]} {it if counts[it] == 1 else _PLURALS[it]}" for it in kinds)

@@ -20,7 +20,7 @@ from markupsafe import Markup
 from pic.core.text import visible
 from pic.report import accounts, comment_lists, exposure, history, notice_blocks, summary, tables
 from pic.report.blocks import Block
-from pic.report.exposure import Exposure, HostRow
+from pic.report.exposure import ExposureReport, HostRow
 from pic.report.review import Review
 from pic.report.sections import Section
 
@@ -32,7 +32,7 @@ MOST_ON_TOP = 10
 LONGEST_UNBROKEN = 48
 
 
-class Column(NamedTuple):
+class PageColumn(NamedTuple):
     """A column of the table of hosts.
 
     Attributes:
@@ -46,20 +46,20 @@ class Column(NamedTuple):
 
 
 _COLUMNS = (
-    Column("host", "Host"),
-    Column("access", "Access", filtered=True),
-    Column("state", "State", filtered=True),
-    Column("backends", "Backends"),
-    Column("sources", "Ingress"),
-    Column("namespace", "Namespace", filtered=True),
-    Column("tunnel", "Tunnel", filtered=True),
-    Column("since", "Since"),
+    PageColumn("host", "Host"),
+    PageColumn("access", "Access", filtered=True),
+    PageColumn("state", "State", filtered=True),
+    PageColumn("backends", "Backends"),
+    PageColumn("sources", "Ingress"),
+    PageColumn("namespace", "Namespace", filtered=True),
+    PageColumn("tunnel", "Tunnel", filtered=True),
+    PageColumn("since", "Since"),
 )
-_CHANGE = Column("change", "Change", filtered=True)
-_WHO = Column("access", "Who gets in", filtered=True)
+_CHANGE = PageColumn("change", "Change", filtered=True)
+_WHO = PageColumn("access", "Who gets in", filtered=True)
 
 
-def render(shown: Exposure, review: Review | None = None) -> str:
+def render(shown: ExposureReport, review: Review | None = None) -> str:
     """Return the page.
 
     Args:
@@ -102,7 +102,7 @@ def render_review(review: Review) -> str:
     """Return a review as a page with all its rows, and every host below them."""
     explainer, everything = review.explainer, review.all_sources
     rows = exposure.rows(explainer, everything=everything) if explainer else ()
-    shown = Exposure(
+    shown = ExposureReport(
         f"Changes to stack {review.stack}{': refused' if review.refusals else ''}",
         exposure.changed_first(rows),
         sources=review.sources,
@@ -152,19 +152,19 @@ def _hash(text: str) -> str:
     return f"'sha256-{base64.b64encode(digest).decode()}'"
 
 
-class Filter(NamedTuple):
+class PageFilter(NamedTuple):
     """The values of a column that a reader can choose, each with its count."""
 
-    column: Column
+    column: PageColumn
     values: Sequence[tuple[str, int]]
 
 
-def _filters(columns: Sequence[Column], rows: Sequence[HostRow]) -> Iterator[Filter]:
+def _filters(columns: Sequence[PageColumn], rows: Sequence[HostRow]) -> Iterator[PageFilter]:
     for column in columns:
         if column.filtered:
             values = Counter(str(getattr(row, column.key)) for row in rows)
             del values[""]
-            yield Filter(column, sorted(values.items()))
+            yield PageFilter(column, sorted(values.items()))
 
 
 def _held(review: Review) -> list[Block]:
@@ -178,7 +178,7 @@ def _held(review: Review) -> list[Block]:
     ]
 
 
-def _sections(shown: Exposure, review: Review | None) -> Sequence[Section]:
+def _sections(shown: ExposureReport, review: Review | None) -> Sequence[Section]:
     """Return the tables besides that of the hosts."""
     if review is None:
         return tables.notice_sections("Other notices", shown.notices)
@@ -186,6 +186,6 @@ def _sections(shown: Exposure, review: Review | None) -> Sequence[Section]:
     return [tables.folding(accounts.section(review.sources))] if is_wanted else []
 
 
-def _happenings(shown: Exposure) -> Sequence[Mapping[str, str]]:
+def _happenings(shown: ExposureReport) -> Sequence[Mapping[str, str]]:
     """Return the latest of what happened."""
     return list(history.rows(shown.past.happenings[:MOST_HAPPENINGS])) if shown.past else []

@@ -13,7 +13,7 @@ from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import serialise
 from pic.model.files import Unrendered
-from pic.model.notices import Level, Notice, Reason, Ref, Source
+from pic.model.notices import Level, Notice, Reason, Ref, SourceAccount
 from pic.model.plan import (
     LiveRecord,
     LiveResource,
@@ -126,7 +126,7 @@ class Review:
     stale_acknowledgement: str = ""
     held_records: tuple[Record, ...] = ()
     outside: tuple[OutsideExposure, ...] = ()
-    sources: tuple[Source, ...] = ()
+    sources: tuple[SourceAccount, ...] = ()
     all_sources: bool = False
     dns_only: Mapping[str, str] = field(default_factory=dict)
     explainer: "Explainer | None" = field(default=None, repr=False, compare=False)

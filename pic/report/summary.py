@@ -6,7 +6,7 @@ Text, Markdown and HTML take these lines from here, so that they agree.
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from pic.model.files import Change
+from pic.model.files import ProducerChange
 from pic.model.notices import Level
 from pic.model.plan import Gap
 from pic.model.policy import AccessLevel
@@ -115,7 +115,7 @@ def no_changes(review: Review) -> str:
 
 
 def _unrendered(review: Review) -> Iterator[str]:
-    unknown = sum(it.change is Change.UNKNOWN for it in review.unrendered)
+    unknown = sum(it.change is ProducerChange.UNKNOWN for it in review.unrendered)
     unselected = sum(bool(it.setting) for it in review.unrendered)
     yield _many(
         unselected,

@@ -7,7 +7,7 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.text import table, visible
-from pic.model.notices import Held, Level, Notice, Reason, Source, acknowledging
+from pic.model.notices import Held, Level, Notice, Reason, SourceAccount, acknowledging
 from pic.model.plan import Gap, OutsideExposure, Plan, Record, Resource, hosts_unread
 from pic.model.policy import AccessLevel
 from pic.planning.changes import Changes
@@ -101,7 +101,7 @@ def _besides_gaps(notices: Sequence[Notice], gaps: Sequence[Gap]) -> tuple[Notic
     )
 
 
-def sources(rows: Sequence[Source], view: View) -> str:
+def sources(rows: Sequence[SourceAccount], view: View) -> str:
     """Return what became of each Ingress as a table; empty unless a reader wants to see it."""
     if not view.sources:
         return ""
@@ -244,7 +244,9 @@ def render_changes(
         outside: What the branch exposes past pic.
         view: How much to show. Only a screen gets a count in place of many harmless changes.
     """
-    listing = change_blocks.Listing(changes, remarks or {}, outside, view.verbose, view.objects)
+    listing = change_blocks.ChangeBlocks(
+        changes, remarks or {}, outside, view.verbose, view.objects
+    )
     most = groups.FEW if view.width and not view.verbose else 0
     return blocks.section(CHANGES, listing.blocks(), most=most, whole=view.verbose)
 

@@ -13,7 +13,7 @@ from pic.model.plan import LiveResource
 from pic.model.policy import AccessPolicy, Part
 from pic.model.published import Depth, HostReading, PublicResource
 from pic.model.resource_id import ResourceId
-from pic.run.situation import Situation, read_deeper, with_readings
+from pic.run.situation import RunContext, read_deeper, with_readings
 
 Readings = Mapping[ResourceId, HostReading]
 
@@ -28,12 +28,12 @@ class Audited:
         doubted: What the next run has to read although the list shows no difference.
     """
 
-    planned: Situation
-    observed: Situation
+    planned: RunContext
+    observed: RunContext
     doubted: frozenset[ResourceId] = frozenset()
 
 
-def compare(planned: Situation, earlier: Readings) -> Audited:
+def compare(planned: RunContext, earlier: Readings) -> Audited:
     """Lay earlier readings over a situation, and plan again if they put a host in doubt."""
     observed = with_readings(planned, _best_readings(planned, earlier))
     doubted = _doubted(planned, observed)
@@ -44,7 +44,7 @@ def compare(planned: Situation, earlier: Readings) -> Audited:
     return Audited(planned, with_readings(planned, _best_readings(planned, earlier)), doubted)
 
 
-def _doubted(planned: Situation, observed: Situation) -> frozenset[ResourceId]:
+def _doubted(planned: RunContext, observed: RunContext) -> frozenset[ResourceId]:
     """Return the resources that a run has to repair, or whose new protection it has to note."""
     if observed is planned:
         return frozenset()
@@ -67,7 +67,7 @@ def _others_differ(live: LiveResource, assumed: LiveResource, own: AccessPolicy)
     return unmanaged.of(live.policy, own) != unmanaged.of(assumed.policy, own)
 
 
-def _best_readings(planned: Situation, earlier: Readings) -> Readings:
+def _best_readings(planned: RunContext, earlier: Readings) -> Readings:
     """Return the plan's own readings, and each deeper one that nothing contradicts."""
     published = planned.snapshot.published
     if published is None:

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from pic.core.frozen import frozen
-from pic.model.files import Change, FilesRead
+from pic.model.files import FilesRead, ProducerChange
 from pic.model.notices import Notice
 from pic.model.plan import OutsideExposure, Snapshot
 from pic.planning.changes import Changes
@@ -12,7 +12,7 @@ from pic.planning.trail import FullTrail
 from pic.report import review as reviews
 from pic.report.review import Review, StackRef
 from pic.run import explaining, reading, stack_config
-from pic.run.situation import Situation, gather
+from pic.run.situation import RunContext, gather
 from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
 from pic.settings.stack_file import PROJECT
@@ -29,11 +29,11 @@ class Comparison:
     """
 
     stack: str
-    situation: Situation
+    situation: RunContext
     notices_before: frozenset[Notice] | None = None
     outside: tuple[OutsideExposure, ...] = ()
 
-    def replanned(self, situation: Situation) -> "Comparison":
+    def replanned(self, situation: RunContext) -> "Comparison":
         """Return the comparison with the plan that the state of the stack has completed."""
         before, changes = self.situation.changes, situation.changes
         if self.notices_before is not None and _empties(situation.snapshot, changes):
@@ -60,7 +60,9 @@ class Comparison:
         if self.notices_before is None:
             return review
         files = self.situation.snapshot.files or FilesRead()
-        unrendered = tuple(it for it in files.unrendered if it.change is not Change.UNCHANGED)
+        unrendered = tuple(
+            it for it in files.unrendered if it.change is not ProducerChange.UNCHANGED
+        )
         review = replace(review, outside=self.outside, unrendered=unrendered)
         return reviews.hide_notices(review, self.notices_before)
 

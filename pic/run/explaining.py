@@ -15,7 +15,7 @@ from pic.planning.explain.explanation import Explainer, Explanation
 from pic.planning.explain.steps import Step, as_recorded
 from pic.planning.trail import FullTrail
 from pic.run import published_status
-from pic.run.situation import Situation, gather, read_deeper
+from pic.run.situation import RunContext, gather, read_deeper
 from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
 from pic.run.status_checks import records
@@ -31,7 +31,7 @@ class World:
         is_recorded: Whether it was read from a snapshot file.
     """
 
-    situation: Situation
+    situation: RunContext
     rows: Mapping[tuple[str, str], StatusRow] = field(default_factory=dict)
     objects: Sequence[Raw] = ()
     by_plan: bool = True
@@ -86,7 +86,7 @@ def with_endpoints(world: World, services: Sequence[Raw]) -> World:
     return replace(world, endpoints=endpoints)
 
 
-def world_of(situation: Situation, objects: Sequence[Raw], *, by_plan: bool = True) -> World:
+def world_of(situation: RunContext, objects: Sequence[Raw], *, by_plan: bool = True) -> World:
     """Return a situation with the state of its hosts."""
     report = published_status.report(situation, objects, by_plan=by_plan)
     return World(situation, {row.key: row for row in report.rows}, objects, by_plan)
@@ -102,7 +102,7 @@ def with_ways_in(world: World, explained: Iterable[Explanation]) -> World:
     return replace(world, situation=situation, rows=deeper.rows)
 
 
-def explainer(situation: Situation, planned: Situation | None = None) -> Explainer:
+def explainer(situation: RunContext, planned: RunContext | None = None) -> Explainer:
     """Return what explains each host of a situation that was gathered with a `FullTrail`.
 
     Args:

@@ -25,7 +25,7 @@ from pic.model.writes import BEGUN, NO_WRITES, Writes, only_empty, unnoted_form
 from pic.planning.ownership import confirming
 from pic.planning.ownership.memory import USABLE, Memory
 from pic.report import event_texts
-from pic.run.situation import Situation, listed_now
+from pic.run.situation import RunContext, listed_now
 from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.settings.stack_file import PROJECT
 from pic.snapshot import failures
@@ -33,7 +33,7 @@ from pic.snapshot import failures
 NOT_FOUND = 404
 
 # A final plan stays one.
-AnySituation = TypeVar("AnySituation", bound=Situation)
+AnySituation = TypeVar("AnySituation", bound=RunContext)
 Warn: TypeAlias = Callable[[str], None]
 LOG: Warn = partial(logs.log, logs.WARN)
 
@@ -93,7 +93,7 @@ def _with_unnoted(situation: AnySituation, ended: Mapping[str, Access]) -> AnySi
 
 
 def end(
-    situation: Situation,
+    situation: RunContext,
     failed: Mapping[str, str],
     done: Collection[str],
     warn: Warn,
@@ -119,13 +119,13 @@ def end(
     _stored(situation, kept | _of_changes(situation, failed), writes, warn)
 
 
-def end_destroy(situation: Situation, failed: Mapping[str, str], *, is_whole: bool) -> None:
+def end_destroy(situation: RunContext, failed: Mapping[str, str], *, is_whole: bool) -> None:
     """Delete the record with the stack, or else note what could not be deleted."""
     writes = NO_WRITES if is_whole else situation.memory.writes
     _stored(situation, _of_changes(situation, failed), writes, LOG)
 
 
-def _confirmed(situation: Situation, done: Collection[str], *, is_registered: bool) -> Writes:
+def _confirmed(situation: RunContext, done: Collection[str], *, is_registered: bool) -> Writes:
     """Return the record without the hosts that are now as their entries say."""
     memory, changing = situation.memory, situation.changes.names
     planned = {it.host: it for it in situation.plan.resources}
@@ -160,7 +160,7 @@ def _confirmed(situation: Situation, done: Collection[str], *, is_registered: bo
 
 
 def _lock_ids(
-    situation: Situation, locked: Collection[Resource], lives: Mapping[str, LiveResource]
+    situation: RunContext, locked: Collection[Resource], lives: Mapping[str, LiveResource]
 ) -> dict[str, tuple[ResourceId, dict[str, int]]]:
     """Return the id of each of these resources, and those of its locks, by host; one request."""
     locks = {it.host: it.spec.access.locks for it in locked}
@@ -178,11 +178,11 @@ def _lock_ids(
     return {}
 
 
-def _of_changes(situation: Situation, failed: Mapping[str, str]) -> dict[str, str]:
+def _of_changes(situation: RunContext, failed: Mapping[str, str]) -> dict[str, str]:
     return {name: failed[name][: failures.LONGEST] for name in situation.changes.names & {*failed}}
 
 
-def _reasons_besides(situation: Situation, ended: Collection[str]) -> dict[str, str]:
+def _reasons_besides(situation: RunContext, ended: Collection[str]) -> dict[str, str]:
     """Return why other changes have failed that may still be pending."""
     before = situation.snapshot.failures.get(situation.config.label, {})
     # What is pending in a target that was not read is unknown.
@@ -221,7 +221,7 @@ def _stored(
     return replace(situation, snapshot=snapshot)
 
 
-def post_events(situation: Situation, failed: Mapping[str, str], warn: Warn = LOG) -> None:
+def post_events(situation: RunContext, failed: Mapping[str, str], warn: Warn = LOG) -> None:
     """Warn at the Ingresses whose changes have failed. This never fails the run."""
     if not (failed and situation.settings.events):
         return
@@ -233,7 +233,7 @@ def post_events(situation: Situation, failed: Mapping[str, str], warn: Warn = LO
         warn(f"cannot create the Events for the failed changes: {error}")
 
 
-def _store(situation: Situation, failed: Mapping[str, str], writes: Writes) -> None:
+def _store(situation: RunContext, failed: Mapping[str, str], writes: Writes) -> None:
     namespace, label = register_namespace(situation.settings), situation.config.label
     name = names.register_name(label.removeprefix(f"{PROJECT}."), failures.BUCKET)
     path = f"{CORE}/namespaces/{namespace}/configmaps/{name}"
@@ -252,7 +252,7 @@ def _store(situation: Situation, failed: Mapping[str, str], writes: Writes) -> N
             raise
 
 
-def _owners(situation: Situation) -> Iterator[Raw]:
+def _owners(situation: RunContext) -> Iterator[Raw]:
     """Yield the ConfigMaps of the register, so that Kubernetes deletes the note with the last one.
 
     A plain `pulumi destroy` may run no program. They are read again: this run may have made them.
@@ -266,7 +266,7 @@ def _owners(situation: Situation) -> Iterator[Raw]:
             yield {"apiVersion": "v1", "kind": CONFIG_MAP, **identity}
 
 
-def _notices(situation: Situation, failed: Mapping[str, str]) -> Iterator[Notice]:
+def _notices(situation: RunContext, failed: Mapping[str, str]) -> Iterator[Notice]:
     owners = {live.host: live.sources for live in situation.changes.removed}
     owners |= {resource.host: resource.owners for resource in situation.plan.resources}
     owners |= {record_id(record): record.owners for record in situation.plan.records}

@@ -12,7 +12,7 @@ from pic.core.version import installed_version
 from pic.model import serialise
 from pic.model.plan import LiveResource, Plan, Resource
 from pic.report import event_texts
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.parse import Settings
 from pic.targets import registry as targets
 from pic.targets.base import kubernetes
@@ -20,7 +20,7 @@ from pic.targets.base import kubernetes
 DEEP_READ = "deepRead"
 
 
-def deployment(situation: Situation) -> dict[str, object]:
+def deployment(situation: RunContext) -> dict[str, object]:
     """Return the stack outputs that identify a deployment of this situation."""
     return {
         "digest": digest(situation.plan, situation.settings, situation.changes.going),
@@ -29,7 +29,7 @@ def deployment(situation: Situation) -> dict[str, object]:
     }
 
 
-def conditions(situation: Situation) -> dict[str, object]:
+def conditions(situation: RunContext) -> dict[str, object]:
     """Return the versions and settings that decide what the engine makes of the same plan.
 
     If one of them differs from the last deployment, the next run asks the engine for a preview.

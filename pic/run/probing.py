@@ -42,7 +42,7 @@ Read = Callable[[], StatusReport]
 Ask = Callable[[str, str], "Found"]
 
 
-class Kind(StrEnum):
+class ProbeOutcome(StrEnum):
     """What answers at a host."""
 
     LOGIN = "login page"
@@ -53,19 +53,19 @@ class Kind(StrEnum):
 
 # What a visitor without a login must find, by the access of the live object. A block may also be
 # carried out by having no route.
-_EXPECTED: Mapping[str, frozenset[Kind]] = {
-    AccessLevel.PUBLIC: frozenset({Kind.BACKEND}),
-    AccessLevel.RULES_ONLY: frozenset({Kind.BACKEND}),
-    AccessLevel.LOGIN: frozenset({Kind.LOGIN}),
-    AccessLevel.LOGIN_OR_RULE: frozenset({Kind.LOGIN}),
-    AccessLevel.PRIVATE: frozenset({Kind.REFUSED, Kind.NOTHING}),
-    AccessLevel.BLOCKED: frozenset({Kind.REFUSED, Kind.NOTHING}),
-    AccessLevel.OFF: frozenset({Kind.REFUSED, Kind.NOTHING}),
+_EXPECTED: Mapping[str, frozenset[ProbeOutcome]] = {
+    AccessLevel.PUBLIC: frozenset({ProbeOutcome.BACKEND}),
+    AccessLevel.RULES_ONLY: frozenset({ProbeOutcome.BACKEND}),
+    AccessLevel.LOGIN: frozenset({ProbeOutcome.LOGIN}),
+    AccessLevel.LOGIN_OR_RULE: frozenset({ProbeOutcome.LOGIN}),
+    AccessLevel.PRIVATE: frozenset({ProbeOutcome.REFUSED, ProbeOutcome.NOTHING}),
+    AccessLevel.BLOCKED: frozenset({ProbeOutcome.REFUSED, ProbeOutcome.NOTHING}),
+    AccessLevel.OFF: frozenset({ProbeOutcome.REFUSED, ProbeOutcome.NOTHING}),
 }
 
 
 @frozen
-class Found:
+class ProbeResult:
     """What a host answers, and how pic knows.
 
     Attributes:
@@ -73,7 +73,7 @@ class Found:
         is_unreachable: Whether the name has no address, or nothing listens there.
     """
 
-    kind: Kind
+    kind: ProbeOutcome
     detail: str
     is_inconclusive: bool = field(default=False, compare=False)
     is_unreachable: bool = field(default=False, compare=False)
@@ -113,21 +113,21 @@ def asking(pool: http.Pool | None = None, timeouts: http.Timeouts = TIMEOUTS) ->
     return partial(_ask, pool or http.pool(http.tls(common_name=True)), policy)
 
 
-def _ask(pool: http.Pool, policy: http.Policy, host: str, path: str) -> Found:
+def _ask(pool: http.Pool, policy: http.Policy, host: str, path: str) -> ProbeResult:
     try:
         # Without a slash in front, a path could name another host.
         request = http.Request("GET", f"https://{host}/{path.removeprefix('/')}", SENT)
         with closing(http.begin(pool, policy, request)) as answer:
             if answer.status == 401 and answer.headers.get("WWW-Authenticate") == _CHALLENGE:
-                return Found(Kind.LOGIN, "401, basic login")
+                return ProbeResult(ProbeOutcome.LOGIN, "401, basic login")
             start = http.next_bytes(answer, policy.largest)
             if answer.status == 200 and _is_placeholder(answer, start):
-                return Found(Kind.NOTHING, "200, the placeholder of a private host")
+                return ProbeResult(ProbeOutcome.NOTHING, "200, the placeholder of a private host")
             return judge(answer.status, answer.headers.get("Location", ""), start)
     except (http.NoAnswerError, ValueError) as error:
         root = error.root if isinstance(error, http.NoAnswerError) else error
-        return Found(
-            Kind.NOTHING,
+        return ProbeResult(
+            ProbeOutcome.NOTHING,
             _reason(error, policy.timeouts),
             is_inconclusive=True,
             is_unreachable=isinstance(root, socket.gaierror | ConnectionRefusedError),
@@ -144,7 +144,7 @@ def _is_placeholder(answer: http.OpenAnswer, start: bytes) -> bool:
     return _PLACEHOLDER in start
 
 
-def judge(code: int, location: str, start: bytes) -> Found:
+def judge(code: int, location: str, start: bytes) -> ProbeResult:
     """Say what has answered.
 
     Args:
@@ -154,15 +154,17 @@ def judge(code: int, location: str, start: bytes) -> Found:
     """
     is_redirect = 300 <= code < 400
     if is_redirect and urlsplit(location).path.startswith(_LOGIN_PATH):
-        return Found(Kind.LOGIN, str(code))
+        return ProbeResult(ProbeOutcome.LOGIN, str(code))
     is_badger = code == 401 and start.strip() == _REFUSED
     if is_badger or code == 403:
-        return Found(Kind.REFUSED, str(code))
+        return ProbeResult(ProbeOutcome.REFUSED, str(code))
     if code == 404 and start == _NO_ROUTE:
-        return Found(Kind.NOTHING, f"{code}, no route")
+        return ProbeResult(ProbeOutcome.NOTHING, f"{code}, no route")
     if code in _GATEWAY:
-        return Found(Kind.NOTHING, f"{code}, no backend answers", is_inconclusive=True)
-    return Found(Kind.BACKEND, str(code))
+        return ProbeResult(
+            ProbeOutcome.NOTHING, f"{code}, no backend answers", is_inconclusive=True
+        )
+    return ProbeResult(ProbeOutcome.BACKEND, str(code))
 
 
 def _reason(failure: Exception, timeouts: http.Timeouts) -> str:
@@ -174,23 +176,26 @@ def _reason(failure: Exception, timeouts: http.Timeouts) -> str:
     return str(error) or type(error).__name__
 
 
-def _judged(row: StatusRow, found: Found) -> StatusRow:
+def _judged(row: StatusRow, found: ProbeResult) -> StatusRow:
     row = replace(row, probe=str(found))
     # A login that has no page, such as a basic one, refuses too.
     may_refuse = row.ruled or row.access == AccessLevel.LOGIN
-    is_expected = found.kind in _EXPECTED.get(row.access, frozenset(Kind))
+    is_expected = found.kind in _EXPECTED.get(row.access, frozenset(ProbeOutcome))
     # A private host need not exist on the internet at all.
     is_hidden = row.access == AccessLevel.PRIVATE and found.is_unreachable
     if is_expected and found.is_inconclusive and not is_hidden:
         message = f"a request over HTTPS cannot verify its access ({found.detail})"
         return row.having(HostProblem(Link.PROBE, ReadyState.ERROR, message, Risk.UNVERIFIED))
-    if is_expected or (may_refuse and found.kind is Kind.REFUSED):
+    if is_expected or (may_refuse and found.kind is ProbeOutcome.REFUSED):
         return row
     return row.having(HostProblem(Link.PROBE, ReadyState.ERROR, _problem(row, found)))
 
 
-def _problem(row: StatusRow, found: Found) -> str:
-    if row.access in (AccessLevel.LOGIN, AccessLevel.LOGIN_OR_RULE) and found.kind is Kind.BACKEND:
+def _problem(row: StatusRow, found: ProbeResult) -> str:
+    if (
+        row.access in (AccessLevel.LOGIN, AccessLevel.LOGIN_OR_RULE)
+        and found.kind is ProbeOutcome.BACKEND
+    ):
         return (
             f"the backend answers a request without a login ({found.detail}). Either the rules of"
             " the host let this machine in, or the login does not work"

@@ -14,7 +14,7 @@ from pic.model.resource_id import ResourceId
 from pic.planning.depths import Focus, Purpose
 from pic.run import planning
 from pic.run.reading import Reading
-from pic.run.situation import Situation, gather, listed_now
+from pic.run.situation import RunContext, gather, listed_now
 from pic.run.status_checks.rows import completed
 from pic.snapshot import pangolin
 from pic.snapshot.assemble import RawSnapshot
@@ -33,7 +33,7 @@ class Poller:
         purpose: Decides how much is read of each host that the run has not written.
     """
 
-    def __init__(self, situation: Situation, purpose: Purpose = Purpose.REPORT) -> None:
+    def __init__(self, situation: RunContext, purpose: Purpose = Purpose.REPORT) -> None:
         self._situation, self._purpose = situation, purpose
         self._recent: Mapping[ResourceId, HostReading] = {}
 
@@ -61,7 +61,7 @@ class Poller:
         return found
 
 
-def reusable_readings(situation: Situation, found: StatusReport) -> dict[ResourceId, HostReading]:
+def reusable_readings(situation: RunContext, found: StatusReport) -> dict[ResourceId, HostReading]:
     """Return the readings that the next poll of a wait need not repeat, unless the list changes."""
     published = situation.snapshot.published
     readings = dict(published.readings) if published else {}
@@ -74,7 +74,7 @@ def reusable_readings(situation: Situation, found: StatusReport) -> dict[Resourc
 
 
 def report(
-    situation: Situation, objects: Sequence[Raw] = (), *, by_plan: bool = True
+    situation: RunContext, objects: Sequence[Raw] = (), *, by_plan: bool = True
 ) -> StatusReport:
     """Return the final rows of our hosts as they were read. Every report uses it. No I/O.
 
@@ -91,7 +91,7 @@ def report(
     return completed(situation, rows, by_plan=by_plan)
 
 
-def still_published(situation: Situation, lives: Collection[LiveResource]) -> tuple[str, ...]:
+def still_published(situation: RunContext, lives: Collection[LiveResource]) -> tuple[str, ...]:
     """Look which of some resources a direct target still has, and return their hosts.
 
     Raises:
@@ -101,7 +101,7 @@ def still_published(situation: Situation, lives: Collection[LiveResource]) -> tu
     return tuple(sorted({live.host for live in lives if live.published in ids}))
 
 
-def _of_objects(situation: Situation) -> StatusReport:
+def _of_objects(situation: RunContext) -> StatusReport:
     """List the operator's objects again, and measure them against the plan that was made."""
     objects = listing.read_resources(situation.transport, situation.settings)
     lives = []
@@ -114,7 +114,7 @@ def _of_objects(situation: Situation) -> StatusReport:
     return report(replace(situation, snapshot=snapshot, changes=changes), objects)
 
 
-def _listed(situation: Situation, target: Target) -> Snapshot:
+def _listed(situation: RunContext, target: Target) -> Snapshot:
     snapshot = situation.snapshot
     raw = target.read(RawSnapshot(), situation.settings, situation.closer.environment or {})
     if why := raw.unread.get(target.name):

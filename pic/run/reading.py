@@ -25,7 +25,7 @@ from pic.targets.base.interface import Look, ReadTimeouts
 
 
 @frozen
-class Closer:
+class DetailReader:
     """Looks closer at what a first reading left open; without an environment, at nothing.
 
     Attributes:
@@ -63,7 +63,7 @@ class _NoCluster:
         raise ClusterError(f"a run on files has no cluster for {method} {path}")
 
 
-BLIND = Closer()
+BLIND = DetailReader()
 NO_CLUSTER: Transport = _NoCluster()
 
 
@@ -77,11 +77,11 @@ class Reading:
 
     snapshot: Snapshot
     transport: Transport = NO_CLUSTER
-    closer: Closer = BLIND
+    closer: DetailReader = BLIND
     observed: bool = False
 
     def read(self, settings: Settings) -> "Reading":
-        """Return itself, as a `Source` for a caller that has read before."""
+        """Return itself, as a `SnapshotReader` for a caller that has read before."""
         del settings
         return self
 
@@ -101,19 +101,19 @@ class Reading:
         return not secret.problem or key not in self.closer.coming
 
 
-class Source(Protocol):
-    """Where a run reads: a `Cluster`, the `Sources` of a verb's flags, or an earlier `Reading`."""
+class SnapshotReader(Protocol):
+    """Where a run reads: a `ClusterReader`, the `Sources` of a verb's flags, or an earlier `Reading`."""
 
     def read(self, settings: Settings) -> Reading:
         """Return what is there."""
 
 
 @frozen
-class Cluster:
-    """The cluster and the active targets, as a `Source`."""
+class ClusterReader:
+    """The cluster and the active targets, as a `SnapshotReader`."""
 
     transport: Transport
-    closer: Closer
+    closer: DetailReader
 
     def read(self, settings: Settings) -> Reading:
         """Read them, as the function `read` does."""

@@ -11,14 +11,14 @@ from pic.core.clock import Clock
 from pic.model.ingress import Deletion
 from pic.planning.sources import deletions
 from pic.run import situation as situations
-from pic.run.reading import Closer, Cluster
-from pic.run.situation import Situation
+from pic.run.reading import ClusterReader, DetailReader
+from pic.run.situation import RunContext
 
 SECONDS = 10.0
 MOST_NAMED = 5
 
 
-def settle(situation: Situation, environment: Mapping[str, str], clock: Clock) -> Situation:
+def settle(situation: RunContext, environment: Mapping[str, str], clock: Clock) -> RunContext:
     """Return the situation once the objects that planned hosts wait for are gone.
 
     An object that has been going for long is not waited for: its finalizers are stuck.
@@ -42,5 +42,5 @@ def settle(situation: Situation, environment: Mapping[str, str], clock: Clock) -
     for live in going[:MOST_NAMED]:
         clock.tell(deletions.waiting(live, live.going or Deletion()))
     wait_until_gone(situation.transport, going, SECONDS, clock)
-    closer = Closer(environment, focus=situation.closer.focus, deploys=True)
-    return situations.gather(situation.config, Cluster(situation.transport, closer))
+    closer = DetailReader(environment, focus=situation.closer.focus, deploys=True)
+    return situations.gather(situation.config, ClusterReader(situation.transport, closer))

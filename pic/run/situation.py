@@ -23,7 +23,7 @@ from pic.planning.trail import Trail
 from pic.report import event_texts
 from pic.report.event_texts import EventText
 from pic.run import planning, reading, servers
-from pic.run.reading import Closer, Cluster, Reading, Source
+from pic.run.reading import ClusterReader, DetailReader, Reading, SnapshotReader
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.settings.targets import CAPABILITIES
@@ -32,7 +32,7 @@ from pic.targets.base.interface import Declaration
 
 
 @frozen
-class Situation:
+class RunContext:
     """Everything that a run has read and planned before it declares anything.
 
     Attributes:
@@ -58,7 +58,7 @@ class Situation:
     unrecorded: frozenset[str] = frozenset()
     withheld: Mapping[str, LiveResource] = field(default_factory=dict)
     kept: Mapping[str, Sequence[Declaration]] = field(default_factory=dict)
-    closer: Closer = reading.BLIND
+    closer: DetailReader = reading.BLIND
     last_hosts: object = None
     trail: Trail = field(default_factory=Trail, compare=False, repr=False)
     repairs: Mapping[str, str] = field(default_factory=dict)
@@ -114,11 +114,11 @@ class Situation:
 
 
 def gather(
-    config: StackConfig, source: Source, new_trail: Callable[[], Trail] = Trail
-) -> Situation:
+    config: StackConfig, source: SnapshotReader, new_trail: Callable[[], Trail] = Trail
+) -> RunContext:
     """Read, observe what is ours, plan, look closer until that shows no more, and compare.
 
-    If a target does not answer, the run goes on: `Situation.unread_targets` has the reason.
+    If a target does not answer, the run goes on: `RunContext.unread_targets` has the reason.
 
     Args:
         config: The settings of the run.
@@ -144,7 +144,7 @@ def gather(
         del plan  # the watcher keeps its peak of memory, and another plan follows
         snapshot = api_host.explained(closer, config.settings)
     changes = planning.changes_for(config, snapshot, plan)
-    return Situation(
+    return RunContext(
         config, read.transport, snapshot, plan, changes, closer=read.closer, trail=trail
     )
 
@@ -156,19 +156,19 @@ def read_and_plan(
     *,
     focus: Focus | None = None,
     deploys: bool = True,
-) -> Situation:
-    """Gather from a cluster; the flags are those of a `Closer`."""
-    closer = Closer(environment, focus=focus or Focus(), deploys=deploys)
-    return gather(config, Cluster(transport, closer))
+) -> RunContext:
+    """Gather from a cluster; the flags are those of a `DetailReader`."""
+    closer = DetailReader(environment, focus=focus or Focus(), deploys=deploys)
+    return gather(config, ClusterReader(transport, closer))
 
 
-def with_memory(situation: Situation, memory: StateMemory) -> Situation:
+def with_memory(situation: RunContext, memory: StateMemory) -> RunContext:
     """Plan again with what the engine's state knows."""
     snapshot = replace(situation.snapshot, state=memory)
     return _planned_again(situation, planning.decided(situation.config, snapshot))
 
 
-def only_closings(situation: Situation) -> Situation:
+def only_closings(situation: RunContext) -> RunContext:
     """Plan a refused run again, with nothing but its blocks and first logins."""
     # No approved change is deployed, so no digest may be used up.
     settings = replace(situation.settings, acknowledge="")
@@ -176,12 +176,12 @@ def only_closings(situation: Situation) -> Situation:
     return _planned_again(replace(situation, config=config), situation.snapshot)
 
 
-def with_details(situation: Situation, lives: Iterable[LiveResource]) -> Situation:
+def with_details(situation: RunContext, lives: Iterable[LiveResource]) -> RunContext:
     """Read the settings of some resources and plan again, so that a run can declare them."""
     return read_deeper(situation, [it.published for it in lives if it.shallow], Depth.SETTINGS)
 
 
-def read_deeper(situation: Situation, ids: Collection[ResourceId], depth: Depth) -> Situation:
+def read_deeper(situation: RunContext, ids: Collection[ResourceId], depth: Depth) -> RunContext:
     """Read more of some resources, and plan again."""
     if not ids:
         return situation
@@ -191,7 +191,7 @@ def read_deeper(situation: Situation, ids: Collection[ResourceId], depth: Depth)
     return _planned_again(replace(situation, closer=closer), situation.snapshot)
 
 
-def as_a_run_plans(situation: Situation) -> Situation:
+def as_a_run_plans(situation: RunContext) -> RunContext:
     """Plan again from no more than `pic up` reads, so that it accepts the digests of the plan."""
     published = situation.snapshot.published
     if published is None:
@@ -201,7 +201,7 @@ def as_a_run_plans(situation: Situation) -> Situation:
     return _planned_again(replace(situation, closer=closer), listed)
 
 
-def with_readings(situation: Situation, readings: Mapping[ResourceId, HostReading]) -> Situation:
+def with_readings(situation: RunContext, readings: Mapping[ResourceId, HostReading]) -> RunContext:
     """Compare the same plan with other readings of single resources. No I/O."""
     snapshot, settings = situation.snapshot, situation.settings
     if snapshot.published is None or snapshot.published.readings == readings:
@@ -212,7 +212,7 @@ def with_readings(situation: Situation, readings: Mapping[ResourceId, HostReadin
     return replace(situation, snapshot=snapshot, changes=changes)
 
 
-def with_own_records(situation: Situation, state: StackState | None) -> Situation:
+def with_own_records(situation: RunContext, state: StackState | None) -> RunContext:
     """Plan again if the state, or the lack of one, has to say which records are ours."""
     snapshot = situation.snapshot
     for target in targets.active(situation.settings):
@@ -220,7 +220,7 @@ def with_own_records(situation: Situation, state: StackState | None) -> Situatio
     return situation if snapshot is situation.snapshot else _planned_again(situation, snapshot)
 
 
-def listed_now(situation: Situation) -> Sequence[PublicResource]:
+def listed_now(situation: RunContext) -> Sequence[PublicResource]:
     """Return the resources that a direct target has now, whoever made them.
 
     Raises:
@@ -230,7 +230,7 @@ def listed_now(situation: Situation) -> Sequence[PublicResource]:
     return targets.of_hosts(settings).exposed(situation.snapshot, settings, environment)
 
 
-def _planned_again(situation: Situation, snapshot: Snapshot) -> Situation:
+def _planned_again(situation: RunContext, snapshot: Snapshot) -> RunContext:
     read = Reading(snapshot, situation.transport, situation.closer, observed=True)
     new = gather(situation.config, read, type(situation.trail))
     return replace(

@@ -7,7 +7,7 @@ from dataclasses import field, replace
 from pic.cluster import listing
 from pic.core.frozen import frozen
 from pic.run import reading, servers
-from pic.run.reading import Closer, Reading
+from pic.run.reading import DetailReader, Reading
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files.branch import Branch, Proposal, offline_snapshot, propose
@@ -56,7 +56,7 @@ class Sources:
             )
         else:
             transport = listing.connect(settings, self.environment)
-            closer = Closer(self.environment)
+            closer = DetailReader(self.environment)
             live = reading.read(transport, settings, self.environment)
             if self.branch:
                 live = reading.with_classes(live, transport)

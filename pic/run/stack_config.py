@@ -20,7 +20,7 @@ from pic.settings.stack_file import PROJECT, StackFile, short_name, stacks
 from pic.targets import registry as targets
 
 if TYPE_CHECKING:
-    from pic.backend.components import Record
+    from pic.backend.components import ComponentRecord
 
 OFFLINE_STACK = "offline"
 
@@ -132,7 +132,7 @@ def of(stack: str | None, settings: Settings, remarks: tuple[Notice, ...] = ()) 
     return StackConfig(settings, label, _ownership(label if stack else "", settings), remarks)
 
 
-def of_component(record: "Record", pairs: Sequence[str] = ()) -> StackConfig:
+def of_component(record: "ComponentRecord", pairs: Sequence[str] = ()) -> StackConfig:
     """Return the settings of a `pic.Exposure`, to which no variable of the environment adds.
 
     Raises:

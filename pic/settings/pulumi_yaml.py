@@ -15,7 +15,7 @@ _NUMBER = re.compile(r"[-+]?(0o[0-7]+|(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9
 _LONGEST_NUMBER = 9
 
 
-class Loader(yaml_text.Loader):
+class PulumiLoader(yaml_text.Loader):
     """Takes yes, no, on, off and 1:30 as text, and 08 and 1e3 as numbers."""
 
     def construct_object(self, node: yaml.Node, deep: bool = False) -> object:  # noqa: FBT001, FBT002 - as in the library

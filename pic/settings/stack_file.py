@@ -132,7 +132,7 @@ class StackFile:
 
     def _content(self) -> tuple[dict[str, object], dict[KeyPath, int]]:
         try:
-            content, lines = yaml_text.read_with_lines(self.path, pulumi_yaml.Loader)
+            content, lines = yaml_text.read_with_lines(self.path, pulumi_yaml.PulumiLoader)
         except FileNotFoundError as error:
             raise SettingsError([f"{self.display_path} does not exist: {self._hint()}"]) from error
         except OSError as error:
@@ -174,7 +174,7 @@ def settings_in(text: str, where: str) -> dict[str, object]:
         SettingsError: The text is not YAML, has no settings, or has a misplaced one.
     """
     try:
-        content, lines = yaml_text.parse_with_lines(text, pulumi_yaml.Loader)
+        content, lines = yaml_text.parse_with_lines(text, pulumi_yaml.PulumiLoader)
     except YamlError as error:
         raise SettingsError([f"{where} cannot be read: {error}"]) from error
     settings = _settings(where, content, lines) if isinstance(content, dict) else {}

@@ -29,7 +29,7 @@ from pic.targets.base.interface import Look, Target
 
 
 @frozen
-class Entry:
+class TargetEntry:
     """What a run knows of a target without loading it. States store the token and the hook names.
 
     Attributes:
@@ -46,12 +46,14 @@ class Entry:
     checks_writes: bool = False
 
 
-ENTRIES: Mapping[str, Entry] = {
-    TargetName.PANGOLIN: Entry(
+ENTRIES: Mapping[str, TargetEntry] = {
+    TargetName.PANGOLIN: TargetEntry(
         "pic.targets.operator.target", OBJECT_TYPE, "pic:", checks_writes=True
     ),
-    TargetName.PANGOLIN_API: Entry("pic.targets.pangolin_api.target", PUBLIC_TYPE, "pic:public-"),
-    TargetName.PIHOLE: Entry("pic.targets.pihole.target", RECORD_TYPE, "pic:pihole-"),
+    TargetName.PANGOLIN_API: TargetEntry(
+        "pic.targets.pangolin_api.target", PUBLIC_TYPE, "pic:public-"
+    ),
+    TargetName.PIHOLE: TargetEntry("pic.targets.pihole.target", RECORD_TYPE, "pic:pihole-"),
 }
 # It answers for the resources of no target, and for the hosts of a stack that exposes none.
 DEFAULT = TargetName.PANGOLIN

@@ -14,7 +14,7 @@ from pic.model.ingress import Owner
 from pic.model.notices import Level
 from pic.model.problems import Risk
 from pic.report import shares
-from pic.watch.findings import Finding
+from pic.watch.findings import ProtectionFault
 from pic.watch.schedule import NEVER
 
 REASONS = {Risk.NOT_IN_FORCE: "ProtectionNotInForce", Risk.UNVERIFIED: "ProtectionUnverified"}
@@ -43,7 +43,7 @@ class AlarmEvents:
     _paused_until: float = field(default=-NEVER, init=False)
     _failing: set[_Key] = field(default_factory=set, init=False)
 
-    def post(self, alarms: Mapping[str, Finding]) -> float:
+    def post(self, alarms: Mapping[str, ProtectionFault]) -> float:
         """Post the Events that are due, and return when to call again. This never fails."""
         now = self.clock()
         keys = [

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 from pic.core import logs
 from pic.core.logs import Log
 from pic.model.problems import Risk
-from pic.watch.findings import UNKNOWN, Finding, Findings
+from pic.watch.findings import UNKNOWN, Findings, ProtectionFault
 from pic.watch.metrics import HostValues
 from pic.watch.run_report import RunReport
 
@@ -22,9 +22,9 @@ class Alarms:
     """
 
     log: Log
-    raised: dict[str, Finding] = field(default_factory=dict, init=False)
+    raised: dict[str, ProtectionFault] = field(default_factory=dict, init=False)
     # Findings that the next run may mend, and the messages of those that a run has had.
-    _waiting: dict[str, Finding] = field(default_factory=dict, init=False)
+    _waiting: dict[str, ProtectionFault] = field(default_factory=dict, init=False)
     _tried: dict[str, str] = field(default_factory=dict, init=False)
     _last_answer: Findings = field(default=UNKNOWN, init=False)
     _is_answering: bool = field(default=False, init=False)
@@ -55,7 +55,7 @@ class Alarms:
                 self._tried[host] = finding.message
         self._waiting = {}
 
-    def _raise(self, host: str, finding: Finding) -> None:
+    def _raise(self, host: str, finding: ProtectionFault) -> None:
         earlier = self.raised.get(host)
         if earlier and earlier.risk is Risk.NOT_IN_FORCE and finding.risk is Risk.UNVERIFIED:
             # A host that was seen open is no safer because pic cannot read it now.
@@ -82,5 +82,5 @@ class Alarms:
         )
 
 
-def _names(finding: Finding) -> str:
+def _names(finding: ProtectionFault) -> str:
     return ",".join(it.about.short for it in finding.sources)

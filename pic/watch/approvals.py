@@ -29,7 +29,7 @@ def mailbox_of(transport: Transport, config: StackConfig) -> Mailbox:
 
 
 @dataclass
-class Approvals:
+class PendingApprovals:
     """The approvals of one stack."""
 
     transport: Transport

@@ -12,7 +12,7 @@ from pic.model.published import Depth, HostReading, Published, Question
 from pic.model.resource_id import ResourceId
 from pic.planning.depths import Focus, Purpose, what_to_read
 from pic.run.audited import Audited
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.targets.base.interface import HostReader
 from pic.watch.handover import Handover
 from pic.watch.rotation import Rotation
@@ -81,7 +81,7 @@ class Audit:
             self._end_turn()
 
     def planned(
-        self, audited: Audited, faulty: Collection[str], closings: Situation | None
+        self, audited: Audited, faulty: Collection[str], closings: RunContext | None
     ) -> None:
         """Take in a new plan, the hosts that it shows in error, and the plan of a refused run."""
         planned, observed = audited.planned, audited.observed.snapshot.published
@@ -178,7 +178,7 @@ class Audit:
         return reading is not None and reading.question.depth is Depth.WHOLE
 
 
-def _unsettled(planned: Situation, hosts: Iterable[str]) -> set[str]:
+def _unsettled(planned: RunContext, hosts: Iterable[str]) -> set[str]:
     """Return the hosts that the next run may write to."""
     plan, memory = planned.plan, planned.memory
     unsettled = {*planned.changes.names, *(it.host for it in plan.held)}

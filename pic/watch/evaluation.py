@@ -26,8 +26,8 @@ from pic.planning.changes import Changes, FieldChange, RecordChanges
 from pic.planning.depths import Focus, Purpose
 from pic.planning.guard import refusals as guard
 from pic.run import audited, fingerprint, reading
-from pic.run.reading import Closer, Reading
-from pic.run.situation import Situation, gather, only_closings
+from pic.run.reading import DetailReader, Reading
+from pic.run.situation import RunContext, gather, only_closings
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP, NAMESPACE
 from pic.snapshot import neighbours
@@ -38,8 +38,8 @@ from pic.watch import findings, sites
 from pic.watch.audit import Audit
 from pic.watch.findings import Findings
 from pic.watch.rivals import Rivals, contested
-from pic.watch.schedule import Verdict
-from pic.watch.store import Store, UnpackedObjects, pack
+from pic.watch.schedule import EvaluationResult
+from pic.watch.store import ObjectStore, UnpackedObjects, pack
 
 # The loop that renews the Lease waits for an evaluation, so these are shorter than those of a run.
 TIMEOUTS = ReadTimeouts(lock=1.0, connect=2.0, answer=5.0)
@@ -88,7 +88,7 @@ class Evaluation:
         deployment: What the stack outputs would record of a run: digest, means and Events.
     """
 
-    verdict: Verdict
+    verdict: EvaluationResult
     removals: int
     deployment: Mapping[str, object]
 
@@ -108,7 +108,7 @@ class Evaluator:
 
     config: StackConfig
     transport: Transport
-    store: Store
+    store: ObjectStore
     environment: Mapping[str, str] = field(default_factory=dict)
     timeouts: ReadTimeouts = TIMEOUTS
     deployed: Raw | None = None
@@ -234,7 +234,7 @@ class Evaluator:
         raw = replace(raw, objects=objects, now=self.transport.now())
         raw = neighbours.marked(raw, self.config.settings)
         focus, recent = Focus(Purpose.WATCH), self.audit.recent
-        closer = Closer(self.environment, self.timeouts, focus, recent, deploys=True)
+        closer = DetailReader(self.environment, self.timeouts, focus, recent, deploys=True)
         source = Reading(reading.assembled(raw), self.transport, closer)
         compared = audited.compare(gather(self.config, source), self.audit.readings)
         situation = compared.planned
@@ -302,7 +302,7 @@ class Evaluator:
         return replace(evaluation, verdict=replace(evaluation.verdict, in_sync=in_sync))
 
 
-def _evaluation(situation: Situation, closings: Situation | None) -> Evaluation:
+def _evaluation(situation: RunContext, closings: RunContext | None) -> Evaluation:
     # The copy through JSON turns tuples into lists, as in the report that it is compared with.
     deployment: dict[str, object] = json.loads(json.dumps(fingerprint.deployment(situation)))
     removed = situation.changes.removed
@@ -317,7 +317,7 @@ def _evaluation(situation: Situation, closings: Situation | None) -> Evaluation:
     if closings:
         work, closes = _work(closings, (), deployment), bool(closings.changes)
     return Evaluation(
-        Verdict(in_sync, work, "\n".join(lines) if refusals else "", removals > 0, closes),
+        EvaluationResult(in_sync, work, "\n".join(lines) if refusals else "", removals > 0, closes),
         removals if refusals else 0,
         deployment,
     )
@@ -328,7 +328,7 @@ def _removal_count(changes: Changes) -> int:
 
 
 def _work(
-    situation: Situation, stale: Sequence[WriteBack], deployment: Mapping[str, object]
+    situation: RunContext, stale: Sequence[WriteBack], deployment: Mapping[str, object]
 ) -> str:
     """Return a digest of everything that a run would set out to do."""
     changes = situation.changes

@@ -12,11 +12,11 @@ from pic.model.problems import ReadyState, Risk
 from pic.model.register import moment
 from pic.planning.ownership.inventory import Inventory
 from pic.run import plan_log, planning, published_status
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 
 
 @frozen
-class Finding:
+class ProtectionFault:
     """A protection that a host should have, and that is not in force or cannot be verified.
 
     Attributes:
@@ -57,7 +57,7 @@ class Findings:
         invalid_values: The values of the annotations that the notices of the plan are about.
     """
 
-    risks: Mapping[str, Finding] = field(default_factory=dict)
+    risks: Mapping[str, ProtectionFault] = field(default_factory=dict)
     errors: frozenset[str] = frozenset()
     changing: frozenset[str] = frozenset()
     remembered: Mapping[str, frozenset[Part]] = field(default_factory=dict)
@@ -65,7 +65,7 @@ class Findings:
     answered: bool = True
     invalid_values: plan_log.Values = field(default_factory=dict)
 
-    def have_checked(self, host: str, earlier: Finding) -> bool:
+    def have_checked(self, host: str, earlier: ProtectionFault) -> bool:
         """Say whether pic has asked again for all that an earlier finding may rest on."""
         return self.answered and self.remembered.get(host, frozenset()) <= earlier.remembered
 
@@ -73,7 +73,7 @@ class Findings:
 UNKNOWN = Findings(answered=False)
 
 
-def of(situation: Situation) -> Findings:
+def of(situation: RunContext) -> Findings:
     """Return what the rows of `pic status` would show."""
     values = plan_log.invalid_values(situation.plan.notices, situation.snapshot.ingresses)
     if situation.lacks_hosts:
@@ -86,7 +86,7 @@ def of(situation: Situation) -> Findings:
     for row in rows:
         if problems := row.risks:
             is_certain = any(it.risk is Risk.NOT_IN_FORCE for it in problems)
-            risks[row.host] = Finding(
+            risks[row.host] = ProtectionFault(
                 Risk.NOT_IN_FORCE if is_certain else Risk.UNVERIFIED,
                 "; ".join(it.text for it in problems),
                 sources.of(row.host),
@@ -101,7 +101,7 @@ def of(situation: Situation) -> Findings:
 class _Sources:
     """Finds the objects of the cluster that ask for a host."""
 
-    def __init__(self, situation: Situation, lives: list[LiveResource]) -> None:
+    def __init__(self, situation: RunContext, lives: list[LiveResource]) -> None:
         self._existing = {it.key: it for it in situation.snapshot.ingresses}
         self._behind_proxy = situation.trail.behind_proxy
         self._owners = {it.host: it.sources for it in lives}
@@ -124,14 +124,14 @@ def _remembered(lives: list[LiveResource]) -> dict[str, frozenset[Part]]:
     return by_host
 
 
-def _progress(situation: Situation, lives: list[LiveResource]) -> AuditProgress:
+def _progress(situation: RunContext, lives: list[LiveResource]) -> AuditProgress:
     known = [live.routing for live in lives]
     times = [it.at or situation.snapshot.now for it in known if it.basis is Basis.READ]
     oldest = min((moment(it).timestamp() for it in set(times)), default=None)
     return AuditProgress(oldest, len(known) - len(times))
 
 
-def _undeployed(situation: Situation) -> Iterator[tuple[str, Finding]]:
+def _undeployed(situation: RunContext) -> Iterator[tuple[str, ProtectionFault]]:
     """Yield the hosts whose new protection waits for a Pangolin that pic cannot read."""
     # The plan of such a situation has no hosts. One as from files shows what the sources ask for.
     snapshot = replace(situation.snapshot, unread={})
@@ -142,7 +142,10 @@ def _undeployed(situation: Situation) -> Iterator[tuple[str, Finding]]:
             continue
         if added := _added(resource.spec.policy, entry.policy):
             message = f"its {added} is not deployed, because pic cannot read Pangolin"
-            yield resource.host, Finding(Risk.UNVERIFIED, message, resource.owners, frozenset(Part))
+            yield (
+                resource.host,
+                ProtectionFault(Risk.UNVERIFIED, message, resource.owners, frozenset(Part)),
+            )
 
 
 def _added(asked: AccessPolicy, deployed: AccessPolicy) -> str:

@@ -33,7 +33,7 @@ from pic.core.logs import Log
 from pic.settings.kinds import CONFIG_MAP, RESOURCE
 from pic.settings.parse import Settings
 from pic.snapshot import neighbours
-from pic.watch.store import Objects, Store, object_key, pack
+from pic.watch.store import Objects, ObjectStore, object_key, pack
 
 GONE = 410
 # A page is in memory as maps and lists, which take three times the memory of packed objects.
@@ -105,7 +105,7 @@ class FollowerTimes:
 def following(  # noqa: PLR0913
     listings: Sequence[Listing],
     transport: ApiTransport,
-    store: Store,
+    store: ObjectStore,
     log: Log,
     times: FollowerTimes | None = None,
     *,
@@ -139,7 +139,7 @@ def following(  # noqa: PLR0913
 
 
 def _ask_while_quiet(
-    transport: ApiTransport, store: Store, quiet: float, stopping: threading.Event
+    transport: ApiTransport, store: ObjectStore, quiet: float, stopping: threading.Event
 ) -> None:
     """Keep the time of the last contact current: an API server need not send any bookmark."""
     # The watcher waits for this thread when it stops.
@@ -164,7 +164,7 @@ class Follower:
         self,
         listing: Listing,
         transport: ApiTransport,
-        store: Store,
+        store: ObjectStore,
         problems: ProblemLog,
         times: FollowerTimes,
     ) -> None:

@@ -17,7 +17,7 @@ from pic.settings.kinds import INGRESS, INGRESS_CLASS, SERVICE
 from pic.settings.parse import Settings
 from pic.snapshot import parse
 from pic.watch.schedule import Outlook
-from pic.watch.store import Store, UnpackedObjects
+from pic.watch.store import ObjectStore, UnpackedObjects
 
 # Each change of a burst is a reason to look again, so the cost of one look needs a bound.
 MOST_INGRESSES = 32
@@ -30,7 +30,7 @@ Packed = Mapping[str, Sequence[bytes]]
 class Lookout:
     """Compares the store with what it held at the last evaluation."""
 
-    store: Store
+    store: ObjectStore
     settings: Settings
     _marked: Packed = field(default_factory=dict, init=False)
 

@@ -19,7 +19,7 @@ from pic.run import plan_log
 from pic.watch import memory, presence, schedule
 from pic.watch.alarm_events import AlarmEvents
 from pic.watch.alarms import Alarms
-from pic.watch.approvals import Approvals
+from pic.watch.approvals import PendingApprovals
 from pic.watch.connections import Connections
 from pic.watch.evaluation import Evaluator
 from pic.watch.health import Health
@@ -30,8 +30,8 @@ from pic.watch.presence import Presence
 from pic.watch.publisher import Publisher
 from pic.watch.run_report import RunReport
 from pic.watch.runs import Runs
-from pic.watch.schedule import Action, Intervals, ScheduleState, Verdict
-from pic.watch.store import Store
+from pic.watch.schedule import EvaluationResult, Intervals, LoopAction, ScheduleState
+from pic.watch.store import ObjectStore
 from pic.watch.unready import Unready
 from pic.watch.wakeup import Wakeup
 
@@ -78,7 +78,7 @@ class Loop:
         unready: None if only the probes say that the watcher is not ready.
     """
 
-    store: Store
+    store: ObjectStore
     evaluator: Evaluator
     runs: Runs
     leader: Leader | None
@@ -91,7 +91,7 @@ class Loop:
     renderer: wording.Renderer = field(default_factory=wording.current)
     presence: Presence | None = None
     publisher: Publisher | None = None
-    approvals: Approvals | None = None
+    approvals: PendingApprovals | None = None
     events: AlarmEvents | None = None
     connections: Connections | None = None
     unready: Unready | None = None
@@ -304,7 +304,7 @@ class Loop:
         if self.approvals and self.approvals.spend():
             self._plan_with(self.approvals)
 
-    def _plan_with(self, approvals: Approvals) -> None:
+    def _plan_with(self, approvals: PendingApprovals) -> None:
         # A process that stands by was started with the earlier digests.
         self.runs.dismiss()
         self.evaluator.acknowledge(approvals.digests)
@@ -362,12 +362,12 @@ class Loop:
             else:
                 self.runs.dismiss()
             decision = schedule.decide(self.state, now, self.intervals)
-            if decision.action is Action.WAIT:
+            if decision.action is LoopAction.WAIT:
                 return decision.until
-            if decision.action is not Action.EVALUATE:
+            if decision.action is not LoopAction.EVALUATE:
                 self._start_run()
             # Also beside a run: the metrics need the plan, and the schedule needs the run's work.
-            if decision.action is not Action.RUN:
+            if decision.action is not LoopAction.RUN:
                 with memory.uncollected():
                     self._evaluate()
         return self.clock()
@@ -406,7 +406,7 @@ class Loop:
             self._spend_approvals()
 
     def _continue_audit(
-        self, verdict: Verdict, plan: Plan | None, *, is_resync: bool, is_current: bool
+        self, verdict: EvaluationResult, plan: Plan | None, *, is_resync: bool, is_current: bool
     ) -> None:
         audit = self.evaluator.audit
         if is_resync:

@@ -41,7 +41,7 @@ DEFAULT_MAX_AGES = MaxAges()
 
 
 @frozen
-class Check:
+class HealthCheck:
     """One line of an answer."""
 
     name: str
@@ -98,55 +98,57 @@ class HealthState:
 
 def ready(
     state: HealthState, now: float, max_ages: MaxAges, targets: Sequence[str]
-) -> Iterator[Check]:
+) -> Iterator[HealthCheck]:
     """Yield the checks of readiness."""
     if state.obstacle:
         reason = f"cannot get the Lease: {state.obstacle}; see the log"
-        yield Check("leader", ok=False, reason=reason)
+        yield HealthCheck("leader", ok=False, reason=reason)
         return
     if not state.leading:
         yield _standby(state)
         return
-    yield Check("leader", ok=True)
+    yield HealthCheck("leader", ok=True)
     yield check_age("api", state.contact_at, now, max_ages.contact)
     if not state.synced:
-        yield Check("caches", ok=False, reason="none yet")
+        yield HealthCheck("caches", ok=False, reason="none yet")
     for kind, ok in sorted(state.synced.items()):
-        yield Check(f"cache {kind}", ok, "" if ok else "not synced")
+        yield HealthCheck(f"cache {kind}", ok, "" if ok else "not synced")
     faults = state.faults
     if RUN in faults:
-        yield Check("run", ok=False, reason=faults[RUN].reason)
+        yield HealthCheck("run", ok=False, reason=faults[RUN].reason)
     elif state.failing is None:
-        yield Check("run", ok=False, reason="none has ended yet")
+        yield HealthCheck("run", ok=False, reason="none has ended yet")
     else:
         yield check_age("run", state.checked_at, now, max_ages.run)
     for target in targets:
         yield _target(target, faults.get(target), is_tried=state.failing is not None)
 
 
-def _standby(state: HealthState) -> Check:
+def _standby(state: HealthState) -> HealthCheck:
     if state.leading is None:
-        return Check("leader", ok=False, reason="not known yet")
+        return HealthCheck("leader", ok=False, reason="not known yet")
     # A standby does nothing that could be checked, so it is ready only behind a watcher that lives.
     if state.has_live_leader:
-        return Check("leader", ok=True, reason="standby")
-    return Check("leader", ok=False, reason="waiting for the Lease to be renewed or to expire")
+        return HealthCheck("leader", ok=True, reason="standby")
+    return HealthCheck(
+        "leader", ok=False, reason="waiting for the Lease to be renewed or to expire"
+    )
 
 
-def _target(name: str, fault: Fault | None, *, is_tried: bool) -> Check:
+def _target(name: str, fault: Fault | None, *, is_tried: bool) -> HealthCheck:
     if fault:
-        return Check(f"target {name}", ok=False, reason=fault.reason)
-    return Check(f"target {name}", is_tried, "" if is_tried else "not tried yet")
+        return HealthCheck(f"target {name}", ok=False, reason=fault.reason)
+    return HealthCheck(f"target {name}", is_tried, "" if is_tried else "not tried yet")
 
 
-def check_age(name: str, last: float | None, now: float, max_age: float) -> Check:
+def check_age(name: str, last: float | None, now: float, max_age: float) -> HealthCheck:
     """Check that something happened, and not too long ago."""
     if last is None:
-        return Check(name, ok=False, reason="none yet")
+        return HealthCheck(name, ok=False, reason="none yet")
     age = max(0.0, now - last)
     if age <= max_age:
-        return Check(name, ok=True)
-    return Check(
+        return HealthCheck(name, ok=True)
+    return HealthCheck(
         name, ok=False, reason=f"the last one was {age:.0f} s ago, and the limit is {max_age:.0f} s"
     )
 

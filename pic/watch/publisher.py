@@ -11,7 +11,7 @@ from pic.core.logs import Log
 from pic.model.plan import Plan
 from pic.watch.child_process import ChildProcess
 from pic.watch.handover import HANDOVER_VARIABLE, Handover, as_file
-from pic.watch.schedule import NEVER, Verdict
+from pic.watch.schedule import NEVER, EvaluationResult
 
 # Gives the process the error of the last run, which no object in the cluster shows.
 ERROR_VARIABLE = "PIC_LAST_ERROR"
@@ -43,7 +43,7 @@ class Publisher:
     _error: str = field(default="", init=False)
     _digest: str = field(default="", init=False)
 
-    def evaluated(self, verdict: Verdict, plan: Plan | None, *, is_resync: bool) -> None:
+    def evaluated(self, verdict: EvaluationResult, plan: Plan | None, *, is_resync: bool) -> None:
         """Take in an evaluation, and its plan if it has made one."""
         seen = hash((verdict, plan.held, plan.sources)) if plan else self._seen
         if verdict.in_sync and self._error:

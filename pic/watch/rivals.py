@@ -16,7 +16,7 @@ from pic.model.notices import Reason
 from pic.model.plan import Family
 from pic.model.register import bucket_of
 from pic.planning.ownership.memory import OwnerKind
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP, Kind, register_namespace
 
@@ -29,7 +29,7 @@ BUCKETS_A_CHECK = 4
 FOLLOW_UPS = frozenset({1, 2, 3, 4, 6, 8, 12, 16, 32, 64})
 
 
-def contested(situation: Situation) -> frozenset[str]:
+def contested(situation: RunContext) -> frozenset[str]:
     """Return the hosts that a plan would expose, or give a record, if another stack let it."""
     asked = {it.host for it in situation.plan.notices if it.host and it.reason in _CONFLICTS}
     if not asked:

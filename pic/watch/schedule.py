@@ -18,7 +18,7 @@ from pic.watch.run_report import RunReport
 NEVER = math.inf
 
 
-class Action(Enum):
+class LoopAction(Enum):
     """What the loop does next."""
 
     WAIT = "wait"
@@ -45,7 +45,7 @@ class Decision:
         until: With WAIT, when to decide again at the latest.
     """
 
-    action: Action
+    action: LoopAction
     until: float = NEVER
 
 
@@ -89,7 +89,7 @@ class Intervals:
 
 
 @frozen
-class Verdict:
+class EvaluationResult:
     """The result of an evaluation.
 
     Attributes:
@@ -122,7 +122,7 @@ class RunSuppression:
     refusal: str = ""
     repeatable: bool = False
 
-    def covers(self, verdict: Verdict, *, resync: bool) -> bool:
+    def covers(self, verdict: EvaluationResult, *, resync: bool) -> bool:
         """Say whether a verdict gives no reason for a run.
 
         A refusal holds until it becomes a different one, or a host has to close. Work that a run
@@ -165,7 +165,7 @@ class ScheduleState:
     evaluated_at: float = -NEVER
     resynced_at: float = -NEVER
     paused_until: float = -NEVER
-    verdict: Verdict = field(default_factory=lambda: Verdict(in_sync=False))
+    verdict: EvaluationResult = field(default_factory=lambda: EvaluationResult(in_sync=False))
     run_wanted: bool = False
     earliest_run: float = -NEVER
     retry_at: float = NEVER
@@ -186,19 +186,19 @@ def decide(state: ScheduleState, now: float, intervals: Intervals) -> Decision:
     """Return what to do now, or until when to wait."""
     # The end of a run wakes the loop. Before that, the live objects are neither old nor new.
     if state.running or not state.ready:
-        return Decision(Action.WAIT)
+        return Decision(LoopAction.WAIT)
     evaluation = _next_evaluation(state, intervals)
     if now >= evaluation:
         is_sure = _is_surely_due(state, now, intervals)
-        return Decision(Action.RUN_AND_EVALUATE if is_sure else Action.EVALUATE)
+        return Decision(LoopAction.RUN_AND_EVALUATE if is_sure else LoopAction.EVALUATE)
     # A run should include a change that has just come, so the evaluation of the change comes first.
     start = state.earliest_run if state.run_wanted and state.first_change is None else NEVER
     if state.verdict.removes:
         # Another source may be about to take the host over.
         start = max(start, state.settles_at)
     if now >= start:
-        return Decision(Action.RUN)
-    return Decision(Action.WAIT, min(evaluation, start))
+        return Decision(LoopAction.RUN)
+    return Decision(LoopAction.WAIT, min(evaluation, start))
 
 
 def _is_surely_due(state: ScheduleState, now: float, intervals: Intervals) -> bool:
@@ -305,7 +305,7 @@ def is_resync(state: ScheduleState, now: float, intervals: Intervals) -> bool:
 
 
 def after_evaluation(
-    state: ScheduleState, now: float, verdict: Verdict, intervals: Intervals
+    state: ScheduleState, now: float, verdict: EvaluationResult, intervals: Intervals
 ) -> ScheduleState:
     """Return the state after an evaluation."""
     resync = is_resync(state, now, intervals)

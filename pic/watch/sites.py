@@ -9,13 +9,13 @@ from pic.planning.hosts.claims import Claim
 from pic.planning.sources.selection import Selected
 from pic.planning.trail import FullTrail
 from pic.run import planning
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 
 # Tenants choose the names of missing sites, and each name becomes a series of a metric.
 MOST_MISSING, LONGEST_NAME = 20, 80
 
 
-def used(situation: Situation) -> frozenset[str]:
+def used(situation: RunContext) -> frozenset[str]:
     """Return the sites of the hosts by `Site.reference`, and deleted ones as sources name them."""
     published, plan = situation.snapshot.published, situation.plan
     if published is None:
@@ -29,7 +29,7 @@ def used(situation: Situation) -> frozenset[str]:
     return frozenset(sites)
 
 
-def _deleted(situation: Situation, published: Published) -> Iterator[str]:
+def _deleted(situation: RunContext, published: Published) -> Iterator[str]:
     """Yield the missing sites of hosts that pic has published, and a missing default site."""
     # Pangolin deletes the targets with their site, so only the sources still have its name.
     trail = FullTrail()

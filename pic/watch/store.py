@@ -64,7 +64,7 @@ class UnpackedObjects(Sequence[Raw]):
 
 @frozen
 class Updates:
-    """What has changed in the store since the last call of `Store.take_updates`.
+    """What has changed in the store since the last call of `ObjectStore.take_updates`.
 
     Attributes:
         first_change: When the oldest of these changes came; None without a change.
@@ -87,7 +87,7 @@ class Updates:
         return all(self.synced.values())
 
 
-class Store:
+class ObjectStore:
     """Holds the objects of all followed collections.
 
     Args:

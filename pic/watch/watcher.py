@@ -19,7 +19,7 @@ from pic.run.stack_config import StackConfig
 from pic.settings.kinds import register_namespace
 from pic.watch import alarm_events, follower, memory
 from pic.watch.alarm_events import AlarmEvents
-from pic.watch.approvals import Approvals
+from pic.watch.approvals import PendingApprovals
 from pic.watch.connections import Connections
 from pic.watch.evaluation import Evaluator
 from pic.watch.health import Health
@@ -29,7 +29,7 @@ from pic.watch.presence import Presence
 from pic.watch.publisher import Publisher
 from pic.watch.runs import RunLimits, Runs
 from pic.watch.schedule import Intervals
-from pic.watch.store import Store
+from pic.watch.store import ObjectStore
 from pic.watch.unready import Unready
 from pic.watch.wakeup import Wakeup
 
@@ -60,7 +60,7 @@ class WatchConfig:
     stack_flags: str
     publish: Sequence[str] = ()
 
-    def command(self, report: Path, approvals: Approvals | None = None) -> Sequence[str]:
+    def command(self, report: Path, approvals: PendingApprovals | None = None) -> Sequence[str]:
         """Return the command of a run."""
         approved = ("--acknowledge", approvals.digests) if approvals and approvals.digests else ()
         return (sys.executable, "-m", "pic", *self.arguments, *approved, "--report", str(report))
@@ -90,14 +90,14 @@ def watch(
     transport = dependencies.transport
     approvals, publisher = None, None
     if watch_config.publish:
-        approvals = Approvals(transport, config, log)
+        approvals = PendingApprovals(transport, config, log)
         publisher = Publisher(watch_config.publish, environment, log, wakeup.wake)
     command = partial(watch_config.command, approvals=approvals)
     events = AlarmEvents(replace(transport, timeouts=alarm_events.TIMEOUTS), log, time.monotonic)
     with ExitStack() as stack:
         # The stack unwinds backwards: the followers end before their connections do.
         stack.callback(transport.pool.clear)
-        store = Store(listings, time.monotonic, wakeup.wake)
+        store = ObjectStore(listings, time.monotonic, wakeup.wake)
         loop = Loop(
             store=store,
             evaluator=Evaluator(config, transport, store, environment),

@@ -10,7 +10,7 @@ import pytest
 from dev import browser as driving
 from dev.browser import Browser, BrowserError
 from pic.report import page
-from pic.report.exposure import Exposure, HostRow, State
+from pic.report.exposure import ExposureReport, HostRow, HostState
 from tests.support import exposures
 from tests.support.facts import mentions, numbers
 
@@ -197,8 +197,8 @@ def test_the_page_loads_nothing_and_breaks_no_rule_of_its_policy(
 def test_markup_in_a_host_runs_nothing(window: Browser, tmp_path: Path) -> None:
     taking = "document.title='taken'"
     bad = f'<img src=x onerror="{taking}"></script><script>{taking}</script>'
-    row = HostRow(bad, State.REFUSED, sources=(bad,), namespace=bad, story=((bad, bad),))
-    window.open(written(tmp_path, page.render(Exposure("Hostile", (row,)))))
+    row = HostRow(bad, HostState.REFUSED, sources=(bad,), namespace=bad, story=((bad, bad),))
+    window.open(written(tmp_path, page.render(ExposureReport("Hostile", (row,)))))
     window.run("document.querySelector('#table tbody th button').click()")
 
     assert window.run("return [document.title, document.images.length]") == ["Hostile", 0]
@@ -208,12 +208,14 @@ def test_markup_in_a_host_runs_nothing(window: Browser, tmp_path: Path) -> None:
 @pytest.mark.parametrize("width", [400, 1200])
 def test_nothing_is_wider_than_the_screen(window: Browser, tmp_path: Path, width: int) -> None:
     long = "y" * 253
-    rows = (HostRow(long, State.REFUSED, "", "", "", long, (long,), (long,), long, long, (long,)),)
+    rows = (
+        HostRow(long, HostState.REFUSED, "", "", "", long, (long,), (long,), long, long, (long,)),
+    )
     window.size(width)
     for name, text in {
         "page": exposures.page_of(12),
         "review": exposures.review_of(12),
-        "long": page.render(Exposure(long, rows)),
+        "long": page.render(ExposureReport(long, rows)),
     }.items():
         window.open(written(tmp_path, text))
         assert window.run(OVERFLOW) == 0, name
@@ -236,12 +238,12 @@ def test_axe_finds_no_barrier(
 def test_a_long_name_breaks_between_its_words(window: Browser, tmp_path: Path) -> None:
     row = HostRow(
         host="handbook.engineering.internal.europe.company.example.com",
-        state=State.READY,
+        state=HostState.READY,
         backends=("/ → http://handbook.engineering.svc.cluster.local:8080",),
         notices=("DomainNotVerified",),
     )
     window.size(1200)
-    window.open(written(tmp_path, page.render(Exposure("Hosts", (row,)))))
+    window.open(written(tmp_path, page.render(ExposureReport("Hosts", (row,)))))
 
     assert (window.run(BROKEN_WORDS), hosts(window)) == ([], [row.host])
 
@@ -249,13 +251,13 @@ def test_a_long_name_breaks_between_its_words(window: Browser, tmp_path: Path) -
 def test_a_laptop_shows_each_host_name_on_one_line(window: Browser, tmp_path: Path) -> None:
     host = "handbook-staging.engineering.company.example.com"
     row = replace(
-        exposures.host_row(0, State.HELD, "login-or-rule"),
+        exposures.host_row(0, HostState.HELD, "login-or-rule"),
         host=host,
         who="Everyone who logs in to Pangolin and has the role Engineering.",
         notices=("ForeignProtection",),
     )
     window.size(1280)
-    window.open(written(tmp_path, page.render(Exposure("Hosts", (row,)))))
+    window.open(written(tmp_path, page.render(ExposureReport("Hosts", (row,)))))
 
     assert len(host) == page.LONGEST_UNBROKEN
     assert (window.run(LINES_OF_HOST), window.run(OVERFLOW)) == (1, 0)

@@ -18,7 +18,7 @@ from pic.planning.dns import requests as dns_requests
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import PREFIX
-from pic.report.admission import Action, policies
+from pic.report.admission import ValidationAction, policies
 from pic.settings.parse import Settings, TargetName, parse
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
@@ -121,7 +121,9 @@ class Gate:
         probes: list[Object] = []
         for place, wanted in enumerate(several):
             label = str(place) if len(several) > 1 else ""
-            items: list[Object] = policies(wanted, f"s{secrets.token_hex(4)}", Action.DENY)
+            items: list[Object] = policies(
+                wanted, f"s{secrets.token_hex(4)}", ValidationAction.DENY
+            )
             bindings = [item for item in items if "Binding" in item["kind"]]
             for item in bindings if label else ():
                 item["spec"]["matchResources"] = {"objectSelector": {"matchLabels": {LABEL: label}}}
@@ -228,7 +230,7 @@ def test_the_policy_refuses_the_ingresses_of_the_scenarios_that_pic_refuses(gate
         scenario = load(path)
         wanted = replace(parse(scenario.get("settings", {}), {})[0], namespaces=())
         raw = raw_snapshot(scenario)
-        key = json.dumps(policies(wanted, "s", Action.DENY))
+        key = json.dumps(policies(wanted, "s", ValidationAction.DENY))
         for body in raw.objects.get("Ingress", ()):
             written = json.loads(json.dumps(body))
             written["metadata"].setdefault("namespace", "default")

@@ -16,7 +16,7 @@ from pic.settings.kinds import KINDS
 from pic.settings.parse import Settings
 from pic.watch.follower import following
 from pic.watch.leader import Leader
-from pic.watch.store import Store
+from pic.watch.store import ObjectStore
 from tests.support.accounts import Account, Grant, grants, open_account
 from tests.support.admin_api import api_of
 from tests.support.facts import mention_each
@@ -44,14 +44,14 @@ def less(without: Grant) -> list[Grant]:
 
 
 def follow(
-    account: Account, namespace: str, enough: Callable[[Store, list[str]], bool]
+    account: Account, namespace: str, enough: Callable[[ObjectStore, list[str]], bool]
 ) -> list[str]:
     """Watch everything that a watcher watches until a condition is true; return the warnings."""
     settings = Settings(namespaces=(namespace,), tunnel_namespace=namespace)
     access = listing.resolve(settings, account.environment, in_subprocess=True)
     source = listing.connect_to(access)
     listings, warnings, lock = listing.listings(settings), list[str](), threading.Lock()
-    store = Store(listings, time.monotonic, lambda: None)
+    store = ObjectStore(listings, time.monotonic, lambda: None)
 
     def tell(_: str, words: str, **__: object) -> None:
         with lock:
@@ -74,7 +74,7 @@ def test_the_account_suffices_to_watch_everything_and_to_lead(
         ("ingress", "web", "--rule=a.example/=app:80"),
     )
 
-    def has_seen_both(store: Store, _: list[str]) -> bool:
+    def has_seen_both(store: ObjectStore, _: list[str]) -> bool:
         if store.take_updates().complete and not counts:
             counts.append(store.change_count)
             for words in apps:

@@ -8,7 +8,7 @@ import pytest
 
 from dev.controlplane import ControlPlane
 from pic.cli.doctor import DoctorContext, Finding, cluster
-from pic.cli.doctor.project import Stack
+from pic.cli.doctor.project import CheckedStack
 from pic.cluster.listing import connect, read_cluster_id
 from pic.settings.parse import Settings
 from pic.targets.registry import permissions_for_up
@@ -19,7 +19,7 @@ def examine(kubeconfig: Path, root: Path, settings: Settings) -> list[Finding]:
     environment = {"KUBECONFIG": str(kubeconfig)}
     now = datetime.now(UTC)
     context = DoctorContext(root, "prod", (), environment, socket.gethostname(), now)
-    return list(cluster.examine(context, Stack("prod", settings)))
+    return list(cluster.examine(context, CheckedStack("prod", settings)))
 
 
 def settings_for(plane: ControlPlane) -> Settings:

@@ -9,7 +9,7 @@ from pic.cluster.listing import Listing
 from pic.settings.kinds import BY_NAME, RESOURCE
 from pic.settings.parse import TargetName
 from pic.watch.follower import FollowerTimes, following
-from pic.watch.store import Store
+from pic.watch.store import ObjectStore
 from tests.support.admin_api import api_of
 from tests.support.neighbours import ID, LABEL, OURS, resource, whole_register
 from tests.support.waiting import until
@@ -84,7 +84,7 @@ def test_a_namespace_in_which_objects_of_ours_remain_is_read_whole(stacks):
 
 
 def test_the_watcher_stores_what_a_run_reads(stacks):
-    store = Store([RESOURCES], lambda: 1.0, lambda: None)
+    store = ObjectStore([RESOURCES], lambda: 1.0, lambda: None)
     times = FollowerTimes(lambda: 1.0, first_pause=0.01, longest_pause=0.02, watch=1.0)
 
     def until_stored(*more):

@@ -12,7 +12,7 @@ import pytest
 from pic.backend import checkpoint, stores
 from pic.backend.history import prune
 from pic.backend.location import backend_url
-from pic.planning.explain.past import Past
+from pic.planning.explain.past import HostHistory
 from pic.report.history import horizon
 from pic.settings.stack_file import PROJECT
 from tests.engine import servers
@@ -180,5 +180,5 @@ def test_a_legacy_backend_is_pruned_and_its_compressed_history_is_named(stage, t
 
     assert len(history(plain)) == 2
     said = plain.pic("history").out
-    past = Past(deployments=1, since=plain.query("history")["since"], older=1)
+    past = HostHistory(deployments=1, since=plain.query("history")["since"], older=1)
     assert horizon(past) in " ".join(said.split())

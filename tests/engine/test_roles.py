@@ -10,7 +10,7 @@ from itertools import count
 import pytest
 
 from pic.cli.doctor import DoctorContext, cluster
-from pic.cli.doctor.project import Stack
+from pic.cli.doctor.project import CheckedStack
 from pic.model.notices import Level
 from pic.settings.parse import Settings
 from tests.engine.stage import PicRun, Stage
@@ -140,7 +140,7 @@ def test_the_doctor_misses_each_verb_of_the_account_up(stage, granting):
         stage.workspace.path, stage.name, (), account.environment, "here", datetime.now(UTC)
     )
 
-    findings = cluster.examine(context, Stack(stage.name, settings))
+    findings = cluster.examine(context, CheckedStack(stage.name, settings))
 
     # With pic:namespaces, pic lists none.
     reviewed = [verb for verb in UP if not (verb.is_optional and verb.wide)]

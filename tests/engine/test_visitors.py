@@ -152,7 +152,11 @@ def test_each_visitor_finds_what_ingresses_and_routes_ask_for(site: Site) -> Non
     assert site.stage.pic("status", "--wait", "60").code == 0
     ask = probing.asking(site.proxy.pool())
     kinds = [ask(site.host(word), "/").kind for word in ("public", "login", "blocked")]
-    assert kinds == [probing.Kind.BACKEND, probing.Kind.LOGIN, probing.Kind.REFUSED]
+    assert kinds == [
+        probing.ProbeOutcome.BACKEND,
+        probing.ProbeOutcome.LOGIN,
+        probing.ProbeOutcome.REFUSED,
+    ]
 
     site.stage.cluster.delete("Ingress", site.stage.name, "removed")
     for word in ("header", "login", "roles", "mail", "blocked", "only", "checked"):

@@ -31,7 +31,7 @@ from pic.run import stack_config
 from pic.targets.base.partial import PartialError
 from pic.targets.base.values import plain, wrapped
 from pic.watch import run_report
-from pic.watch.approvals import Approvals
+from pic.watch.approvals import PendingApprovals
 from pic.watch.presence import Presence
 from tests.histories.applier import Kubernetes, Operation, StepError, finished
 
@@ -88,7 +88,7 @@ class Watcher:
         config = stack_config.load(site.folder, stack, (), environment)
         transport = listing.connect(config.settings, environment)
         self._presence = Presence(transport, config, lambda *_: None)
-        self._approvals = Approvals(transport, config, lambda *_: None)
+        self._approvals = PendingApprovals(transport, config, lambda *_: None)
         self._sending = patch.object(http, "send", functools.partial(_send, site))
 
     def announce(self):

@@ -9,7 +9,7 @@ from pic.planning.depths import Focus, Purpose
 from pic.run import standby
 from pic.run.situation import read_and_plan
 from pic.watch import audit, handover, run_report
-from pic.watch.approvals import Approvals
+from pic.watch.approvals import PendingApprovals
 from tests.histories import adapter, invariants
 from tests.histories.steps import full_name
 from tests.support.auditing import InlineRuns, Watching
@@ -60,7 +60,7 @@ class Watcher:
             self._watching = Watching(place, runs=self._runs)
         self._loop, self._evaluator = self._watching.loop, self._watching.evaluator
         self._runs.ended = lambda: refill(self._evaluator)
-        self._loop.approvals = Approvals(self._evaluator.transport, config, lambda *_: None)
+        self._loop.approvals = PendingApprovals(self._evaluator.transport, config, lambda *_: None)
 
     def work(self, turn):
         """Take in the changes of the cluster, and resync unless `turn` is `none`."""

@@ -13,9 +13,9 @@ import pic
 from dev.pangolin_api import Pangolin
 from dev.pihole import PiHole
 from dev.workspace import ROOT
-from pic.backend.components import Component, Record
+from pic.backend.components import ComponentRecord, StoredComponent
 from pic.cluster.listing import CORE, IDENTITY, NETWORKING, PANGOLIN
-from pic.component.past import Past
+from pic.component.past import ComponentState
 from pic.core.errors import EngineError
 from pic.model.names import REPAIRS_ANNOTATION
 from pic.targets.pihole.provider.resource import check_inputs, differences
@@ -556,10 +556,15 @@ def test_the_example_does_not_wait_for_an_address_that_no_controller_gives():
 
 
 def test_a_new_component_never_shares_the_identity_that_a_renamed_one_keeps() -> None:
-    renamed = Component("outer", {}, Record("outer", "infra.prod.public", {}))
+    renamed = StoredComponent("outer", {}, ComponentRecord("outer", "infra.prod.public", {}))
 
-    assert Past(URN, others=[renamed]).identity("infra.prod.public") == "infra.prod.public.2"
-    assert Past(URN, record=renamed.record).identity("infra.prod.outer") == "infra.prod.public"
+    assert (
+        ComponentState(URN, others=[renamed]).identity("infra.prod.public") == "infra.prod.public.2"
+    )
+    assert (
+        ComponentState(URN, record=renamed.record).identity("infra.prod.outer")
+        == "infra.prod.public"
+    )
 
 
 def test_a_register_that_pic_may_not_list_is_neither_replaced_nor_destroyed(deployed):

@@ -15,7 +15,7 @@ from pic.watch.publisher import Publisher
 from pic.watch.run_report import RunReport
 from pic.watch.runs import Runs
 from pic.watch.schedule import NEVER
-from pic.watch.store import Store
+from pic.watch.store import ObjectStore
 from tests.support.evaluators import refill
 
 
@@ -80,7 +80,7 @@ class Watching:
         self.stack, self.ticks, self.lines = stack, Ticks(), []
         config = stack.config()
         transport = listing.connect(config.settings, stack.environment)
-        store = Store(listing.listings(config.settings), lambda: self.ticks.now, lambda: None)
+        store = ObjectStore(listing.listings(config.settings), lambda: self.ticks.now, lambda: None)
         self.evaluator = Evaluator(config, transport, store, stack.environment)
         self.audit = self.evaluator.audit
         self.audit.budget = budget or self.audit.budget

@@ -10,7 +10,7 @@ from pic.model.names import labels
 from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Snapshot, Spec
 from pic.planning import changes as comparing
 from pic.planning.ownership.memory import Ownership, recall
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.targets.operator import declaration
@@ -80,13 +80,13 @@ class UnusedTransport(Transport):
 
 def make_situation(
     live: tuple[LiveResource, ...], planned: tuple[Resource, ...], settings: Settings | None = None
-) -> Situation:
+) -> RunContext:
     """Return a situation with these live objects and these planned resources."""
     config = StackConfig(settings or Settings(cluster_id=CLUSTER), STACK, OURS, ())
     snapshot, plan = Snapshot(CLUSTER, live=live), Plan(planned)
     memory = recall(snapshot, OURS, config.settings)
     changes = comparing.between(snapshot, plan, STACK, memory)
-    return Situation(config, UnusedTransport(), snapshot, plan, changes)
+    return RunContext(config, UnusedTransport(), snapshot, plan, changes)
 
 
 def write_executable(path: Path, text: str) -> Path:

@@ -9,8 +9,8 @@ from pic.cluster.listing import IDENTITY
 from pic.core.errors import ClusterError, RefusedError
 from pic.engine.drive import driver
 from pic.engine.outcome.events import Outcome
-from pic.engine.prepare.final_plan import Way, finalize
-from pic.run.situation import Situation
+from pic.engine.prepare.final_plan import RunMode, finalize
+from pic.run.situation import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from tests.support.deployed import (
@@ -49,7 +49,7 @@ def refusal(action: Callable[[], object]) -> RefusedError:
     return caught.value
 
 
-def situation_to_destroy(*hosts: str) -> Situation:
+def situation_to_destroy(*hosts: str) -> RunContext:
     """Return a situation in which the removal of everything is acknowledged."""
     resources = tuple(map(wanted, hosts))
     situation = make_situation(tuple(map(make_live, resources)), resources)
@@ -60,7 +60,7 @@ def situation_to_destroy(*hosts: str) -> Situation:
 
 def final(situation, state=None):
     """Return the final plan of `pic up`."""
-    return finalize(situation, state, Way.PIC)
+    return finalize(situation, state, RunMode.PIC)
 
 
 def up(engine, situation, tell, **options):

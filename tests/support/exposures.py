@@ -2,13 +2,23 @@
 
 from itertools import cycle, islice
 
-from pic.model.notices import Ending, Held, HostFate, Notice, Reason, Ref, Source, Stop, Verdict
+from pic.model.notices import (
+    Ending,
+    Held,
+    HostFate,
+    Notice,
+    Reason,
+    Ref,
+    SourceAccount,
+    Stop,
+    Verdict,
+)
 from pic.model.plan import LiveResource, Plan
 from pic.planning.changes import Changes
-from pic.planning.explain.past import Deployment, Happening, Past, What
+from pic.planning.explain.past import Deployment, Happening, HostHistory, What
 from pic.planning.guard.refusals import Refusal
 from pic.report import exposure, page
-from pic.report.exposure import Exposure, HostRow, State
+from pic.report.exposure import ExposureReport, HostRow, HostState
 from pic.report.review import Review, StackRef, build
 from tests.support.deployed import wanted
 
@@ -32,38 +42,38 @@ def story(host: str, namespace: str) -> tuple[tuple[str, str], ...]:
     )
 
 
-def host_row(number: int, state: State, access: str) -> HostRow:
+def host_row(number: int, state: HostState, access: str) -> HostRow:
     """Return a row that has everything."""
     namespace = f"team-{number % 7}"
     turn = f"-{number // len(NAMES)}" if number >= len(NAMES) else ""
     host = f"{NAMES[number % len(NAMES)]}{turn}.example.com"
-    is_odd = state in (State.REFUSED, State.ERROR, State.HELD)
+    is_odd = state in (HostState.REFUSED, HostState.ERROR, HostState.HELD)
     return HostRow(
-        *(host, state, "" if state is State.REFUSED else access),
-        change="new" if state is State.PLANNED else "",
+        *(host, state, "" if state is HostState.REFUSED else access),
+        change="new" if state is HostState.PLANNED else "",
         tunnel=f"{namespace}/default",
         backends=(f"/ → http://web.{namespace}.svc.cluster.local:80",),
         sources=("web",),
         namespace=namespace,
-        since="" if state is State.PLANNED else "2026-03-01T08:15:00Z",
+        since="" if state is HostState.PLANNED else "2026-03-01T08:15:00Z",
         notices=("TunnelNotReady",) if is_odd else (),
         warns=is_odd,
         story=story(host, namespace),
     )
 
 
-def shown(count: int, title: str = "What stack prod exposes") -> Exposure:
+def shown(count: int, title: str = "What stack prod exposes") -> ExposureReport:
     """Return what a page of some hosts shows."""
     shares = cycle(
         (
-            *((State.READY, "public"), (State.READY, "login"), (State.READY, "login")),
-            *((State.ERROR, "login"), (State.PLANNED, "public"), (State.HELD, "login")),
-            *((State.READY, "blocked"), (State.REFUSED, ""), (State.PENDING, "login")),
+            *((HostState.READY, "public"), (HostState.READY, "login"), (HostState.READY, "login")),
+            *((HostState.ERROR, "login"), (HostState.PLANNED, "public"), (HostState.HELD, "login")),
+            *((HostState.READY, "blocked"), (HostState.REFUSED, ""), (HostState.PENDING, "login")),
         )
     )
     rows = [host_row(at, *share) for at, share in enumerate(islice(shares, count))]
     made = Deployment(7, "2026-11-27T10:00:00Z", "succeeded", "alice", "0123456789ab", "job 12")
-    past = Past(
+    past = HostHistory(
         (
             Happening(
                 made.time, "shop.example.com", What.EXPOSED, "team-0/web", "public", (), made
@@ -73,12 +83,12 @@ def shown(count: int, title: str = "What stack prod exposes") -> Exposure:
         7,
         "2026-10-01T00:00:00Z",
     )
-    return Exposure(
+    return ExposureReport(
         title,
         tuple(sorted(rows, key=lambda it: it.host)),
         (Notice(Reason.NO_RULES, WEB, "it has no rules"),),
         (
-            Source(
+            SourceAccount(
                 WEB,
                 Ending.REFUSED,
                 Stop(Reason.NO_RULES, "it has no rules"),
@@ -120,4 +130,4 @@ def review_of(count: int) -> str:
     about = shown(count, "Changes to stack prod: refused")
     rows = exposure.changed_first(about.rows)
     refusal = Refusal("would remove 2 of 4 hosts, but at most 1 may go within 1 h")
-    return page.render(Exposure(about.title, rows, footer=about.footer), review(refusal))
+    return page.render(ExposureReport(about.title, rows, footer=about.footer), review(refusal))

@@ -18,7 +18,7 @@ from pic.core.json_values import Raw
 from pic.engine.drive.engine import Engine
 from pic.engine.outcome.events import Outcome, host_of
 from pic.run import fingerprint
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from tests.support import deployed as examples
@@ -126,13 +126,13 @@ class FailingEngine(FakeEngine):
         return super().next_outcome()
 
 
-def unchanged_situation(*hosts: str, settings: Settings | None = None) -> Situation:
+def unchanged_situation(*hosts: str, settings: Settings | None = None) -> RunContext:
     """Return a situation in which the live objects equal the plan."""
     resources = tuple(map(wanted, hosts))
     return examples.make_situation(tuple(map(make_live, resources)), resources, settings)
 
 
-def outputs_of(situation: Situation, **deployed: str) -> dict[str, Any]:
+def outputs_of(situation: RunContext, **deployed: str) -> dict[str, Any]:
     """Return the stack outputs after a deployment of a situation."""
     return {
         "digest": fingerprint.digest(situation.plan, situation.settings),

@@ -9,7 +9,7 @@ from pic.cluster.listing import PANGOLIN
 from pic.engine.declare.hooks import Hooks
 from pic.model.names import NAME_LABEL, NAMESPACE_LABEL, UID_LABEL
 from pic.planning.ownership.memory import Ownership
-from pic.targets.base.hooks import RunContext
+from pic.targets.base.hooks import HookContext
 from tests.support import engine
 from tests.support.waiting import DEADLINE
 
@@ -90,7 +90,7 @@ def call_hook(
     async def program() -> None:
         hooks = Hooks(deadline=deadline)
         if transport:
-            hooks.bind(RunContext(transport, Ownership(STACK), events))
+            hooks.bind(HookContext(transport, Ownership(STACK), events))
         await call(hooks)
 
     return engine.run(program).error

@@ -11,8 +11,8 @@ from dev.pangolin_api import Pangolin, Version
 from pic.core.errors import FailureClass, PangolinError
 from pic.model.backends import Backend
 from pic.targets.pangolin_api.client import naming
-from pic.targets.pangolin_api.client.client import Client, Server, connect
-from pic.targets.pangolin_api.client.connection import KEY, Timeouts
+from pic.targets.pangolin_api.client.client import ApiServer, Client, connect
+from pic.targets.pangolin_api.client.connection import KEY, PangolinTimeouts
 from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.client.openapi import Dialect
 from tests.support.pangolin_api import HOST
@@ -21,7 +21,7 @@ from tests.support.wording import says
 
 E = TypeVar("E", bound=Exception)
 STACK, STACK_ID = "prod", "0123456789abcdef"
-QUICK = Timeouts(backoff=0.001, retries=2, health=2.0)
+QUICK = PangolinTimeouts(backoff=0.001, retries=2, health=2.0)
 # For a server that never answers.
 IMPATIENT = replace(QUICK, read=0.2)
 TARGET = Backend("10.0.0.1", 80, "http", site=1)
@@ -35,9 +35,9 @@ def wanted(host: str = HOST, **fields: Any) -> Wanted:
 
 
 def client_of(
-    server: Pangolin, timeouts: Timeouts = QUICK, dialect: Dialect | None = None
+    server: Pangolin, timeouts: PangolinTimeouts = QUICK, dialect: Dialect | None = None
 ) -> Client:
-    client = connect(Server(server.url, "home"), {KEY: server.key}, timeouts, dialect)
+    client = connect(ApiServer(server.url, "home"), {KEY: server.key}, timeouts, dialect)
     client.sleep = lambda _: None
     return client
 

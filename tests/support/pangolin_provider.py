@@ -6,11 +6,11 @@ from typing import Any
 from dev.pangolin_api import Pangolin
 from pic.model.plan import PUBLIC_TYPE
 from pic.targets.pangolin_api.client import client
-from pic.targets.pangolin_api.client.client import Client, Server
+from pic.targets.pangolin_api.client.client import ApiServer, Client
 from pic.targets.pangolin_api.client.connection import KEY
 from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.provider import inputs
-from pic.targets.pangolin_api.provider.provider import Pangolin as Provider
+from pic.targets.pangolin_api.provider.provider import PangolinProvider as Provider
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import QUICK, wanted
 from tests.support.provider import Calls, talk
@@ -27,7 +27,7 @@ def properties(want: Wanted | None = None) -> dict[str, object]:
 def with_provider(server: Pangolin, act: Act, key: str | None = None) -> Any:
     """Serve a configured provider while `act` runs."""
 
-    def connect(where: Server) -> Client:
+    def connect(where: ApiServer) -> Client:
         environment = {KEY: server.key if key is None else key}
         connected = client.connect(where, environment, QUICK)
         connected.sleep = lambda _: None

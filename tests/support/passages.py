@@ -36,12 +36,12 @@ class Bench:
         live = parse.live(dict(store.resources[self.resource]))
         return replace(live, targets=targets, rules=rules, emails=emails)
 
-    def send(self, step: steps.Step) -> None:
+    def send(self, step: steps.WriteStep) -> None:
         own = "" if step.path.startswith("/target/") else f"/resource/{self.resource}"
         answer = self.server.ask(step.method, f"{own}{step.path}", step.body)
         assert answer.status < 300, (step, answer)
 
-    def plan(self, want: Wanted) -> tuple[steps.Step, ...]:
+    def plan(self, want: Wanted) -> tuple[steps.WriteStep, ...]:
         return steps.plan(self.live(), want, self.dialect).all
 
     def bring(self, want: Wanted) -> None:

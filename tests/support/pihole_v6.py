@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dev.pihole import PiHole
 from pic.settings.field import TakeOver
 from pic.targets.pihole.client import hosts_lines
-from pic.targets.pihole.client.http import Client
+from pic.targets.pihole.client.http import PiholeClient
 from pic.targets.pihole.client.v6 import V6
 from pic.targets.pihole.client.v6_session import Session
 from tests.support.pihole_fakes import CLUSTER, no_sleep
@@ -29,5 +29,5 @@ def pihole(
 def logged_in(
     server: PiHole, password: str = "", *, take_over: TakeOver = TakeOver.NONE
 ) -> Iterator[V6]:
-    with Session(Client(server.url), password or server.password, no_sleep) as session:
+    with Session(PiholeClient(server.url), password or server.password, no_sleep) as session:
         yield V6(session, hosts_lines.rules_for(CLUSTER, "", take_over=take_over))

@@ -13,7 +13,7 @@ from pic.model.register import Register
 from pic.planning.depths import Focus, Purpose
 from pic.planning.ownership.memory import Ownership
 from pic.run import situation as situations
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings, TargetName
 from pic.targets import registry as targets
@@ -92,17 +92,17 @@ class Publisher:
         if register:
             self.api.answers[REGISTER] = register
 
-    def situation(self, *, everything: bool = False, **others: Any) -> Situation:
+    def situation(self, *, everything: bool = False, **others: Any) -> RunContext:
         config = self.config(**others)
         transport = listing.connect(config.settings, self.environment)
         focus = Focus(Purpose.COMPARE if everything else Purpose.PLAN)
         return situations.read_and_plan(config, transport, self.environment, focus=focus)
 
-    def deploy(self, **others: Any) -> Situation:
+    def deploy(self, **others: Any) -> RunContext:
         """Do in Pangolin what the engine would have done, and write the register."""
         return self.carry_out(self.situation(**others))
 
-    def carry_out(self, situation: Situation) -> Situation:
+    def carry_out(self, situation: RunContext) -> RunContext:
         live = {it.host: it.published for it in situation.snapshot.live if it.labels}
         for declaration in self.declarations(situation):
             self.apply(declaration, live.get(declaration.name, 0))
@@ -120,7 +120,7 @@ class Publisher:
         else:
             client.create(wanted)
 
-    def declarations(self, situation: Situation) -> Sequence[Declaration]:
+    def declarations(self, situation: RunContext) -> Sequence[Declaration]:
         target = targets.load(PangolinApi.name)
         return target.declare(situation.plan, situation.snapshot, situation.settings).resources
 

@@ -10,7 +10,7 @@ from typing import Any, cast
 from urllib.parse import parse_qs, urlsplit
 
 from pic.cluster.connection import Credentials
-from pic.cluster.endpoint import Access
+from pic.cluster.endpoint import ServerAccess
 from pic.cluster.listing import ApiTransport, Timeouts
 from pic.core import http
 
@@ -102,7 +102,7 @@ class FakeCollection:
             http.pool(None),
             server,
             Timeouts(read=read, retries=0),
-            Credentials(Access(""), lambda: Access("")),
+            Credentials(ServerAccess(""), lambda: ServerAccess("")),
         )
 
 

@@ -17,7 +17,7 @@ from pic.run import stack_config
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.watch import metrics
-from pic.watch.approvals import Approvals
+from pic.watch.approvals import PendingApprovals
 from tests.support.api import Answer
 from tests.support.fakes import run_pic
 from tests.support.json_keys import values
@@ -83,7 +83,7 @@ def test_the_next_watcher_takes_a_waiting_approval_once(world, pic):
     old = world.json("watcher.json")
     stored = store(world, "configmaps", old["objects"])
     config = stack_config.of(world.stack, Settings(register_namespace=world.stack))
-    approvals = Approvals(listing.connect(Settings(), {"KUBECONFIG": "config"}), config)
+    approvals = PendingApprovals(listing.connect(Settings(), {"KUBECONFIG": "config"}), config)
 
     assert approvals.check()
 

@@ -11,9 +11,9 @@ from typing import assert_never
 
 from pic.backend import locks, obstacles, passphrase, run_records, state, stores, unreadable_locks
 from pic.backend.command import CommandResult
-from pic.backend.locks import Judge, Lock, Owner
+from pic.backend.locks import Judge, Lock, LockOwner
 from pic.backend.stores import FolderStore
-from pic.cli.doctor.project import PROJECT_FILE, Stack
+from pic.cli.doctor.project import PROJECT_FILE, CheckedStack
 from pic.core import private_folder, wording
 from pic.core.json_values import mapping, sequence, text
 from pic.report.findings import USAGE, Finding, failed, passed, run_check, skipped, warned
@@ -28,7 +28,7 @@ UNKNOWN_STACK = "the name of the stack is unknown"
 _USER_INFO = re.compile(r"//[^/@]*@")
 
 
-def examine(context: DoctorContext, stack: Stack, *, has_project: bool) -> Iterator[Finding]:
+def examine(context: DoctorContext, stack: CheckedStack, *, has_project: bool) -> Iterator[Finding]:
     """Yield the findings on the state backend, and on the stack in it.
 
     Args:
@@ -58,7 +58,7 @@ def _url(context: DoctorContext) -> str:
     return text(mapping(json.loads(result.stdout), "whoami").get("url")) if result.code == 0 else ""
 
 
-def _backend(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
+def _backend(context: DoctorContext, stack: CheckedStack) -> Iterator[Finding]:
     result = context.run_pulumi("stack", "ls", "--json")
     if result.code != 0:
         remedy = "set PULUMI_BACKEND_URL, or run pulumi login"
@@ -75,7 +75,7 @@ def _backend(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
         yield passed("backend", url)
 
 
-def _damage(context: DoctorContext, stack: Stack) -> tuple[str, str] | None:
+def _damage(context: DoctorContext, stack: CheckedStack) -> tuple[str, str] | None:
     """Ask for this state alone: the list of stacks fails if any is damaged, and names none."""
     if not stack.name:
         return None
@@ -83,7 +83,7 @@ def _damage(context: DoctorContext, stack: Stack) -> tuple[str, str] | None:
     return obstacles.diagnosis(stack.name, complaint)
 
 
-def _state(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
+def _state(context: DoctorContext, stack: CheckedStack) -> Iterator[Finding]:
     name = "state"
     if not stack.name:
         yield skipped(name, UNKNOWN_STACK)
@@ -118,7 +118,7 @@ def _state(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
         yield passed(name, "the state has only what pic declares")
 
 
-def _passphrase(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
+def _passphrase(context: DoctorContext, stack: CheckedStack) -> Iterator[Finding]:
     """Encrypt a text with a copy of the stack file: this needs the same passphrase as a run."""
     name = "passphrase"
     if not stack.name:
@@ -169,7 +169,7 @@ def _unusable(context: DoctorContext, stack: str, reason: str) -> tuple[str, str
     return reason, "check the secrets provider of the stack, and your access to it"
 
 
-def _locks(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
+def _locks(context: DoctorContext, stack: CheckedStack) -> Iterator[Finding]:
     name, url = "locks", _url(context)
     if not stack.name:
         yield skipped(name, UNKNOWN_STACK)
@@ -199,7 +199,7 @@ def _judge(context: DoctorContext, url: str, stack: str) -> Judge:
 
 
 def _lock(
-    file: Path, context: DoctorContext, judge: Judge, stack: Stack, *, is_unreadable: bool
+    file: Path, context: DoctorContext, judge: Judge, stack: CheckedStack, *, is_unreadable: bool
 ) -> Finding:
     name, remedy = "locks", f"pulumi cancel --yes --stack {stack.name}"
     try:
@@ -211,13 +211,13 @@ def _lock(
     if is_unreadable:
         return failed(name, f"the attributes of {file.name} cannot be read", _way_out("", remedy))
     match judge.owner(lock):
-        case Owner.RUNNING:
+        case LockOwner.RUNNING:
             message = f"{lock} has the lock, and that process is running"
             return passed(name, message, "wait until that run ends")
-        case Owner.ENDED:
+        case LockOwner.ENDED:
             message = f"{lock} has the lock, but that process has ended"
             return failed(name, message, f"{wording.deployer()} removes the lock, or run {remedy}")
-        case Owner.UNKNOWN:
+        case LockOwner.UNKNOWN:
             return _lock_of_unknown_run(lock, context, stack.settings or Settings(), remedy)
         case owner:
             assert_never(owner)

@@ -5,7 +5,7 @@ from dataclasses import replace
 from functools import partial
 
 from pic.cli.doctor import contents, stacks
-from pic.cli.doctor.project import Stack
+from pic.cli.doctor.project import CheckedStack
 from pic.cli.setup import register
 from pic.cluster import listing, review_access
 from pic.cluster.discovery import Discovery
@@ -42,7 +42,7 @@ CHECKS = ("cluster id", "CRDs", *OF_TARGETS, "permissions", *contents.CHECKS)
 
 
 def examine(
-    context: DoctorContext, stack: Stack, timeouts: Timeouts = TIMEOUTS
+    context: DoctorContext, stack: CheckedStack, timeouts: Timeouts = TIMEOUTS
 ) -> Iterator[Finding]:
     """Yield the findings on the cluster of a stack.
 
@@ -126,7 +126,7 @@ def _version(transport: Transport) -> Finding:
     return passed("cluster", f"Kubernetes {version}")
 
 
-def _cluster_id(transport: Transport, stack: Stack, place: str) -> Iterator[Finding]:
+def _cluster_id(transport: Transport, stack: CheckedStack, place: str) -> Iterator[Finding]:
     settings = stack.settings or Settings()
     name, live_id = "cluster id", listing.read_cluster_id(transport, settings)
     if not settings.cluster_id:

@@ -31,7 +31,7 @@ print(*(name for name in sys.argv[1:] if not importlib.util.find_spec(name)))"""
 
 
 @frozen
-class Stack:
+class CheckedStack:
     """The stack, as far as it could be read.
 
     Attributes:
@@ -103,21 +103,21 @@ def _checkpoints(context: DoctorContext) -> Iterator[Finding]:
         yield passed(name, f"{variable} is not set", advice)
 
 
-def read_stack(context: DoctorContext) -> tuple[Stack, list[Finding]]:
+def read_stack(context: DoctorContext) -> tuple[CheckedStack, list[Finding]]:
     """Return the stack as far as it can be read, and the findings on it."""
-    stack = Stack()
+    stack = CheckedStack()
 
     def check() -> Iterator[Finding]:
         # An error in a later step must not lose what the earlier steps found out.
         nonlocal stack
         name = context.stack or stack_config.only_stack(context.root)
         file = StackFile(context.root, name)
-        stack = Stack(name)
+        stack = CheckedStack(name)
         stored = file.settings()
         settings, remarks = parse(
             {**stored, **stack_config.overrides(context.pairs)}, context.environment
         )
-        stack = Stack(name, settings)
+        stack = CheckedStack(name, settings)
         noun = "setting" if len(stored) == 1 else "settings"
         found = warned if remarks else passed
         yield found("stack", f"{file.display_path} has {len(stored)} {noun}", _advice(remarks))

@@ -48,7 +48,7 @@ FAILED = "SetupFailed"
 
 
 @frozen
-class Values:
+class ChartValues:
     """What the chart has derived from its values.
 
     Attributes:
@@ -101,10 +101,10 @@ def _in_one_line(error: PicError) -> str:
     return ". ".join([*(it.removesuffix(".") for it in first), last])
 
 
-def _read(path: Path) -> Values:
+def _read(path: Path) -> ChartValues:
     try:
         content = mapping(yaml_text.read(path), "the file")
-        return Values(
+        return ChartValues(
             mapping(content.get("settings"), "settings"),
             text(content.get("endpoint")),
             [text(it) for it in sequence(content.get("sites"), "sites")],
@@ -115,7 +115,7 @@ def _read(path: Path) -> Values:
 
 
 def _write_stack(
-    file: StackFile, values: Values, transport: Transport, environment: Mapping[str, str]
+    file: StackFile, values: ChartValues, transport: Transport, environment: Mapping[str, str]
 ) -> Settings:
     cluster_id = listing.read_cluster_id(transport, Settings())
     derived = stack_config.derived_id(cluster_id, values.namespace, file.stack)
@@ -147,7 +147,7 @@ def _refuse_other_cluster(
 def _prepare_targets(
     file: StackFile,
     settings: Settings,
-    values: Values,
+    values: ChartValues,
     transport: Transport,
     environment: Mapping[str, str],
 ) -> TargetError | None:
@@ -182,7 +182,7 @@ def _pihole_error(
 
 
 def _provide_sites(
-    settings: Settings, values: Values, transport: Transport, environment: Mapping[str, str]
+    settings: Settings, values: ChartValues, transport: Transport, environment: Mapping[str, str]
 ) -> PangolinError | None:
     """Create the missing sites, or return the error that shows Pangolin to be down.
 
@@ -219,7 +219,7 @@ def _outage_of(step: Callable[[], object]) -> PangolinError | None:
 
 
 def _create_sites(
-    settings: Settings, values: Values, transport: Transport, environment: Mapping[str, str]
+    settings: Settings, values: ChartValues, transport: Transport, environment: Mapping[str, str]
 ) -> None:
     reader = provisioning.connect(settings, environment)
     for name in values.sites:
@@ -229,13 +229,13 @@ def _create_sites(
     provisioning.require(reader, settings.default_tunnel)
 
 
-def _has_sites(values: Values, transport: Transport) -> bool:
+def _has_sites(values: ChartValues, transport: Transport) -> bool:
     """Say whether an earlier pod has seen each site that the setup is to create."""
     found = (_secret(transport, values, name).read() for name in values.sites)
     return all(credentials and credentials.site for credentials in found)
 
 
-def _secret(transport: Transport, values: Values, site: str) -> newt_secrets.NewtSecret:
+def _secret(transport: Transport, values: ChartValues, site: str) -> newt_secrets.NewtSecret:
     return newt_secrets.NewtSecret(transport, values.namespace, newt_secrets.name_for(site))
 
 

@@ -6,10 +6,10 @@ from pathlib import Path
 
 from pic.cli import common, foreign
 from pic.cli.watcher import finding
-from pic.cli.watcher.finding import Found
+from pic.cli.watcher.finding import FoundStatus
 from pic.cluster.listing import StatusError
 from pic.core import wording
-from pic.core.component_wording import Component
+from pic.core.component_wording import ComponentRenderer
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.remedies import Approve
 from pic.core.text import visible
@@ -68,11 +68,11 @@ def _in_project(
     if not stacks(Path.cwd()):
         if not foreign.project(Path.cwd()):
             return []
-        renderer = Component()
+        renderer = ComponentRenderer()
     return [f"If you deploy this project yourself, {renderer.step(Approve(visible(digests)))}"]
 
 
-def _holder(digest: str, found: Sequence[Found]) -> Found:
+def _holder(digest: str, found: Sequence[FoundStatus]) -> FoundStatus:
     """Return the watcher that offers a digest, or that cannot tell since it lacks a target."""
     for it in found:
         if digest in it.status.offers:
@@ -93,7 +93,7 @@ def _holder(digest: str, found: Sequence[Found]) -> Found:
     )
 
 
-def _approve(digest: str, holder: Found) -> None:
+def _approve(digest: str, holder: FoundStatus) -> None:
     try:
         holder.mailbox.approve(digest)
     except StatusError as error:

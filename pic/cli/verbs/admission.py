@@ -7,7 +7,7 @@ import yaml
 
 from pic.cli import common
 from pic.core import wording
-from pic.report.admission import Action, policies
+from pic.report.admission import ValidationAction, policies
 
 WIDTH = 100
 
@@ -37,9 +37,9 @@ def add(verbs: common.Verbs) -> None:
     )
     verb.add_argument(
         "--action",
-        type=Action,
-        choices=tuple(Action),
-        default=Action.DENY,
+        type=ValidationAction,
+        choices=tuple(ValidationAction),
+        default=ValidationAction.DENY,
         metavar="ACTION",
         help="deny (the default) refuses the Ingress; warn accepts it and warns its author;"
         " audit accepts it and writes to the audit log",

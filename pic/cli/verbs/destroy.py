@@ -11,7 +11,7 @@ from pic.cluster.listing import StatusError
 from pic.core import wording
 from pic.core.errors import ClusterError, FailedError, RefusedError
 from pic.model.plan import Plan
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.parse import TargetName
 from pic.watch.approvals import mailbox_of
 from pic.watch.presence import Presence
@@ -94,7 +94,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     return 0
 
 
-def _withdraw_status(situation: Situation) -> None:
+def _withdraw_status(situation: RunContext) -> None:
     """Delete the status that a watcher has published. If that fails, its age gives it away."""
     mailbox = mailbox_of(situation.transport, situation.config)
     if mailbox.namespace:

@@ -18,7 +18,7 @@ from pic.model.names import (
     UnusableHostError,
     normalise,
 )
-from pic.model.notices import Ref, Source
+from pic.model.notices import Ref, SourceAccount
 from pic.model.plan import gaps_json
 from pic.model.ports import Port
 from pic.planning.explain.explanation import Explainer, Explanation
@@ -99,7 +99,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     return 0
 
 
-def _of_watcher(options: argparse.Namespace, about: Ref | None, found: finding.Found) -> int:
+def _of_watcher(options: argparse.Namespace, about: Ref | None, found: finding.FoundStatus) -> int:
     """Print the explanations that a watcher has published."""
     published, as_json = found.status, options.output == "json"
     shown, source, names = published.shown, None, list[str]()
@@ -146,7 +146,7 @@ def _not_given(about: Ref, given: frozenset[Ref], component: str) -> SettingsErr
 
 def _explained(
     explainer: Explainer, about: Ref | None, word: str, whose: str
-) -> tuple[Source | None, list[Explanation]]:
+) -> tuple[SourceAccount | None, list[Explanation]]:
     """Return the Ingress that a user asks about, if any, and the explanation of each host."""
     try:
         source = _source(explainer, about) if about else None
@@ -224,7 +224,7 @@ def _host(known: Collection[str], text: str, whose: str) -> str:
     return host
 
 
-def _source(explainer: Explainer, about: Ref) -> Source:
+def _source(explainer: Explainer, about: Ref) -> SourceAccount:
     if source := explainer.source(about.key):
         return source
     if about.kind != SERVICE and not explainer.settings.reads(about.kind):
@@ -238,7 +238,7 @@ def _source(explainer: Explainer, about: Ref) -> Source:
     return _listed(explainer.plan.sources, about)
 
 
-def _listed(sources: Sequence[Source], about: Ref) -> Source:
+def _listed(sources: Sequence[SourceAccount], about: Ref) -> SourceAccount:
     if source := next((it for it in sources if it.about == about), None):
         return source
     names = [str(it.about) for it in sources if it.about.kind == about.kind]
@@ -256,7 +256,7 @@ def _listed(sources: Sequence[Source], about: Ref) -> Source:
 
 def _text(
     explanations: Sequence[Explanation],
-    source: Source | None,
+    source: SourceAccount | None,
     world: World,
     explainer: Explainer,
     *,

@@ -17,14 +17,14 @@ from pic.core.errors import ClusterError, SettingsError
 from pic.core.text import visible
 from pic.model.register import Register
 from pic.planning.explain import past
-from pic.planning.explain.past import Past
+from pic.planning.explain.past import HostHistory
 from pic.report import history as report
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.stack_file import PROJECT
 from pic.snapshot.register import read as read_registers
 
-FORMATS: Mapping[str, Callable[[Past], str]] = {
+FORMATS: Mapping[str, Callable[[HostHistory], str]] = {
     "text": lambda known: f"{report.render(known, screen.width(sys.stdout))}\n",
     "json": lambda known: json.dumps(report.as_json(known), indent=2, ensure_ascii=False) + "\n",
     "csv": report.as_csv,
@@ -116,7 +116,7 @@ def past_of(
     environment: Mapping[str, str],
     last: int,
     remarks: Sequence[str] = (),
-) -> Past:
+) -> HostHistory:
     """Return what the backend and the register know.
 
     Args:
@@ -149,7 +149,7 @@ def _register(config: StackConfig, environment: Mapping[str, str], remarks: list
     return read_registers(objects.get(CONFIG_MAP, ())).get(config.label, Register())
 
 
-def _only(known: Past, host: str) -> Past:
+def _only(known: HostHistory, host: str) -> HostHistory:
     """Return the past of one host.
 
     Raises:

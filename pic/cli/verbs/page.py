@@ -12,10 +12,10 @@ from pic.core.version import installed_version
 from pic.model.plan import require_read
 from pic.planning.explain import past
 from pic.planning.explain.explanation import Explanation
-from pic.planning.explain.past import Past
+from pic.planning.explain.past import HostHistory
 from pic.planning.explain.steps import Step
 from pic.report import accounts, exposure, page
-from pic.report.exposure import Exposure
+from pic.report.exposure import ExposureReport
 from pic.run import explaining
 from pic.run.explaining import World
 
@@ -88,7 +88,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     notices = [*explainer.plan.notices, *config.remarks]
     known = _past(stack, world, options, environment)
     absent = {} if options.offline else accounts.absent_hosts(explainer.plan, explainer.changes)
-    shown = Exposure(
+    shown = ExposureReport(
         "What these files would expose" if options.offline else f"What stack {stack} exposes",
         rows if options.offline else exposure.live_first(rows),
         exposure.unplaced(notices, rows),
@@ -113,7 +113,7 @@ def _says(explained: Explanation, world: World) -> tuple[str, Sequence[Step]]:
 
 def _past(
     stack: str, world: World, options: argparse.Namespace, environment: Mapping[str, str]
-) -> Past | None:
+) -> HostHistory | None:
     """Return what happened to the hosts; None for files alone, which have no past."""
     if options.offline:
         return None

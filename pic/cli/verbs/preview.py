@@ -13,7 +13,7 @@ from pic.engine.outcome import agreement
 from pic.engine.outcome.agreement import Preview
 from pic.engine.outcome.events import counts_as_text
 from pic.engine.prepare import repair
-from pic.engine.prepare.final_plan import FinalPlan, Way, finalize
+from pic.engine.prepare.final_plan import FinalPlan, RunMode, finalize
 from pic.model.plan import record_id
 
 
@@ -72,7 +72,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         return code
     state.obstacles.refuse(stack)
     # The engine is asked about what the report shows, even if the guard refuses that.
-    final = FinalPlan.of(finalize(situation, state, Way.PIC).requested, state)
+    final = FinalPlan.of(finalize(situation, state, RunMode.PIC).requested, state)
     answer = preview(engine, final, repair.stale_before_deployment(final, state))
     code = reporting.deliver(comparison.replanned(final).review, options, environment)
     _say_if_agreed(options, final, answer)

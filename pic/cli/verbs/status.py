@@ -19,8 +19,8 @@ from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
 from pic.report.explanation import visible_lines
 from pic.run import probing, published_status, reading
-from pic.run.reading import Closer, Reading
-from pic.run.situation import Situation, as_a_run_plans, gather
+from pic.run.reading import DetailReader, Reading
+from pic.run.situation import RunContext, as_a_run_plans, gather
 from pic.settings.kinds import RESOURCE
 
 
@@ -100,8 +100,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     transport = listing.connect_to(access)
     cluster_id = listing.read_cluster_id(transport, config.settings)
     guard.check_cluster(cluster_id, config.settings, access.pinned.place)
-    situation: Situation
-    closer = Closer(environment, focus=Focus(Purpose.REPORT))
+    situation: RunContext
+    closer = DetailReader(environment, focus=Focus(Purpose.REPORT))
 
     def read_rows() -> StatusReport:
         # A wait plans each time, so that it notices a Service or a Secret that has come since.
@@ -124,7 +124,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     return _show(options, situation, report)
 
 
-def _show(options: argparse.Namespace, situation: Situation, report: StatusReport) -> int:
+def _show(options: argparse.Namespace, situation: RunContext, report: StatusReport) -> int:
     shown = Shown.of(situation, report).only(options.namespace, options.access)
     refusal = refusal_of(situation)
     if refusal and options.output != "json":
@@ -134,7 +134,7 @@ def _show(options: argparse.Namespace, situation: Situation, report: StatusRepor
     return 0 if shown.is_well else FailedError.exit_code
 
 
-def _of_watcher(options: argparse.Namespace, found: finding.Found) -> int:
+def _of_watcher(options: argparse.Namespace, found: finding.FoundStatus) -> int:
     """Print the status that a watcher has published."""
 
     def read() -> StatusReport:

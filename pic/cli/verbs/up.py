@@ -7,7 +7,7 @@ from functools import partial
 from pathlib import Path
 
 from pic.cli import common, deploying
-from pic.cli.deploying import Record
+from pic.cli.deploying import RunOutcome
 from pic.core import logs, wording
 from pic.core.errors import PicError, SettingsError
 from pic.model.notices import Level, Reason
@@ -15,7 +15,7 @@ from pic.model.published import Depth
 from pic.model.resource_id import ResourceId
 from pic.planning.depths import Focus, Purpose
 from pic.run import standby
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.stack_file import stacks
 
 
@@ -101,7 +101,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise SettingsError(
             ["--probe needs --wait SECONDS: a proxy knows a new host after seconds"]
         )
-    record, code = Record(), 0
+    record, code = RunOutcome(), 0
     error: PicError | None = None
     try:
         with deploying.stoppable():
@@ -123,7 +123,7 @@ def _stand_by() -> tuple[ResourceId, ...] | None:
 
 
 def up(
-    options: argparse.Namespace, environment: Mapping[str, str], record: Record, focus: Focus
+    options: argparse.Namespace, environment: Mapping[str, str], record: RunOutcome, focus: Focus
 ) -> int:
     """Read, plan, guard, deploy and report; return the exit code."""
     from pic.engine.drive import idle_run  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
@@ -149,7 +149,7 @@ def up(
     return deployment.deploy(engine, situation, options, environment, record)
 
 
-def _needs_attention(situation: Situation) -> bool:
+def _needs_attention(situation: RunContext) -> bool:
     """Say whether a run may have something to report or to wait for, even if it deploys nothing."""
     plan, changes, settings = situation.plan, situation.changes, situation.settings
     if changes.held or changes.waiting or situation.unread_targets or situation.partly_unread:

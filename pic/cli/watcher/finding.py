@@ -28,7 +28,7 @@ from pic.watch import presence
 
 
 @frozen
-class Found:
+class FoundStatus:
     """A published status, and where it is.
 
     Attributes:
@@ -85,7 +85,7 @@ class Found:
         where = self.mailbox.namespace
         return f"Run the command in the watcher's pod, with kubectl -n {where} exec"
 
-    def again(self) -> "Found":
+    def again(self) -> "FoundStatus":
         """Return the status that the same watcher has published by now."""
         found = read_all(self.mailbox.transport, self.mailbox.namespace)
         return next((it for it in found if it.mailbox.stack == self.mailbox.stack), self)
@@ -118,7 +118,7 @@ def add_flag(flags: "argparse._ActionsContainer") -> None:
     )
 
 
-def find(options: argparse.Namespace, environment: Mapping[str, str]) -> Found | None:
+def find(options: argparse.Namespace, environment: Mapping[str, str]) -> FoundStatus | None:
     """Return the status that a verb is about; None if the verb is about a project.
 
     Raises:
@@ -137,7 +137,7 @@ def find(options: argparse.Namespace, environment: Mapping[str, str]) -> Found |
     return _only(found)
 
 
-def candidates(options: argparse.Namespace, environment: Mapping[str, str]) -> list[Found]:
+def candidates(options: argparse.Namespace, environment: Mapping[str, str]) -> list[FoundStatus]:
     """Return the status of each stack that the flags may mean; raises as `find` does.
 
     Once there is one, the advice of this process is for the user of that watcher.
@@ -161,7 +161,7 @@ def candidates(options: argparse.Namespace, environment: Mapping[str, str]) -> l
     )
 
 
-def read_all(transport: Transport, namespace: str) -> list[Found]:
+def read_all(transport: Transport, namespace: str) -> list[FoundStatus]:
     """Return what the watchers have published in a namespace.
 
     Raises:
@@ -171,7 +171,7 @@ def read_all(transport: Transport, namespace: str) -> list[Found]:
         found = []
         for stack, content in sorted(mailbox.published(transport, namespace).items()):
             box = Mailbox(transport, namespace, stack)
-            found.append(Found(document.load(content), box, transport.now(), box.last_seen()))
+            found.append(FoundStatus(document.load(content), box, transport.now(), box.last_seen()))
     except StatusError as error:
         raise ClusterError(
             f"cannot read the watcher's status: {error}. That needs the permission to list"
@@ -185,13 +185,13 @@ def read_all(transport: Transport, namespace: str) -> list[Found]:
     return found
 
 
-def _only(found: list[Found]) -> Found:
+def _only(found: list[FoundStatus]) -> FoundStatus:
     if len(found) > 1:
         raise SettingsError([f"name the stack with --stack: {_names(found)}"])
     return found[0]
 
 
-def _names(found: list[Found]) -> str:
+def _names(found: list[FoundStatus]) -> str:
     return visible(", ".join(it.status.stack for it in found))
 
 

@@ -24,8 +24,8 @@ from pic.planning.trail import FullTrail
 from pic.report import explanation as report
 from pic.run import audited, explaining, reading
 from pic.run.explaining import World
-from pic.run.reading import Closer, Reading
-from pic.run.situation import Situation, as_a_run_plans, gather
+from pic.run.reading import DetailReader, Reading
+from pic.run.situation import RunContext, as_a_run_plans, gather
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import RESOURCE, SERVICE, register_namespace
 from pic.targets.base.interface import ReadTimeouts
@@ -59,7 +59,7 @@ def publish(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     return 0 if status.shown.is_well and not status.shown.unread else FailedError.exit_code
 
 
-def _read(config: StackConfig, environment: Mapping[str, str]) -> tuple[Situation, World]:
+def _read(config: StackConfig, environment: Mapping[str, str]) -> tuple[RunContext, World]:
     """Return the situation as the next run plans it, and all that is known of the hosts."""
     handed = receive(sys.stdin.buffer) if environment.get(HANDOVER_VARIABLE) else None
     transport = listing.connect(config.settings, environment)
@@ -67,7 +67,7 @@ def _read(config: StackConfig, environment: Mapping[str, str]) -> tuple[Situatio
     if handed:
         raw = replace(raw, published=handed.published)
     raw = reading.read_targets(raw, config.settings, environment, _TIMEOUTS if handed else None)
-    closer = Closer(environment, focus=Focus(Purpose.WATCH if handed else Purpose.REPORT))
+    closer = DetailReader(environment, focus=Focus(Purpose.WATCH if handed else Purpose.REPORT))
     situation = gather(config, Reading(reading.assembled(raw), transport, closer), FullTrail)
     if handed:
         views = audited.compare(situation, handed.readings)
@@ -78,7 +78,7 @@ def _read(config: StackConfig, environment: Mapping[str, str]) -> tuple[Situatio
 
 
 def status_of(
-    stack: str, planned: Situation, world: World, last_error: str = "", last_digest: str = ""
+    stack: str, planned: RunContext, world: World, last_error: str = "", last_digest: str = ""
 ) -> Status:
     """Return the status of a stack. Holds come from `planned`, whose digests a run accepts."""
     explainer = explaining.explainer(world.situation, planned)

@@ -11,7 +11,7 @@ from pic.targets.base.interface import Declaration, Declarations
 
 
 @frozen
-class Place:
+class ResourcePlace:
     """Where in a stack resources go. By default that is a stack of pic's own.
 
     Attributes:
@@ -27,7 +27,7 @@ class Place:
     version: str = ""
 
 
-STACK = Place()
+STACK = ResourcePlace()
 
 
 @frozen
@@ -43,7 +43,7 @@ class Batch:
     provider: pulumi.ProviderResource
     hooks: Mapping[bool, Bindings]
     silent: frozenset[str] = frozenset()
-    place: Place = STACK
+    place: ResourcePlace = STACK
 
     def binding(self, declaration: Declaration) -> pulumi.ResourceHookBinding:
         """Return the hooks of a resource. Resources with the same hooks have the same object."""

@@ -28,8 +28,8 @@ from pic.planning.changes import Changes, RecordChanges
 from pic.report import shares
 from pic.report.event_texts import EventText
 from pic.targets import registry as targets
-from pic.targets.base.hooks import Owners, RunContext, Step, TargetHooks
-from pic.targets.registry import Entry
+from pic.targets.base.hooks import EngineStep, HookContext, Owners, TargetHooks
+from pic.targets.registry import TargetEntry
 
 DEADLINE_SECONDS = 30.0
 WORKERS = 8
@@ -66,7 +66,7 @@ class Hooks:
 
     def __init__(self, deadline: float = DEADLINE_SECONDS) -> None:
         self._deadline = deadline
-        self._context: RunContext | None = None
+        self._context: HookContext | None = None
         self._posted = 0
         # All threads of the event loop are busy with registrations, each of which waits for its
         # hook. So hooks need their own.
@@ -77,7 +77,7 @@ class Hooks:
             if entry.hook_prefix:
                 self._register(str(target), entry)
 
-    def _register(self, target: str, entry: Entry) -> None:
+    def _register(self, target: str, entry: TargetEntry) -> None:
         def add(moment: str, call: Callback, *, is_event: bool = False) -> None:
             # The SDK wants a function with a name.
             async def callback(args: ResourceHookArgs) -> None:
@@ -123,10 +123,10 @@ class Hooks:
             usual.before_update = usual.before_create = [hook(BEFORE_DELETE)]
         return Bindings(usual, adopting, replacing)
 
-    def _hook(self, entry: Entry, moment: str) -> ResourceHook:
+    def _hook(self, entry: TargetEntry, moment: str) -> ResourceHook:
         return self._registered[entry.hook_prefix + moment]
 
-    def bind(self, context: RunContext) -> None:
+    def bind(self, context: HookContext) -> None:
         """Set the context of the run, before the first resource is declared."""
         self._context = context
 
@@ -192,10 +192,12 @@ def _hooks_of(target: str) -> TargetHooks:
     return hooks
 
 
-def _step(context: RunContext, target: str, args: ResourceHookArgs, *, is_deletion: bool) -> Step:
+def _step(
+    context: HookContext, target: str, args: ResourceHookArgs, *, is_deletion: bool
+) -> EngineStep:
     inputs = args.old_inputs if is_deletion else args.new_inputs
     owners = context.owners.get(target, {})
-    return Step(inputs or {}, args.old_outputs or {}, args.new_outputs or {}, owners, context)
+    return EngineStep(inputs or {}, args.old_outputs or {}, args.new_outputs or {}, owners, context)
 
 
 @frozen

@@ -12,7 +12,7 @@ from pulumi_kubernetes.provider import KubeClientSettingsArgs, ProviderArgs
 
 from pic.core.frozen import frozen
 from pic.engine.declare import public_registration, sdk_internals
-from pic.engine.declare.batches import STACK, Batch, Place
+from pic.engine.declare.batches import STACK, Batch, ResourcePlace
 from pic.settings import readers
 from pic.targets.base.interface import Provider
 
@@ -126,7 +126,7 @@ def chosen(switch: str) -> Callable[[Batch], Awaitable[frozenset[str]]]:
     return fast_registration.register
 
 
-def provider_resource(provider: Provider, place: Place = STACK) -> pulumi.ProviderResource:
+def provider_resource(provider: Provider, place: ResourcePlace = STACK) -> pulumi.ProviderResource:
     """Declare a provider.
 
     The class of the Kubernetes SDK encodes nested settings as JSON and adds the version of the

@@ -10,7 +10,7 @@ from pic.model.plan import Spec
 from pic.model.policy import MEMBERS, Part
 from pic.model.widening import widenings
 from pic.run import planning
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 
 _LEFT = {
     Part.BLOCKED: "lacks its block",
@@ -19,7 +19,7 @@ _LEFT = {
 }
 
 
-def undone(situation: Situation) -> str:
+def undone(situation: RunContext) -> str:
     """Return the error about these hosts; empty if there is none."""
     snapshot, published = situation.snapshot, situation.snapshot.published
     lists = [*published.members.unread.values()] if published and published.members else []

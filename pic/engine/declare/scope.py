@@ -17,7 +17,7 @@ from pic.engine.outcome.events import UNCHANGED, Outcome, host_of
 from pic.engine.prepare.last_run import SINCE
 from pic.model.plan import RECORD_TYPE, REPAIRS, Plan, is_host, record_id
 from pic.run import fingerprint
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.targets import registry as targets
 from pic.targets.base import register
 from pic.targets.base.interface import Declaration, Declarations
@@ -46,7 +46,7 @@ class Scope(NamedTuple):
     since: str
 
 
-def declarations(situation: Situation) -> list[Declarations]:
+def declarations(situation: RunContext) -> list[Declarations]:
     """Return all that a run declares: the register, and what each target plans or keeps."""
     plan, snapshot, settings = situation.plan, situation.snapshot, situation.settings
     label = situation.config.label
@@ -75,7 +75,7 @@ def _counted(declaration: Declaration, repairs: Mapping[str, str]) -> Declaratio
     )
 
 
-def means(situation: Situation) -> str:
+def means(situation: RunContext) -> str:
     """Return a digest of what all resources share: the inputs of the providers, and the hooks."""
     settings = situation.settings
     empty = (it.declare(Plan(), situation.snapshot, settings) for it in targets.active(settings))
@@ -83,12 +83,12 @@ def means(situation: Situation) -> str:
     return hashlib.sha256(json.dumps(shared, sort_keys=True).encode()).hexdigest()[:16]
 
 
-def is_large(situation: Situation) -> bool:
+def is_large(situation: RunContext) -> bool:
     """Say whether a stack has enough resources for a targeted pass to save time."""
     return len(situation.plan.resources) + len(situation.plan.records) > SMALL
 
 
-def of(situation: Situation, state: StackState, refreshed: Collection[str]) -> Scope | None:
+def of(situation: RunContext, state: StackState, refreshed: Collection[str]) -> Scope | None:
     """Return what differs from the state; None if only a full pass will do.
 
     Args:

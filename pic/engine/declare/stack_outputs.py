@@ -13,7 +13,7 @@ from pic.engine.prepare import last_run, state_memory, unread_register
 from pic.planning.changes import Changes
 from pic.report import event_texts, hosts_output
 from pic.run import fingerprint
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 
 Export = Callable[[Mapping[str, object]], None]
 
@@ -34,7 +34,7 @@ BOOKKEEPING = frozenset(
 )
 
 
-def of(situation: Situation) -> dict[str, object]:
+def of(situation: RunContext) -> dict[str, object]:
     """Return the outputs of a run."""
     plan = situation.plan
     outputs: dict[str, object] = {
@@ -55,7 +55,7 @@ def of(situation: Situation) -> dict[str, object]:
     return outputs
 
 
-def hosts(situation: Situation, failed: Collection[str] | None) -> Mapping[str, object]:
+def hosts(situation: RunContext, failed: Collection[str] | None) -> Mapping[str, object]:
     """Return the output `hosts`, in which a change counts only once the engine has made it.
 
     Args:

@@ -21,7 +21,7 @@ from pic.core.errors import (
 )
 from pic.core.frozen import frozen
 from pic.engine.declare import finalizers, registration, revocations, scope, stack_outputs, taints
-from pic.engine.declare.batches import STACK, Batch, Place
+from pic.engine.declare.batches import STACK, Batch, ResourcePlace
 from pic.engine.declare.hooks import EventShares, Hooks, event_shares
 from pic.engine.declare.plan_messages import PlanView, messages
 from pic.engine.declare.registration import Order
@@ -34,11 +34,11 @@ from pic.model.plan import RECORD_TYPE
 from pic.planning.guard import refusals as guard
 from pic.report import event_texts
 from pic.run import failing
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Unpublish
 from pic.targets import registry as targets
-from pic.targets.base.hooks import Owners, RunContext
+from pic.targets.base.hooks import HookContext, Owners
 from pic.targets.base.interface import Declarations
 
 ALL_READ: Mapping[str, TargetError] = {}
@@ -71,7 +71,7 @@ class Checks:
     may_skip: bool = False
     is_refresh: bool = False
     export: stack_outputs.Export = field(default=stack_outputs.export)
-    place: Place = STACK
+    place: ResourcePlace = STACK
     warn: Callable[[str], None] = lambda message: pulumi.log.warn(message)  # noqa: PLW0108
     info: Callable[[str], None] = lambda message: pulumi.log.info(message)  # noqa: PLW0108
     fail: Callable[[str], None] = field(default=_fail)
@@ -80,11 +80,11 @@ class Checks:
 NO_CHECKS = Checks()
 
 
-def bind(situation: Situation, hooks: Hooks) -> None:
+def bind(situation: RunContext, hooks: Hooks) -> None:
     """Give the hooks the context of the run."""
     settings = situation.settings
     owners = _owners(situation)
-    context = RunContext(
+    context = HookContext(
         situation.transport,
         situation.config.ownership,
         settings.events,
@@ -97,7 +97,7 @@ def bind(situation: Situation, hooks: Hooks) -> None:
     hooks.bind(context)
 
 
-def _owners(situation: Situation) -> dict[str, Owners]:
+def _owners(situation: RunContext) -> dict[str, Owners]:
     """Return the Ingresses by target and host, also of what is removed."""
     return {
         str(target.name): hooks.owners(situation.snapshot, situation.plan)
@@ -106,7 +106,7 @@ def _owners(situation: Situation) -> dict[str, Owners]:
     }
 
 
-def _event_shares(situation: Situation, owners: Mapping[str, Owners]) -> EventShares:
+def _event_shares(situation: RunContext, owners: Mapping[str, Owners]) -> EventShares:
     of_records = owners.get(targets.target_of(RECORD_TYPE), {})
     return event_shares(situation.changes, of_records, situation.unrecorded)
 
@@ -131,7 +131,9 @@ def release(
     settings = config.settings
     reasons = unread.reasons(settings, unread_targets)
     unpublish = settings.unpublish is Unpublish.BLOCK
-    context = RunContext(transport, config.ownership, settings.events, reasons, unpublish=unpublish)
+    context = HookContext(
+        transport, config.ownership, settings.events, reasons, unpublish=unpublish
+    )
     hooks.bind(context)
     guard.check_cluster(listing.read_cluster_id(transport, settings), settings)
 
@@ -200,7 +202,7 @@ def guarded(
 
 
 def batched(
-    declared: Sequence[Declarations], hooks: Hooks, place: Place, *, events: bool
+    declared: Sequence[Declarations], hooks: Hooks, place: ResourcePlace, *, events: bool
 ) -> list[Batch]:
     """Declare one provider for each package, and return the resources with theirs."""
     wanted = {it.provider.package: it.provider for it in declared}
@@ -214,7 +216,7 @@ def _batch(
     declarations: Declarations,
     hooks: Hooks,
     provider: pulumi.ProviderResource,
-    place: Place = STACK,
+    place: ResourcePlace = STACK,
     *,
     events: bool = False,
 ) -> Batch:
@@ -278,7 +280,7 @@ async def _conclude(final: FinalPlan, failed: Collection[str], checks: Checks) -
 
 
 def _write_backs(
-    situation: Situation, failed: Collection[str], checks: Checks
+    situation: RunContext, failed: Collection[str], checks: Checks
 ) -> Sequence[write_backs.WriteBack]:
     changes, unsure = situation.changes, {*failed, *situation.withheld}
     if checks.may_skip:
@@ -288,7 +290,7 @@ def _write_backs(
     )
 
 
-def _fail_if_incomplete(situation: Situation, checks: Checks) -> None:
+def _fail_if_incomplete(situation: RunContext, checks: Checks) -> None:
     """Fail a run that has not read a target, or leaves a host open for lack of a list."""
     errors = [f"{gap}." for gap in situation.plan.unread if not gap.partly]
     errors += filter(None, [revocations.undone(situation)])
@@ -300,7 +302,7 @@ def _fail_if_incomplete(situation: Situation, checks: Checks) -> None:
         checks.fail(error)
 
 
-def _end(situation: Situation, failed: Collection[str], checks: Checks) -> None:
+def _end(situation: RunContext, failed: Collection[str], checks: Checks) -> None:
     """Confirm the hosts that the engine has written. It tells a program no reason of a failure."""
     reasons = dict.fromkeys(failed, failing.unexplained())
     # What it may have skipped stays unconfirmed, until a later run has read it.
@@ -323,7 +325,7 @@ async def _preview(order: Order, checks: Checks) -> None:
             checks.warn(preview_stops())
 
 
-def _order(batches: Sequence[Batch], situation: Situation) -> Order:
+def _order(batches: Sequence[Batch], situation: RunContext) -> Order:
     """Return what the engine gets first, after that, and meanwhile.
 
     The register comes before what changes: a run that is killed must not have forgotten what it
@@ -348,7 +350,7 @@ def _order(batches: Sequence[Batch], situation: Situation) -> Order:
     return Order(first, then, meanwhile, UNREGISTERED, last)
 
 
-async def _warn(situation: Situation, hooks: Hooks, checks: Checks) -> None:
+async def _warn(situation: RunContext, hooks: Hooks, checks: Checks) -> None:
     """Post new warnings as Events. A failure does not fail the run."""
     if unposted := await hooks.warn(
         event_texts.unreported(situation.warnings, situation.reported_warnings)

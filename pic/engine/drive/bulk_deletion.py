@@ -19,7 +19,7 @@ from pic.engine.drive.engine import Engine
 from pic.engine.outcome.events import Outcome
 from pic.model.plan import KIND, LiveResource
 from pic.planning.changes import Changes
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.kinds import KINDS
 from pic.settings.parse import Unpublish
 
@@ -30,7 +30,7 @@ FINALIZERS = (
 )
 
 
-def suits(situation: Situation, removal: Changes) -> bool:
+def suits(situation: RunContext, removal: Changes) -> bool:
     """Say whether the objects are too many for Events, and need no other hook."""
     settings = situation.settings
     is_plain = settings.capabilities.objects and settings.unpublish is Unpublish.OFF

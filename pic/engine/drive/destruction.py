@@ -21,12 +21,12 @@ from pic.planning import changes as comparing
 from pic.planning.changes import Changes
 from pic.planning.ownership import departures, twins
 from pic.planning.ownership.memory import Memory
-from pic.run.situation import Situation, with_details, with_own_records
+from pic.run.situation import RunContext, with_details, with_own_records
 from pic.settings.targets import capabilities
 from pic.targets.base import register
 
 
-def full_removal(situation: Situation) -> Changes:
+def full_removal(situation: RunContext) -> Changes:
     """Return the changes that remove everything of ours.
 
     Only the engine knows which of the records with the earlier marker it deletes. A stack without a
@@ -77,7 +77,7 @@ class Destruction:
     """
 
     engine: Engine
-    situation: Situation
+    situation: RunContext
     tell: Tell
     given_up: Collection[str] = ()
 

@@ -27,7 +27,7 @@ from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.plan import Plan
 from pic.planning.guard import refusals as guard
 from pic.run import failing
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT, short_name
 
@@ -108,7 +108,7 @@ def _drop_pending(engine: Engine, warn: Tell) -> None:
 
 def destroy(
     engine: Engine,
-    situation: Situation,
+    situation: RunContext,
     tell: Tell,
     *,
     given_up: Collection[str] = (),

@@ -12,12 +12,12 @@ from pic.engine.outcome.events import DeployResult
 from pic.engine.prepare import last_run
 from pic.planning.guard import refusals as guard
 from pic.run import failing
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 
 Tell = Callable[[str], None]
 
 
-def result_if_idle(stack: Stack, situation: Situation, tell: Tell) -> DeployResult | None:
+def result_if_idle(stack: Stack, situation: RunContext, tell: Tell) -> DeployResult | None:
     """End a run for which the outputs show that it has nothing to deploy; None for any other.
 
     Raises:
@@ -34,7 +34,7 @@ def result_if_idle(stack: Stack, situation: Situation, tell: Tell) -> DeployResu
         return end_idle(situation, outputs, tell)
 
 
-def end_idle(situation: Situation, outputs: Raw, tell: Tell) -> DeployResult:
+def end_idle(situation: RunContext, outputs: Raw, tell: Tell) -> DeployResult:
     """Do the bookkeeping of a run that has nothing to deploy."""
     write_back(situation, tell)
     failing.end(situation, {}, (), failing.LOG, is_whole=True)
@@ -42,7 +42,7 @@ def end_idle(situation: Situation, outputs: Raw, tell: Tell) -> DeployResult:
     return DeployResult(situation.changes, None, situation.unread_targets, full_at=due)
 
 
-def write_back(situation: Situation, tell: Tell) -> None:
+def write_back(situation: RunContext, tell: Tell) -> None:
     """Repair what pic writes to Ingresses; in a deployment the program does that."""
     removed = situation.changes.removed
     if stale := write_backs.stale(situation.snapshot, situation.plan, situation.settings, removed):

@@ -13,13 +13,13 @@ from pic.engine.declare.stack_resources import bind, declare, keep, release
 from pic.engine.drive.automation import PARALLEL
 from pic.engine.outcome.events import Outcome
 from pic.engine.prepare.final_plan import FinalPlan
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.targets import registry as targets
 from pic.targets.base.interface import Declarations
 
 
 @dataclass
-class Program:
+class InlineProgram:
     """The program as the engine runs it inside this process.
 
     Attributes:
@@ -44,7 +44,7 @@ class Program:
             self.error = error
             raise pulumi.RunError(str(error)) from error
 
-    def run(self, operation: Callable[["Program"], Outcome]) -> Outcome:
+    def run(self, operation: Callable[["InlineProgram"], Outcome]) -> Outcome:
         """Let the engine run the program, and raise the error of the body rather than the engine's.
 
         Raises:
@@ -58,17 +58,17 @@ class Program:
             raise
 
 
-def declaring(situation: FinalPlan, only: Scope | None = None) -> Program:
+def declaring(situation: FinalPlan, only: Scope | None = None) -> InlineProgram:
     """Return the program that declares a plan, or only a part of it."""
 
     def body(hooks: Hooks) -> None:
         bind(situation, hooks)
         declare(situation, hooks, only=only)
 
-    return Program(body, _parallel(situation))
+    return InlineProgram(body, _parallel(situation))
 
 
-def releasing(situation: Situation, kept: Declarations | None = None) -> Program:
+def releasing(situation: RunContext, kept: Declarations | None = None) -> InlineProgram:
     """Return the program that registers the hooks, which the engine needs to delete, and `kept`."""
 
     def body(hooks: Hooks) -> None:
@@ -77,10 +77,10 @@ def releasing(situation: Situation, kept: Declarations | None = None) -> Program
         if kept and kept.resources:
             keep(kept, hooks)
 
-    return Program(body, _parallel(situation))
+    return InlineProgram(body, _parallel(situation))
 
 
-def _parallel(situation: Situation) -> int:
+def _parallel(situation: RunContext) -> int:
     """Return how many steps at once suit a run: the usual ones, and what each target adds."""
     active = targets.active(situation.settings)
     wanted = (target.at_once(situation.plan, situation.changes, PARALLEL) for target in active)

@@ -13,7 +13,7 @@ from pic.cluster.listing import Transport
 from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.engine.drive.engine import Engine
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.parse import Settings
 from pic.targets import registry as targets
 
@@ -44,7 +44,7 @@ def refuse(settings: Settings) -> None:
 
 
 def released(
-    engine: Engine, situation: Situation, state: StackState, tell: Callable[[str], None]
+    engine: Engine, situation: RunContext, state: StackState, tell: Callable[[str], None]
 ) -> StackState:
     """Let the engine forget the objects of the operator, and return the state after that.
 

@@ -187,7 +187,7 @@ def _each_second(action: Callable[[], None]) -> Iterator[None]:
 
 def _lock_message(stack: str, owners: Sequence[locks.Lock], judge: locks.Judge) -> str:
     names = ", ".join(map(str, owners)) or "an unknown owner"
-    if owners and all(judge.owner(lock) is locks.Owner.RUNNING for lock in owners):
+    if owners and all(judge.owner(lock) is locks.LockOwner.RUNNING for lock in owners):
         return f"stack {stack} is locked by a live run of {names}. Wait for that run to finish"
     return (
         f"stack {stack} is locked by {names}. pic cannot see from here whether that run is still"

@@ -30,11 +30,11 @@ from pic.model.plan import Plan
 from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.targets.base.interface import Declarations
 
 if TYPE_CHECKING:
-    from pic.engine.drive.inline import Program
+    from pic.engine.drive.inline import InlineProgram
 
 Tell = Callable[[str], None]
 
@@ -156,7 +156,7 @@ class Passes:
         return declaring(situation).run(self.engine.up)
 
 
-def result_of(changes: Changes, situation: Situation, passes: Iterable[Outcome]) -> DeployResult:
+def result_of(changes: Changes, situation: RunContext, passes: Iterable[Outcome]) -> DeployResult:
     """Run passes, and return what all of them did.
 
     Raises:
@@ -179,14 +179,14 @@ def counted(count: int) -> str:
     return "1 resource" if count == 1 else f"{count} resources"
 
 
-def declaring(situation: FinalPlan, only: scope.Scope | None = None) -> "Program":
+def declaring(situation: FinalPlan, only: scope.Scope | None = None) -> "InlineProgram":
     """Return the program that declares a plan, or only a part of it."""
     from pic.engine.drive import inline  # noqa: PLC0415 - a fifth of a second, for Pulumi
 
     return inline.declaring(situation, only)
 
 
-def releasing(situation: Situation, kept: Declarations | None = None) -> "Program":
+def releasing(situation: RunContext, kept: Declarations | None = None) -> "InlineProgram":
     """Return the program that lets the engine delete everything but `kept`."""
     from pic.engine.drive import inline  # noqa: PLC0415 - as above
 

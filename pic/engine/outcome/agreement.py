@@ -6,7 +6,7 @@ from pic.backend.obstacles import is_bookkeeping
 from pic.core.frozen import frozen
 from pic.engine.outcome.events import Outcome, host_of
 from pic.model.plan import record_id
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 
 _WRITING = ("create", "create-replacement", "import-replacement", "update")
 
@@ -39,7 +39,7 @@ class Agreement:
     unchecked: tuple[str, ...] = ()
 
 
-def compare(situation: Situation, preview: Preview, later: Collection[str]) -> Agreement:
+def compare(situation: RunContext, preview: Preview, later: Collection[str]) -> Agreement:
     """Compare a preview with a plan. A resource that would fail is not in the result.
 
     Args:

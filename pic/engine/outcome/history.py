@@ -33,7 +33,7 @@ _GZIP = 16 + zlib.MAX_WBITS
 
 
 @dataclass
-class Reading:
+class ReadHistory:
     """What the history says, as far as it was read.
 
     Attributes:
@@ -49,7 +49,7 @@ class Reading:
     unmade: set[str] = field(default_factory=set)
 
 
-def read(backend_url: str, project: str, stack: str, most: int) -> Reading:
+def read(backend_url: str, project: str, stack: str, most: int) -> ReadHistory:
     """Read the newest deployments of a stack.
 
     Args:
@@ -58,7 +58,7 @@ def read(backend_url: str, project: str, stack: str, most: int) -> Reading:
         stack: The name of the stack, without its project.
         most: How many deployments to read.
     """
-    reading = Reading()
+    reading = ReadHistory()
     try:
         with stores.open_store(backend_url) as store:
             if isinstance(store, stores.NoStore):
@@ -90,7 +90,7 @@ def _entries(names: list[str], stack: str) -> dict[int, dict[str, str]]:
 
 
 def _read(
-    store: Store, folder: str, entries: Mapping[int, Mapping[str, str]], reading: Reading
+    store: Store, folder: str, entries: Mapping[int, Mapping[str, str]], reading: ReadHistory
 ) -> None:
     before: StackState | None = None
     unread, is_after_gap = list[Mapping[str, str]](), False

@@ -23,10 +23,10 @@ from pic.engine.prepare import (
 from pic.model.plan import LiveResource
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership import registering
-from pic.run.situation import Situation, only_closings, with_details, with_own_records
+from pic.run.situation import RunContext, only_closings, with_details, with_own_records
 
 
-class Way(Enum):
+class RunMode(Enum):
     """A way to run the engine.
 
     PIC: pic drives it, and can add a pass that refreshes or imports.
@@ -40,7 +40,7 @@ class Way(Enum):
 
 
 @frozen
-class FinalPlan(Situation):
+class FinalPlan(RunContext):
     """A situation that includes what the state knows, and is not planned again.
 
     Attributes:
@@ -52,17 +52,17 @@ class FinalPlan(Situation):
 
     state: StackState = field(default_factory=StackState, repr=False)
     has_state: bool = False
-    refused: Situation | None = None
+    refused: RunContext | None = None
     only_closes: bool = False
 
     @classmethod
-    def of(cls, situation: Situation, state: StackState | None) -> "FinalPlan":
+    def of(cls, situation: RunContext, state: StackState | None) -> "FinalPlan":
         """Take a situation as it is: for a destroy, or the preview of a refused run."""
-        values = {it.name: getattr(situation, it.name) for it in fields(Situation)}
+        values = {it.name: getattr(situation, it.name) for it in fields(RunContext)}
         return cls(**values, state=state or StackState(), has_state=state is not None)
 
     @property
-    def requested(self) -> Situation:
+    def requested(self) -> RunContext:
         """What a review shows: the changes that the sources ask for, refused or not."""
         return self.refused or self
 
@@ -95,7 +95,7 @@ class FinalPlan(Situation):
             raise RefusedError(message, digest=error.digest, remedy=error.remedy) from error
 
 
-def finalize(situation: Situation, state: StackState | None, way: Way) -> FinalPlan:
+def finalize(situation: RunContext, state: StackState | None, way: RunMode) -> FinalPlan:
     """Complete a plan from the state, and ask the guard about the result. This writes nothing.
 
     Args:
@@ -113,7 +113,7 @@ def finalize(situation: Situation, state: StackState | None, way: Way) -> FinalP
         return FinalPlan.of(requested, state)
     if guard.allows_closings(requested.changes, requested.settings):
         closings = _fitted(only_closings(situation), state, way)
-        if state and way is Way.PIC:
+        if state and way is RunMode.PIC:
             # In the other ways the program fails, after which the engine deletes nothing.
             closings = kept_resources.with_unplanned(closings, state)
         if closings.changes:
@@ -121,11 +121,11 @@ def finalize(situation: Situation, state: StackState | None, way: Way) -> FinalP
     return replace(FinalPlan.of(requested, state), refused=requested)
 
 
-def _with_memory(situation: Situation, state: StackState | None, way: Way) -> Situation:
+def _with_memory(situation: RunContext, state: StackState | None, way: RunMode) -> RunContext:
     """Let the state stand in for a register that is unread, lost or stale."""
     is_unread = unread_register.is_unread(situation)
     if state is None:
-        if is_unread and way is Way.PULUMI:
+        if is_unread and way is RunMode.PULUMI:
             raise unread_register.refusal(situation.settings)
         return situation
     if is_unread:
@@ -135,9 +135,9 @@ def _with_memory(situation: Situation, state: StackState | None, way: Way) -> Si
     return situation
 
 
-def _fitted(situation: Situation, state: StackState | None, way: Way) -> Situation:
+def _fitted(situation: RunContext, state: StackState | None, way: RunMode) -> RunContext:
     """Fit a plan to the engine, which compares it with the state and not with what is live."""
-    if state is None and way is Way.PULUMI:
+    if state is None and way is RunMode.PULUMI:
         # A stack that runs a program exists. Its state is unread, which is not empty.
         return kept_resources.without_unread(situation, StackState())
     situation = with_own_records(situation, state)
@@ -153,26 +153,26 @@ def _fitted(situation: Situation, state: StackState | None, way: Way) -> Situati
     situation = forced_updates.with_locks(situation, state)
     if unread_register.is_unread(situation):
         situation = unread_register.without_inferred(situation, state)
-    situation = kept_resources.withhold(situation, state, refreshes=way is Way.PULUMI)
+    situation = kept_resources.withhold(situation, state, refreshes=way is RunMode.PULUMI)
     situation = forced_updates.with_repairs(situation, state)
-    if way is not Way.PULUMI:
+    if way is not RunMode.PULUMI:
         situation = replace(situation, reported_warnings=last_run.reported_warnings(state.outputs))
     return _with_strays(situation, state, way)
 
 
-def _with_strays(situation: Situation, state: StackState, way: Way) -> Situation:
+def _with_strays(situation: RunContext, state: StackState, way: RunMode) -> RunContext:
     """Provide for what has to go, and which the engine cannot delete since the state lacks it."""
     strays = repair.Strays.of(situation.changes, state, situation.settings)
     if not strays:
         return situation
     match way:
-        case Way.PIC:
+        case RunMode.PIC:
             # A pass of its own imports them first.
             return situation
-        case Way.COMPONENT:
+        case RunMode.COMPONENT:
             # This run imports them, and the next one deletes them.
             return replace(situation, plan=strays.imported_by(situation.plan, state))
-        case Way.PULUMI:
+        case RunMode.PULUMI:
             # They stay until `pic up` runs.
             remarks = (*situation.config.remarks, *strays.notices())
             stored = situation.memory.stored
@@ -182,7 +182,7 @@ def _with_strays(situation: Situation, state: StackState, way: Way) -> Situation
             assert_never(way)
 
 
-def _may_lose_block(situation: Situation, state: StackState) -> Iterator[LiveResource]:
+def _may_lose_block(situation: RunContext, state: StackState) -> Iterator[LiveResource]:
     """Yield the hosts in which the engine may find a block that the plan has not read.
 
     An import or a refresh brings a block from the dashboard into the state. The engine would then

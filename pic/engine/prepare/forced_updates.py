@@ -13,18 +13,18 @@ from pic.core.json_values import integer
 from pic.model.plan import LiveResource, Resource
 from pic.model.writes import NO_WRITES
 from pic.run import planning
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.targets import registry as targets
 
 
-def _locked(situation: Situation) -> Iterator[tuple[Resource, LiveResource]]:
+def _locked(situation: RunContext) -> Iterator[tuple[Resource, LiveResource]]:
     lives = {it.key: it for it in situation.snapshot.live if it.lock_ids and not it.policy.shared}
     for resource in situation.plan.resources:
         if resource.spec.access.locks and resource.key in lives:
             yield resource, lives[resource.key]
 
 
-def with_locks(situation: Situation, state: StackState) -> Situation:
+def with_locks(situation: RunContext, state: StackState) -> RunContext:
     """Compare again with the locks for which the state vouches: the provider goes by those."""
     snapshot, label = situation.snapshot, situation.config.label
     before = snapshot.writes.get(label, NO_WRITES)
@@ -62,7 +62,7 @@ def _vouched(resource: Resource, entry: StateResource) -> Mapping[str, int]:
     }
 
 
-def with_repairs(situation: Situation, state: StackState) -> Situation:
+def with_repairs(situation: RunContext, state: StackState) -> RunContext:
     """Count a repair for each host that the plan updates, where the engine sees no change."""
     updated = {it.resource.host for it in situation.changes.updated if it.live.published}
     updated &= state.resources.keys()

@@ -25,13 +25,13 @@ from pic.planning.ownership.memory import OwnerKind
 from pic.planning.ownership.twins import UNPROVEN
 from pic.planning.sources.deletions import description
 from pic.report import hosts_output
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.targets.base.interface import Declaration
 
 _OURS = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED})
 
 
-def withhold(situation: Situation, state: StackState, *, refreshes: bool = False) -> Situation:
+def withhold(situation: RunContext, state: StackState, *, refreshes: bool = False) -> RunContext:
     """Return a situation without what waits, and with what the state has of what must stay.
 
     Args:
@@ -56,7 +56,7 @@ def withhold(situation: Situation, state: StackState, *, refreshes: bool = False
     return _keeping(situation, replace(state, records={**state.records, **shared}), staying)
 
 
-def without_unread(situation: Situation, state: StackState) -> Situation:
+def without_unread(situation: RunContext, state: StackState) -> RunContext:
     """Replace the plan of each target that was not read by what the state has of that target."""
     plan = situation.plan
     if situation.lacks_hosts:
@@ -68,7 +68,7 @@ def without_unread(situation: Situation, state: StackState) -> Situation:
     return _keeping(situation, state, set(names))
 
 
-def with_unplanned(situation: Situation, state: StackState) -> Situation:
+def with_unplanned(situation: RunContext, state: StackState) -> RunContext:
     """Keep all that the state has and the plan lacks, so that the engine deletes nothing.
 
     With a wrong `pic:namespaces`, the state has hosts that the run has not even listed.
@@ -78,13 +78,13 @@ def with_unplanned(situation: Situation, state: StackState) -> Situation:
     return _keeping(situation, state, {*state.resources, *state.records} - planned)
 
 
-def shared_records(situation: Situation, state: StackState) -> dict[str, LiveRecord]:
+def shared_records(situation: RunContext, state: StackState) -> dict[str, LiveRecord]:
     """Return the records of the state that a stack with the same id has too, by their id."""
     doubted = (it for it in situation.snapshot.records or () if it.doubt not in ("", UNPROVEN))
     return {record_id(it): it for it in doubted if record_id(it) in state.records}
 
 
-def _with_hosts(situation: Situation, state: StackState, *, refreshes: bool) -> Situation:
+def _with_hosts(situation: RunContext, state: StackState, *, refreshes: bool) -> RunContext:
     situation = _without_private(situation, state)
     disowned = {
         name: live
@@ -108,7 +108,7 @@ def _was_relabelled(live: LiveResource, entry: StateResource) -> bool:
     return any(live.labels.get(key) != value for key, value in labels.items())
 
 
-def _without_private(situation: Situation, state: StackState) -> Situation:
+def _without_private(situation: RunContext, state: StackState) -> RunContext:
     """Keep the private hosts as the state has them, if Pangolin does not list those."""
     if not unread.private_hosts(situation):
         return situation
@@ -121,7 +121,7 @@ def _without_private(situation: Situation, state: StackState) -> Situation:
     return _keeping(replace(situation, plan=plan), state, names)
 
 
-def _disowned(situation: Situation, state: StackState) -> Mapping[str, LiveResource]:
+def _disowned(situation: RunContext, state: StackState) -> Mapping[str, LiveResource]:
     """Return the live objects that the state has, that nothing asks for, and that are not ours."""
     others = {
         live.identity: live
@@ -136,7 +136,7 @@ def _disowned(situation: Situation, state: StackState) -> Mapping[str, LiveResou
     }
 
 
-def untaken(situation: Situation, state: StackState) -> list[str]:
+def untaken(situation: RunContext, state: StackState) -> list[str]:
     """Return the URNs of what a take-over has imported and not finished, and no longer asks for.
 
     They only have to leave the state. Where pic does not drive the engine, the provider sees to it.
@@ -145,7 +145,7 @@ def untaken(situation: Situation, state: StackState) -> list[str]:
     return [entry.urn for entry in entries if entry.unclaimed]
 
 
-def adopted(situation: Situation, state: StackState) -> list[str]:
+def adopted(situation: RunContext, state: StackState) -> list[str]:
     """Return the URNs of the resources in Pangolin that another stack has taken from this one."""
     return [
         state.resources[name].urn
@@ -175,7 +175,7 @@ def _disowned_notice(live: LiveResource) -> Notice:
     return Notice(Reason.NO_LONGER_OURS, about, message, live.host or None)
 
 
-def _without_waiting(situation: Situation, state: StackState) -> Situation:
+def _without_waiting(situation: RunContext, state: StackState) -> RunContext:
     going = {live.key: live for live in situation.changes.going}
     blockers = {
         name: going[entry.key] for name, entry in state.resources.items() if entry.key in going
@@ -191,7 +191,7 @@ def _without_waiting(situation: Situation, state: StackState) -> Situation:
     return _keeping(replace(situation, plan=plan, withheld=withheld), state, blockers)
 
 
-def _keeping(situation: Situation, state: StackState, names: Collection[str]) -> Situation:
+def _keeping(situation: RunContext, state: StackState, names: Collection[str]) -> RunContext:
     """Declare some hosts and records as the state has them."""
     kept = {target: list(declarations) for target, declarations in situation.kept.items()}
     declared = {it.name for declarations in kept.values() for it in declarations}

@@ -12,7 +12,7 @@ from pic.model.register import (
 )
 from pic.planning.ownership.memory import OwnerKind
 from pic.run import fingerprint
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.parse import Settings
 
 # Outputs of a stack: the serials of the register, and when the first targeted pass since the last
@@ -21,7 +21,7 @@ SERIALS, SINCE = "register", "targetedSince"
 _DOUBTFUL = frozenset({OwnerKind.STRANGER, OwnerKind.FOREIGN})
 
 
-def unchanged(situation: Situation, outputs: Raw) -> bool:
+def unchanged(situation: RunContext, outputs: Raw) -> bool:
     """Say whether everything is as the last deployment declared it, under the same conditions."""
     if situation.changes.needs_run:
         return False
@@ -39,7 +39,7 @@ def unchanged(situation: Situation, outputs: Raw) -> bool:
     return is_repaired and deployment == wanted
 
 
-def register_has_gaps(situation: Situation, outputs: Raw) -> bool:
+def register_has_gaps(situation: RunContext, outputs: Raw) -> bool:
     """Say whether the register is unread or stale, or lacks something that may be ours."""
     snapshot = situation.snapshot
     memory = situation.memory
@@ -73,7 +73,7 @@ def full_at(since: object, settings: Settings) -> str:
     return timestamp(moment(text(since)) + hours) if since else ""
 
 
-def is_due(situation: Situation, outputs: Raw) -> bool:
+def is_due(situation: RunContext, outputs: Raw) -> bool:
     """Say whether targeted passes have gone unchecked for `pic:fullHours`."""
     due = full_at(outputs.get(SINCE), situation.settings)
     return bool(due) and moment(due) <= moment(situation.snapshot.now)

@@ -16,12 +16,12 @@ from pic.model.access import NO_ACCESS
 from pic.model.register import AWAITED, Register, RegisterStatus, bucket_of
 from pic.model.writes import NO_WRITES
 from pic.planning.ownership.registering import Entry
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.snapshot import failures, register
 
 
-def moving(situation: Situation, state: StackState) -> dict[str, str]:
+def moving(situation: RunContext, state: StackState) -> dict[str, str]:
     """Return the former namespace of each ConfigMap that another one replaces, by its digit."""
     namespaces = (
         mapping(it.get("metadata"), "metadata").get("namespace") for it in state.config_maps
@@ -35,7 +35,7 @@ def moving(situation: Situation, state: StackState) -> dict[str, str]:
     }
 
 
-def carried(situation: Situation, state: StackState) -> tuple[Situation, Register]:
+def carried(situation: RunContext, state: StackState) -> tuple[RunContext, Register]:
     """Return a situation with the record of writes that belongs to those entries, and the entries.
 
     Raises:
@@ -80,7 +80,7 @@ def _awaited(entry: Entry) -> Entry:
     return replace(entry, held=(*entry.held, AWAITED))
 
 
-def _former(situation: Situation, state: StackState) -> Iterator[Raw]:
+def _former(situation: RunContext, state: StackState) -> Iterator[Raw]:
     settings = situation.settings
     namespaces = sorted({*moving(situation, state).values()} - {register_namespace(settings)})
     if namespaces and situation.memory.stored.status is RegisterStatus.FORBIDDEN:

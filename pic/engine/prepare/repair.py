@@ -32,7 +32,7 @@ from pic.model.published import Published
 from pic.planning.changes import Changes, differences
 from pic.planning.ownership.inventory import live_form
 from pic.run import fingerprint
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.parse import Settings
 from pic.snapshot.pangolin import live_resource
 from pic.targets import registry as targets
@@ -47,7 +47,7 @@ REMOVING_STEPS = (
 )
 
 
-def declared_in_pangolin(situation: Situation) -> Mapping[str, Raw]:
+def declared_in_pangolin(situation: RunContext) -> Mapping[str, Raw]:
     """Return what a run declares in Pangolin itself, of the hosts that `stale` asks about."""
     settings = situation.settings
     if not settings.capabilities.direct:
@@ -63,13 +63,13 @@ def declared_in_pangolin(situation: Situation) -> Mapping[str, Raw]:
     return {declaration.name: declaration.inputs for declaration in declared.resources}
 
 
-def pihole_moved(situation: Situation, outputs: Raw) -> bool:
+def pihole_moved(situation: RunContext, outputs: Raw) -> bool:
     """Say whether the last deployment declared the records in another Pi-hole."""
     former = mapping(outputs.get("deployed") or {}, "deployed").get("piholeUrl")
     return former not in (None, fingerprint.conditions(situation).get("piholeUrl"))
 
 
-def stale_before_deployment(situation: Situation, state: StackState) -> tuple[str, ...]:
+def stale_before_deployment(situation: RunContext, state: StackState) -> tuple[str, ...]:
     """Return the URNs that a deployment refreshes first."""
     if pihole_moved(situation, state.outputs):
         # The state still has the provider of the former Pi-hole, which may not exist any more. So a
@@ -78,7 +78,7 @@ def stale_before_deployment(situation: Situation, state: StackState) -> tuple[st
     return stale_in(situation, state)
 
 
-def stale_in(situation: Situation, state: StackState) -> tuple[str, ...]:
+def stale_in(situation: RunContext, state: StackState) -> tuple[str, ...]:
     """Return `stale` for the plan and the settings of a run."""
     return stale(
         situation.snapshot,

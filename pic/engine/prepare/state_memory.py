@@ -17,14 +17,14 @@ from pic.model.plan import record_id
 from pic.model.published import Published
 from pic.model.register import HostEntry, RecordEntry, StateMemory
 from pic.run import situation as situations
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.snapshot import register
 
 # This output is empty after a run in which the engine may have skipped or failed a step.
 DIGEST = "digest"
 
 
-def with_state(situation: Situation, state: StackState, outputs: Raw) -> Situation:
+def with_state(situation: RunContext, state: StackState, outputs: Raw) -> RunContext:
     """Plan again with what the state knows.
 
     Raises:
@@ -72,7 +72,7 @@ def _hosts(state: StackState, published: Published) -> Iterator[HostEntry]:
         yield owner_of(resource.urn).remember(host, resource, published)
 
 
-def _records(situation: Situation, state: StackState) -> Iterator[RecordEntry]:
+def _records(situation: RunContext, state: StackState) -> Iterator[RecordEntry]:
     owners = {record_id(record): record.owners for record in situation.plan.records}
     for name, record in state.records.items():
         namespace = owners[name][0].namespace if owners.get(name) else ""

@@ -6,7 +6,7 @@ from pic.backend.state import StackState
 from pic.core import envelope, wording
 from pic.core.errors import FailureClass, SettingsError, TargetError
 from pic.engine.outcome.events import target_of
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.targets import registry as targets
@@ -31,13 +31,13 @@ def reasons(settings: Settings, errors: Mapping[str, TargetError]) -> dict[str, 
     return {**inactive, **{name: envelope.of_error(error) for name, error in errors.items()}}
 
 
-def private_hosts(situation: Situation) -> str:
+def private_hosts(situation: RunContext) -> str:
     """Return why Pangolin did not list its private resources; empty if nothing is missing."""
     published = situation.snapshot.published
     return published.private_unread if published else ""
 
 
-def refuse_private(situation: Situation) -> None:
+def refuse_private(situation: RunContext) -> None:
     """Refuse a destroy that would leave private hosts, and delete the register that knows them.
 
     Raises:

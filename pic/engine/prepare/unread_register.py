@@ -12,7 +12,7 @@ from pic.core.errors import RefusedError
 from pic.model import names
 from pic.model.ingress import Owner
 from pic.model.plan import record_id
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.kinds import register_namespace
 from pic.settings.parse import Settings
 from pic.snapshot import register
@@ -23,12 +23,12 @@ NO_APPROVAL = (
 )
 
 
-def is_unread(situation: Situation) -> bool:
+def is_unread(situation: RunContext) -> bool:
     """Say whether the settings name a register that the run was not allowed to list."""
     return situation.snapshot.registers is None and bool(register_namespace(situation.settings))
 
 
-def kept(situation: Situation, state: StackState) -> Situation:
+def kept(situation: RunContext, state: StackState) -> RunContext:
     """Return a situation that declares the ConfigMaps of the register as the state has them."""
     declarations = tuple(
         # A refresh may bring newer entries into the state after pic has read it.
@@ -43,7 +43,7 @@ def kept(situation: Situation, state: StackState) -> Situation:
     return replace(situation, config=config, kept_register=declarations)
 
 
-def without_inferred(situation: Situation, state: StackState) -> Situation:
+def without_inferred(situation: RunContext, state: StackState) -> RunContext:
     """Keep out of the state what pic has only found, since no register can note that doubt."""
     plan, memory = situation.plan, situation.memory
     needed = {*state.resources, *state.records, *situation.changes.names}

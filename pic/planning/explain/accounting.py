@@ -16,7 +16,7 @@ from pic.model.notices import (
     Ignored,
     Reason,
     Ref,
-    Source,
+    SourceAccount,
     Stop,
     best,
 )
@@ -31,7 +31,7 @@ _NOTHING = Stop(Reason.NO_HOSTS, "it asks for no host")
 _NO_RECORDS = Stop(Ignored.NO_RECORDS, f"it has no annotation {DNS_REGISTER} that is true")
 
 
-def sources(snapshot: Snapshot, plan: Plan, trail: FullTrail) -> tuple[Source, ...]:
+def sources(snapshot: Snapshot, plan: Plan, trail: FullTrail) -> tuple[SourceAccount, ...]:
     """Return a row for each Ingress, sorted by namespace and name."""
     accountant = Accountant(plan, trail)
     rows = [
@@ -56,7 +56,7 @@ class Accountant:
         for record in plan.records:
             self._records[record.host].append(record)
 
-    def row(self, ingress: Ingress) -> Source:
+    def row(self, ingress: Ingress) -> SourceAccount:
         """Return the row of an Ingress: its public hosts, else its DNS records."""
         about, key = ingress.about, ingress.key
         if self._trail.last(Selected, key):
@@ -65,9 +65,9 @@ class Accountant:
         if fates := tuple(self._record_fates(key)):
             return _of_hosts(about, fates, ingress.origin)
         stop = self._trail.ignored.get(key, _NO_RECORDS)
-        return Source(about, Ending.IGNORED, stop, origin=ingress.origin)
+        return SourceAccount(about, Ending.IGNORED, stop, origin=ingress.origin)
 
-    def unreadable(self, ingress: Unreadable) -> Source:
+    def unreadable(self, ingress: Unreadable) -> SourceAccount:
         """Return the row of an Ingress that cannot be read: what it has live is held."""
         about = Ref(ingress.kind, ingress.namespace, ingress.name)
         stop = Stop(Reason.INVALID_OBJECT, ingress.problem)
@@ -115,8 +115,8 @@ class Accountant:
         return HostFate(host, Ending.EXPOSED)
 
 
-def _of_hosts(about: Ref, fates: tuple[HostFate, ...], origin: str) -> Source:
+def _of_hosts(about: Ref, fates: tuple[HostFate, ...], origin: str) -> SourceAccount:
     """Return the row of an Ingress; it ends as its best host does, and says why others do not."""
     ending = best(fate.ending for fate in fates)
     stop = next((fate.stop for fate in fates if fate.ending is not Ending.EXPOSED), NO_STOP)
-    return Source(about, ending, stop, fates, origin=origin)
+    return SourceAccount(about, ending, stop, fates, origin=origin)

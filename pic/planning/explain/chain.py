@@ -25,7 +25,7 @@ from pic.planning.explain.steps import State, Step, suspect
 from pic.settings.parse import Settings
 
 if TYPE_CHECKING:
-    from pic.planning.hosts.proxies.routes import Routes
+    from pic.planning.hosts.proxies.routes import ProxyRoutes
 
 _STATES = {
     ReadyState.ERROR: State.BROKEN,
@@ -62,10 +62,10 @@ class Chains:
         self._targets = {it.id: it.targets for it in published.resources}
 
     @cached_property
-    def _routes(self) -> "Routes":
-        from pic.planning.hosts.proxies.routes import Routes  # noqa: PLC0415 - few need it
+    def _routes(self) -> "ProxyRoutes":
+        from pic.planning.hosts.proxies.routes import ProxyRoutes  # noqa: PLC0415 - few need it
 
-        return Routes(self._snapshot)
+        return ProxyRoutes(self._snapshot)
 
     def of(self, explained: Explanation, problems: Sequence[HostProblem] | None) -> list[Step]:
         """Return the steps of a host, in the order of a request.

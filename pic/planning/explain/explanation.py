@@ -16,13 +16,13 @@ from pic.core.remedies import Approve
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress
 from pic.model.names import DNS_PREFIX, DNS_REGISTER, SERVICE, normalised
-from pic.model.notices import Ending, Held, HostFate, Notice, Ref, Source, Stop
+from pic.model.notices import Ending, Held, HostFate, Notice, Ref, SourceAccount, Stop
 from pic.model.plan import Family, LiveResource, Plan, Resource, Snapshot, TunnelRef
 from pic.model.ports import HostOrPort
 from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
 from pic.planning.changes import Changes
-from pic.planning.hosts.claims import Basis, Claim, Contest
+from pic.planning.hosts.claims import Claim, Contest, DomainBasis
 from pic.planning.hosts.routes import Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources import annotations, selection
@@ -41,7 +41,7 @@ Key = tuple[str, str]
 T = TypeVar("T")
 
 
-class Change(NamedTuple):
+class PlannedAction(NamedTuple):
     """What a deployment does to the object of a host, or to a DNS record.
 
     Attributes:
@@ -55,11 +55,11 @@ class Change(NamedTuple):
     fields: tuple[str, ...] = ()
 
 
-NO_CHANGE = Change()
-CREATED = Change("new", "the next deployment creates it")
-MOVED = Change("moved", "the next deployment moves it")
-REMOVED = Change("removed", "the next deployment removes it")
-UNREAD = Change("", "Pi-hole was not read")
+NO_CHANGE = PlannedAction()
+CREATED = PlannedAction("new", "the next deployment creates it")
+MOVED = PlannedAction("moved", "the next deployment moves it")
+REMOVED = PlannedAction("removed", "the next deployment removes it")
+UNREAD = PlannedAction("", "Pi-hole was not read")
 
 
 @frozen
@@ -75,7 +75,7 @@ class RecordFact:
     family: Family
     ip: str
     held: bool = False
-    change: Change = NO_CHANGE
+    change: PlannedAction = NO_CHANGE
     error: str = ""
 
 
@@ -100,7 +100,7 @@ class Lookup:
 
     def __init__(self, snapshot: Snapshot, plan: Plan, changes: Changes) -> None:
         self.ingresses: Mapping[Key, Ingress] = {it.key: it for it in snapshot.ingresses}
-        self.sources: Mapping[Key, Source] = {it.about.key: it for it in plan.sources}
+        self.sources: Mapping[Key, SourceAccount] = {it.about.key: it for it in plan.sources}
         self.rules: Mapping[Key, Mapping[str, str]] = {
             it.key: _rules(it) for it in snapshot.ingresses
         }
@@ -116,14 +116,16 @@ class Lookup:
         }
         self.lives: Mapping[Key, LiveResource] = {it.key: it for it in snapshot.live}
         self.failures = {name.partition("/")[0]: why for name, why in changes.failed.items()}
-        self.changes: Mapping[str, Change] = dict(_changes(changes))
+        self.changes: Mapping[str, PlannedAction] = dict(_changes(changes))
         self.notices = _grouped(
             (host, it) for it in plan.notices for host in {it.host, *it.hosts} if host
         )
         self.records = _grouped(_records(plan, changes))
 
-    def _fates(self, sources: Sequence[Source]) -> Mapping[str, Sequence[tuple[Source, HostFate]]]:
-        fates: dict[str, list[tuple[Source, HostFate]]] = defaultdict(list)
+    def _fates(
+        self, sources: Sequence[SourceAccount]
+    ) -> Mapping[str, Sequence[tuple[SourceAccount, HostFate]]]:
+        fates: dict[str, list[tuple[SourceAccount, HostFate]]] = defaultdict(list)
         for source in sources:
             known = {fate.host: fate for fate in reversed(source.hosts)}
             if source.ending is Ending.IGNORED:
@@ -143,12 +145,12 @@ def _rules(ingress: Ingress) -> Mapping[str, str]:
     return rules
 
 
-def _changes(changes: Changes) -> Iterator[tuple[str, Change]]:
+def _changes(changes: Changes) -> Iterator[tuple[str, PlannedAction]]:
     """Yield what a deployment does to the object of each host; the last one counts."""
     for update in changes.updated:
         fields = tuple(it.path for it in update.fields)
         text = f"the next deployment changes {', '.join(fields)}"
-        yield update.resource.host, Change("changed", text, fields)
+        yield update.resource.host, PlannedAction("changed", text, fields)
     for move in changes.moved:
         yield move.resource.host, MOVED
     for live in changes.removed:
@@ -161,7 +163,7 @@ def _records(plan: Plan, changes: Changes) -> Iterator[tuple[str, RecordFact]]:
     changed = {it.key: CREATED for it in changes.records.created}
     for update in changes.records.updated:
         text = f"the next deployment changes it from {update.live.ip}"
-        changed[update.record.key] = Change("changed", text)
+        changed[update.record.key] = PlannedAction("changed", text)
     rest = NO_CHANGE if changes.records.compared else UNREAD
     for record in plan.records:
         change = changed.get(record.key, rest)
@@ -213,7 +215,7 @@ class PathFact:
 class Claimant:
     """An Ingress that has a rule for a host, and what became of that."""
 
-    source: Source
+    source: SourceAccount
     rule: str
     facts: tuple[Fact, ...]
     fate: HostFate
@@ -252,7 +254,7 @@ class Explanation(HostOrPort):
     resource: Resource | None = None
     held: tuple[Held, ...] = ()
     live: LiveResource | None = None
-    change: Change = NO_CHANGE
+    change: PlannedAction = NO_CHANGE
     entry: HostEntry | None = None
     notices: tuple[Notice, ...] = ()
     records: tuple[RecordFact, ...] = ()
@@ -337,11 +339,11 @@ class Explainer:
         parts = (lookup.fates, lookup.resources, lookup.removed, lookup.records, self.register)
         return frozenset(chain(named, self._in_vain, *parts)) - {""}
 
-    def source(self, key: Key) -> Source | None:
+    def source(self, key: Key) -> SourceAccount | None:
         """Return what became of an Ingress; None if it was not read."""
         return self._lookup.sources.get(key)
 
-    def hosts_of(self, source: Source) -> list[str]:
+    def hosts_of(self, source: SourceAccount) -> list[str]:
         """Return the hosts that an Ingress asks for; those of its rules if it is ignored."""
         fated = [fate.host for fate in source.hosts if fate.host]
         hosts = fated or list(self._lookup.rules.get(source.about.key, ()))
@@ -571,10 +573,10 @@ def _rank(fate: HostFate) -> int:
     return order.index(fate.ending)
 
 
-def _basis(basis: Basis) -> str:
-    if basis is Basis.SETTING:
+def _basis(basis: DomainBasis) -> str:
+    if basis is DomainBasis.SETTING:
         return wording.setting("domains")
-    is_annotation = basis is Basis.ANNOTATION
+    is_annotation = basis is DomainBasis.ANNOTATION
     return f"annotation {annotations.PREFIX}domain-name" if is_annotation else basis.value
 
 

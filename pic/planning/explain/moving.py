@@ -20,9 +20,9 @@ from pic.planning.hosts.gateway.attachment import Parents
 from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.annotations import IngressOptions, Switch
 from pic.planning.sources.foreign import backends, peers, reading
-from pic.planning.sources.foreign.reading import ORIGINS, Found
-from pic.planning.sources.foreign.words import Controller, Effect, Topic, Word
-from pic.planning.sources.paths import Dialect
+from pic.planning.sources.foreign.reading import ORIGINS, ForeignAnnotation
+from pic.planning.sources.foreign.words import AnnotationEffect, Controller, Topic, Word
+from pic.planning.sources.paths import PathSyntax
 from pic.settings.fields import GatewayEntry, Lead, SourceName
 from pic.settings.parse import ForeignProtection, Settings
 
@@ -34,7 +34,7 @@ _NO_SOURCE = (
 
 
 @frozen
-class Move:
+class Migration:
     """What changes for one Ingress, HTTPRoute or Service.
 
     Attributes:
@@ -51,7 +51,7 @@ class Move:
     name: str
     class_name: str
     hosts: tuple[str, ...]
-    found: tuple[Found, ...]
+    found: tuple[ForeignAnnotation, ...]
     safeguard: str
     patterns: tuple[str, ...]
     doubts: tuple[str, ...] = ()
@@ -59,12 +59,14 @@ class Move:
     @property
     def exposes(self) -> bool:
         """Whether its hosts become public, although they were not."""
-        return not self.safeguard and any(it.effect is Effect.PROTECTS for it in self.found)
+        return not self.safeguard and any(
+            it.effect is AnnotationEffect.PROTECTS for it in self.found
+        )
 
-    def advice(self, found: Found) -> str:
+    def advice(self, found: ForeignAnnotation) -> str:
         """Return what to do about an annotation. A port has no login to replace its protection."""
         is_port = self.kind == names.SERVICE and bool(self.hosts)
-        if is_port and found.effect is Effect.PROTECTS:
+        if is_port and found.effect is AnnotationEffect.PROTECTS:
             return reading.FOR_PORTS
         return found.word.here_in_text
 
@@ -79,7 +81,7 @@ class Moves:
     """
 
     controller: Controller
-    moves: tuple[Move, ...]
+    moves: tuple[Migration, ...]
     others: int
     own_class: str = selection.OWN_CLASS
 
@@ -172,7 +174,7 @@ class _Mover:
             (service.namespace, service.name): {
                 it.key: it
                 for it in reading.read(dict(service.foreign))
-                if it.effect is not Effect.PROTECTS and _has_words([it.key], controller)
+                if it.effect is not AnnotationEffect.PROTECTS and _has_words([it.key], controller)
             }
             for service in snapshot.services or ()
             if service.foreign
@@ -185,7 +187,7 @@ class _Mover:
         may = source.kind in self._controller.kinds and not selection.ignored(source)
         return may and not selection.class_of(source) and any(self._of_backends(source))
 
-    def _of_backends(self, source: Ingress) -> Iterator[Found]:
+    def _of_backends(self, source: Ingress) -> Iterator[ForeignAnnotation]:
         for place in dict.fromkeys(backends.at_backends(source, self._at_services)):
             if place.on:
                 found = self._at_services[place.on.namespace, place.on.name][place.key]
@@ -217,7 +219,7 @@ class _Mover:
                 options = claiming.passing_by(options, source, [door], self._settings)
             yield _Asked(source, options)
 
-    def move(self, asked: _Asked, closed: Collection[tuple[str, str]]) -> Move:
+    def move(self, asked: _Asked, closed: Collection[tuple[str, str]]) -> Migration:
         """Return what changes for a source, given the hosts that get a login anyway."""
         source, options = asked
         others = reading.read(source.annotations)
@@ -226,7 +228,7 @@ class _Mover:
         problems = (*options.problems, *annotations.slips(source))
         said = [it.message for it in problems if it.reason is not Reason.FOREIGN_ANNOTATION]
         hosts = () if source.kind == names.SERVICE else source.hosts
-        return Move(
+        return Migration(
             source.kind,
             source.namespace,
             source.name,
@@ -242,7 +244,7 @@ class _Mover:
         )
 
     def _safeguard(
-        self, asked: _Asked, found: Sequence[Found], closed: Collection[tuple[str, str]]
+        self, asked: _Asked, found: Sequence[ForeignAnnotation], closed: Collection[tuple[str, str]]
     ) -> str:
         source, options = asked
         if not reading.unguarded(source, options, found):
@@ -259,17 +261,17 @@ class _Mover:
         )
 
 
-def _beyond(options: IngressOptions, found: Iterable[Found]) -> list[str]:
+def _beyond(options: IngressOptions, found: Iterable[ForeignAnnotation]) -> list[str]:
     known = {it.key for it in found}
     return [key for key in map(str, options.unguarded) if key not in known]
 
 
-def _of_gateway(key: str) -> Found:
+def _of_gateway(key: str) -> ForeignAnnotation:
     word = Word(key, Topic.GATEWAY, "protects the route at its Gateway")
-    return Found(peers.UNLISTED, word, Effect.PROTECTS)
+    return ForeignAnnotation(peers.UNLISTED, word, AnnotationEffect.PROTECTS)
 
 
-def _of_services(snapshot: Snapshot, controller: Controller) -> Iterator[Move]:
+def _of_services(snapshot: Snapshot, controller: Controller) -> Iterator[Migration]:
     """Yield the Services that a controller exposes by their annotations, and pic does not."""
     listing = {(it.namespace, it.name) for it in snapshot.ingresses if it.kind == names.SERVICE}
     for it in () if names.INGRESS in controller.kinds else snapshot.services or ():
@@ -280,10 +282,12 @@ def _of_services(snapshot: Snapshot, controller: Controller) -> Iterator[Move]:
                 "set the protection again on the Ingress or the port that exposes this Service"
                 " with pic"
             )
-            yield Move(names.SERVICE, it.namespace, it.name, "", (), found, why, (), (_NO_SOURCE,))
+            yield Migration(
+                names.SERVICE, it.namespace, it.name, "", (), found, why, (), (_NO_SOURCE,)
+            )
 
 
-def _ordered(found: Iterable[Found]) -> tuple[Found, ...]:
+def _ordered(found: Iterable[ForeignAnnotation]) -> tuple[ForeignAnnotation, ...]:
     return tuple(sorted(found, key=lambda it: (_ORDER[it.effect], it.key)))
 
 
@@ -303,11 +307,11 @@ def _doubt(written: str, settings: Settings) -> str:
 def _patterns(ingress: Ingress) -> Iterable[str]:
     for path in (path for rule in ingress.rules for path in rule.paths):
         free = path.kind is PathType.IMPLEMENTATION_SPECIFIC
-        if paths.dialect(path.path, free=free) is Dialect.PATTERN:
+        if paths.dialect(path.path, free=free) is PathSyntax.PATTERN:
             yield paths.shown(path)
 
 
-_ORDER = {Effect.PROTECTS: 0, Effect.LOST: 1, Effect.NONE: 2}
+_ORDER = {AnnotationEffect.PROTECTS: 0, AnnotationEffect.LOST: 1, AnnotationEffect.NONE: 2}
 
 
 def as_json(all_moves: Moves) -> dict[str, object]:

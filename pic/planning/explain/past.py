@@ -90,7 +90,7 @@ class Happening:
 
 
 @frozen
-class Past:
+class HostHistory:
     """Everything that pic can tell, the latest first.
 
     Attributes:
@@ -132,7 +132,7 @@ def tell(
     register: Register,
     remarks: Sequence[str] = (),
     unmade: Collection[str] = (),
-) -> Past:
+) -> HostHistory:
     """Combine what the deployments did with what the register knows.
 
     Args:
@@ -147,7 +147,7 @@ def tell(
     known = [begun.get(it.subject, it) if not it.time else it for it in happenings]
     told = {(it.subject, it.what is What.REMOVED) for it in known}
     known += [it for it in remembered if (it.subject, it.what is What.REMOVED) not in told]
-    return Past(
+    return HostHistory(
         # The sort is stable, so what one deployment did stays together, in its order.
         tuple(sorted(known, key=lambda it: it.time, reverse=True)),
         len(deployments),
@@ -165,7 +165,7 @@ def never_made(host: str) -> str:
     )
 
 
-def of_host(past: Past, host: str) -> Past:
+def of_host(past: HostHistory, host: str) -> HostHistory:
     """Return the past of one host."""
     return replace(past, happenings=tuple(it for it in past.happenings if it.host == host))
 

@@ -12,7 +12,7 @@ from pic.model.proxies import FilterKind
 from pic.planning.explain.explanation import Explanation
 from pic.planning.explain.services import Services
 from pic.planning.explain.steps import State, Step, suspect
-from pic.planning.hosts.proxies.routes import Route
+from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.serving import Reach
 
 
@@ -63,7 +63,7 @@ def _unknown_filters(explained: Explanation, reach: Reach) -> Iterator[Step]:
         yield Step(Link.PROXY, State.NOT_CHECKED, message)
 
 
-def behind(routes: Iterable[Route], services: Services) -> Iterator[Step]:
+def behind(routes: Iterable[ProxyRoute], services: Services) -> Iterator[Step]:
     """Yield the steps of the backends that some routes name."""
     for route in routes:
         for backend in route.rule.backends:

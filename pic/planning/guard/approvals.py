@@ -6,7 +6,7 @@ from pic.model.notices import Notice, Reason, Ref, Verdict, digest_of_all
 from pic.model.plan import Plan, record_id
 from pic.planning.changes import Changes, between
 from pic.planning.guard.digests import Digests
-from pic.planning.guard.subjects import Change
+from pic.planning.guard.subjects import GuardedChange
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.trail import NoticeLog, Trail
 
@@ -28,7 +28,7 @@ class Approvals:
         joins = (it.values() for it in trail.joins.values())
         self._unused = self._given.difference(trail.handovers.values(), *joins)
 
-    def of_held(self, changes: Sequence[Change]) -> list[Change]:
+    def of_held(self, changes: Sequence[GuardedChange]) -> list[GuardedChange]:
         """Return the changes that are approved by their own digest, or by the one for all."""
         if not self._given:
             return []
@@ -45,12 +45,14 @@ class Approvals:
                 approved.append(change)
         return approved
 
-    def of_offers(self, offers: Sequence[Change]) -> list[Change]:
+    def of_offers(self, offers: Sequence[GuardedChange]) -> list[GuardedChange]:
         """Return the accepted warnings about shared hosts. The digest for all has none of them."""
         digests = self._digests
         return [it for it in offers if self._use(digests.of(it), digests.earlier_offer(it))]
 
-    def of_first_release(self, changes: Sequence[Change], asked: Plan) -> list[Change]:
+    def of_first_release(
+        self, changes: Sequence[GuardedChange], asked: Plan
+    ) -> list[GuardedChange]:
         """Return what a digest of the first release approves, which named a whole run."""
         if not self._unused:
             return []

@@ -19,7 +19,7 @@ from pic.model.plan import LiveResource, Resource
 from pic.model.policy import LOGINS, AccessPolicy, Part
 from pic.model.widening import widenings
 from pic.planning.guard.holding import Draft
-from pic.planning.guard.subjects import Host, Hosts
+from pic.planning.guard.subjects import HostSubject, HostSubjects
 from pic.planning.hosts import access_merge, weakening
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, locks, selection
@@ -27,7 +27,11 @@ from pic.planning.trail import Key, Trail
 
 
 def add(
-    draft: Draft, request: PlanRequest, hosts: Hosts, asked: Mapping[str, Resource], trail: Trail
+    draft: Draft,
+    request: PlanRequest,
+    hosts: HostSubjects,
+    asked: Mapping[str, Resource],
+    trail: Trail,
 ) -> None:
     """Close the kept hosts of a draft as far as their sources and Gateways ask for it.
 
@@ -68,7 +72,9 @@ def closed(kept: Resource, live: LiveResource, wish: AccessPolicy) -> Resource:
     return replace(kept, spec=kept.spec.with_policy(policy))
 
 
-def _wish(source: Ingress, host: Host, request: PlanRequest, *, falls_back: bool) -> AccessPolicy:
+def _wish(
+    source: Ingress, host: HostSubject, request: PlanRequest, *, falls_back: bool
+) -> AccessPolicy:
     """Return the block and the login of a source.
 
     Args:
@@ -99,12 +105,12 @@ class _Owners:
         heads = (it.head for it in request.snapshot.gateways if not it.parent)
         self._gateways = {str(it.about): it for it in heads}
 
-    def sources(self, host: Host) -> list[Ingress]:
+    def sources(self, host: HostSubject) -> list[Ingress]:
         """Return the sources that a host came from, and those of its owners that name it."""
         naming = (it for it in self._naming.get(host.id, ()) if self._may_own(it, host))
         return [*self._origins(host), *naming]
 
-    def _may_own(self, source: Ingress, host: Host) -> bool:
+    def _may_own(self, source: Ingress, host: HostSubject) -> bool:
         if source.namespace in host.owners:
             return True
         if not (host.live and host.is_awaited and self._memory.is_inferred(host.id)):
@@ -120,14 +126,14 @@ class _Owners:
             )
         return selection.class_of(source) in proxy.classes
 
-    def gateways(self, host: Host) -> list[Ingress]:
+    def gateways(self, host: HostSubject) -> list[Ingress]:
         """Return the Gateways that a host was published through, or that its routes ask for."""
         if not self._gateways:
             return []
         named = sorted({*host.entry.gateways, *self._named_gateways(host)})
         return [self._gateways[name] for name in named if name in self._gateways]
 
-    def _named_gateways(self, host: Host) -> Iterator[str]:
+    def _named_gateways(self, host: HostSubject) -> Iterator[str]:
         """Yield the Gateway that owns a host, and those of `pic:gateways` that its routes name."""
         for owner in host.live.sources if host.live else ():
             if owner.kind == names.GATEWAY:
@@ -139,7 +145,7 @@ class _Owners:
                 if is_listed and parent.kind == names.GATEWAY:
                     yield name
 
-    def _origins(self, host: Host) -> Iterator[Ingress]:
+    def _origins(self, host: HostSubject) -> Iterator[Ingress]:
         for owner in host.live.sources if host.live else ():
             if source := self._sources.get(owner.about.key):
                 yield source

@@ -12,7 +12,7 @@ from pic.model.ingress import UNLISTED
 from pic.model.policy import AccessPolicy, declared
 from pic.model.widening import widenings
 from pic.planning.hosts.proxies.directory import Proxy
-from pic.planning.hosts.proxies.routes import Route
+from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.serving import Reach, Served, token_for
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations
@@ -93,13 +93,13 @@ def _only_redirects(served: Served) -> bool:
     return all(it.rule.redirects and not it.rule.backends for it in served.routes)
 
 
-def _is_listed(route: Route, proxy: Proxy) -> bool:
+def _is_listed(route: ProxyRoute, proxy: Proxy) -> bool:
     if route.door:
         return route.door.gateway.head.about in proxy.listed
     return route.class_name in ("", *proxy.classes)
 
 
-def _options(route: Route) -> IngressOptions:
+def _options(route: ProxyRoute) -> IngressOptions:
     written, enabled = dict(route.annotations), f"{PREFIX}enabled"
     if route.door and enabled in route.door.gateway.head.annotations:
         written.setdefault(enabled, route.door.gateway.head.annotations[enabled])

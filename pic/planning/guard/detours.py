@@ -8,7 +8,7 @@ from pic.model.notices import Verdict, digest_of
 from pic.model.plan import Resource
 from pic.model.proxies import FilterKind
 from pic.model.register import ProxyEntry
-from pic.planning.guard.subjects import Change, Host
+from pic.planning.guard.subjects import GuardedChange, HostSubject
 from pic.planning.hosts import weakening
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.serving import Reach, Serving
@@ -26,7 +26,7 @@ def passed(reach: Reach, before: ProxyEntry | None = None) -> ProxyEntry:
     return ProxyEntry(reach.proxy.address, tuple(sorted(logins)), tuple(sorted(others)))
 
 
-def change(host: Host, planned: Resource, serving: Serving) -> Change | None:
+def change(host: HostSubject, planned: Resource, serving: Serving) -> GuardedChange | None:
     """Return the change by which a host would leave the protection of its proxy, if it would."""
     before, reach = host.entry.proxy, serving.at(planned)
     if host.live and (now := serving.at(host.live)):
@@ -49,6 +49,6 @@ def change(host: Host, planned: Resource, serving: Serving) -> Change | None:
     reason = f"the host would lead to {backends}, so visitors would no longer pass {what}"
     stays = f"way through {before.address}" if host.live else "unpublished state"
     difference = stays, f"{backends} without {what}"
-    return Change(
+    return GuardedChange(
         Verdict.WEAKENED, host, difference, reason, tokens=(f"detour@{digest_of(*difference)[:8]}",)
     )

@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Mapping
 from pic.model.notices import digest_of
 from pic.model.plan import Resource
 from pic.model.register import HostEntry, RecordEntry, Register
-from pic.planning.guard.subjects import REMOVALS, Change, Host, Subject
+from pic.planning.guard.subjects import REMOVALS, GuardedChange, HostSubject, Subject
 from pic.planning.hosts import protections
 from pic.planning.ownership.memory import PlanRequest
 
@@ -45,7 +45,7 @@ class Digests:
             self._request, self._served, {name: entries[name] for name in used if name in entries}
         )
 
-    def of(self, change: Change) -> str:
+    def of(self, change: GuardedChange) -> str:
         """Return the digest of a change."""
         subject = change.subject
         if change.verdict in REMOVALS:
@@ -58,7 +58,7 @@ class Digests:
             *self._stack, subject.id, change.verdict, result, entry.serial, entry.since
         )
 
-    def earlier(self, change: Change) -> tuple[str, str]:
+    def earlier(self, change: GuardedChange) -> tuple[str, str]:
         """Return the digests that release 0.2 and the releases before it gave a held change."""
         entry = change.subject.entry
         subject = *self._stack, change.subject.id, change.verdict
@@ -67,7 +67,7 @@ class Digests:
             digest_of(*subject, *(change.earlier or change.token), entry.serial, entry.since),
         )
 
-    def earlier_offer(self, offer: Change) -> str:
+    def earlier_offer(self, offer: GuardedChange) -> str:
         """Return the digest that release 0.2 gave the warning about a shared host."""
         strangers = offer.difference[1].split(", ")
         return digest_of(*self._stack, offer.subject.id, offer.verdict, *strangers)
@@ -100,6 +100,6 @@ class Digests:
 
 
 def _instance(subject: Subject) -> object:
-    if isinstance(subject, Host) and subject.live:
+    if isinstance(subject, HostSubject) and subject.live:
         return subject.live.uid
     return subject.place

@@ -13,12 +13,12 @@ from collections.abc import Sequence
 from pic.model.notices import Verdict
 from pic.model.register import AWAITED, INFERRED
 from pic.planning.guard.holding import Draft
-from pic.planning.guard.subjects import Change, Hosts, Records
+from pic.planning.guard.subjects import GuardedChange, HostSubjects, Records
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.settings.parse import Settings, Tenants
 
 
-def is_marked(change: Change, memory: Memory) -> bool:
+def is_marked(change: GuardedChange, memory: Memory) -> bool:
     """Say whether an earlier run has held such a change of its subject, under the same limit."""
     name, register = change.subject.id, memory.register
     entry = register.hosts.get(name) or register.records.get(name)
@@ -26,7 +26,11 @@ def is_marked(change: Change, memory: Memory) -> bool:
 
 
 def after(
-    request: PlanRequest, waiting: Sequence[Change], draft: Draft, hosts: Hosts, records: Records
+    request: PlanRequest,
+    waiting: Sequence[GuardedChange],
+    draft: Draft,
+    hosts: HostSubjects,
+    records: Records,
 ) -> dict[str, tuple[str, ...]]:
     """Return the marks that hosts and records have after a run."""
     register = request.memory.register

@@ -14,7 +14,13 @@ from pic.model.notices import Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Record, Resource
 from pic.model.policy import AccessPolicy, Part
 from pic.model.widening import restrict, widenings
-from pic.planning.guard.subjects import REMOVALS, Change, DnsRecord, Host, Hosts
+from pic.planning.guard.subjects import (
+    REMOVALS,
+    DnsRecord,
+    GuardedChange,
+    HostSubject,
+    HostSubjects,
+)
 from pic.planning.hosts import private, weakening
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import live_form
@@ -59,19 +65,19 @@ class Draft:
         if result.withheld:
             self.withheld[host] = result.withheld
 
-    def hold(self, waiting: Sequence[Change]) -> None:
+    def hold(self, waiting: Sequence[GuardedChange]) -> None:
         """Take out the changes that wait."""
-        of_hosts: dict[str, list[Change]] = {}
+        of_hosts: dict[str, list[GuardedChange]] = {}
         # What moves away may have to stay, as a removal.
         for change in sorted(waiting, key=lambda it: not it.vacates):
-            if isinstance(change.subject, Host):
+            if isinstance(change.subject, HostSubject):
                 of_hosts.setdefault(change.subject.id, []).append(change)
             else:
                 self._hold_record(change, change.subject)
         for host, changes in of_hosts.items():
             self.put(host, hold(changes))
 
-    def _hold_record(self, change: Change, subject: DnsRecord) -> None:
+    def _hold_record(self, change: GuardedChange, subject: DnsRecord) -> None:
         """Plan a record as it is. One that is gone is not made again."""
         if subject.live is None or change.vacates:
             self.records.pop(subject.id, None)
@@ -81,7 +87,7 @@ class Draft:
         owners = self.records[subject.id].owners if keeps_owners else ()
         self.records[subject.id] = Record(subject.live.host, subject.live.ip, owners, held=True)
 
-    def block_unfinished_moves(self, hosts: Hosts, notices: NoticeLog) -> None:
+    def block_unfinished_moves(self, hosts: HostSubjects, notices: NoticeLog) -> None:
         """Block each host that has to stay as it is, with parts of two namespaces."""
         for resource in [it for it in self.resources.values() if it.held and not it.port]:
             host = hosts.live(resource.host)
@@ -97,7 +103,7 @@ class Draft:
                 notices.put(Notice(Reason.HOST_FAILED, host.about, message, host.id))
 
 
-def _between_namespaces(resource: Resource, host: Host, locks: Sequence[str]) -> Hold:
+def _between_namespaces(resource: Resource, host: HostSubject, locks: Sequence[str]) -> Hold:
     """Block a host, and end the passwords that may belong to either namespace."""
     policy = replace(resource.spec.policy, blocked=True)
     for lock in locks:
@@ -107,9 +113,9 @@ def _between_namespaces(resource: Resource, host: Host, locks: Sequence[str]) ->
     return Hold(blocked, Withheld(blocked, host.approved))
 
 
-def hold(changes: Sequence[Change]) -> Hold:
+def hold(changes: Sequence[GuardedChange]) -> Hold:
     """Return what becomes of a host, given all changes of it that wait."""
-    hosts = {it.verdict: it.subject for it in changes if isinstance(it.subject, Host)}
+    hosts = {it.verdict: it.subject for it in changes if isinstance(it.subject, HostSubject)}
     if removed := next((hosts[it] for it in REMOVALS if it in hosts), None):
         return as_it_is(removed)
     host = next(iter(hosts.values()))
@@ -137,7 +143,7 @@ def hold(changes: Sequence[Change]) -> Hold:
     return _restricted(resource, host, limit, wanted)
 
 
-def _unmoved(resource: Resource, host: Host) -> Hold:
+def _unmoved(resource: Resource, host: HostSubject) -> Hold:
     """Keep a host where it is. Owners who only ask for another way to it can still close it."""
     # A move is one step. The access of the new namespace must not open the old backend.
     if host.live is None or moves.changes_hands(host.entry, resource):
@@ -146,7 +152,7 @@ def _unmoved(resource: Resource, host: Host) -> Hold:
     return _restricted(live_form(host.live), host, host.approved, wanted)
 
 
-def _without_locks(resource: Resource, host: Host, locks: Sequence[Part]) -> AccessPolicy:
+def _without_locks(resource: Resource, host: HostSubject, locks: Sequence[Part]) -> AccessPolicy:
     """Return what would be in force if a resource did not ask for some locks."""
     left = weakening.surviving(resource, host.current)
     policy = weakening.after(resource, host.current).taking(
@@ -157,7 +163,7 @@ def _without_locks(resource: Resource, host: Host, locks: Sequence[Part]) -> Acc
     return policy
 
 
-def as_it_is(host: Host) -> Hold:
+def as_it_is(host: HostSubject) -> Hold:
     """Keep a host in its live form. Someone may have edited it, so what was approved counts."""
     if host.live is None:
         return Hold(None)
@@ -183,7 +189,9 @@ def _at_its_address(resource: Resource, live: LiveResource, *, is_private: bool)
     return replace(kept, spec=replace(spec, access=access, targets=targets))
 
 
-def _restricted(resource: Resource, host: Host, limit: AccessPolicy, wanted: AccessPolicy) -> Hold:
+def _restricted(
+    resource: Resource, host: HostSubject, limit: AccessPolicy, wanted: AccessPolicy
+) -> Hold:
     """Declare what is wanted as far as it lets in nobody whom a limit keeps out."""
     policy, live = restrict(limit, wanted), host.current
     if policy.private != bool(resource.spec.access.private) and live:
@@ -208,7 +216,7 @@ def _restricted(resource: Resource, host: Host, limit: AccessPolicy, wanted: Acc
 
 
 def _writable(
-    policy: AccessPolicy, wanted: AccessPolicy, resource: Resource, host: Host
+    policy: AccessPolicy, wanted: AccessPolicy, resource: Resource, host: HostSubject
 ) -> AccessPolicy:
     """Return a policy without the passwords that pic can neither write nor leave in place.
 

@@ -21,7 +21,14 @@ from pic.planning.guard import closings, hold_marks, protection, refused_run, re
 from pic.planning.guard.approvals import SETTING, Approvals
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.holding import Draft
-from pic.planning.guard.subjects import REMOVALS, Change, DnsRecord, Hosts, Records, ids_of
+from pic.planning.guard.subjects import (
+    REMOVALS,
+    DnsRecord,
+    GuardedChange,
+    HostSubjects,
+    Records,
+    ids_of,
+)
 from pic.planning.guard.verdicts import Verdicts
 from pic.planning.hosts import weakening
 from pic.planning.ownership.inventory import Inventory, live_form
@@ -55,9 +62,9 @@ class _Decision:
 
     of_hosts: Verdicts
     of_records: Verdicts
-    passing: Sequence[Change]
-    waiting: Sequence[Change]
-    offers: Sequence[Change]
+    passing: Sequence[GuardedChange]
+    waiting: Sequence[GuardedChange]
+    offers: Sequence[GuardedChange]
 
 
 class _Guard:
@@ -73,7 +80,7 @@ class _Guard:
         for host in sorted(trail.rerouted - self._asked.keys()):
             if lives := self._inventory.ours_for(host):
                 unmoved[host] = live_form(lives[0])
-        self._hosts = Hosts(request, self._inventory, self._asked | unmoved)
+        self._hosts = HostSubjects(request, self._inventory, self._asked | unmoved)
         records = {record_id(record): record for record in plan.records}
         self._records = Records(request, records, trail.perhaps_wanted)
         self._sharing = _sharing(request, self._hosts, notices)
@@ -175,7 +182,7 @@ class _Guard:
         return judged
 
 
-def _sharing(request: PlanRequest, hosts: Hosts, notices: NoticeLog) -> "Sharing | None":
+def _sharing(request: PlanRequest, hosts: HostSubjects, notices: NoticeLog) -> "Sharing | None":
     # The settings may just have lost the proxy that a host still leads to.
     had_proxies = any(it.proxy or it.tenants for it in hosts.entries)
     if not (request.settings.has_proxies or had_proxies):
@@ -185,7 +192,7 @@ def _sharing(request: PlanRequest, hosts: Hosts, notices: NoticeLog) -> "Sharing
     return Sharing(request, hosts, notices)
 
 
-def _held(change: Change, digest: str) -> Held:
+def _held(change: GuardedChange, digest: str) -> Held:
     name, namespace = change.subject.id, change.subject.entry.namespace
     return Held(
         name,
@@ -200,7 +207,9 @@ def _held(change: Change, digest: str) -> Held:
     )
 
 
-def _with_fate(change: Change, withheld: Collection[str], declared: Collection[str]) -> Change:
+def _with_fate(
+    change: GuardedChange, withheld: Collection[str], declared: Collection[str]
+) -> GuardedChange:
     """Return a change that says so if its host is withheld."""
     if change.subject.id not in withheld or change.verdict is Verdict.SHARED:
         return change
@@ -208,7 +217,7 @@ def _with_fate(change: Change, withheld: Collection[str], declared: Collection[s
     return replace(change, reason=change.reason + _WITHHELD.format(fate), is_withheld=True)
 
 
-def _with_absence(change: Change, draft: Draft) -> Change:
+def _with_absence(change: GuardedChange, draft: Draft) -> GuardedChange:
     """Return a move that says so if neither namespace has the host or the record meanwhile."""
     subject = change.subject
     if not change.vacates or subject.id in draft.resources or subject.id in draft.records:
@@ -222,7 +231,7 @@ def _with_absence(change: Change, draft: Draft) -> Change:
     return replace(change, meanwhile=f"{fate}, and stays reserved for {change.difference[0]}")
 
 
-def _with_unmanaged(resource: Resource, hosts: Hosts) -> Resource:
+def _with_unmanaged(resource: Resource, hosts: HostSubjects) -> Resource:
     """Return a resource with the protection of others that it keeps."""
     live = hosts.current(resource)
     if live is None or not weakening.keeps(resource, live):
@@ -276,7 +285,7 @@ def _registrar(
     )
 
 
-def _notice(change: Change) -> Notice:
+def _notice(change: GuardedChange) -> Notice:
     name, old = change.subject.id, change.difference[0]
     message = (
         f"{name} {_kept(change)} {old}: {change.reason}. The change is held until you approve it"
@@ -287,7 +296,7 @@ def _notice(change: Change) -> Notice:
     return Notice(reason, change.subject.about, message, name)
 
 
-def _kept(change: Change) -> str:
+def _kept(change: GuardedChange) -> str:
     if change.verdict is Verdict.WEAKENED:
         return "keeps its"
     if change.verdict in (Verdict.SHADOWING, Verdict.SHARED):
@@ -298,13 +307,13 @@ def _kept(change: Change) -> str:
     return "stays at" if is_address or change.verdict is Verdict.RETARGETED else "stays in"
 
 
-def _next_change(request: PlanRequest, waiting: Sequence[Change]) -> str:
+def _next_change(request: PlanRequest, waiting: Sequence[GuardedChange]) -> str:
     """Return when time alone lets something through that waits now; empty for never."""
     moments = list(_moments(request, waiting))
     return timestamp(min(moments)) if moments else ""
 
 
-def _moments(request: PlanRequest, waiting: Sequence[Change]) -> Iterator[datetime]:
+def _moments(request: PlanRequest, waiting: Sequence[GuardedChange]) -> Iterator[datetime]:
     memory = request.memory
     hosts, records = memory.register.hosts, memory.register.records
     for name in ids_of(it for it in waiting if it.verdict is Verdict.MOVED):

@@ -16,7 +16,7 @@ from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import KIND, Resource
 from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part
 from pic.model.widening import BLOCK, LOGIN, Widening, counted, restrict
-from pic.planning.guard.subjects import Change, Difference, Host, Hosts
+from pic.planning.guard.subjects import Difference, GuardedChange, HostSubject, HostSubjects
 from pic.planning.hosts import protections, weakening
 from pic.planning.ownership import departures
 from pic.planning.ownership.memory import PlanRequest
@@ -44,7 +44,9 @@ _NOT_OURS = (
 )
 
 
-def weakened(request: PlanRequest, hosts: Hosts, moving: Collection[str]) -> Iterator[Change]:
+def weakened(
+    request: PlanRequest, hosts: HostSubjects, moving: Collection[str]
+) -> Iterator[GuardedChange]:
     """Yield each change that lets more visitors reach a host.
 
     Args:
@@ -98,7 +100,7 @@ def _lacks_login_annotations(resource: Resource, ingresses: Mapping[Key, Ingress
     )
 
 
-def _with_setting(request: PlanRequest, change: Change, host: Host) -> Change:
+def _with_setting(request: PlanRequest, change: GuardedChange, host: HostSubject) -> GuardedChange:
     """Name `pic:defaultLogin` if a host would lose the login that this setting gave it."""
     is_off = host.entry.login_by_default and not request.settings.default_login
     if not (is_off and change.is_loss and Part.SSO in change.parts):
@@ -107,7 +109,9 @@ def _with_setting(request: PlanRequest, change: Change, host: Host) -> Change:
     return replace(change, reason=f"{cause}, and {change.reason}")
 
 
-def _with_list(request: PlanRequest, change: Change, ingresses: Mapping[Key, Ingress]) -> Change:
+def _with_list(
+    request: PlanRequest, change: GuardedChange, ingresses: Mapping[Key, Ingress]
+) -> GuardedChange:
     """Correct why a block would end, if an address allow list may have been its cause."""
     source = ingresses.get(change.subject.about.key)
     has_proxy = change.subject.about.kind == GATEWAY or (
@@ -133,13 +137,13 @@ class _Judged:
         names_loss: Whether the end of its login or its block is a change to acknowledge.
     """
 
-    host: Host
+    host: HostSubject
     resource: Resource
     wanted: AccessPolicy
     ingresses: Mapping[Key, Ingress]
     names_loss: bool
 
-    def changes(self, before: AccessPolicy) -> Iterator[Change]:
+    def changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
         """Yield what waits once the parts that only close have arrived.
 
         The next run finds the same, so the digests stay. Earlier releases made them of the whole
@@ -163,7 +167,7 @@ class _Judged:
         by_annotations = counted(self.host.entry.declared, self.wanted)
         return not {*counted(before, self.wanted)} <= {*by_annotations}
 
-    def _changes(self, before: AccessPolicy) -> Iterator[Change]:
+    def _changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
         found = counted(before, self.wanted)
         lost = [it.token for it in found if it.token in _PARTS]
         others = [it for it in found if it.token not in _PARTS]
@@ -178,7 +182,7 @@ class _Judged:
             difference = _difference(others)
             yield self._opening(difference, difference, others, frozenset(Part) - ending)
 
-    def _loss(self, lost: Sequence[str], parts: frozenset[Part]) -> Change:
+    def _loss(self, lost: Sequence[str], parts: frozenset[Part]) -> GuardedChange:
         host, what = self.host, " and ".join(lost)
         names = [departures.BLOCK] if BLOCK in lost else []
         if LOGIN in lost:
@@ -199,7 +203,7 @@ class _Judged:
             reason = "the login was removed in Pangolin, and the host would be public without it"
         difference = what, protections.shown(self.wanted)
         token = what, protections.token(self.resource.spec.policy)
-        return Change(
+        return GuardedChange(
             Verdict.WEAKENED,
             host,
             difference,
@@ -210,7 +214,7 @@ class _Judged:
             meanwhile=meanwhile,
         )
 
-    def _replacement(self, found: Sequence[Widening], lost: Collection[str]) -> Change:
+    def _replacement(self, found: Sequence[Widening], lost: Collection[str]) -> GuardedChange:
         # The digest must name what comes instead, since that is not judged again.
         stays, place = _STAYS[Part.PRIVATE], "on the internet: "
         if self.wanted.private:
@@ -229,10 +233,12 @@ class _Judged:
         token: Difference,
         found: Sequence[Widening],
         parts: frozenset[Part],
-    ) -> Change:
+    ) -> GuardedChange:
         remarks = dict.fromkeys(it.remark for it in found if it.remark)
         reason = "; ".join((f"more visitors would get in: {difference[1]}", *remarks))
-        change = Change(Verdict.WEAKENED, self.host, difference, reason, named=token, parts=parts)
+        change = GuardedChange(
+            Verdict.WEAKENED, self.host, difference, reason, named=token, parts=parts
+        )
         if all(it.part in (Part.ROLES, Part.USERS) for it in found):
             # A login for administrators has no roles or users that it could keep.
             members = " or ".join(dict.fromkeys(_STAYS[it.part] for it in found))
@@ -250,7 +256,7 @@ def _difference(found: Sequence[Widening]) -> Difference:
 
 def report_opened(
     request: PlanRequest,
-    opened: Sequence[Change],
+    opened: Sequence[GuardedChange],
     declared: Mapping[str, Resource],
     notices: NoticeLog,
 ) -> None:

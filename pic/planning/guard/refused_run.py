@@ -6,14 +6,14 @@ from pic.model.plan import Plan, Record, record_id
 from pic.planning.changes import between
 from pic.planning.guard import closings
 from pic.planning.guard.holding import Draft, Hold, as_it_is
-from pic.planning.guard.subjects import Host, Hosts
+from pic.planning.guard.subjects import HostSubject, HostSubjects
 from pic.planning.ownership import departures
 from pic.planning.ownership.inventory import live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.trail import Trail
 
 
-def restrict(draft: Draft, request: PlanRequest, hosts: Hosts, trail: Trail) -> None:
+def restrict(draft: Draft, request: PlanRequest, hosts: HostSubjects, trail: Trail) -> None:
     """Keep each live host and record as it is, but for blocks and first logins. Create nothing."""
     changing, register = _changing(draft, request), request.memory.register
     for name in {*draft.resources, *draft.withheld, *register.hosts, *hosts.live_ids} - {""}:
@@ -42,7 +42,7 @@ def _changing(draft: Draft, request: PlanRequest) -> frozenset[str]:
     return changes.names
 
 
-def _kept(host: Host, draft: Draft) -> Hold:
+def _kept(host: HostSubject, draft: Draft) -> Hold:
     kept, planned = as_it_is(host), draft.resources.get(host.id)
     if kept.resource is None or kept.withheld or host.live is None:
         return kept

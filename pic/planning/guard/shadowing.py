@@ -11,7 +11,7 @@ from pic.model import servers
 from pic.model.notices import Verdict
 from pic.model.register import HostEntry, RecordEntry
 from pic.model.servers import Server
-from pic.planning.guard.subjects import Change, DnsRecord, Host, Hosts, Records
+from pic.planning.guard.subjects import DnsRecord, GuardedChange, HostSubject, HostSubjects, Records
 from pic.planning.hosts import protections
 from pic.planning.ownership.memory import PlanRequest
 
@@ -20,8 +20,8 @@ _STAYS = "unpublished"
 
 
 def changes(
-    request: PlanRequest, subjects: Hosts | Records, moving: Collection[str]
-) -> Iterator[Change]:
+    request: PlanRequest, subjects: HostSubjects | Records, moving: Collection[str]
+) -> Iterator[GuardedChange]:
     """Yield what would be new under such a name, unless it waits to move anyway."""
     if not request.snapshot.shows_what_is_new:
         return
@@ -35,7 +35,7 @@ def changes(
     named |= request.snapshot.servers
     if not named:
         return
-    new = _hosts(subjects) if isinstance(subjects, Hosts) else _records(request, subjects)
+    new = _hosts(subjects) if isinstance(subjects, HostSubjects) else _records(request, subjects)
     for subject, place, asking in new:
         server = named.get(servers.key_of(subject.id.partition("/")[0]))
         if server and subject.id not in moving:
@@ -43,15 +43,15 @@ def changes(
                 f"{asking} asks for the name of {server.words}, so it could receive pic's requests"
                 " and credentials"
             )
-            yield Change(Verdict.SHADOWING, subject, (_STAYS, place), reason)
+            yield GuardedChange(Verdict.SHADOWING, subject, (_STAYS, place), reason)
 
 
-def _hosts(hosts: Hosts) -> Iterator[tuple[Host, str, str]]:
+def _hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:
     for host, planned in hosts.planned.items():
         known = hosts.known.get(host)
         is_kept = known and (known.live or known.entry.namespace == planned.namespace)
         if not is_kept and not planned.adopts and planned.owners:
-            subject = known or Host(host, HostEntry(host, *planned.key), None, planned)
+            subject = known or HostSubject(host, HostEntry(host, *planned.key), None, planned)
             place = f"{planned.namespace} ({protections.token(planned.spec.policy)})"
             yield subject, place, planned.owners[0].about.title
 

@@ -19,10 +19,10 @@ from pic.model.register import HostEntry, ProxyEntry
 from pic.planning.guard import consent, detours
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.holding import Draft, Hold
-from pic.planning.guard.subjects import Change, Host, Hosts, ids_of
+from pic.planning.guard.subjects import GuardedChange, HostSubject, HostSubjects, ids_of
 from pic.planning.hosts import weakening
 from pic.planning.hosts.proxies import exposure, strangers
-from pic.planning.hosts.proxies.serving import Check, Reach, Serving, mark_of
+from pic.planning.hosts.proxies.serving import Reach, RouteFilter, Serving, mark_of
 from pic.planning.ownership import moves
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import Withheld
@@ -43,8 +43,8 @@ class _Questions:
 
     reach: Reach
     routes: Mapping[str, str]
-    unknown: Sequence[Check]
-    arrivals: Sequence[Check]
+    unknown: Sequence[RouteFilter]
+    arrivals: Sequence[RouteFilter]
     owners: Collection[str]
 
     @property
@@ -74,12 +74,12 @@ class Sharing:
         offers: What visitors can reach already. An approval only ends the warning.
     """
 
-    def __init__(self, request: PlanRequest, hosts: Hosts, notices: NoticeLog) -> None:
+    def __init__(self, request: PlanRequest, hosts: HostSubjects, notices: NoticeLog) -> None:
         self._request, self._hosts, self._notices = request, hosts, notices
         self._serving = Serving(request.snapshot, request.settings)
         self._consent = consent.Consent(request)
-        self.changes: list[Change] = []
-        self.offers: list[Change] = []
+        self.changes: list[GuardedChange] = []
+        self.offers: list[GuardedChange] = []
         for planned in hosts.planned.values():
             self._judge(planned)
 
@@ -100,7 +100,7 @@ class Sharing:
         if host and self._leads_there(host, reach) and not moves.changes_hands(host.entry, planned):
             self._judge_served(host, planned, asked)
         elif self._request.snapshot.shows_what_is_new:
-            new = Host(planned.host, HostEntry(planned.host, *planned.key), None, planned)
+            new = HostSubject(planned.host, HostEntry(planned.host, *planned.key), None, planned)
             if self._request.settings.foreign_protection is ForeignProtection.HOLD:
                 asked = replace(asked, routes={**asked.routes, **self._unlisted(planned)})
             if asked.tokens:
@@ -109,7 +109,7 @@ class Sharing:
                 stays = f"away from the {noun}"
                 self.changes.append(_change(host or new, stays, asked))
 
-    def _judge_served(self, host: Host, planned: Resource, asked: _Questions) -> None:
+    def _judge_served(self, host: HostSubject, planned: Resource, asked: _Questions) -> None:
         unlisted = self._unlisted(planned) if self._may_hide_a_list(host, planned) else {}
         if unlisted or _would_open(host, asked):
             asked = replace(asked, routes={**asked.routes, **unlisted})
@@ -120,11 +120,11 @@ class Sharing:
         elif asked.tokens:
             self.offers.append(_change(host, "", asked))
 
-    def _leads_there(self, host: Host, reach: Reach) -> bool:
+    def _leads_there(self, host: HostSubject, reach: Reach) -> bool:
         now = self._serving.at(host.live) if host.live and not host.live.going else None
         return now is not None and now.proxy.address == reach.proxy.address
 
-    def _may_hide_a_list(self, host: Host, planned: Resource) -> bool:
+    def _may_hide_a_list(self, host: HostSubject, planned: Resource) -> bool:
         """Say whether a host would open that had a filter, which pic may just no longer see."""
         if not (host.entry.proxy and host.entry.proxy.filters):
             return False
@@ -171,7 +171,7 @@ class Sharing:
         arrivals = [it for it in unknown if _is_arrival(it, before)]
         return _Questions(reach, routes, unknown, arrivals, owners)
 
-    def settle(self, draft: Draft, passing: Iterable[Change]) -> None:
+    def settle(self, draft: Draft, passing: Iterable[GuardedChange]) -> None:
         """Close what must be closed among the hosts that a run declares, and note the approvals."""
         tokens: dict[str, set[str]] = defaultdict(set)
         for change in passing:
@@ -292,20 +292,20 @@ class Sharing:
                 ignored[served.about.key] = Stop(Reason.HOST_SHARED, message)
 
 
-def _change(host: Host, stays: str, asked: _Questions) -> Change:
+def _change(host: HostSubject, stays: str, asked: _Questions) -> GuardedChange:
     # Digests are made of the difference, so its words must stay.
     difference, reason = (stays, ", ".join(asked.tokens)), asked.in_words("would also expose")
-    return Change(Verdict.SHARED, host, difference, reason, tokens=asked.tokens)
+    return GuardedChange(Verdict.SHARED, host, difference, reason, tokens=asked.tokens)
 
 
-def _would_open(host: Host, asked: _Questions) -> bool:
+def _would_open(host: HostSubject, asked: _Questions) -> bool:
     """Say whether it is pic's own change that lets strangers get to an unknown filter."""
     if not asked.unknown:
         return False
     return not set(asked.unknown) <= set(asked.reach.unknown(host.approved))
 
 
-def _is_arrival(check: Check, before: ProxyEntry | None) -> bool:
+def _is_arrival(check: RouteFilter, before: ProxyEntry | None) -> bool:
     """Say whether pic knows that a filter has come with a route that was not public."""
     route = check.route
     # An earlier release has not noted the routes, and neither has a run that could not list them.

@@ -38,7 +38,7 @@ _ADDRESS = attrgetter("ip", "port")
 
 
 @frozen
-class Host:
+class HostSubject:
     """A host that pic remembers or has live.
 
     Attributes:
@@ -192,7 +192,7 @@ class Host:
 
 @frozen
 class DnsRecord:
-    """A DNS record that pic remembers or has live. Its members are those of `Host`."""
+    """A DNS record that pic remembers or has live. Its members are those of `HostSubject`."""
 
     id: str
     entry: RecordEntry
@@ -256,11 +256,11 @@ class DnsRecord:
         return (live.ip, planned.ip) if live and planned and live.ip != planned.ip else None
 
 
-Subject = Host | DnsRecord
+Subject = HostSubject | DnsRecord
 
 
 @frozen
-class Change:
+class GuardedChange:
     """What a plan would do to a subject, and why that needs an acknowledgement.
 
     Attributes:
@@ -306,12 +306,12 @@ class Change:
         return self.named or self.difference
 
 
-def ids_of(changes: Iterable[Change]) -> set[str]:
+def ids_of(changes: Iterable[GuardedChange]) -> set[str]:
     """Return the hosts and the ids of the records that some changes are about."""
     return {change.subject.id for change in changes}
 
 
-class Hosts:
+class HostSubjects:
     """The hosts of a plan.
 
     Attributes:
@@ -359,14 +359,14 @@ class Hosts:
         unreadable = (names.label_value(it.uid) for it in self._snapshot.unreadable)
         return frozenset((*self._ingresses, *unreadable))
 
-    def gone(self, staying: Collection[str]) -> Iterator[Host]:
+    def gone(self, staying: Collection[str]) -> Iterator[HostSubject]:
         """Yield each live object that pic would delete: Kubernetes deletes the others itself."""
         for live in self._ours:
             if live.host and live.host not in staying and not self._is_collected(live):
                 entry = self._memory.entry(live.host) or entry_of_live(live)
                 yield self._host(entry, live, None)
 
-    def live(self, host: str) -> Host | None:
+    def live(self, host: str) -> HostSubject | None:
         """Return a host with its live object, whether it is planned or not; None without one."""
         lives = self._inventory.ours_for(host)
         if not lives:
@@ -375,7 +375,7 @@ class Hosts:
             return self.known[host]
         return self._host(self._memory.entry(host) or entry_of_live(lives[0]), lives[0], None)
 
-    def with_a_past(self, resource: Resource) -> Host | None:
+    def with_a_past(self, resource: Resource) -> HostSubject | None:
         """Return a planned host that has or had protection to compare with; None for a new one."""
         if known := self.known.get(resource.host):
             return known
@@ -434,7 +434,7 @@ class Hosts:
             if all(map(self._is_collected, self._inventory.ours_for(host))):
                 yield host
 
-    def _subject(self, resource: Resource) -> Host | None:
+    def _subject(self, resource: Resource) -> HostSubject | None:
         entry, lives = self._memory.entry(resource.host), self._inventory.ours_for(resource.host)
         live = lives[0] if lives else None
         if len(lives) > 1:
@@ -449,7 +449,7 @@ class Hosts:
 
     def _host(
         self, entry: HostEntry, live: LiveResource | None, planned: Resource | None, stack: str = ""
-    ) -> Host:
+    ) -> HostSubject:
         host = entry.host
         others = (it for it in self._others(host, planned) if it is not live)
         objects = (live, *others) if live else tuple(others)
@@ -459,7 +459,9 @@ class Hosts:
         ending = frozenset(it for it in unnamed if getattr(ended, it) is not None)
         # An operator's object says itself whose it is.
         is_awaited = bool(live and live.published) and self._memory.is_awaited(host)
-        return Host(host, entry, live, planned, stack, objects, is_confirmed, ending, is_awaited)
+        return HostSubject(
+            host, entry, live, planned, stack, objects, is_confirmed, ending, is_awaited
+        )
 
     def _others(self, host: str, planned: Resource | None) -> list[LiveResource]:
         inventory = self._inventory
@@ -482,7 +484,7 @@ class Hosts:
 
 
 class Records:
-    """The DNS records of a plan, by their id. Its members are those of `Hosts`."""
+    """The DNS records of a plan, by their id. Its members are those of `HostSubjects`."""
 
     def __init__(
         self, request: PlanRequest, planned: Mapping[str, Record], perhaps_wanted: Collection[str]

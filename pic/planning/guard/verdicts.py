@@ -9,7 +9,15 @@ from pic.model.policy import OPEN, Part
 from pic.model.widening import widenings
 from pic.planning.guard import hold_marks, protection, removals, shadowing
 from pic.planning.guard.removals import Removal
-from pic.planning.guard.subjects import Change, Host, Hosts, Records, Subject, ids_of, is_outside
+from pic.planning.guard.subjects import (
+    GuardedChange,
+    HostSubject,
+    HostSubjects,
+    Records,
+    Subject,
+    ids_of,
+    is_outside,
+)
 from pic.planning.hosts import api_host
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.trail import Trail
@@ -34,7 +42,7 @@ class Verdicts:
     def __init__(
         self,
         request: PlanRequest,
-        subjects: Hosts | Records,
+        subjects: HostSubjects | Records,
         trail: Trail,
         permitted: Collection[str] = (),
     ) -> None:
@@ -53,7 +61,7 @@ class Verdicts:
             and not subjects.keep_a_source(staying)
             and not self._are_dropped()
         )
-        self.opened: list[Change] = []
+        self.opened: list[GuardedChange] = []
         self.changes = self._changes()
 
     def _are_dropped(self) -> bool:
@@ -65,7 +73,7 @@ class Verdicts:
         asked = {host for source in snapshot.ingresses for host in source.hosts}
         return snapshot.is_chosen and asked.isdisjoint(it.id.partition("/")[0] for it in self.gone)
 
-    def _changes(self) -> list[Change]:
+    def _changes(self) -> list[GuardedChange]:
         return [
             *self._moves,
             *shadowing.changes(self._request, self._subjects, ids_of(self._moves)),
@@ -76,7 +84,7 @@ class Verdicts:
             *(() if self.nothing_survives else self._removed()),
         ]
 
-    def _awaited(self) -> Iterator[Change]:
+    def _awaited(self) -> Iterator[GuardedChange]:
         """Yield the removals that would rest on a guess. No limit lets them through."""
         for subject in self.gone:
             if subject.is_awaited and not self.is_free(subject):
@@ -104,30 +112,30 @@ class Verdicts:
         """Say whether it is the host of Pangolin's API, which no hold may keep published."""
         return subject.id == api_host.of(self._request.settings)
 
-    def _moved(self) -> Iterator[Change]:
+    def _moved(self) -> Iterator[GuardedChange]:
         for subject in self._subjects.known.values():
             if claim := subject.claim():
                 places, named, reason = claim
                 if subject.is_awaited:
                     # Its owner may still arrive, so pic cannot know that it has given the host up.
-                    yield Change(
+                    yield GuardedChange(
                         Verdict.MOVED, subject, places, reason, named=named, ignores_limit=True
                     )
                 elif self._request.settings.host_policy is None or subject.port:
                     reason = reason if subject.live else f"the name is still reserved, and {reason}"
                     vacates = self._subjects.may_vacate(subject.id)
-                    yield Change(Verdict.MOVED, subject, places, reason, vacates, named)
+                    yield GuardedChange(Verdict.MOVED, subject, places, reason, vacates, named)
             elif tunnels := subject.other_tunnel():
                 reason = "the new tunnel is in another namespace"
-                yield Change(
+                yield GuardedChange(
                     Verdict.MOVED, subject, tunnels, reason, meanwhile=f"stays with {tunnels[0]}"
                 )
-            if isinstance(subject, Host) and (secrets := subject.foreign_secrets()):
+            if isinstance(subject, HostSubject) and (secrets := subject.foreign_secrets()):
                 yield _by_secrets(subject, secrets)
 
-    def _weakened(self) -> list[Change]:
+    def _weakened(self) -> list[GuardedChange]:
         hosts = self._subjects
-        if not isinstance(hosts, Hosts):
+        if not isinstance(hosts, HostSubjects):
             return []
         entries = (it for it in hosts.entries if not it.gone)
         changes = list(protection.weakened(self._request, hosts, self._claimed))
@@ -140,24 +148,28 @@ class Verdicts:
         self.opened = [it for it in changes if it.subject.id not in decided]
         return held
 
-    def _beyond(self, changes: Iterable[Change], limit: float) -> list[Change]:
+    def _beyond(self, changes: Iterable[GuardedChange], limit: float) -> list[GuardedChange]:
         """Return all changes if they exceed the limit, or else those that it does not decide."""
         listed, memory = list(changes), self._request.memory
         if len(listed) > limit:
             return listed
         return [it for it in listed if it.ignores_limit or hold_marks.is_marked(it, memory)]
 
-    def _retargeted(self) -> Iterator[Change]:
+    def _retargeted(self) -> Iterator[GuardedChange]:
         # The approval of a move covers the backends of the new namespace.
         moving = ids_of(it for it in self._moves if not it.foreign_locks)
         moving |= self._trail.handovers.keys()
         for subject in self._subjects.known.values():
             if subject.id not in moving and (addresses := subject.other_address()):
-                shown = subject.with_tunnels(addresses) if isinstance(subject, Host) else addresses
+                shown = (
+                    subject.with_tunnels(addresses)
+                    if isinstance(subject, HostSubject)
+                    else addresses
+                )
                 reason = self._subjects.why_retargeted()
-                yield Change(Verdict.RETARGETED, subject, shown, reason, named=addresses)
+                yield GuardedChange(Verdict.RETARGETED, subject, shown, reason, named=addresses)
 
-    def _removed(self) -> Iterator[Change]:
+    def _removed(self) -> Iterator[GuardedChange]:
         subjects, counted = self._subjects, {}
         for subject in (it for it in self.gone if not it.is_awaited):
             is_closed = self._is_api(subject) or self._is_closed(subject)
@@ -187,12 +199,14 @@ class Verdicts:
                 yield change
 
 
-def _by_secrets(host: Host, secrets: Mapping[Part, str]) -> Change:
+def _by_secrets(host: HostSubject, secrets: Mapping[Part, str]) -> GuardedChange:
     named = " and ".join(f"Secret {it}" for it in sorted(set(secrets.values())))
     reason = f"a route of another namespace asks that {named} decides who gets in"
     difference = host.place, named
-    return Change(Verdict.MOVED, host, difference, reason, foreign_locks=frozenset(secrets))
+    return GuardedChange(Verdict.MOVED, host, difference, reason, foreign_locks=frozenset(secrets))
 
 
-def _removal(verdict: Verdict, subject: Subject, reason: str) -> Change:
-    return Change(verdict, subject, (subject.place, ""), reason, named=(subject.named_place, ""))
+def _removal(verdict: Verdict, subject: Subject, reason: str) -> GuardedChange:
+    return GuardedChange(
+        verdict, subject, (subject.place, ""), reason, named=(subject.named_place, "")
+    )

@@ -29,7 +29,7 @@ from pic.planning.trail import Key, NoticeLog, Problem
 from pic.settings.parse import Settings
 
 
-class Basis(StrEnum):
+class DomainBasis(StrEnum):
     """What decided the base domain of a host."""
 
     ANNOTATION = "annotation"
@@ -48,7 +48,7 @@ class Split(NamedTuple):
     domain: str
     subdomain: str | None
     unverified: bool
-    basis: Basis
+    basis: DomainBasis
 
 
 def public_host(domain: str, subdomain: str | None) -> str:
@@ -63,12 +63,12 @@ def split_host(
     # Pangolin accepts only verified domains, so they come first. The Public Suffix List comes last,
     # because it does not know which zones their owners have delegated.
     verified = names.suffix_of(host, _covering(host, organization)) if organization else None
-    basis = Basis.VERIFIED
+    basis = DomainBasis.VERIFIED
     base = verified or names.suffix_of(host, settings.domains)
     if not verified:
-        basis = Basis.SETTING if base else Basis.PUBLIC_SUFFIX
+        basis = DomainBasis.SETTING if base else DomainBasis.PUBLIC_SUFFIX
     base = base or names.registrable(host)
-    domain, basis = options.domain or base, Basis.ANNOTATION if options.domain else basis
+    domain, basis = options.domain or base, DomainBasis.ANNOTATION if options.domain else basis
     # A host below the domain of the annotation is split there. Any other host keeps its subdomain
     # and moves below that domain.
     stem = domain if options.domain and names.is_under(host, domain) else base
@@ -109,7 +109,7 @@ class Claim(HostOrPort):
     paths: tuple[IngressPath, ...] = ()
     blocked: Problem | None = None
     rule_host: str = ""
-    basis: Basis | None = None
+    basis: DomainBasis | None = None
     by_wildcard: bool = False
 
     @property

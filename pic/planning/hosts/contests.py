@@ -35,7 +35,7 @@ _MOVE = "from {} ({}) to {} ({})"
 
 
 @frozen
-class Advice:
+class ConflictAdvice:
     """What a namespace that loses a host can do, as a sentence without its end and as a value."""
 
     text: str
@@ -43,7 +43,7 @@ class Advice:
 
 
 @frozen
-class Offer:
+class MoveOffer:
     """The move of a host to a namespace that claims it.
 
     Attributes:
@@ -59,16 +59,16 @@ class Offer:
     earlier: str = ""
 
     @property
-    def advice(self) -> Advice:
+    def advice(self) -> ConflictAdvice:
         """How to take the offer."""
         remedy = Approve(self.digest)
         text = f"To move it {self.change}, the platform team can {wording.step(remedy)}"
-        return Advice(text, remedy)
+        return ConflictAdvice(text, remedy)
 
 
 def offers_of(
     entry: HostEntry, claims: Sequence[Claim], memory: Memory, live: LiveResource | None = None
-) -> Iterator[Offer]:
+) -> Iterator[MoveOffer]:
     """Yield an offer for each other namespace whose claims can be read, the oldest first."""
     by_home: dict[str, list[Claim]] = {}
     for claim in claims:
@@ -81,7 +81,7 @@ def offers_of(
 
 def _offer(
     entry: HostEntry, claims: Sequence[Claim], memory: Memory, live: LiveResource | None
-) -> Offer | None:
+) -> MoveOffer | None:
     """Return the move to the place of some claims; None if none of them can be read."""
     usable = [it for it in claims if not it.blocked and it.ingress.going is None]
     if not usable:
@@ -104,7 +104,7 @@ def _offer(
     sources = sorted({it.ingress.about.title for it in usable})
     result = change, protections.in_full(asked), has_sso, sources
     digest = digest_of(*subject, *result, *version)
-    return Offer(home, change, digest, digest_of(*subject, named, *version))
+    return MoveOffer(home, change, digest, digest_of(*subject, named, *version))
 
 
 def _asked(claims: Sequence[Claim], *, by_default: bool) -> AccessPolicy:
@@ -195,7 +195,7 @@ def _of_several(
         return _hand_over(contenders, incumbents, taken, notices)
     if advice and any(claim.ingress.home == left for claim in contenders):
         notices.trail.moved_from[host] = left
-        advice[left] = Advice(FINISH)
+        advice[left] = ConflictAdvice(FINISH)
     return _decide(contenders, incumbents, first, advice, notices)
 
 
@@ -246,7 +246,7 @@ def _wanted_key(claim: Claim) -> tuple[str, str]:
 def _hand_over(
     claims: Sequence[Claim],
     incumbents: Mapping[str, LiveResource],
-    offer: Offer,
+    offer: MoveOffer,
     notices: NoticeLog,
 ) -> Contest:
     winner = next(it.ingress for it in claims if it.ingress.home == offer.namespace)
@@ -262,7 +262,7 @@ def _decide(
     claims: Sequence[Claim],
     incumbents: Mapping[str, LiveResource],
     first: str,
-    advice: Mapping[str, Advice],
+    advice: Mapping[str, ConflictAdvice],
     notices: NoticeLog,
 ) -> Contest:
     """Give the host to the oldest claim of an incumbent's namespace, else to the oldest of all.
@@ -301,7 +301,9 @@ def _decide(
     return _contest(claims, winner.home, incumbents)
 
 
-def _refuse(claim: Claim, message: str, notices: NoticeLog, advice: Advice | None = None) -> None:
+def _refuse(
+    claim: Claim, message: str, notices: NoticeLog, advice: ConflictAdvice | None = None
+) -> None:
     problem = Problem(Reason.HOST_CONFLICT, message, claim.host)
     if advice:
         problem = replace(problem, message=f"{message}. {advice.text}", remedy=advice.remedy)

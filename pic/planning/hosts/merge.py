@@ -26,7 +26,7 @@ from pic.model.widening import restrict, widenings
 from pic.planning.hosts import abilities, access_merge, logins, private, routes, unplaced, weakening
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.routes import Resolver, Route, Routes
-from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel, crd_name
+from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel, crd_name
 from pic.planning.ownership.inventory import Inventory, held_spec
 from pic.planning.ownership.memory import OwnerKind
 from pic.planning.sources import deletions, locks
@@ -35,7 +35,7 @@ from pic.planning.trail import NoticeLog, Problem, Wish
 from pic.settings.parse import ForeignProtection, PathRouting, Settings
 
 if TYPE_CHECKING:
-    from pic.planning.hosts.proxies.exposure import Exposure
+    from pic.planning.hosts.proxies.exposure import ProxyExposure
 
 _PUBLIC = AccessLevel.PUBLIC
 _BLOCKS = attrgetter("block_access")
@@ -85,7 +85,7 @@ class Merger:
     notices: NoticeLog
     now: str = ""
     on_cluster: bool = True
-    exposure: "Exposure | None" = None
+    exposure: "ProxyExposure | None" = None
 
     def resource(self, contest: Contest) -> Resource | None:
         """Return what should exist for a host; None for nothing."""
@@ -371,7 +371,9 @@ class Merger:
         if head.organization is None:
             return None
         is_live = contest.live is not None
-        placed = Placement(contest.host, head.domain, head.organization, head.unverified, is_live)
+        placed = DomainPlacement(
+            contest.host, head.domain, head.organization, head.unverified, is_live
+        )
         problem = self.rules.uncovered(placed)
         if problem and not is_live and self.rules.tries_uncovered:
             self.notices.add(head.ingress, problem)

@@ -23,7 +23,7 @@ _NUMBERS = re.compile(r"[0-9]{1,9}(?:-[0-9]{1,9})?")
 _ENTRY = re.compile(rf"(?i)({_NUMBERS.pattern})(?::([-a-z0-9]{{1,63}}))?(?:/(tcp|udp))?")
 
 
-class Entry(NamedTuple):
+class PortEntry(NamedTuple):
     """One public port.
 
     Attributes:
@@ -38,9 +38,9 @@ class Entry(NamedTuple):
     problem: Problem | None = None
 
 
-def read(annotations: Mapping[str, str | None]) -> list[Entry]:
+def read(annotations: Mapping[str, str | None]) -> list[PortEntry]:
     """Return the entries of both lists, each public port once."""
-    ports: dict[str, Entry] = {}
+    ports: dict[str, PortEntry] = {}
     unknown = []
     for key in sorted(filter(names.is_port_list, annotations)):
         for entry in _entries(key, annotations[key] or ""):
@@ -55,15 +55,15 @@ def read(annotations: Mapping[str, str | None]) -> list[Entry]:
     return [*ports.values(), *unknown]
 
 
-def _entries(key: str, value: str) -> Iterator[Entry]:
+def _entries(key: str, value: str) -> Iterator[PortEntry]:
     protocol = key.partition("/")[2][:3].lower()
     if key != (right := f"{PREFIX}{protocol}-ports"):
         message = f"{key} is not a known annotation; did you mean {right}? Until then {_HOLDS}"
-        yield Entry(protocol, problem=Problem(Reason.UNKNOWN_ANNOTATION, message))
+        yield PortEntry(protocol, problem=Problem(Reason.UNKNOWN_ANNOTATION, message))
     elif len(value) > LONGEST_VALUE:
-        yield Entry(protocol, problem=_invalid(key, f"is over {LONGEST_VALUE} characters long"))
+        yield PortEntry(protocol, problem=_invalid(key, f"is over {LONGEST_VALUE} characters long"))
     elif variable := not_filled_in(value):
-        yield Entry(protocol, problem=_invalid(key, f"has a {variable}"))
+        yield PortEntry(protocol, problem=_invalid(key, f"has a {variable}"))
     else:
         room = MOST_IN_RANGES
         for word in _words(value):
@@ -81,7 +81,7 @@ def _words(value: str) -> Iterator[str]:
             yield word
 
 
-def _of_word(key: str, protocol: str, word: str, room: int) -> list[Entry]:
+def _of_word(key: str, protocol: str, word: str, room: int) -> list[PortEntry]:
     """Return the ports of one entry. A range may have `room` of them."""
     match, shown = _ENTRY.fullmatch(word), f"has the entry {word[:80]!r}"
     if match is None:
@@ -89,17 +89,17 @@ def _of_word(key: str, protocol: str, word: str, room: int) -> list[Entry]:
             f"{shown}, but each entry must be a public port and a port of the Service, with commas"
             " between entries, such as 15432:5432, 2222:ssh, 2456-2458"
         )
-        return [Entry(protocol, problem=_invalid(key, what))]
+        return [PortEntry(protocol, problem=_invalid(key, what))]
     public, backend, written = _span(match[1]), match[2] or match[1], (match[3] or protocol).lower()
     backends = _span(backend) if _NUMBERS.fullmatch(backend) else [backend]
     if flaw := _flaw(public, backends, room):
-        return [Entry(protocol, problem=_invalid(key, f"{shown}, but {flaw}"))]
+        return [PortEntry(protocol, problem=_invalid(key, f"{shown}, but {flaw}"))]
     hosts = [Port(protocol, number).name for number in public]
     if written != protocol:
         what = f"{shown}, which belongs in {PREFIX}{written}-ports"
         host = hosts[0] if len(hosts) == 1 else ""
-        return [Entry(protocol, host, problem=_invalid(key, what, host or None))]
-    return [Entry(protocol, host, backends[at]) for at, host in enumerate(hosts)]
+        return [PortEntry(protocol, host, problem=_invalid(key, what, host or None))]
+    return [PortEntry(protocol, host, backends[at]) for at, host in enumerate(hosts)]
 
 
 def _span(numbers: str) -> range:

@@ -20,7 +20,7 @@ from pic.planning.hosts import port_lists
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.contests import settle
 from pic.planning.hosts.merge import Merger
-from pic.planning.hosts.port_lists import Entry
+from pic.planning.hosts.port_lists import PortEntry
 from pic.planning.hosts.routes import BackendError, Route, Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.ownership.memory import PlanRequest
@@ -77,7 +77,7 @@ class PortMerger(Merger):
         yield from (self._claim(selected, entry) for entry in entries if entry.host)
         yield from self._perhaps_meant(service, [it for it in entries if not it.host])
 
-    def _claim(self, selected: Selected, entry: Entry) -> Claim:
+    def _claim(self, selected: Selected, entry: PortEntry) -> Claim:
         service, options = selected.ingress, selected.options
         tunnel = self.rules.find(selected.tunnel, service.namespace)
         if isinstance(tunnel, ResolvedTunnel):
@@ -93,7 +93,7 @@ class PortMerger(Merger):
             rule_host=entry.host,
         )
 
-    def _perhaps_meant(self, service: Ingress, unread: Sequence[Entry]) -> Iterator[Claim]:
+    def _perhaps_meant(self, service: Ingress, unread: Sequence[PortEntry]) -> Iterator[Claim]:
         """Hold each live port that the Service does not list, but that a broken entry may mean."""
         problems = {it.protocol: it.problem for it in reversed(unread) if it.problem}
         listed = set(service.hosts) if problems else set()

@@ -81,9 +81,9 @@ def _merged(
 ) -> Iterable[Resource | None]:
     if not request.settings.has_proxies:
         return map(merger.resource, contests)
-    from pic.planning.hosts.proxies.exposure import Exposure  # noqa: PLC0415 - few runs need it
+    from pic.planning.hosts.proxies.exposure import ProxyExposure  # noqa: PLC0415 - few runs need it
 
-    return map(replace(merger, exposure=Exposure(request, merger.notices)).resource, contests)
+    return map(replace(merger, exposure=ProxyExposure(request, merger.notices)).resource, contests)
 
 
 def _ports(request: PlanRequest, merger: merge.Merger) -> list[Resource]:

@@ -30,7 +30,7 @@ from pic.planning.hosts.claims import Claim
 from pic.planning.sources import paths
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.files import Absences
-from pic.planning.sources.paths import Dialect, PathMatch
+from pic.planning.sources.paths import PangolinMatch, PathSyntax
 from pic.planning.trail import NoticeLog, Problem, ProblemError
 from pic.settings.kinds import SERVICE
 from pic.settings.parse import Settings
@@ -340,7 +340,7 @@ class Route(NamedTuple):
     """
 
     target: Backend
-    match: PathMatch
+    match: PangolinMatch
     ingress: Ingress
     written: str
     scheme_origin: str = ""
@@ -421,14 +421,14 @@ class Routes:
         self._taken[key] = claim.ingress
         self._resolve(path, match, written, claim)
 
-    def _match(self, path: IngressPath, claim: Claim) -> PathMatch:
+    def _match(self, path: IngressPath, claim: Claim) -> PangolinMatch:
         if claim.ingress.route and path.kind is PathType.IMPLEMENTATION_SPECIFIC:
             rank = self._expressions.setdefault(path.path, len(self._expressions))
             return paths.whole_expression(path.path, rank)
         return paths.translate(path.path, path.kind, regex=claim.options.path_regex)
 
     def _report_repeated(
-        self, path: IngressPath, match: PathMatch, claim: Claim, first: Ingress
+        self, path: IngressPath, match: PangolinMatch, claim: Claim, first: Ingress
     ) -> None:
         # A route claims its host once for each of its Gateways, and one of them is enough.
         if self._first_claims.get(claim.ingress.key, claim) is not claim:
@@ -449,13 +449,13 @@ class Routes:
             )
         self.notices.add(claim.ingress, Problem(reason, message, self.host))
 
-    def _says_the_same(self, path: IngressPath, match: PathMatch, claim: Claim) -> bool:
+    def _says_the_same(self, path: IngressPath, match: PangolinMatch, claim: Claim) -> bool:
         alone = Routes(self.host, self.resolver, NoticeLog())
         alone._resolve(path, match, "", claim)
         same_path = (it for it in self.routes if it.match.path == match.path)
         return {it.target for it in alone.routes} == {it.target for it in same_path}
 
-    def _resolve(self, path: IngressPath, match: PathMatch, where: str, claim: Claim) -> None:
+    def _resolve(self, path: IngressPath, match: PangolinMatch, where: str, claim: Claim) -> None:
         options, namespace = claim.options, claim.ingress.namespace
         backends = (path.backend, *path.others)
         try:
@@ -507,14 +507,14 @@ def _variable_problem(written: str, host: str) -> Problem | None:
     return None
 
 
-def _dialect_problem(match: PathMatch, written: str, host: str) -> Problem | None:
+def _dialect_problem(match: PangolinMatch, written: str, host: str) -> Problem | None:
     match match.dialect:
-        case Dialect.PLAIN:
+        case PathSyntax.PLAIN:
             return None
-        case Dialect.BELOW:
+        case PathSyntax.BELOW:
             message = f"{written} matches every path below it, like a Prefix path without the /*"
             return Problem(Reason.PATH_PATTERN, message, host)
-        case Dialect.PATTERN:
+        case PathSyntax.PATTERN:
             message = (
                 f"{written} looks like a pattern, but matches only this literal text. For a"
                 f" regular expression, set {PREFIX}path-regex to true and its pathType to"

@@ -31,7 +31,7 @@ class ResolvedTunnel:
 
 
 @frozen
-class Placement:
+class DomainPlacement:
     """Where a host would be in an organisation.
 
     Attributes:
@@ -108,7 +108,7 @@ class HostRules(ABC):
     # What obstructs a host
 
     @abstractmethod
-    def uncovered(self, placement: Placement) -> Problem | None:
+    def uncovered(self, placement: DomainPlacement) -> Problem | None:
         """Return that the organisation has no verified domain for a host."""
 
     def reserved(self, host: str) -> Problem | None:

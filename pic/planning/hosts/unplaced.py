@@ -10,7 +10,7 @@ from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import MOST_SHOWN, PREFIX
 from pic.planning.sources.foreign import reading
-from pic.planning.sources.foreign.words import Effect
+from pic.planning.sources.foreign.words import AnnotationEffect
 from pic.planning.trail import NoticeLog, Problem
 from pic.settings.parse import ForeignProtection, Settings
 
@@ -59,5 +59,5 @@ def _is_doubtful(key: str, value: str | None, settings: Settings) -> bool:
         return False
     if settings.foreign_protection is ForeignProtection.HOLD:
         return True
-    is_guessed = any(it.effect is Effect.PROTECTS for it in reading.read({key: value}))
+    is_guessed = any(it.effect is AnnotationEffect.PROTECTS for it in reading.read({key: value}))
     return is_guessed or annotations.is_almost_guard(key, value)

@@ -8,7 +8,7 @@ of a kind that was not read at all, unless the user says that the files hold eve
 from collections.abc import Iterator, Mapping, Sequence
 
 from pic.core import wording
-from pic.model.files import Change, FilesRead, SkippedFile, Unrendered, kustomize_command
+from pic.model.files import FilesRead, ProducerChange, SkippedFile, Unrendered, kustomize_command
 from pic.model.notices import Notice, Reason, Ref
 from pic.planning.trail import Problem
 from pic.settings.kinds import INGRESS_CLASS, ORGANIZATION, SERVICE, TUNNEL
@@ -26,7 +26,11 @@ _NAMED = 3
 _MOST_NAMED = 10
 _LONGEST = 120
 _RECIPE = "review-a-pull-request#helm-kustomize-argo-cd-and-flux"
-_DEEDS = {Change.ADDED: "adds", Change.CHANGED: "changes", Change.REMOVED: "removes"}
+_DEEDS = {
+    ProducerChange.ADDED: "adds",
+    ProducerChange.CHANGED: "changes",
+    ProducerChange.REMOVED: "removes",
+}
 
 
 class Absences:
@@ -139,14 +143,14 @@ def _unrendered(found: Sequence[Unrendered]) -> Iterator[Notice]:
                 " --settings with your stack file or the chart's values"
             )
             yield Notice(Reason.NOT_RENDERED, it.about, message)
-        elif it.change is not Change.UNCHANGED:
+        elif it.change is not ProducerChange.UNCHANGED:
             yield Notice(
                 Reason.NOT_RENDERED,
                 it.about,
                 f"{_what(it)}: see {wording.command('help', _RECIPE)}",
             )
     # One notice for these, or those that a branch changes would be lost among them.
-    if names := [it.about.title for it in found if it.change is Change.UNCHANGED]:
+    if names := [it.about.title for it in found if it.change is ProducerChange.UNCHANGED]:
         message = (
             f"these are not rendered, and the branch does not change them: {_listed(names)};"
             f" see {wording.command('help', _RECIPE)}"
@@ -155,7 +159,7 @@ def _unrendered(found: Sequence[Unrendered]) -> Iterator[Notice]:
 
 
 def _what(it: Unrendered) -> str:
-    if it.change is Change.UNKNOWN:
+    if it.change is ProducerChange.UNKNOWN:
         return "this source is not rendered, so this report does not show its hosts"
     what = f"its input {_listed(it.through)}" if it.through else "it"
     return (

@@ -49,7 +49,7 @@ _EXACT, _PREFIX, _REGEX = "exact", "prefix", "regex"
 _SLASH_OR_END, _ALL = "(/|$)", "(/.*)?$"
 
 
-class Dialect(Enum):
+class PathSyntax(Enum):
     """Whether a path looks as another controller would read it.
 
     Attributes:
@@ -68,7 +68,7 @@ class UnusablePathError(ValueError):
 
 
 @frozen
-class PathMatch:
+class PangolinMatch:
     """How the proxy matches requests; `path`, `match` and `priority` are None for the whole host.
 
     Attributes:
@@ -83,7 +83,7 @@ class PathMatch:
     priority: int | None = None
     length: int = 1
     capped: bool = False
-    dialect: Dialect = Dialect.PLAIN
+    dialect: PathSyntax = PathSyntax.PLAIN
     below: bool = field(default=False, compare=False)
 
     @property
@@ -92,11 +92,11 @@ class PathMatch:
         return self.path is None
 
 
-ROOT = PathMatch()
+ROOT = PangolinMatch()
 
 
 @lru_cache(maxsize=256)  # most hosts have the same few paths
-def translate(path: str, kind: PathType, *, regex: bool) -> PathMatch:
+def translate(path: str, kind: PathType, *, regex: bool) -> PangolinMatch:
     """Return how the proxy matches a path.
 
     A Prefix matches whole path elements, as Kubernetes defines it.
@@ -118,12 +118,12 @@ def translate(path: str, kind: PathType, *, regex: bool) -> PathMatch:
     written = dialect(path, free=free)
     if kind is PathType.EXACT:
         return replace(_route(path, "exact", path, exact=True), dialect=written)
-    stem = path.removesuffix(_BELOW) if written is Dialect.BELOW else path.rstrip("/")
+    stem = path.removesuffix(_BELOW) if written is PathSyntax.BELOW else path.rstrip("/")
     match = _route(f"^{quote(stem)}(/|$)", "regex", stem) if stem else ROOT
     return replace(match, dialect=written, below=bool(stem))
 
 
-def dialect(path: str, *, free: bool) -> Dialect:
+def dialect(path: str, *, free: bool) -> PathSyntax:
     """Say how another controller might read a path.
 
     Args:
@@ -131,8 +131,8 @@ def dialect(path: str, *, free: bool) -> Dialect:
         free: Its type leaves the meaning to the controller.
     """
     if free and path.endswith(_BELOW) and not _PATTERN.search(path.removesuffix(_BELOW)):
-        return Dialect.BELOW
-    return Dialect.PATTERN if _PATTERN.search(path) else Dialect.PLAIN
+        return PathSyntax.BELOW
+    return PathSyntax.PATTERN if _PATTERN.search(path) else PathSyntax.PLAIN
 
 
 def quote(text: str) -> str:
@@ -150,15 +150,15 @@ def shown(path: IngressPath) -> str:
     return f"path {text} ({path.where})" if path.where else f"path {text}"
 
 
-def _route(path: str, match: str, normalised: str, *, exact: bool = False) -> PathMatch:
+def _route(path: str, match: str, normalised: str, *, exact: bool = False) -> PangolinMatch:
     # As in Kubernetes, the longest path wins, and Exact wins over a Prefix of the same length. The
     # proxy takes priority 100 for "not given", so the priorities of paths begin above it.
     priority = 102 + 2 * len(normalised) + exact
     capped = priority > HIGHEST_PRIORITY
-    return PathMatch(path, match, min(priority, HIGHEST_PRIORITY), len(normalised), capped)
+    return PangolinMatch(path, match, min(priority, HIGHEST_PRIORITY), len(normalised), capped)
 
 
-def _expression(text: str) -> PathMatch:
+def _expression(text: str) -> PangolinMatch:
     stem = text.removeprefix("^")
     if not stem.startswith("/"):
         raise UnusablePathError("it must begin with /")
@@ -166,7 +166,7 @@ def _expression(text: str) -> PathMatch:
     return _route(f"^{stem}", "regex", stem)
 
 
-def whole_expression(text: str, rank: int) -> PathMatch:
+def whole_expression(text: str, rank: int) -> PangolinMatch:
     """Return how the proxy matches a RegularExpression of a route, which is about a whole path.
 
     Args:
@@ -185,7 +185,7 @@ def whole_expression(text: str, rank: int) -> PathMatch:
             f"a host can have at most {len(_EXPRESSIONS)} regular expressions. Join some of them"
             " with |"
         )
-    return PathMatch(whole, "regex", _EXPRESSIONS[rank], len(text))
+    return PangolinMatch(whole, "regex", _EXPRESSIONS[rank], len(text))
 
 
 def _check_syntax(expression: str) -> None:
@@ -230,7 +230,7 @@ def _check_clear(path: str) -> None:
         raise UnusablePathError(f"it contains {unclear[0]}")
 
 
-def rewritten(target: Backend, match: PathMatch, rewrite: Rewrite | None) -> Backend:
+def rewritten(target: Backend, match: PangolinMatch, rewrite: Rewrite | None) -> Backend:
     """Return a target whose requests get another path.
 
     pic sends a Prefix as a regular expression, whose only group is the slash after it. For one,
@@ -298,7 +298,7 @@ def router_key(target: Backend) -> str:
     return re.sub("[^a-zA-Z0-9]+", "-", name[:_KEY_LENGTH]).strip("-")
 
 
-def unrewritable(match: PathMatch) -> str:
+def unrewritable(match: PangolinMatch) -> str:
     """Return why Pangolin would drop the route of a path with a rewrite; empty if it keeps it."""
     found = _FLAGS.findall(match.path or "") if match.match == "regex" else []
     flags: str = next(filter(None, found), "")

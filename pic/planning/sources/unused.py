@@ -6,7 +6,7 @@ from fnmatch import fnmatchcase
 from pic.core import wording
 from pic.model.ingress import Ingress
 from pic.model.names import GATEWAY, HTTP_ROUTE, INGRESS, SERVICE, is_port_list
-from pic.model.notices import Ending, Ignored, Notice, Reason, Ref, Source, Stop
+from pic.model.notices import Ending, Ignored, Notice, Reason, Ref, SourceAccount, Stop
 from pic.model.plan import PIHOLE, Snapshot
 from pic.model.unused import Unused
 from pic.planning.sources import annotations, selection
@@ -156,13 +156,13 @@ def _reads_like_opt_in(key: str) -> bool:
     return key.startswith(PREFIX) and key.removeprefix(PREFIX) not in annotations.NAMES
 
 
-def rows(snapshot: Snapshot, settings: Settings) -> Iterator[Source]:
+def rows(snapshot: Snapshot, settings: Settings) -> Iterator[SourceAccount]:
     """Yield what became of each such object, and of each route of a kind that pic does not read."""
     sources = {it.about for it in snapshot.ingresses if it.kind == SERVICE}
     for it in _objects(snapshot, settings):
         if it.about not in sources and (it.is_route or _asked(it, settings)):
             stop = Stop(Reason.OBJECT_IGNORED, _way(it, settings))
-            yield Source(it.about, Ending.IGNORED, stop, origin=it.origin)
+            yield SourceAccount(it.about, Ending.IGNORED, stop, origin=it.origin)
 
 
 def _objects(snapshot: Snapshot, settings: Settings) -> list[Unused]:

@@ -17,7 +17,7 @@ from pic.run.offline import unselected
 from pic.run.offline.baseline import Baseline
 from pic.run.offline.side_settings import SideSettings
 from pic.run.reading import Reading
-from pic.run.situation import Situation, gather
+from pic.run.situation import RunContext, gather
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.snapshot import assemble
@@ -108,7 +108,7 @@ def _without_empty_lists(changes: Changes) -> Changes:
     return replace(changes, updated=tuple(updated))
 
 
-def _without_digests(situation: Situation) -> Situation:
+def _without_digests(situation: RunContext) -> RunContext:
     held = tuple(replace(it, digest="") for it in situation.plan.held)
     notices = tuple(map(_without_remedy, situation.plan.notices))
     plan = replace(situation.plan, held=held, held_earlier=(), notices=notices)

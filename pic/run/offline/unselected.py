@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from pic.core.json_values import Raw, text
 from pic.model import names
-from pic.model.files import Change, FilesRead, Unrendered
+from pic.model.files import FilesRead, ProducerChange, Unrendered
 from pic.settings.parse import Settings
 from pic.snapshot import unused
 from pic.snapshot.files import branch
@@ -25,7 +25,7 @@ def _missed(old: FilesRead, new: FilesRead, settings: Settings) -> Iterator[Unre
         if before == after:
             continue
         if key := _needed(before or {}, settings) or _needed(after or {}, settings):
-            yield Unrendered(about, Change.CHANGED, setting=key)
+            yield Unrendered(about, ProducerChange.CHANGED, setting=key)
 
 
 def _needed(body: Raw, settings: Settings) -> str:

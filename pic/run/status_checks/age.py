@@ -7,13 +7,13 @@ from pic.cluster.status import StatusRow
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.policy import Part
 from pic.model.register import moment
-from pic.run.status_checks.host import Host
+from pic.run.status_checks.host import HostUnderCheck
 
 # A reading of this many seconds ago still counts as made just now, because reading takes time.
 JUST_NOW = 60
 
 
-def dated(row: StatusRow, host: Host, now: str) -> StatusRow:
+def dated(row: StatusRow, host: HostUnderCheck, now: str) -> StatusRow:
     """Return a row with how pic knows the access and the paths of its host."""
     live = host.live
     # A row claims nothing about the members or the share links that no annotation names.

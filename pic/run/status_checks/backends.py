@@ -8,7 +8,7 @@ from pic.model.ingress import services_at
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
 from pic.model.problems import HostProblem, Link, ReadyState
-from pic.run.status_checks.host import Host
+from pic.run.status_checks.host import HostUnderCheck
 from pic.settings.parse import Settings
 
 if TYPE_CHECKING:
@@ -33,11 +33,11 @@ class Backends:
 
             self._serving = Serving(snapshot, settings)
 
-    def reach(self, host: Host) -> "Reach | None":
+    def reach(self, host: HostUnderCheck) -> "Reach | None":
         """Return what a host reaches at its proxy; None if it leads to none."""
         return self._serving.at(host.live) if self._serving else None
 
-    def problems(self, host: Host) -> Iterator[HostProblem]:
+    def problems(self, host: HostUnderCheck) -> Iterator[HostProblem]:
         """Yield an error for each backend that is asked for or in use, and does not exist."""
         reach = self.reach(host)
         link = Link.PROXY if reach or host.entry.proxy else Link.SERVICE
@@ -55,14 +55,14 @@ class Backends:
             for message in self._of_routes(host, reach):
                 yield HostProblem(Link.SERVICE, ReadyState.ERROR, message, advice=_CREATE)
 
-    def _of_targets(self, host: Host) -> Iterator[str]:
+    def _of_targets(self, host: HostUnderCheck) -> Iterator[str]:
         for target in host.live.spec.targets:
             if not target.ip.endswith(f".svc.{self._settings.cluster_domain}"):
                 continue
             for backend in services_at([target.ip]):
                 yield from self._lack(backend.namespace, backend.service, target.port)
 
-    def _of_routes(self, host: Host, reach: "Reach") -> Iterator[str]:
+    def _of_routes(self, host: HostUnderCheck, reach: "Reach") -> Iterator[str]:
         for served in reach.served:
             if served.about.namespace not in host.owners:
                 continue

@@ -11,11 +11,11 @@ from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.trail import Wish
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 
 
 @frozen
-class Host:
+class HostUnderCheck:
     """A live host of the stack.
 
     Attributes:
@@ -52,7 +52,7 @@ class Host:
         return [it for it in self.notices if it.reason in reasons]
 
 
-def hosts(situation: Situation, *, by_plan: bool) -> Iterator[Host]:
+def hosts(situation: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
     """Yield our live hosts. Without `by_plan`, only what pic has deployed is asked of them."""
     memory, plan = situation.memory, situation.plan
     resources = {it.key: it for it in plan.resources}
@@ -66,13 +66,13 @@ def hosts(situation: Situation, *, by_plan: bool) -> Iterator[Host]:
         owners = entry.tenants or (planned.tenants if planned else ()) or (live.namespace,)
         deployed = Wish(entry.declared)
         if not by_plan:
-            yield Host(live, entry, None, deployed, owners, (), ())
+            yield HostUnderCheck(live, entry, None, deployed, owners, (), ())
             continue
         wish = situation.trail.wishes.get(live.key, deployed)
         # Another namespace must not be able to put a host in error by asking for it.
         own = [it for it in notices[live.host] if it.about.namespace in (*owners, live.namespace)]
         # A switch that is absent is off.
         differing = [it.path for it in updates.get(live.key, ()) if it.old or it.new]
-        yield Host(
+        yield HostUnderCheck(
             live, entry, planned, wish, owners, own, differing, situation.trail.stop_of(live.host)
         )

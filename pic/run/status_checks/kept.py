@@ -8,10 +8,10 @@ from pic.model.plan import TunnelRef
 from pic.model.policy import MEMBERS
 from pic.model.problems import HostProblem, Link, ReadyState
 from pic.planning.ownership.edits import has_edited_targets
-from pic.run.status_checks.host import Host
+from pic.run.status_checks.host import HostUnderCheck
 
 
-def problems(host: Host) -> Iterator[HostProblem]:
+def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield what has changed in Pangolin since pic deployed a host that it now leaves as it is."""
     live, planned = host.live, host.planned
     # The target itself reports a host without any backend.
@@ -31,7 +31,7 @@ def problems(host: Host) -> Iterator[HostProblem]:
         yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message, advice=advice)
 
 
-def _lost_sites(host: Host) -> list[str]:
+def _lost_sites(host: HostUnderCheck) -> list[str]:
     had, has = TunnelRef.of_entry(host.entry), host.live.spec.tunnel
     # A site that was only renamed still serves the host.
     if had is None or has is None or len(has.sites) >= len(had.sites):
@@ -39,7 +39,7 @@ def _lost_sites(host: Host) -> list[str]:
     return [it for it in had.sites if it not in has.sites]
 
 
-def _lost_members(host: Host) -> list[str]:
+def _lost_members(host: HostUnderCheck) -> list[str]:
     """Return the roles and users that pic has set and the host lacks. Further ones are a risk."""
     lost = []
     for part in MEMBERS:

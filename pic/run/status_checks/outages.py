@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from pic.model.notices import Reason, Ref
 from pic.model.plan import Snapshot
 from pic.model.problems import HostProblem, Link, ReadyState
-from pic.run.status_checks.host import Host
+from pic.run.status_checks.host import HostUnderCheck
 from pic.settings.kinds import LISTENER_SET
 
 if TYPE_CHECKING:
@@ -19,7 +19,9 @@ if TYPE_CHECKING:
 _TUNNEL_STATES = {"Error": ReadyState.ERROR, "": ReadyState.READY}
 
 
-def problems(host: Host, reach: "Reach | None", snapshot: Snapshot) -> Iterator[HostProblem]:
+def problems(
+    host: HostUnderCheck, reach: "Reach | None", snapshot: Snapshot
+) -> Iterator[HostProblem]:
     """Yield what is wrong with the domain, the operator's tunnel and the routes at the proxy."""
     for notice in host.told(Reason.DOMAIN_NOT_VERIFIED)[:1]:
         # Pangolin goes on routing a host whose domain exists, even if that is not verified.
@@ -31,13 +33,13 @@ def problems(host: Host, reach: "Reach | None", snapshot: Snapshot) -> Iterator[
         yield from _unattached(host, reach, snapshot)
 
 
-def _has_lost_domain(host: Host, snapshot: Snapshot) -> bool:
+def _has_lost_domain(host: HostUnderCheck, snapshot: Snapshot) -> bool:
     if snapshot.published is None:
         return False  # an operator's list of domains is a copy, which may be out of date
     return all(it.base != host.live.spec.http.domain_name for it in snapshot.published.domains)
 
 
-def _tunnel(host: Host, snapshot: Snapshot) -> Iterator[HostProblem]:
+def _tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:
     ref = host.live.spec.tunnel
     if ref is None or host.live.published:
         return
@@ -53,7 +55,7 @@ def _tunnel(host: Host, snapshot: Snapshot) -> Iterator[HostProblem]:
             )
 
 
-def _missed(host: Host, reach: "Reach") -> Iterator[HostProblem]:
+def _missed(host: HostUnderCheck, reach: "Reach") -> Iterator[HostProblem]:
     # Another route on the host may be meant for another entry point, such as a redirect to HTTPS.
     sources = {it.about for it in host.notices}
     for about in sorted(reach.missed):
@@ -65,7 +67,7 @@ def _missed(host: Host, reach: "Reach") -> Iterator[HostProblem]:
             yield HostProblem(Link.PROXY, state, message, advice=advice, may_stop=True)
 
 
-def _unattached(host: Host, reach: "Reach", snapshot: Snapshot) -> Iterator[HostProblem]:
+def _unattached(host: HostUnderCheck, reach: "Reach", snapshot: Snapshot) -> Iterator[HostProblem]:
     for notice in host.told(Reason.ROUTE_NOT_ATTACHED):
         route = notice.about
         command = f"kubectl -n {route.namespace} describe httproute {route.name}"

@@ -23,13 +23,13 @@ from pic.model.policy import (
 from pic.model.problems import HostProblem, Link, ReadyState, not_in_force, remark, unverified
 from pic.model.widening import widenings
 from pic.planning.hosts.abilities import advice_on_skipping
-from pic.run.status_checks.host import Host
+from pic.run.status_checks.host import HostUnderCheck
 
 _MOST_NAMED = 3
 _DETACH = "Detach the shared policy in Pangolin's dashboard, or remove the annotations for access"
 
 
-def problems(host: Host) -> Iterator[HostProblem]:
+def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield what is wrong with the protection of a host."""
     has = host.live.policy
     yield from _closed_by_pic(host)
@@ -52,7 +52,7 @@ def _is_closed(policy: AccessPolicy) -> bool:
     return policy.blocked or not policy.enabled
 
 
-def _closed_by_pic(host: Host) -> Iterator[HostProblem]:
+def _closed_by_pic(host: HostUnderCheck) -> Iterator[HostProblem]:
     if not host.live.policy.blocked or host.wish.policy.blocked:
         return
     if lists := host.told(Reason.ALLOW_LIST_BYPASSED):
@@ -61,7 +61,7 @@ def _closed_by_pic(host: Host) -> Iterator[HostProblem]:
         yield remark("it stays blocked for now, although its sources ask for no block")
 
 
-def _unverified(host: Host) -> Iterator[HostProblem]:
+def _unverified(host: HostUnderCheck) -> Iterator[HostProblem]:
     live, asked = host.live, host.wish.policy
     rules, block = live.knowledge(Part.RULES), live.knowledge(Part.BLOCKED)
     if why := live.unread or live.twin:
@@ -75,7 +75,7 @@ def _unverified(host: Host) -> Iterator[HostProblem]:
             yield remark(f"it has rules that pic cannot read: {rules.why}")
 
 
-def _impossible(host: Host) -> Iterator[HostProblem]:
+def _impossible(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield the protection that no run can give. An earlier password is not the one asked for."""
     if _is_closed(host.live.policy):
         return
@@ -87,7 +87,7 @@ def _impossible(host: Host) -> Iterator[HostProblem]:
             yield not_in_force(f"it lacks a protection that its annotations ask for {why}")
 
 
-def _foreign_openings(host: Host) -> list[AccessRule]:
+def _foreign_openings(host: HostUnderCheck) -> list[AccessRule]:
     """Return the rules of others that skip a login which is asked for, and that no run removes.
 
     That includes the rules of a resource that pic has taken over. pic keeps them, but the sources
@@ -106,7 +106,7 @@ def _foreign_openings(host: Host) -> list[AccessRule]:
     return [it for it in allowing if it in staying and it not in own]
 
 
-def _skipped(host: Host, rules: list[AccessRule]) -> HostProblem:
+def _skipped(host: HostUnderCheck, rules: list[AccessRule]) -> HostProblem:
     message = f"a rule that pic did not set skips the login ({_some(list(map(str, rules)))})"
     if not host.live.policy.shared:
         return not_in_force(message, advice_on_skipping(rules))
@@ -114,7 +114,7 @@ def _skipped(host: Host, rules: list[AccessRule]) -> HostProblem:
     return not_in_force(message, f"Delete the rule in Pangolin's dashboard, or {way_to_keep}")
 
 
-def _not_deployed(host: Host, has: AccessPolicy) -> HostProblem | None:
+def _not_deployed(host: HostUnderCheck, has: AccessPolicy) -> HostProblem | None:
     """Return the protection that the next run adds."""
     if host.planned is None:
         return None
@@ -158,7 +158,7 @@ def _missing(has: AccessPolicy, asked: AccessPolicy) -> str:
     return ""
 
 
-def _obstacle(host: Host) -> str:
+def _obstacle(host: HostUnderCheck) -> str:
     """Return what to do about a protection that the next run would not add."""
     if host.live.policy.shared:
         return _DETACH
@@ -167,7 +167,7 @@ def _obstacle(host: Host) -> str:
     return "Correct what the warnings about its sources name" if host.planned else ""
 
 
-def _remarks(host: Host) -> Iterator[HostProblem]:
+def _remarks(host: HostUnderCheck) -> Iterator[HostProblem]:
     has, asked = host.live.policy, host.wish.policy
     if "" in has.locks.values():
         yield remark("it has a password, a PIN or basic authentication that pic did not set")

@@ -9,7 +9,7 @@ from pic.core.remedies import Deploy
 from pic.model.plan import Family, Record
 from pic.model.problems import ReadyState
 from pic.model.register import RecordEntry
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 
 UNKNOWN = "unknown"
 STATES = (ReadyState.ERROR.value, ReadyState.PENDING.value, UNKNOWN, ReadyState.READY.value)
@@ -35,7 +35,7 @@ class RecordRow:
     message: str = ""
 
 
-def rows(situation: Situation) -> list[RecordRow]:
+def rows(situation: RunContext) -> list[RecordRow]:
     """Return the records of a stack, errors first."""
     observed = defaultdict(set)
     for live in situation.snapshot.records or ():
@@ -59,7 +59,7 @@ def rows(situation: Situation) -> list[RecordRow]:
     return sorted(found, key=lambda it: (STATES.index(it.state), it.host, it.family))
 
 
-def _verdict(row: RecordRow, entry: RecordEntry | None, situation: Situation) -> tuple[str, str]:
+def _verdict(row: RecordRow, entry: RecordEntry | None, situation: RunContext) -> tuple[str, str]:
     if situation.snapshot.records is None:
         return UNKNOWN, "Pi-hole was not read"
     if why := situation.changes.failed.get(f"{row.host}/{row.family}"):

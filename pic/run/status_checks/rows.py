@@ -9,16 +9,16 @@ from pic.core.remedies import Deploy
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
 from pic.model.problems import HostProblem, Link, ReadyState
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.run.status_checks import age, kept, outages, protection
 from pic.run.status_checks.backends import Backends
-from pic.run.status_checks.host import Host, hosts
+from pic.run.status_checks.host import HostUnderCheck, hosts
 
 _ROUTING = ("spec.target", "spec.tunnel")
 _ACCESS = ("spec.access", "spec.httpConfig.sso", "spec.httpConfig.blockAccess")
 
 
-def completed(situation: Situation, rows: Iterable[StatusRow], *, by_plan: bool) -> StatusReport:
+def completed(situation: RunContext, rows: Iterable[StatusRow], *, by_plan: bool) -> StatusReport:
     """Return the final report; `by_plan` is as in `hosts`."""
     snapshot, by_key = situation.snapshot, {row.key: row for row in rows}
     backends = Backends(snapshot, situation.settings)
@@ -38,7 +38,7 @@ def completed(situation: Situation, rows: Iterable[StatusRow], *, by_plan: bool)
     return sort_rows(by_key.values())
 
 
-def _differences(host: Host, row: StatusRow) -> Iterator[HostProblem]:
+def _differences(host: HostUnderCheck, row: StatusRow) -> Iterator[HostProblem]:
     if host.planned is None:
         # Its source still asks for it, perhaps with a protection that it will never get.
         for notice in host.told(Reason.HOST_NOT_ALLOWED)[:1]:
@@ -55,11 +55,11 @@ def _differences(host: Host, row: StatusRow) -> Iterator[HostProblem]:
         yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message).cured_by(host.repair)
 
 
-def _changes_site(host: Host) -> bool:
+def _changes_site(host: HostUnderCheck) -> bool:
     return any(path.startswith("spec.tunnel") for path in host.differing)
 
 
-def _tunnel(host: Host, snapshot: Snapshot) -> Iterator[HostProblem]:
+def _tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:
     """Yield that the host has lost its site or tunnel. A typo in a new name leaves it working."""
     live, tunnel = host.live, host.live.spec.tunnel
     if host.stop.reason != Reason.TUNNEL_NOT_FOUND:

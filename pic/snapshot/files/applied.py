@@ -7,7 +7,7 @@ from dataclasses import replace
 from pic.core.errors import ManifestError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
-from pic.model.files import Change, FilesRead, Misspelt, Unrendered
+from pic.model.files import FilesRead, Misspelt, ProducerChange, Unrendered
 from pic.model.notices import Ref
 from pic.model.plan import OutsideExposure
 from pic.planning.sources.files import DEFAULT_CLASS
@@ -69,7 +69,9 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
         new_files,
         partial=not complete,
         compared=True,
-        absent=_absent(_existing(olds) - _existing(news), unshown, Change.ADDED, Change.CHANGED),
+        absent=_absent(
+            _existing(olds) - _existing(news), unshown, ProducerChange.ADDED, ProducerChange.CHANGED
+        ),
         namespaces=_whole_namespaces(new_files),
         unrendered=unshown,
         unfilled=tuple(sorted(unfilled)),
@@ -79,7 +81,7 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
     base_files = FilesRead(
         partial=not complete,
         compared=True,
-        absent=_absent(_existing(news) - _existing(olds), unshown, Change.REMOVED),
+        absent=_absent(_existing(news) - _existing(olds), unshown, ProducerChange.REMOVED),
         namespaces=_whole_namespaces(old_files),
         misspelt=tuple(it for it in new_files.misspelt if _mistake(it) in old_mistakes),
         unused=tuple(it for it in new_files.unused if it in old_unused),
@@ -108,7 +110,9 @@ def _existing(bodies: Mapping[Ref, Raw]) -> set[Ref]:
     return set(bodies)
 
 
-def _absent(missing: set[Ref], unshown: Iterable[Unrendered], *changes: Change) -> frozenset[Ref]:
+def _absent(
+    missing: set[Ref], unshown: Iterable[Unrendered], *changes: ProducerChange
+) -> frozenset[Ref]:
     """Return what a side surely lacks. A chart with one of these changes may have its Services."""
     if any(it.change in changes and it.about.kind != FILE for it in unshown):
         return frozenset(it for it in missing if it.kind != SERVICE)

@@ -15,7 +15,7 @@ from pathlib import PurePosixPath
 
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
-from pic.model.files import Output, Producer
+from pic.model.files import OutputVisibility, Producer
 from pic.model.notices import Ref
 from pic.snapshot.files import embedded, producers
 from pic.snapshot.files.manifest_files import KUSTOMIZATIONS
@@ -115,10 +115,14 @@ class Feeds:
             if _has_values(body):
                 yield Producer(about(body), self._digest(body), self._output(body, counts=True))
             elif body["kind"] in _HOLDERS:
-                yield Producer(about(body), "", Output.SHOWN)
+                yield Producer(about(body), "", OutputVisibility.SHOWN)
 
-    def _output(self, source: object, *, counts: bool) -> Output:
-        return Output.IMPLIED if counts and id(source) not in self._taken else Output.SHOWN
+    def _output(self, source: object, *, counts: bool) -> OutputVisibility:
+        return (
+            OutputVisibility.IMPLIED
+            if counts and id(source) not in self._taken
+            else OutputVisibility.SHOWN
+        )
 
 
 def _file_digest(file: PlainFile) -> str:

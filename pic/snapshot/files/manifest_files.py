@@ -93,7 +93,7 @@ class FileFilter:
 
 
 @frozen
-class Limits:
+class SizeLimits:
     """The most that pic reads, in bytes.
 
     Attributes:
@@ -105,7 +105,7 @@ class Limits:
     total: int = 128 * MIB
 
 
-LIMITS = Limits()
+LIMITS = SizeLimits()
 
 # Renders a folder: takes its path without links and a limit in bytes, and returns a name for the
 # result with the result.
@@ -130,7 +130,7 @@ class _Source:
 def contents(
     paths: Sequence[str],
     stdin: TextIO | BinaryIO,
-    limits: Limits = LIMITS,
+    limits: SizeLimits = LIMITS,
     files: FileFilter | None = None,
     renderer: Renderer | None = None,
 ) -> Iterator[tuple[str, str | bytes]]:
@@ -171,7 +171,7 @@ class _Reading:
     """What all paths of a flag have in common: the arguments of `contents`."""
 
     stdin: TextIO | BinaryIO
-    limits: Limits
+    limits: SizeLimits
     files: FileFilter
     renderer: Renderer | None
 

@@ -53,7 +53,7 @@ def _always(_: Raw) -> bool:
 
 
 @frozen
-class Row:
+class ProducerKind:
     """What pic knows about one kind.
 
     Attributes:
@@ -161,23 +161,23 @@ def _wraps_routing(body: Raw) -> bool:
     return mutations.names_routing(part(body, "spec")) or _asks_for_ingress(body)
 
 
-_OPAQUE = Row()
-_POLICY = Row(applies=mutations.of_admission_policy)
-_WRAPPER = Row(applies=_wraps_routing)
-_OF_OPERATOR = Row(applies=_asks_for_ingress)
+_OPAQUE = ProducerKind()
+_POLICY = ProducerKind(applies=mutations.of_admission_policy)
+_WRAPPER = ProducerKind(applies=_wraps_routing)
+_OF_OPERATOR = ProducerKind(applies=_asks_for_ingress)
 # By API group, and by kinds with spaces between them.
-_ROWS: Mapping[str, Mapping[str, Row]] = {
-    "helm.toolkit.fluxcd.io": {"HelmRelease": Row(_flux_release)},
-    "helm.fluxcd.io": {"HelmRelease": Row(_flux_release)},
+_ROWS: Mapping[str, Mapping[str, ProducerKind]] = {
+    "helm.toolkit.fluxcd.io": {"HelmRelease": ProducerKind(_flux_release)},
+    "helm.fluxcd.io": {"HelmRelease": ProducerKind(_flux_release)},
     "kustomize.toolkit.fluxcd.io": {
-        "Kustomization": Row(lambda body: ((_own_mark(body),),), folders=_flux_folder)
+        "Kustomization": ProducerKind(lambda body: ((_own_mark(body),),), folders=_flux_folder)
     },
     "fluxcd.controlplane.io": {"ResourceSet FluxInstance": _OPAQUE},
     "argoproj.io": {
-        "Application": Row(_argo_releases, _argo_files, _argo_folders),
-        "ApplicationSet": Row(files=_argo_files),
+        "Application": ProducerKind(_argo_releases, _argo_files, _argo_folders),
+        "ApplicationSet": ProducerKind(files=_argo_files),
     },
-    "helm.cattle.io": {"HelmChart": Row(_k3s_release), "HelmChartConfig": _OPAQUE},
+    "helm.cattle.io": {"HelmChart": ProducerKind(_k3s_release), "HelmChartConfig": _OPAQUE},
     "helm.k0sproject.io": {"Chart": _OPAQUE},
     "fleet.cattle.io": {"GitRepo Bundle HelmOp": _OPAQUE},
     "kappctrl.k14s.io": {"App": _OPAQUE},
@@ -192,17 +192,17 @@ _ROWS: Mapping[str, Mapping[str, Row]] = {
     "apiextensions.crossplane.io": {"Composition": _OPAQUE},
     "kro.run": {"ResourceGraphDefinition": _OPAQUE},
     "serving.knative.dev": {"Service Route DomainMapping": _OPAQUE},
-    "kyverno.io": {"ClusterPolicy Policy": Row(applies=mutations.of_kyverno)},
+    "kyverno.io": {"ClusterPolicy Policy": ProducerKind(applies=mutations.of_kyverno)},
     "policies.kyverno.io": {
         "MutatingPolicy NamespacedMutatingPolicy": _POLICY,
         "GeneratingPolicy NamespacedGeneratingPolicy": _OPAQUE,
     },
     "mutations.gatekeeper.sh": {
-        "Assign AssignMetadata ModifySet": Row(applies=mutations.of_gatekeeper)
+        "Assign AssignMetadata ModifySet": ProducerKind(applies=mutations.of_gatekeeper)
     },
     "admissionregistration.k8s.io": {
         "MutatingAdmissionPolicy": _POLICY,
-        "MutatingWebhookConfiguration": Row(applies=mutations.of_webhooks),
+        "MutatingWebhookConfiguration": ProducerKind(applies=mutations.of_webhooks),
     },
 }
 _BY_KIND = {
@@ -213,7 +213,7 @@ _BY_KIND = {
 }
 
 
-def row_of(body: Raw) -> Row | None:
+def row_of(body: Raw) -> ProducerKind | None:
     """Return the row of an object; None for a kind that never produces an Ingress."""
     group, kind = group_of(body), text(body.get("kind"))
     is_harmless = f".{group}".endswith(_HARMLESS) or kind.endswith(_HARMLESS_KINDS)

@@ -6,12 +6,12 @@ from dataclasses import replace
 from pathlib import PurePosixPath
 
 from pic.core.json_values import Raw
-from pic.model.files import Change, Output, Producer, Unrendered
+from pic.model.files import OutputVisibility, Producer, ProducerChange, Unrendered
 from pic.model.names import HTTP_ROUTE, INGRESS
 from pic.model.notices import Ref
 from pic.snapshot.files import feeds, producers
 from pic.snapshot.files.feeds import Feeds, PlainFile
-from pic.snapshot.files.producers import Mark, Row
+from pic.snapshot.files.producers import Mark, ProducerKind
 
 # Objects of other kinds often have a release's labels by hand, such as a volume that Helm adopts.
 _TELLING = frozenset({INGRESS, HTTP_ROUTE, "Deployment", "StatefulSet", "DaemonSet"})
@@ -37,7 +37,7 @@ def survey(
             yield Producer(feeds.about(body), feeds.digest(body), output, fed, shown)
         else:
             # It may be a producer on the other branch.
-            yield Producer(feeds.about(body), "", Output.SHOWN)
+            yield Producer(feeds.about(body), "", OutputVisibility.SHOWN)
     yield from inputs.rest()
 
 
@@ -47,7 +47,7 @@ class _Outputs:
     def __init__(
         self,
         bodies: Sequence[Raw],
-        found: Sequence[tuple[Raw, Row]],
+        found: Sequence[tuple[Raw, ProducerKind]],
         paths: Iterable[str],
         namespace: str,
     ) -> None:
@@ -73,14 +73,14 @@ class _Outputs:
             for start in range(len(folder.parts))
         }
 
-    def of(self, body: Raw, row: Row) -> Output:
+    def of(self, body: Raw, row: ProducerKind) -> OutputVisibility:
         if any(marks and all(map(self._has, marks)) for marks in row.marks(body)):
-            return Output.SHOWN
+            return OutputVisibility.SHOWN
         folders = [PurePosixPath(it.lstrip("/")).parts for it in row.folders(body)]
         is_there = folders and self._folders.issuperset(folders)
-        return Output.IMPLIED if is_there else Output.MISSING
+        return OutputVisibility.IMPLIED if is_there else OutputVisibility.MISSING
 
-    def digest(self, body: Raw, row: Row) -> str | None:
+    def digest(self, body: Raw, row: ProducerKind) -> str | None:
         """Return the value of `Producer.shown`."""
         marks = [it for marks in row.marks(body) for it in marks if self._has(it)]
         objects = [
@@ -106,12 +106,16 @@ class _Outputs:
 
 def with_default_values(producer: Producer) -> Producer:
     """Return a producer whose chart pic has rendered itself, and so without its values."""
-    return producer if producer.shown is None else replace(producer, output=Output.MISSING)
+    return (
+        producer if producer.shown is None else replace(producer, output=OutputVisibility.MISSING)
+    )
 
 
 def uncompared(found: Iterable[Producer]) -> tuple[Unrendered, ...]:
     """Return the producers whose output the files lack, where no target branch is known."""
-    return tuple(map(Unrendered, sorted({it.about for it in found if it.output is Output.MISSING})))
+    return tuple(
+        map(Unrendered, sorted({it.about for it in found if it.output is OutputVisibility.MISSING}))
+    )
 
 
 def compared(new: Sequence[Producer], old: Sequence[Producer]) -> tuple[Unrendered, ...]:
@@ -131,15 +135,19 @@ def _by_name(found: Iterable[Producer]) -> Mapping[Ref, Sequence[Producer]]:
 
 def _compared(about: Ref, new: Sequence[Producer], old: Sequence[Producer]) -> Unrendered | None:
     if [(it.digest, it.inputs) for it in new] == [(it.digest, it.inputs) for it in old]:
-        is_missing = any(it.output is Output.MISSING for it in new)
-        return Unrendered(about, Change.UNCHANGED) if is_missing else None
+        is_missing = any(it.output is OutputVisibility.MISSING for it in new)
+        return Unrendered(about, ProducerChange.UNCHANGED) if is_missing else None
     # Without the output of the target branch, a review would miss the Ingresses that go.
-    if all(it.output is Output.SHOWN for it in (*new, *old)) and _shows_the_change(new, old):
+    if all(it.output is OutputVisibility.SHOWN for it in (*new, *old)) and _shows_the_change(
+        new, old
+    ):
         return None
     if not (new and old):
-        return Unrendered(about, Change.ADDED if new else Change.REMOVED)
+        return Unrendered(about, ProducerChange.ADDED if new else ProducerChange.REMOVED)
     after, before = ({fed for it in side for fed in it.inputs} for side in (new, old))
-    return Unrendered(about, Change.CHANGED, tuple(sorted({title for title, _ in after ^ before})))
+    return Unrendered(
+        about, ProducerChange.CHANGED, tuple(sorted({title for title, _ in after ^ before}))
+    )
 
 
 def _shows_the_change(new: Sequence[Producer], old: Sequence[Producer]) -> bool:

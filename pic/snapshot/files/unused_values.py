@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from pic.core.errors import ManifestError
-from pic.model.files import Output, Producer
+from pic.model.files import OutputVisibility, Producer
 from pic.model.notices import Ref
 from pic.snapshot.files.feeds import CHART, FILE
 
@@ -23,7 +23,9 @@ def of(paths: Sequence[str]) -> Iterator[Producer]:
             name = file.relative_to(chart)
             is_own = name.parts[0] in _READ_BY_HELM or name.parts[0].startswith(".")
             if file.suffix in (".yaml", ".yml") and not is_own and file.is_file():
-                yield Producer(Ref(FILE, "", name.as_posix()), _digest(file), Output.IMPLIED)
+                yield Producer(
+                    Ref(FILE, "", name.as_posix()), _digest(file), OutputVisibility.IMPLIED
+                )
 
 
 def _digest(file: Path) -> str:

@@ -30,7 +30,7 @@ _POD_LABELS = (parse.GATEWAY_LABEL, "istio.io/gateway-name")
 
 
 @frozen
-class Target:
+class PolicyTarget:
     """What a policy names: one object, or those with some labels.
 
     Attributes:
@@ -46,7 +46,7 @@ class Target:
     selector: tuple[Requirement, ...] = ()
 
 
-def targets(kind: str, body: Raw, grants: Sequence[Raw] = ()) -> list[Target]:
+def targets(kind: str, body: Raw, grants: Sequence[Raw] = ()) -> list[PolicyTarget]:
     """Return what a policy names.
 
     Raises:
@@ -60,12 +60,14 @@ def targets(kind: str, body: Raw, grants: Sequence[Raw] = ()) -> list[Target]:
         places = {namespace}
         if word(terms, "namespaces", "from") in ("All", "Selector"):
             places.update(_granting(grants, kind, namespace))
-        found += (Target(word(terms, "kind"), it, selector=selector(terms)) for it in places)
+        found += (PolicyTarget(word(terms, "kind"), it, selector=selector(terms)) for it in places)
     if kind == kinds.ISTIO_POLICY and not found:
         pods = selector(mapping(spec.get("selector"), "spec.selector"))
         # The label `istio` marks pods that were deployed by hand, and may serve any Gateway.
         pods = tuple(it for it in pods if it.key != "istio")
-        found.append(Target(_POD, "" if namespace == _ISTIO_ROOT else namespace, selector=pods))
+        found.append(
+            PolicyTarget(_POD, "" if namespace == _ISTIO_ROOT else namespace, selector=pods)
+        )
     if any(not it.kind or it.name == "" for it in found):
         raise MalformedError("a target lacks its kind or its name")
     return found
@@ -81,12 +83,14 @@ def title_of(kind: str, body: Raw) -> str:
     return f"{kind} {namespace_of(body)}/{word(body, 'metadata', 'name')}"
 
 
-def _named(reference: Raw, policy_kind: str, namespace: str) -> Target:
+def _named(reference: Raw, policy_kind: str, namespace: str) -> PolicyTarget:
     kind = word(reference, "kind")
     reaches_classes = policy_kind == kinds.PATCH_POLICY or namespace == _ISTIO_ROOT
     if kind == kinds.GATEWAY_CLASS and reaches_classes:
         namespace = ""
-    return Target(kind, namespace, word(reference, "name"), text(reference.get("sectionName")))
+    return PolicyTarget(
+        kind, namespace, word(reference, "name"), text(reference.get("sectionName"))
+    )
 
 
 def _granting(grants: Sequence[Raw], kind: str, namespace: str) -> Iterator[str]:
@@ -112,7 +116,7 @@ class Policies:
 
     def __init__(self, assembly: Assembly) -> None:
         self._grants = list(assembly.raw.objects.get(kinds.GRANT, ()))
-        self._attached: dict[tuple[str, str, str | None], list[tuple[Target, Filter]]]
+        self._attached: dict[tuple[str, str, str | None], list[tuple[PolicyTarget, Filter]]]
         self._attached = defaultdict(list)
         for kind in _READERS:
             assembly.read(kind, partial(self._add, kind))
@@ -122,7 +126,7 @@ class Policies:
         body = projected(kind, body)
         title = title_of(kind, body)
         every_kind = (kinds.GATEWAY, kinds.LISTENER_SET, kinds.HTTP_ROUTE)
-        named = [Target(it, namespace_of(body)) for it in every_kind]
+        named = [PolicyTarget(it, namespace_of(body)) for it in every_kind]
         try:
             named = targets(kind, body, self._grants)
             found = list(_READERS[kind](mapping(body.get("spec"), "spec"), title))
@@ -137,7 +141,7 @@ class Policies:
         self._attach(found, named, body)
         parse.identity(body)
 
-    def _attach(self, filters: Sequence[Filter], named: Sequence[Target], body: Raw) -> None:
+    def _attach(self, filters: Sequence[Filter], named: Sequence[PolicyTarget], body: Raw) -> None:
         # Another target does not change what the policy does, so it must not end an approval.
         spec = {key: it for key, it in part(body, "spec").items() if not key.startswith("target")}
         content = hashed(spec)

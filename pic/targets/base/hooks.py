@@ -19,7 +19,7 @@ Messages = Iterable[tuple[Owner, str]]
 
 
 @frozen
-class RunContext:
+class HookContext:
     """What the hooks need to know of a run.
 
     Attributes:
@@ -43,7 +43,7 @@ class RunContext:
 
 
 @frozen
-class Step:
+class EngineStep:
     """A step of the engine, as a hook sees it.
 
     Attributes:
@@ -55,7 +55,7 @@ class Step:
     old_outputs: Values
     new_outputs: Values
     owners: Owners
-    run: RunContext
+    run: HookContext
 
 
 class InThread(Protocol):
@@ -66,9 +66,9 @@ class InThread(Protocol):
 
 
 # Returns the Events to post after a step, each with the Ingress that gets it.
-Describe = Callable[[Step], Messages]
+Describe = Callable[[EngineStep], Messages]
 # Runs before a step, and makes it fail by raising an error.
-Check = Callable[[Step, InThread], Awaitable[None]]
+Check = Callable[[EngineStep, InThread], Awaitable[None]]
 
 
 @frozen
@@ -96,7 +96,7 @@ class TargetHooks:
 def saying(text: str) -> Describe:
     """Return a hook that posts a text, with inputs in its braces, at the Ingresses of a host."""
 
-    def messages(step: Step) -> Messages:
+    def messages(step: EngineStep) -> Messages:
         owners = step.owners.get(str(step.inputs.get("host")), ())
         return [(owner, text.format_map(step.inputs)) for owner in owners]
 

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from pic.report.findings import Finding
     from pic.targets.base.doctor_context import DoctorContext
     from pic.targets.base.hooks import TargetHooks
-    from pic.targets.base.setup import Ask, Review
+    from pic.targets.base.setup import Ask, SetupResult
 
 
 # More registrations at the same time make an engine no faster that waits for the API server.
@@ -315,7 +315,7 @@ class Target(ABC):
         ask: "Ask",
         *,
         has_site: bool,
-    ) -> "Review | None":
+    ) -> "SetupResult | None":
         """Return what `pic init` finds out about the target; None if it has nothing to ask."""
         del file, settings, environment, ask, has_site
         return None

@@ -57,7 +57,7 @@ Line = str | Rerun
 
 
 @frozen
-class Review:
+class SetupResult:
     """What `pic init` has found out about a target.
 
     Attributes:

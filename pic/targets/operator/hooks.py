@@ -15,10 +15,10 @@ from pic.model.plan import FIELD_MANAGER
 from pic.planning.ownership.memory import OwnerKind
 from pic.snapshot.pangolin import live_resource
 from pic.targets.base.hooks import (
+    EngineStep,
+    HookContext,
     InThread,
     Messages,
-    RunContext,
-    Step,
     TargetHooks,
     Values,
 )
@@ -118,33 +118,33 @@ def _is_blocked(live: Raw) -> bool:
     return processed and status.get("blockAccessEnabled") is not False
 
 
-def _created(step: Step) -> Messages:
+def _created(step: EngineStep) -> Messages:
     return _messages(step, "is exposed by")
 
 
-def _updated(step: Step) -> Messages:
+def _updated(step: EngineStep) -> Messages:
     """An adoption changes no object, so it gets no Event."""
     is_same = _generation(step.old_outputs) == _generation(step.new_outputs)
     return () if is_same else _messages(step, "is changed in")
 
 
-def _deleted(step: Step) -> Messages:
+def _deleted(step: EngineStep) -> Messages:
     blocked = "blocked and " if step.run.unpublish else ""
     return _messages(step, f"is {blocked}no longer declared: deleted")
 
 
-def _messages(step: Step, what: str) -> Messages:
+def _messages(step: EngineStep, what: str) -> Messages:
     namespace, name, owner = _identity(step.inputs)
     return [(owner, f"{_host(step.inputs)} {what} PangolinResource {namespace}/{name}")]
 
 
-async def _before_delete(step: Step, in_thread: InThread) -> None:
+async def _before_delete(step: EngineStep, in_thread: InThread) -> None:
     """Fail if the object meanwhile has another owner. With `pic:unpublish`, block its host."""
     namespace, name, _ = _identity(step.inputs)
     await _release(step.run, namespace, name, in_thread)
 
 
-async def _before_replace(step: Step, in_thread: InThread) -> None:
+async def _before_replace(step: EngineStep, in_thread: InThread) -> None:
     """Delete the object that a new one replaces, with the checks of any other deletion.
 
     Two objects for one host, even for a moment, make their operator switch back and forth. The
@@ -155,7 +155,7 @@ async def _before_replace(step: Step, in_thread: InThread) -> None:
         await deleting.delete(step.run.transport, live, in_thread, LONGEST_SECONDS)
 
 
-async def _release(run: RunContext, namespace: str, name: str, in_thread: InThread) -> Raw | None:
+async def _release(run: HookContext, namespace: str, name: str, in_thread: InThread) -> Raw | None:
     """Return a live object once it may be deleted; None if it does not exist."""
     live = await in_thread(partial(_check, run, namespace, name))
     if live and run.unpublish:
@@ -164,7 +164,7 @@ async def _release(run: RunContext, namespace: str, name: str, in_thread: InThre
     return live
 
 
-async def _before_adopt(step: Step, in_thread: InThread) -> None:
+async def _before_adopt(step: EngineStep, in_thread: InThread) -> None:
     """Make pic the manager of the fields of the Go controller's object."""
     namespace, name, _ = _identity(step.inputs)
     await in_thread(partial(_take_over, step.run, namespace, name))
@@ -181,7 +181,7 @@ HOOKS = TargetHooks(
 )
 
 
-def _check(context: RunContext, namespace: str, name: str) -> Raw | None:
+def _check(context: HookContext, namespace: str, name: str) -> Raw | None:
     """Return the live object if it is ours; None if it does not exist."""
     try:
         live, owner = _live(context, namespace, name)
@@ -198,7 +198,7 @@ def _check(context: RunContext, namespace: str, name: str) -> Raw | None:
     return live
 
 
-def _take_over(context: RunContext, namespace: str, name: str) -> None:
+def _take_over(context: HookContext, namespace: str, name: str) -> None:
     for _ in range(ATTEMPTS):
         live, owner = _live(context, namespace, name)
         if owner not in (OwnerKind.PREDECESSOR, OwnerKind.OURS, OwnerKind.STRIPPED):
@@ -223,7 +223,7 @@ def _take_over(context: RunContext, namespace: str, name: str) -> None:
     )
 
 
-def _live(context: RunContext, namespace: str, name: str) -> tuple[Raw, OwnerKind]:
+def _live(context: HookContext, namespace: str, name: str) -> tuple[Raw, OwnerKind]:
     """Return a live object and the kind of its owner."""
     raw = mapping(context.transport.get(_path(namespace, name)), "PangolinResource")
     return raw, context.ownership.of(live_resource(raw))

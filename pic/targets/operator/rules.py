@@ -19,7 +19,7 @@ from pic.model import names, operators, serialise
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.operators import Organization, Tunnel
 from pic.model.plan import KIND, LiveResource, Resource, Snapshot, TunnelRef
-from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel, crd_name
+from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel, crd_name
 from pic.planning.trail import Problem, ProblemError
 from pic.settings.kinds import ORGANIZATION, TUNNEL, tunnel_search
 from pic.settings.parse import Settings
@@ -93,7 +93,7 @@ class OperatorRules(HostRules):
             " hosts anyway"
         )
 
-    def uncovered(self, placement: Placement) -> Problem | None:
+    def uncovered(self, placement: DomainPlacement) -> Problem | None:
         """Return that the status of the organisation has no verified domain for a host."""
         if not placement.unverified:
             return None

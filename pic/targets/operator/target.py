@@ -38,7 +38,7 @@ VERBS = {
 }
 
 
-class Pangolin(Target):
+class OperatorTarget(Target):
     """Exposes hosts through PangolinResources in the cluster."""
 
     name = TargetName.PANGOLIN
@@ -127,4 +127,4 @@ class Pangolin(Target):
         return replace(entry_of_live(live_resource(entry.inputs)), host=host)
 
 
-TARGET = Pangolin()
+TARGET = OperatorTarget()

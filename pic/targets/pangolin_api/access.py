@@ -88,7 +88,7 @@ class Fields(TypedDict):
     roles: frozenset[int] | None
     users: frozenset[str] | None
     emails: frozenset[str] | None
-    rules: tuple[model.Rule, ...] | None
+    rules: tuple[model.PangolinRule, ...] | None
     pass_through: OptionValues
     headers: tuple[str, ...] | None
     response_headers: tuple[str, ...] | None
@@ -136,7 +136,7 @@ def _ids(
     return frozenset(ids)
 
 
-def numbered(rules: Sequence[AccessRule]) -> Iterator[model.Rule]:
+def numbered(rules: Sequence[AccessRule]) -> Iterator[model.PangolinRule]:
     """Yield rules as Pangolin has them; their priorities only say their order."""
     for at, rule in enumerate(rules, 1):
-        yield model.Rule(at, model.ACTIONS[rule.action], rule.match.upper(), rule.value)
+        yield model.PangolinRule(at, model.ACTIONS[rule.action], rule.match.upper(), rule.value)

@@ -38,8 +38,8 @@ from pic.targets.base.doctor_context import DoctorContext
 from pic.targets.pangolin_api import doctor_audit, rules
 from pic.targets.pangolin_api import doctor_features as features
 from pic.targets.pangolin_api.client import client, naming, self_test
-from pic.targets.pangolin_api.client.client import Client, Server
-from pic.targets.pangolin_api.client.connection import Timeouts
+from pic.targets.pangolin_api.client.client import ApiServer, Client
+from pic.targets.pangolin_api.client.connection import PangolinTimeouts
 from pic.targets.pangolin_api.client.reading import Reader
 
 PLUGIN, REACHED, TLS = "pangolin plugin", "pangolin api", "pangolin TLS"
@@ -68,8 +68,8 @@ def examine(
         raw: The objects of the cluster, whose features need more.
     """
     yield from run_check(PLUGIN, lambda: plugin_check.examine(context, "pangolin", PLUGIN))
-    server = Server(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
-    timeouts = Timeouts(connect=CONNECT_SECONDS, read=context.seconds, retries=0)
+    server = ApiServer(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
+    timeouts = PangolinTimeouts(connect=CONNECT_SECONDS, read=context.seconds, retries=0)
     try:
         connected = client.connect(server, context.environment, timeouts)
     except PangolinError as error:

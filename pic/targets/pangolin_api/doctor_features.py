@@ -115,7 +115,7 @@ def permissions(*actions: str) -> str:
 
 
 def _locks(
-    reader: Reader, routes: Sequence[locks.Route], ours: Sequence[PublicResource]
+    reader: Reader, routes: Sequence[locks.LockEndpoint], ours: Sequence[PublicResource]
 ) -> Iterator[Finding]:
     actions = permissions(*(route.action for route in routes))
     row = next((it for it in ours if it.http), None)

@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from urllib.parse import urlsplit
 
-from pic.cluster.newt_secrets import Credentials, NewtSecret
+from pic.cluster.newt_secrets import NewtCredentials, NewtSecret
 from pic.core import http, wording
 from pic.core.errors import FailureClass, PangolinError, SettingsError
 from pic.core.remedies import RenameSite, UseSite
@@ -17,12 +17,12 @@ from pic.model.plan import listed_sites
 from pic.model.published import Site
 from pic.settings.parse import Settings
 from pic.targets.pangolin_api.client import answers, client
-from pic.targets.pangolin_api.client.connection import Timeouts
+from pic.targets.pangolin_api.client.connection import PangolinTimeouts
 from pic.targets.pangolin_api.client.errors import ConflictError, NoRouteError, RejectedError
 from pic.targets.pangolin_api.client.reading import Reader
 
 # Kubernetes starts a failed container again, so a wrong address need not take minutes to show.
-TIMEOUTS = Timeouts(connect=5.0, retries=1)
+TIMEOUTS = PangolinTimeouts(connect=5.0, retries=1)
 _LARGEST = 2**20
 _GET_SITE = "getSite"
 _UNKNOWN_NICE_ID = 'Unrecognized key: "niceId"'
@@ -34,7 +34,7 @@ def connect(settings: Settings, environment: Mapping[str, str]) -> Reader:
     Raises:
         PangolinError: The address, the key or the organisation is wrong, or Pangolin is down.
     """
-    server = client.Server(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
+    server = client.ApiServer(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
     reader = client.connect(server, environment, TIMEOUTS).reader
     reader.domains()
     return reader
@@ -133,7 +133,11 @@ def _named(sites: Sequence[Site], name: str) -> Site | None:
 
 
 def _refuse_other_site(
-    reader: Reader, sites: Sequence[Site], name: str, secret: NewtSecret, credentials: Credentials
+    reader: Reader,
+    sites: Sequence[Site],
+    name: str,
+    secret: NewtSecret,
+    credentials: NewtCredentials,
 ) -> None:
     """Refuse credentials that are those of another site than the one with this name.
 
@@ -167,7 +171,7 @@ def _refuse_other_site(
     raise SettingsError([f"the {secret} {problem} {wording.step(RenameSite())}"])
 
 
-def _has_newt(reader: Reader, site: Site, credentials: Credentials) -> bool | None:
+def _has_newt(reader: Reader, site: Site, credentials: NewtCredentials) -> bool | None:
     """Say whether the credentials are those of a site; None if Pangolin does not tell this key."""
     try:
         row = reader.get(f"/site/{site.id}", _GET_SITE)
@@ -176,7 +180,7 @@ def _has_newt(reader: Reader, site: Site, credentials: Credentials) -> bool | No
     return row["newtId"] == credentials.id if "newtId" in row else None
 
 
-def _create(reader: Reader, name: str, credentials: Credentials) -> Site:
+def _create(reader: Reader, name: str, credentials: NewtCredentials) -> Site:
     path = f"{reader.org_path}/site"
     body = {
         "name": name,

@@ -16,8 +16,8 @@ from pic.model.published import (
 from pic.settings.parse import Settings
 from pic.targets.base.interface import ReadTimeouts
 from pic.targets.pangolin_api.client import client, private
-from pic.targets.pangolin_api.client.client import Client, Server
-from pic.targets.pangolin_api.client.connection import Timeouts
+from pic.targets.pangolin_api.client.client import ApiServer, Client
+from pic.targets.pangolin_api.client.connection import PangolinTimeouts
 from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
 from pic.targets.pangolin_api.client.openapi import Dialect
 from pic.targets.pangolin_api.client.reading import Reader, dialect
@@ -35,11 +35,11 @@ def connect(
     Raises:
         PangolinError: The key is malformed, or the server is unreachable, no Pangolin or too old.
     """
-    server = Server(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
+    server = ApiServer(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
     waits = None
     if timeouts:
         # With more retries, one request that hangs would outlast the watcher's Lease.
-        waits = Timeouts(connect=timeouts.connect, read=timeouts.answer, retries=1)
+        waits = PangolinTimeouts(connect=timeouts.connect, read=timeouts.answer, retries=1)
     return client.connect(server, environment, waits, dialect)
 
 

@@ -17,7 +17,7 @@ from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef, listed_s
 from pic.model.ports import Port
 from pic.model.published import PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
-from pic.planning.hosts.rules import Applicant, HostRules, Placement, ResolvedTunnel
+from pic.planning.hosts.rules import Applicant, DomainPlacement, HostRules, ResolvedTunnel
 from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.planning.trail import Problem
 from pic.targets.pangolin_api import members
@@ -107,7 +107,7 @@ class ApiRules(HostRules):
     def _sites(self, tunnel: TunnelRef) -> list[Site]:
         return (self._published or Published()).sites_of(tunnel.sites)
 
-    def uncovered(self, placement: Placement) -> Problem | None:
+    def uncovered(self, placement: DomainPlacement) -> Problem | None:
         """Return that the organisation does not cover a host, which Pangolin does not check."""
         host, org = placement.host, placement.organization
         if not placement.unverified and placement.domain in org.verified:

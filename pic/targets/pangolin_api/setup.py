@@ -13,27 +13,27 @@ from pic.report.blocks import sentence
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.targets.base.doctor_context import DoctorContext
-from pic.targets.base.setup import NEEDED, Ask, Line, Rerun, Review, checked
+from pic.targets.base.setup import NEEDED, Ask, Line, Rerun, SetupResult, checked
 from pic.targets.pangolin_api import doctor, doctor_audit
 from pic.targets.pangolin_api.client import client
-from pic.targets.pangolin_api.client.connection import KEY, Timeouts
+from pic.targets.pangolin_api.client.connection import KEY, PangolinTimeouts
 
 SITE_QUESTION = "Name of the site in Pangolin that reaches this cluster: "
 
 
 def review(
     file: StackFile, settings: Settings, environment: Mapping[str, str], ask: Ask, *, has_site: bool
-) -> Review:
+) -> SetupResult:
     """Choose a site unless the user has named one, and run the doctor's checks. Nothing changes."""
     init = wording.for_stack("init")
     if unset := list(_unset(settings)):
-        return Review(problems=unset, is_open=True)
+        return SetupResult(problems=unset, is_open=True)
     # In a migration, the setting also names the tunnel of the operator's hosts.
     chooses = not has_site and not settings.capabilities.objects
     if not credentials.is_given(KEY, environment):
         site = checked(ask, SITE_QUESTION, lambda _: "", needed=NEEDED) if chooses else ""
         is_open = chooses and not site
-        return Review(site, is_open=is_open, unchecked=list(_unchecked(lacks_site=is_open)))
+        return SetupResult(site, is_open=is_open, unchecked=list(_unchecked(lacks_site=is_open)))
     context = DoctorContext(
         file.root, file.stack, (), environment, socket.gethostname(), datetime.now(UTC)
     )
@@ -64,7 +64,9 @@ def review(
     accepted = f"Pangolin accepts the key, and has the site {settings.default_tunnel}."
     is_open = bool(sites) and not _exists(sites, settings.default_tunnel)
     is_unread = bool(problems) and not sites
-    return Review(site, problems, () if problems else (accepted, *warnings), is_open, is_unread)
+    return SetupResult(
+        site, problems, () if problems else (accepted, *warnings), is_open, is_unread
+    )
 
 
 def _unset(settings: Settings) -> Iterator[Line]:
@@ -84,8 +86,8 @@ def _unchecked(*, lacks_site: bool) -> Iterator[Line]:
 
 
 def _sites(context: DoctorContext, settings: Settings) -> Sequence[Site]:
-    server = client.Server(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
-    timeouts = Timeouts(connect=doctor.CONNECT_SECONDS, read=context.seconds, retries=0)
+    server = client.ApiServer(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
+    timeouts = PangolinTimeouts(connect=doctor.CONNECT_SECONDS, read=context.seconds, retries=0)
     try:
         return client.connect(server, context.environment, timeouts).reader.sites()
     except PangolinError:

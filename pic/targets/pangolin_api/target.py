@@ -34,7 +34,7 @@ from pic.snapshot import register
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.hooks import TargetHooks
 from pic.targets.base.interface import Declarations, Look, ReadTimeouts, StatusRequest, Target
-from pic.targets.base.setup import Ask, Review
+from pic.targets.base.setup import Ask, SetupResult
 from pic.targets.pangolin_api import (
     declaration,
     host_reading,
@@ -220,7 +220,7 @@ class PangolinApi(Target):
         ask: Ask,
         *,
         has_site: bool,
-    ) -> Review:
+    ) -> SetupResult:
         """Choose a site, and list what would stop a run."""
         from pic.targets.pangolin_api import setup  # noqa: PLC0415 - only one verb needs it
 

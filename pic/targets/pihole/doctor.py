@@ -36,7 +36,7 @@ from pic.targets.pihole.client import answers, connect, dns_local, hosts_lines, 
 from pic.targets.pihole.client import lines as hosts_line
 from pic.targets.pihole.client.connect import SessionTimeouts
 from pic.targets.pihole.client.hosts_lines import Rules
-from pic.targets.pihole.client.http import Client, HttpTimeouts
+from pic.targets.pihole.client.http import HttpTimeouts, PiholeClient
 from pic.targets.pihole.client.lock import LockTimeouts
 from pic.targets.pihole.client.v6_session import Session
 
@@ -64,7 +64,7 @@ TIMEOUTS = Timeouts(connect=5.0)
 class _Connection:
     """A Pi-hole, and what is needed to log in."""
 
-    client: Client
+    client: PiholeClient
     settings: Settings
     environment: Mapping[str, str]
     timeouts: SessionTimeouts

@@ -7,7 +7,7 @@ from pic.core import wording
 from pic.core.errors import PiholeError
 from pic.planning.dns.requests import address_problem
 from pic.settings.parse import Settings
-from pic.targets.base.setup import Review
+from pic.targets.base.setup import SetupResult
 from pic.targets.pihole.client import connect
 from pic.targets.pihole.client.http import HttpTimeouts
 
@@ -15,19 +15,21 @@ from pic.targets.pihole.client.http import HttpTimeouts
 _TIMEOUTS = connect.SessionTimeouts(http=HttpTimeouts(connect=5.0))
 
 
-def review(settings: Settings, environment: Mapping[str, str], missing: Sequence[str]) -> Review:
+def review(
+    settings: Settings, environment: Mapping[str, str], missing: Sequence[str]
+) -> SetupResult:
     """Return what a login shows, or else which settings or secrets are missing for one."""
     if missing:
-        return Review(unchecked=missing)
+        return SetupResult(unchecked=missing)
     if problem := _target_ip_problem(settings):
-        return Review(unchecked=[problem])
+        return SetupResult(unchecked=[problem])
     try:
         # Reading needs no cluster id, but a session asks for one.
         connect.read(settings, settings.cluster_id or "unknown", environment, _TIMEOUTS)
     except PiholeError as error:
         # Not among the problems, whose exit code would stop scripts that set up Pi-hole later.
-        return Review(unchecked=[str(error)])
-    return Review(notes=[f"The Pi-hole at {settings.pihole_url} accepts the password."])
+        return SetupResult(unchecked=[str(error)])
+    return SetupResult(notes=[f"The Pi-hole at {settings.pihole_url} accepts the password."])
 
 
 def _target_ip_problem(settings: Settings) -> str:

@@ -29,10 +29,10 @@ from pic.targets.pihole.live import observed, observed_in_state, own_records
 if TYPE_CHECKING:
     from pic.settings.stack_file import StackFile
     from pic.targets.base.doctor_context import DoctorContext
-    from pic.targets.base.setup import Ask, Review
+    from pic.targets.base.setup import Ask, SetupResult
 
 
-class Pihole(Target):
+class PiholeTarget(Target):
     """Registers DNS records through Pi-hole's API."""
 
     name = TargetName.PIHOLE
@@ -120,7 +120,7 @@ class Pihole(Target):
         ask: "Ask",
         *,
         has_site: bool,
-    ) -> "Review | None":
+    ) -> "SetupResult | None":
         """Check that pic can log in to Pi-hole. Nothing changes there."""
         del file, ask, has_site
         from pic.targets.pihole import setup  # noqa: PLC0415 - only `pic init` needs it
@@ -175,4 +175,4 @@ def _session_timeouts(timeouts: ReadTimeouts) -> connect.SessionTimeouts:
     return connect.SessionTimeouts(lock.LockTimeouts(timeouts.lock), request)
 
 
-TARGET = Pihole()
+TARGET = PiholeTarget()

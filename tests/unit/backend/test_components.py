@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from pic.backend import checkpoint, components
-from pic.backend.components import Record
+from pic.backend.components import ComponentRecord
 from pic.core.json_values import MalformedError
 from pic.model.names import BUCKET_TYPE
 from pic.model.notices import Ref
@@ -17,7 +17,9 @@ from tests.support.wording import says
 
 HEAD = "urn:pulumi:prod::infra::"
 STACK = {"urn": f"{HEAD}pulumi:pulumi:Stack::infra-prod", "type": "pulumi:pulumi:Stack"}
-RECORD = Record(f"{HEAD}{components.TYPE}::public", "infra.prod.public", {"clusterId": "c"})
+RECORD = ComponentRecord(
+    f"{HEAD}{components.TYPE}::public", "infra.prod.public", {"clusterId": "c"}
+)
 A, B = "a.example.com", "b.example.com"
 
 

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from pic.backend import locks
-from pic.backend.locks import Judge, Lock, Owner
+from pic.backend.locks import Judge, Lock, LockOwner
 from pic.backend.processes import Machine, Process
 from pic.backend.run_records import RunRecord
 from pic.backend.stores import FolderStore
@@ -39,10 +39,10 @@ def machine(tmp_path: Path) -> FakeMachine:
 
 
 @pytest.fixture
-def owner(machine: FakeMachine) -> Callable[..., Owner]:
+def owner(machine: FakeMachine) -> Callable[..., LockOwner]:
     """Return a function that judges a lock by records, on this machine with the name `here`."""
 
-    def judge(lock: Lock, *records: RunRecord) -> Owner:
+    def judge(lock: Lock, *records: RunRecord) -> LockOwner:
         return Judge(records, host="here", proc=machine.proc).owner(lock)
 
     return judge
@@ -69,74 +69,74 @@ def test_a_lock_is_shown_with_its_owner_and_its_time() -> None:
 
 
 def test_the_owner_of_a_lock_runs_until_its_process_ends(
-    machine: FakeMachine, owner: Callable[..., Owner]
+    machine: FakeMachine, owner: Callable[..., LockOwner]
 ) -> None:
     machine.start(7, 100)
-    assert owner(ONE, OURS) is Owner.RUNNING
+    assert owner(ONE, OURS) is LockOwner.RUNNING
 
     machine.end(7)
-    assert owner(ONE, OURS) is Owner.ENDED
+    assert owner(ONE, OURS) is LockOwner.ENDED
 
 
 def test_10_the_lock_of_a_container_with_the_same_host_name_is_not_dead(
-    owner: Callable[..., Owner],
+    owner: Callable[..., LockOwner],
 ) -> None:
     """No process here has the id of that lock, but another pid namespace has one."""
-    assert owner(ONE) is Owner.UNKNOWN
+    assert owner(ONE) is LockOwner.UNKNOWN
     inside = replace(OURS, process=Process(Machine("boot", "pid:[2]"), 7, 100))
-    assert owner(ONE, inside) is Owner.UNKNOWN
-    assert owner(ONE, OURS, inside) is Owner.UNKNOWN
+    assert owner(ONE, inside) is LockOwner.UNKNOWN
+    assert owner(ONE, OURS, inside) is LockOwner.UNKNOWN
 
 
-def test_10_the_lock_of_another_boot_is_not_dead(owner: Callable[..., Owner]) -> None:
+def test_10_the_lock_of_another_boot_is_not_dead(owner: Callable[..., LockOwner]) -> None:
     """Two machines may share a host name and the folder of the records."""
     other = replace(OURS, process=Process(Machine("other boot", "pid:[1]"), 7, 100))
 
-    assert owner(ONE, other) is Owner.UNKNOWN
+    assert owner(ONE, other) is LockOwner.UNKNOWN
 
 
 def test_10_the_record_of_an_ended_run_says_nothing_about_a_later_lock(
-    owner: Callable[..., Owner],
+    owner: Callable[..., LockOwner],
 ) -> None:
     """A container with the same host name has made a lock with the same process id."""
     later, earlier = timedelta(seconds=3), timedelta(seconds=-1)
 
-    assert owner(replace(ONE, since=NOW + later), OURS) is Owner.UNKNOWN
-    assert owner(replace(ONE, since=NOW + earlier), OURS) is Owner.UNKNOWN
-    assert owner(replace(ONE, host="there"), OURS) is Owner.UNKNOWN
-    assert owner(replace(ONE, pid=8), OURS) is Owner.UNKNOWN
+    assert owner(replace(ONE, since=NOW + later), OURS) is LockOwner.UNKNOWN
+    assert owner(replace(ONE, since=NOW + earlier), OURS) is LockOwner.UNKNOWN
+    assert owner(replace(ONE, host="there"), OURS) is LockOwner.UNKNOWN
+    assert owner(replace(ONE, pid=8), OURS) is LockOwner.UNKNOWN
 
 
 def test_11_a_lock_whose_process_id_is_used_again_is_dead(
-    machine: FakeMachine, owner: Callable[..., Owner]
+    machine: FakeMachine, owner: Callable[..., LockOwner]
 ) -> None:
     machine.start(7, 101)
 
-    assert owner(ONE, OURS) is Owner.ENDED
+    assert owner(ONE, OURS) is LockOwner.ENDED
 
 
 @pytest.mark.parametrize("step", [timedelta(days=-1), timedelta(days=1)])
 def test_11_a_step_of_the_clock_makes_no_live_lock_dead(
-    machine: FakeMachine, owner: Callable[..., Owner], step: timedelta
+    machine: FakeMachine, owner: Callable[..., LockOwner], step: timedelta
 ) -> None:
     """The process has the same start in clock ticks, whatever the time of its lock."""
     machine.start(7, 100)
     stepped = replace(ONE, since=NOW + step)
 
-    assert owner(stepped, OURS) is Owner.RUNNING
+    assert owner(stepped, OURS) is LockOwner.RUNNING
     machine.start(7, 100, name="python3")
-    assert owner(stepped, OURS) is Owner.UNKNOWN
+    assert owner(stepped, OURS) is LockOwner.UNKNOWN
 
 
 def test_a_cli_on_this_host_may_have_made_a_lock_without_a_record(
-    machine: FakeMachine, owner: Callable[..., Owner]
+    machine: FakeMachine, owner: Callable[..., LockOwner]
 ) -> None:
     machine.start(7)
-    assert owner(ONE) is Owner.RUNNING
-    assert owner(replace(ONE, host="there")) is Owner.UNKNOWN
+    assert owner(ONE) is LockOwner.RUNNING
+    assert owner(replace(ONE, host="there")) is LockOwner.UNKNOWN
 
     machine.start(7, name="bash")
-    assert owner(ONE) is Owner.UNKNOWN
+    assert owner(ONE) is LockOwner.UNKNOWN
 
 
 def test_a_lock_is_abandoned_if_it_is_older_than_the_limit_and_its_owner_unknown(

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from pic.backend import processes
-from pic.backend.processes import Fate, Machine, Process
+from pic.backend.processes import Machine, Process, ProcessState
 from tests.support.machine import FakeMachine
 from tests.support.processes import ended_process_id
 
@@ -26,16 +26,16 @@ OURS = Process(Machine("boot", "pid:[1]"), 7, 100)
 
 def test_a_process_runs_until_no_process_has_its_id_and_its_start(machine: FakeMachine) -> None:
     machine.start(7, 100)
-    assert processes.fate(OURS, machine.proc) is Fate.RUNNING
+    assert processes.fate(OURS, machine.proc) is ProcessState.RUNNING
 
     machine.leave_zombie(7)
-    assert processes.fate(OURS, machine.proc) is Fate.ENDED
+    assert processes.fate(OURS, machine.proc) is ProcessState.ENDED
 
     machine.start(7, 101, name="odd ) name (")
-    assert processes.fate(OURS, machine.proc) is Fate.ENDED
+    assert processes.fate(OURS, machine.proc) is ProcessState.ENDED
 
     machine.end(7)
-    assert processes.fate(OURS, machine.proc) is Fate.ENDED
+    assert processes.fate(OURS, machine.proc) is ProcessState.ENDED
 
 
 @pytest.mark.parametrize(
@@ -44,12 +44,12 @@ def test_a_process_runs_until_no_process_has_its_id_and_its_start(machine: FakeM
 def test_the_fate_of_a_process_in_another_boot_or_pid_namespace_is_unknown(
     machine: FakeMachine, elsewhere: Machine
 ) -> None:
-    assert processes.fate(replace(OURS, machine=elsewhere), machine.proc) is Fate.UNKNOWN
+    assert processes.fate(replace(OURS, machine=elsewhere), machine.proc) is ProcessState.UNKNOWN
 
 
 def test_a_system_that_does_not_tell_has_no_machine(tmp_path: Path) -> None:
     assert processes.this_machine(tmp_path) is None
-    assert processes.fate(OURS, tmp_path) is Fate.UNKNOWN
+    assert processes.fate(OURS, tmp_path) is ProcessState.UNKNOWN
 
 
 def test_the_real_system_tells_running_processes_from_ended_ones() -> None:
@@ -57,8 +57,8 @@ def test_the_real_system_tells_running_processes_from_ended_ones() -> None:
 
     assert machine is not None
     assert start is not None
-    assert processes.fate(Process(machine, os.getpid(), start)) is Fate.RUNNING
-    assert processes.fate(Process(machine, ended_process_id(), start)) is Fate.ENDED
+    assert processes.fate(Process(machine, os.getpid(), start)) is ProcessState.RUNNING
+    assert processes.fate(Process(machine, ended_process_id(), start)) is ProcessState.ENDED
     assert processes.age(start) >= 0
     with subprocess.Popen([sys.executable, "-c", ""], stdin=subprocess.DEVNULL) as process:
         os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)

@@ -13,7 +13,7 @@ import pytest
 from pic.engine.drive import driver
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.report import blocks
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from tests.support.api import Api, fill_cluster, ingress, live_object
 from tests.support.deployed import urn
 from tests.support.deploying import CREATED, CREATING, OLD, Capture, UseEngine
@@ -157,12 +157,12 @@ def with_login(*hosts: str) -> list[dict[str, Any]]:
 
 
 @pytest.fixture
-def deployed(monkeypatch: pytest.MonkeyPatch, root: Path, engines: UseEngine) -> list[Situation]:
+def deployed(monkeypatch: pytest.MonkeyPatch, root: Path, engines: UseEngine) -> list[RunContext]:
     """The situations that `pic up` has passed to the driver."""
-    situations: list[Situation] = []
+    situations: list[RunContext] = []
     up = driver.up
 
-    def spy(engine: FakeEngine, situation: Situation, *rest: Any, **flags: Any) -> DeployResult:
+    def spy(engine: FakeEngine, situation: RunContext, *rest: Any, **flags: Any) -> DeployResult:
         situations.append(situation)
         return up(engine, situation, *rest, **flags)
 
@@ -186,7 +186,7 @@ def test_only_a_yes_to_its_own_question_approves_a_held_change(
     capsys: Capture,
     api: Api,
     monkeypatch: pytest.MonkeyPatch,
-    deployed: list[Situation],
+    deployed: list[RunContext],
     case: tuple[str, list[str], list[str]],
 ) -> None:
     typed, flags, still_held = case
@@ -203,7 +203,7 @@ def test_only_a_yes_to_its_own_question_approves_a_held_change(
 
 
 def test_an_approval_deploys_nothing_without_a_yes_to_the_deployment(
-    capsys: Capture, api: Api, monkeypatch: pytest.MonkeyPatch, deployed: list[Situation]
+    capsys: Capture, api: Api, monkeypatch: pytest.MonkeyPatch, deployed: list[RunContext]
 ) -> None:
     fill_cluster(api, [ingress("web", HOST)], *with_login(HOST))
     err = at_terminal(monkeypatch, "y\n\n")
@@ -225,7 +225,7 @@ class Hesitant(Terminal):
 
 
 def test_an_approval_does_not_cover_what_changes_while_the_question_is_open(
-    capsys: Capture, api: Api, monkeypatch: pytest.MonkeyPatch, deployed: list[Situation]
+    capsys: Capture, api: Api, monkeypatch: pytest.MonkeyPatch, deployed: list[RunContext]
 ) -> None:
     fill_cluster(api, [ingress("web", HOST)], *with_login(HOST))
     at_terminal(monkeypatch)
@@ -256,7 +256,7 @@ def test_pic_plans_and_asks_again_if_another_run_deploys_during_the_question(
 
 
 def test_many_held_changes_are_one_question(
-    capsys: Capture, api: Api, monkeypatch: pytest.MonkeyPatch, deployed: list[Situation]
+    capsys: Capture, api: Api, monkeypatch: pytest.MonkeyPatch, deployed: list[RunContext]
 ) -> None:
     hosts = [f"h{at}.example.com" for at in range(blocks.MANY + 1)]
     fill_cluster(api, [ingress("web", *hosts)], *with_login(*hosts))

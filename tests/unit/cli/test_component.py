@@ -6,7 +6,7 @@ import re
 import pytest
 
 from pic.backend import components, plugins
-from pic.backend.components import Record
+from pic.backend.components import ComponentRecord
 from pic.cli import foreign
 from pic.model.notices import Ref
 from pic.settings.stack_file import StackFile
@@ -34,7 +34,9 @@ class Checkout(FakeCheckout):
 def component(name="public", sources=WEB, **settings):
     urn = f"urn:pulumi:dev::infra::{components.TYPE}::{name}"
     # The live objects of these tests have the label of a stack prod.
-    record = Record(urn, "prod", {"clusterId": CLUSTER, **REMEMBERING, **settings}, sources)
+    record = ComponentRecord(
+        urn, "prod", {"clusterId": CLUSTER, **REMEMBERING, **settings}, sources
+    )
     return {"urn": urn, "type": components.TYPE, "outputs": {components.OUTPUT: record.stored}}
 
 

@@ -14,7 +14,7 @@ from pic.engine.outcome.events import DeployResult, Outcome
 from pic.model.plan import PUBLIC_TYPE
 from pic.model.register import Register
 from pic.run import probing
-from pic.run.probing import Found, Kind
+from pic.run.probing import ProbeOutcome, ProbeResult
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, REMEMBERING, Answer, fill_cluster, ingress
 from tests.support.command_line import lines_with
@@ -88,9 +88,9 @@ def test_a_probe_says_what_a_visitor_finds(
 ) -> None:
     asked: list[tuple[str, str]] = []
 
-    def ask(host: str, path: str) -> Found:
+    def ask(host: str, path: str) -> ProbeResult:
         asked.append((host, path))
-        return Found(Kind.NOTHING, "404, no route")
+        return ProbeResult(ProbeOutcome.NOTHING, "404, no route")
 
     publisher.deploy()
     use_engine(monkeypatch, FakeEngine(tmp_path, None, None, Outcome()))

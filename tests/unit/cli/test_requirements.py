@@ -47,13 +47,17 @@ def test_a_repository_comes_with_the_installed_versions_and_no_hash(
 def test_a_wheel_comes_with_its_hash_and_the_whole_lock(tmp_path: Path) -> None:
     (tmp_path / "pic.whl").write_bytes(b"zip")
 
-    text = requirements.text(tmp_path, requirements.Source("./pic.whl", is_wheel=True), LOCKED)
+    text = requirements.text(
+        tmp_path, requirements.PackageSource("./pic.whl", is_wheel=True), LOCKED
+    )
 
     assert text.endswith(f"\n./pic.whl --hash=sha256:{hashlib.sha256(b'zip').hexdigest()}\n{LOCK}")
 
 
 def test_a_wheel_beside_another_plugin_comes_with_the_installed_versions(tmp_path):
-    text = requirements.text(tmp_path, requirements.Source("./pic.whl", is_wheel=True), NEWER)
+    text = requirements.text(
+        tmp_path, requirements.PackageSource("./pic.whl", is_wheel=True), NEWER
+    )
 
     assert text.splitlines()[1:] == ["./pic.whl", "pulumi-kubernetes==4.99.0", "pyyaml==9.0"]
 

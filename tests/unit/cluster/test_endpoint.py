@@ -8,7 +8,7 @@ import pytest
 import urllib3
 
 from pic.cluster import endpoint
-from pic.cluster.endpoint import Access
+from pic.cluster.endpoint import ServerAccess
 
 POD = {"KUBERNETES_SERVICE_HOST": "10.0.0.1", "KUBERNETES_SERVICE_PORT": "443"}
 
@@ -21,7 +21,7 @@ def account(tmp_path: Path) -> Path:
 
 
 def test_a_pod_reads_its_access_from_the_service_account(account: Path) -> None:
-    assert endpoint.in_cluster(POD, account) == Access(
+    assert endpoint.in_cluster(POD, account) == ServerAccess(
         "https://10.0.0.1:443", authority="authority", authorization="Bearer secret"
     )
 
@@ -63,35 +63,37 @@ def test_no_proxy_with_a_domain_covers_its_hosts(account: Path) -> None:
 
 
 def test_the_representation_of_an_access_shows_no_secret() -> None:
-    assert repr(Access("https://a", authorization="Bearer secret")) == "Access('https://a')"
+    assert repr(ServerAccess("https://a", authorization="Bearer secret")) == "Access('https://a')"
 
 
-def ssl_context(access: Access) -> ssl.SSLContext:
+def ssl_context(access: ServerAccess) -> ssl.SSLContext:
     context = endpoint.connection_pool(access).connection_pool_kw["ssl_context"]
     assert isinstance(context, ssl.SSLContext)
     return context
 
 
 def test_the_certificate_of_the_server_is_verified() -> None:
-    context = ssl_context(Access("https://a", authority=certifi.contents()))
+    context = ssl_context(ServerAccess("https://a", authority=certifi.contents()))
 
     assert (context.verify_mode, context.check_hostname) == (ssl.CERT_REQUIRED, True)
     assert len(context.get_ca_certs()) > 10
 
 
 def test_verification_can_be_turned_off() -> None:
-    context = ssl_context(Access("https://a", verify=False))
+    context = ssl_context(ServerAccess("https://a", verify=False))
 
     assert (context.verify_mode, context.check_hostname) == (ssl.CERT_NONE, False)
 
 
 def test_a_client_certificate_without_its_key_is_an_error() -> None:
     with pytest.raises(ssl.SSLError):
-        ssl_context(Access("https://a", certificate=certifi.contents()[:4000], key="none"))
+        ssl_context(ServerAccess("https://a", certificate=certifi.contents()[:4000], key="none"))
 
 
 def test_a_pool_uses_the_proxy_and_verifies_the_given_name() -> None:
-    pool = endpoint.connection_pool(Access("http://a", proxy="http://proxy:1", server_name="b"))
+    pool = endpoint.connection_pool(
+        ServerAccess("http://a", proxy="http://proxy:1", server_name="b")
+    )
 
     assert isinstance(pool, urllib3.ProxyManager)
     assert pool.connection_pool_kw["server_hostname"] == "b"

@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from pic.cluster import credentials, kubeconfig, listing
-from pic.cluster.endpoint import Access
+from pic.cluster.endpoint import ServerAccess
 from pic.cluster.pinned import Pinned
 from pic.core.errors import ClusterError
 from pic.core.json_values import Raw
@@ -48,7 +48,7 @@ def test_a_provider_without_a_token_is_an_error_also_in_a_process_of_its_own() -
 def test_no_credentials_cross_a_network_in_clear() -> None:
     pinned = pinned_of(cluster={"server": "http://one.example.com"})
 
-    assert credentials.read(pinned, {}, kubeconfig.read) == Access("http://one.example.com")
+    assert credentials.read(pinned, {}, kubeconfig.read) == ServerAccess("http://one.example.com")
 
 
 def test_rejected_credentials_are_read_again(tmp_path: Path) -> None:

@@ -9,7 +9,7 @@ from pic.run import stack_config
 from pic.settings.kinds import BY_NAME
 from pic.settings.parse import parse
 from pic.watch.evaluation import Evaluator
-from pic.watch.store import Store
+from pic.watch.store import ObjectStore
 from tests.support.api import SHORT_TIMEOUTS, Answer, fill_cluster, serving
 from tests.support.evaluators import refill
 from tests.support.proxy_objects import CONTROLLERS, custom
@@ -77,7 +77,7 @@ def test_the_gateways_that_a_run_needs_are_not_added_again(api, transport):
 )
 def test_the_watcher_plans_again_after_a_change(api, transport, kind, spec):
     config = stack_config.of("prod", parse({"controllers": CONTROLLERS}, {})[0])
-    store = Store(listing.listings(config.settings), lambda: 1.0, lambda: None)
+    store = ObjectStore(listing.listings(config.settings), lambda: 1.0, lambda: None)
     evaluator = Evaluator(config, transport, store)
     serve(api, kind, custom(kind))
     refill(evaluator)

@@ -9,7 +9,7 @@ from pic.cluster.listing import Listing
 from pic.settings.kinds import BY_NAME, GRANT
 from pic.settings.parse import Settings
 from pic.watch.follower import FollowerTimes, following
-from pic.watch.store import Store
+from pic.watch.store import ObjectStore
 from tests.support.api import GATEWAY_API, Answer, serving
 from tests.support.waiting import until
 from tests.support.wording import says
@@ -32,7 +32,7 @@ def test_a_kind_that_is_not_served_is_empty_and_a_forbidden_one_is_an_error(tmp_
 
 
 def test_a_watcher_finds_a_kind_that_is_installed_later(tmp_path: Path) -> None:
-    store = Store([GRANTS], lambda: 1.0, lambda: None)
+    store = ObjectStore([GRANTS], lambda: 1.0, lambda: None)
     times = FollowerTimes(lambda: 0.0, first_pause=0.01, longest_pause=0.02)
     page = {"kind": "ReferenceGrantList", "metadata": {"resourceVersion": "1"}, "items": [BODY]}
     with serving() as api:

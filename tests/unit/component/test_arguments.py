@@ -20,7 +20,7 @@ DEFAULTS = {"piholeAnnotate": False, "registerNamespace": "kube-system"}
 
 @pytest.fixture(autouse=True)
 def _for_python():
-    wording.choose(component_wording.Component())
+    wording.choose(component_wording.ComponentRenderer())
 
 
 class Later:

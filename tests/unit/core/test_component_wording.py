@@ -4,7 +4,7 @@ import pytest
 
 from pic.cluster import pinned
 from pic.core import wording
-from pic.core.component_wording import Component, Package
+from pic.core.component_wording import ComponentRenderer, Package
 from pic.core.errors import RefusedError
 from pic.core.remedies import Adopt, Approve, Deploy, Init
 from pic.engine.declare.stack_resources import preview_stops
@@ -19,7 +19,7 @@ from tests.support.wording import says
 NOT_FOR_A_COMPONENT = re.compile(r"pic:|pic (?:init|up|destroy)|PIHOLE_URL|TARGET_IP|KUBECONFIG")
 
 
-@pytest.fixture(params=[Component, Package], autouse=True)
+@pytest.fixture(params=[ComponentRenderer, Package], autouse=True)
 def renderer(request):
     with wording.using(request.param(stack_flags="--stack dev")):
         yield wording.current()
@@ -28,7 +28,9 @@ def renderer(request):
 def test_each_setting_has_the_name_of_its_argument():
     arguments = [it for it in FIELDS if not it.not_in_component]
 
-    assert [Component().setting(it.key) for it in arguments] == [it.attribute for it in arguments]
+    assert [ComponentRenderer().setting(it.key) for it in arguments] == [
+        it.attribute for it in arguments
+    ]
     assert [Package().setting(it.key) for it in arguments] == [it.key for it in arguments]
 
 

@@ -59,7 +59,7 @@ def serving(*answers, context=None):
 
 
 def transport(url, timeouts=PATIENT):
-    access = endpoint.Access(url, authorization="Bearer secret")
+    access = endpoint.ServerAccess(url, authorization="Bearer secret")
     credentials = cluster.Credentials(access, lambda: access)
     return cluster.ApiTransport(endpoint.connection_pool(access), url, timeouts, credentials)
 
@@ -69,18 +69,20 @@ def ask_cluster(url, timeouts):
 
 
 def ask_pangolin(url, timeouts):
-    waits = pangolin.Timeouts(total=timeouts.total, backoff=0.0)
+    waits = pangolin.PangolinTimeouts(total=timeouts.total, backoff=0.0)
     return pangolin.open_connection(url, "a.b", waits).send("GET", "/x")
 
 
 def ask_pihole(url, timeouts):
-    return pihole.Client(url, timeouts=pihole.HttpTimeouts(total=timeouts.total)).send("GET", "/x")
+    return pihole.PiholeClient(url, timeouts=pihole.HttpTimeouts(total=timeouts.total)).send(
+        "GET", "/x"
+    )
 
 
 def ask_forge(url, timeouts):
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(forge, "TIMEOUTS", timeouts)
-        return forge.Client(url, ("Token", "secret")).get("x")
+        return forge.ForgeClient(url, ("Token", "secret")).get("x")
 
 
 def ask_probe(url, timeouts):
@@ -141,9 +143,9 @@ def test_each_client_on_a_bad_answer(case, ask, secured) -> None:
 )
 def test_the_size_limit_is_exact_without_a_length(raw) -> None:
     with serving(raw % b"12345", raw % b"12345") as server:
-        client = forge.Client(server.url, ("Token", "secret"))
+        client = forge.ForgeClient(server.url, ("Token", "secret"))
         assert client.send("GET", "x", limit=5) == b"12345"
-        with pytest.raises(forge.TooLargeError):
+        with pytest.raises(forge.AnswerTooLargeError):
             client.send("GET", "x", limit=4)
 
 
@@ -162,7 +164,7 @@ def test_a_forge_repeats_a_read_and_no_write(first) -> None:
     with serving(first, OK, first) as server:
         assert ask_forge(server.url, PATIENT) == {"a": 1}
         with pytest.raises(ForgeError) as raised:
-            forge.Client(server.url, ("Token", "secret")).send("POST", "x", {})
+            forge.ForgeClient(server.url, ("Token", "secret")).send("POST", "x", {})
         assert says(raised.value)
 
     assert len(server.seen) == 3
@@ -205,7 +207,7 @@ def test_a_forge_uses_the_proxy_of_the_environment_and_pihole_does_not(monkeypat
 
 def test_a_malformed_token_of_a_forge_is_not_quoted() -> None:
     with serving() as server, pytest.raises(ForgeError) as raised:
-        forge.Client(server.url, ("Token", "secret\n")).get("x")
+        forge.ForgeClient(server.url, ("Token", "secret\n")).get("x")
     assert says(raised.value, "GET x")
     assert "secret" not in str(raised.value)
 
@@ -217,7 +219,7 @@ def test_a_watch_has_no_deadline() -> None:
 
 def test_pihole_gets_a_new_connection_although_it_would_keep_one() -> None:
     with socket.create_server(("127.0.0.1", 0)) as listener:
-        client = pihole.Client(f"http://127.0.0.1:{listener.getsockname()[1]}")
+        client = pihole.PiholeClient(f"http://127.0.0.1:{listener.getsockname()[1]}")
         threading.Thread(target=client.send, args=("GET", "/x")).start()
         with listener.accept()[0] as link, link.makefile("rb") as request:
             link.settimeout(20)

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from pic.core import supervisor
-from pic.core.supervisor import Family, PortableCalls, process_table
+from pic.core.supervisor import PortableCalls, ProcessTree, process_table
 from tests.support.systems import System
 from tests.support.waiting import end, is_gone, pid_in, until
 
@@ -99,7 +99,7 @@ def test_in_the_session_of_its_parent_it_ends_no_other_process(
 
 
 def test_a_family_has_descendants_and_their_sessions_and_keeps_orphans() -> None:
-    family, strangers = Family(10), {1: (0, 1), 9: (1, 9), 20: (9, 9)}
+    family, strangers = ProcessTree(10), {1: (0, 1), 9: (1, 9), 20: (9, 9)}
 
     first = family.among({**strangers, 10: (9, 10), 11: (1, 10), 12: (11, 12), 13: (1, 12)})
     later = family.among({**strangers, 10: (9, 10), 13: (1, 12), 14: (1, 12)})

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from pic.backend.state import StackState, StateRecord
 from pic.engine import drift
-from pic.engine.drift import Drift, DriftedObject, DriftedRecord, Kind
+from pic.engine.drift import Drift, DriftedObject, DriftedRecord, DriftKind
 from pic.model.ingress import Deletion
 from pic.model.names import STACK_LABEL
 from pic.model.plan import LiveRecord, LiveResource
@@ -25,14 +25,14 @@ from tests.support.memories import forgetful
 from tests.support.wording import says
 
 MEMORY = forgetful(OURS)
-MISSING = DriftedObject(A, ("prod", "pic-a"), Kind.MISSING)
+MISSING = DriftedObject(A, ("prod", "pic-a"), DriftKind.MISSING)
 CHANGED = DriftedObject(
     B,
     ("prod", "pic-b"),
-    Kind.CHANGED,
+    DriftKind.CHANGED,
     (FieldChange("spec.enabled", old=False, new=True), FieldChange("spec.name", None, B)),
 )
-UNTRACKED = DriftedObject(C, ("prod", "pic-c"), Kind.UNTRACKED)
+UNTRACKED = DriftedObject(C, ("prod", "pic-c"), DriftKind.UNTRACKED)
 
 
 def edited(host: str) -> LiveResource:
@@ -62,7 +62,7 @@ def test_an_object_that_is_being_deleted_differs() -> None:
 
     drifted = drift.find_objects(make_state(wanted(A)), (going,), MEMORY)
 
-    assert drifted == (DriftedObject(A, ("prod", "pic-a"), Kind.GOING),)
+    assert drifted == (DriftedObject(A, ("prod", "pic-a"), DriftKind.GOING),)
     assert says(drift.as_text(Drift(drifted)), A, "prod/pic-a")
 
 
@@ -82,8 +82,8 @@ def test_the_drift_of_a_situation_has_objects_and_records() -> None:
         replace(situation, snapshot=snapshot, config=replace(situation.config, settings=settings)),
     )
 
-    untracked = DriftedObject(B, ("prod", "pic-b"), Kind.UNTRACKED)
-    missing = DriftedRecord("nas.lan", Kind.MISSING, "192.0.2.1")
+    untracked = DriftedObject(B, ("prod", "pic-b"), DriftKind.UNTRACKED)
+    missing = DriftedRecord("nas.lan", DriftKind.MISSING, "192.0.2.1")
     assert everything == Drift((MISSING, untracked), (missing,))
     assert without_markers == Drift((MISSING, untracked))
     assert everything

@@ -2,16 +2,16 @@
 
 from pic.backend.state import StackState, StateRecord
 from pic.engine import drift
-from pic.engine.drift import Drift, DriftedRecord, Kind
+from pic.engine.drift import Drift, DriftedRecord, DriftKind
 from pic.model.plan import LiveRecord
 from pic.targets.pihole.live import own_records
 from tests.support.wording import says
 
 V4, V6, OTHER = "192.0.2.1", "2001:db8::1", "192.0.2.9"
 
-MISSING = DriftedRecord("gone.lan", Kind.MISSING, V4)
-MOVED = DriftedRecord("tv.lan", Kind.CHANGED, V4, (OTHER,))
-UNTRACKED = DriftedRecord("web.lan", Kind.UNTRACKED, None, (V6,))
+MISSING = DriftedRecord("gone.lan", DriftKind.MISSING, V4)
+MOVED = DriftedRecord("tv.lan", DriftKind.CHANGED, V4, (OTHER,))
+UNTRACKED = DriftedRecord("web.lan", DriftKind.UNTRACKED, None, (V6,))
 
 
 def make_state(*records: tuple[str, str]) -> StackState:
@@ -48,7 +48,7 @@ def test_a_second_address_next_to_the_declared_one_is_a_change() -> None:
     records = (own_record("tv.lan"), own_record("tv.lan", OTHER))
 
     assert compared(make_state(("tv.lan", V4)), records) == (
-        DriftedRecord("tv.lan", Kind.CHANGED, V4, (V4, OTHER)),
+        DriftedRecord("tv.lan", DriftKind.CHANGED, V4, (V4, OTHER)),
     )
 
 

@@ -87,7 +87,7 @@ def construct(monkeypatch):
             project="infra", stack="prod", type=token, name=name, monitorEndpoint=address
         )
         request.inputs.update(inputs)
-        call = provider.Servicer("1.2.3", "").Construct(request, Context())
+        call = provider.PackageServicer("1.2.3", "").Construct(request, Context())
         answer = contextvars.copy_context().run(asyncio.run, call)
         return answer if isinstance(answer, str) else MessageToDict(answer.state).get("hosts")
 
@@ -164,6 +164,6 @@ def test_another_type_is_refused(construct):
 
 
 def test_the_schema_has_the_version_of_the_plugin():
-    call = provider.Servicer("1.2.3", "").GetSchema(provider_pb2.GetSchemaRequest(), None)
+    call = provider.PackageServicer("1.2.3", "").GetSchema(provider_pb2.GetSchemaRequest(), None)
 
     assert json.loads(asyncio.run(call).schema)["version"] == "1.2.3"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.model.notices import Ending, HostFate, Ref, Source
+from pic.model.notices import Ending, HostFate, Ref, SourceAccount
 from pic.model.plan import Plan, Record
 from pic.planning.changes import Changes, RecordChanges
 from pic.report import accounts
@@ -10,7 +10,8 @@ from pic.report import accounts
 RECORD = Record("web.lan", "192.0.2.1", ())
 FATE = HostFate("web.lan", Ending.EXPOSED)
 PLAN = Plan(
-    records=(RECORD,), sources=(Source(Ref("Ingress", "lab", "web"), FATE.ending, hosts=(FATE,)),)
+    records=(RECORD,),
+    sources=(SourceAccount(Ref("Ingress", "lab", "web"), FATE.ending, hosts=(FATE,)),),
 )
 
 

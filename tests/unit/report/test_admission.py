@@ -4,14 +4,14 @@ from typing import Any
 
 from pic.planning.sources import annotations
 from pic.planning.sources.keys import PORTS
-from pic.report.admission import Action, policies
+from pic.report.admission import ValidationAction, policies
 from pic.settings.parse import Settings, TargetName
 from tests.support.wording import says
 
 Object = dict[str, Any]
 
 
-def made(settings: Settings, action: Action = Action.DENY) -> list[Object]:
+def made(settings: Settings, action: ValidationAction = ValidationAction.DENY) -> list[Object]:
     return policies(settings, "prod", action)
 
 
@@ -37,7 +37,7 @@ def test_each_thing_that_a_stack_deploys_has_a_policy_and_a_binding() -> None:
 
 
 def test_a_stack_with_a_name_that_no_object_can_have_gets_a_short_hash() -> None:
-    name = policies(Settings(), "Prod_EU", Action.DENY)[0]["metadata"]
+    name = policies(Settings(), "Prod_EU", ValidationAction.DENY)[0]["metadata"]
 
     assert name == {"name": "pic-51006711-hosts"}
 
@@ -45,11 +45,11 @@ def test_a_stack_with_a_name_that_no_object_can_have_gets_a_short_hash() -> None
 def test_a_binding_has_the_action_and_the_namespaces() -> None:
     whole, part = Settings(), Settings(namespaces=("a", "b"))
 
-    assert made(whole, Action.WARN)[1]["spec"] == {
+    assert made(whole, ValidationAction.WARN)[1]["spec"] == {
         "policyName": "pic-prod-hosts",
         "validationActions": ["Warn"],
     }
-    assert made(part, Action.AUDIT)[1]["spec"] == {
+    assert made(part, ValidationAction.AUDIT)[1]["spec"] == {
         "policyName": "pic-prod-hosts",
         "validationActions": ["Audit"],
         "matchResources": {

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from pic.core.errors import TargetError
-from pic.model.files import Change, Unrendered
-from pic.model.notices import Ending, Held, HostFate, Notice, Reason, Ref, Source, Verdict
+from pic.model.files import ProducerChange, Unrendered
+from pic.model.notices import Ending, Held, HostFate, Notice, Reason, Ref, SourceAccount, Verdict
 from pic.model.plan import Gap, OutsideChange, OutsideExposure, Plan, Record
 from pic.planning.changes import Changes, Move, RecordChanges, Update
 from pic.planning.guard.refusals import Refusal
@@ -44,7 +44,10 @@ CASES = {
     "a skipped file and a host": (reviewed(SKIPPED, created=(CLOSED,)), "read"),
     "an unread target": (reviewed(unread=UNREAD), "pihole"),
     "an unread target and a host": (reviewed(unread=UNREAD, created=(CLOSED,)), "pihole"),
-    "unrendered": (replace(reviewed(), unrendered=(Unrendered(WEB, Change.CHANGED),)), "rendered"),
+    "unrendered": (
+        replace(reviewed(), unrendered=(Unrendered(WEB, ProducerChange.CHANGED),)),
+        "rendered",
+    ),
     "settings": (replace(reviewed(), changes_settings=True), "unknown"),
     "refused": (replace(reviewed(), refusals=(Refusal("No."),)), "Refused"),
     "a port and a host": (reviewed(created=(PUBLIC, wanted("tcp:22"))), "1 port and 1 host"),
@@ -74,7 +77,7 @@ def test_a_host_that_changes_while_it_is_held_has_one_row():
 
 
 def test_a_name_with_only_a_dns_record_is_not_exposed():
-    source = Source(WEB, Ending.EXPOSED, hosts=(HostFate(RECORD.host, Ending.EXPOSED),))
+    source = SourceAccount(WEB, Ending.EXPOSED, hosts=(HostFate(RECORD.host, Ending.EXPOSED),))
     plan = Plan(records=(RECORD,), sources=(source,))
     review = build(PROD, plan, Changes("pic.prod", ""))
 

@@ -15,7 +15,7 @@ from pic.model.resource_id import ResourceId
 from pic.planning.explain.chain import Chains
 from pic.planning.explain.explanation import Explanation
 from pic.report import explanation, exposure
-from pic.report.entrance import FOREIGN, Ways
+from pic.report.entrance import FOREIGN, AccessMethods
 from pic.settings.parse import Settings
 from tests.support.wording import says
 
@@ -41,7 +41,7 @@ def explained(policy, live=LIVE, **own):
 
 
 def sentence(*arguments, **own):
-    return Ways.of(explained(*arguments, **own)).sentence
+    return AccessMethods.of(explained(*arguments, **own)).sentence
 
 
 # Each has a policy, how many of its parts are marked as set by others, and its facts.

@@ -11,12 +11,12 @@ from pic.model.plan import LiveRecord, LiveResource, Snapshot, Unreadable
 from pic.model.problems import Link
 from pic.model.register import HostEntry, RecordEntry
 from pic.planning.dns.requests import REGISTER
-from pic.planning.explain.past import Deployment, Happening, Past, What
+from pic.planning.explain.past import Deployment, Happening, HostHistory, What
 from pic.planning.explain.steps import State as StepState
 from pic.planning.explain.steps import Step
 from pic.planning.trail import FullTrail
 from pic.report import exposure
-from pic.report.exposure import Concern, Exposure, HostRow, State
+from pic.report.exposure import Concern, ExposureReport, HostRow, HostState
 from pic.run import explaining
 from pic.run.reading import Reading
 from pic.run.situation import gather
@@ -46,7 +46,7 @@ def states(
     remembered: Iterable[HostEntry] = (),
     *,
     everything: bool = False,
-) -> dict[str, State]:
+) -> dict[str, HostState]:
     snapshot = cluster(ingresses, objects, remembered)
     return {host: row.state for host, row in shown(snapshot, everything=everything).items()}
 
@@ -60,7 +60,7 @@ def test_a_host_shows_who_can_open_it_where_it_leads_and_whose_it_is() -> None:
     (row,) = shown(cluster([ingress(A, sso="true")], [], [])).values()
 
     assert replace(row, story=()) == HostRow(
-        *(A, State.PLANNED, "login", "", "new", "default"),
+        *(A, HostState.PLANNED, "login", "", "new", "default"),
         backends=("/ → web:80",),
         sources=("web",),
         namespace="prod",
@@ -71,7 +71,7 @@ def test_a_host_shows_who_can_open_it_where_it_leads_and_whose_it_is() -> None:
 def test_a_host_that_changes_shows_who_could_open_it_before() -> None:
     (row,) = shown(cluster([ingress(A, sso="true")], [live(A)], [entry(A)])).values()
 
-    assert (row.state, row.change) == (State.LIVE, "changed")
+    assert (row.state, row.change) == (HostState.LIVE, "changed")
     assert (row.before, row.access, row.since) == ("public", "login", "2025-01-01T00:00:00Z")
 
 
@@ -85,10 +85,10 @@ def test_each_ending_has_a_state() -> None:
     every = states(ingresses, [live(A), live(C)], [entry(A), entry(C)], everything=True)
 
     assert every == {
-        "*.example.com": State.REFUSED,
-        A: State.LIVE,
-        B: State.IGNORED,
-        C: State.LEAVING,
+        "*.example.com": HostState.REFUSED,
+        A: HostState.LIVE,
+        B: HostState.IGNORED,
+        C: HostState.LEAVING,
     }
     assert B not in states(ingresses)
 
@@ -98,7 +98,7 @@ def test_a_host_that_would_lose_its_login_is_held() -> None:
 
     (row,) = shown(snapshot).values()
 
-    assert (row.state, row.access, row.change) == (State.HELD, "login", "held")
+    assert (row.state, row.access, row.change) == (HostState.HELD, "login", "held")
     assert (row.notices, row.warns) == ((), True)
 
 
@@ -107,7 +107,7 @@ def test_a_host_that_is_gone_shows_when_it_went() -> None:
 
     (row,) = shown(cluster([], [], [gone]), everything=True).values()
 
-    assert (row.state, row.since, row.namespace) == (State.GONE, gone.gone, "prod")
+    assert (row.state, row.since, row.namespace) == (HostState.GONE, gone.gone, "prod")
     assert row.access == ""
 
 
@@ -120,9 +120,9 @@ def test_hosts_with_dns_records_only_have_a_state() -> None:
     rows = shown(cluster([web], (), known, records=records), settled(**DNS))
 
     assert {host: (row.state, row.access, row.change) for host, row in rows.items()} == {
-        "gone.lan": (State.LEAVING, "dns", "removed"),
-        "kept.lan": (State.LIVE, "dns", ""),
-        "new.lan": (State.PLANNED, "dns", "new"),
+        "gone.lan": (HostState.LEAVING, "dns", "removed"),
+        "kept.lan": (HostState.LIVE, "dns", ""),
+        "new.lan": (HostState.PLANNED, "dns", "new"),
     }
 
 
@@ -131,7 +131,7 @@ def test_a_record_is_unknown_where_nothing_read_pihole() -> None:
 
     (row,) = shown(cluster([web]), settled(**DNS)).values()
 
-    assert (row.state, row.change) == (State.UNKNOWN, "")
+    assert (row.state, row.change) == (HostState.UNKNOWN, "")
     assert says(story(row, "192.0.2.1"), "192.0.2.1")
 
 
@@ -144,7 +144,7 @@ def test_what_the_operator_says_is_the_state() -> None:
 
     (row,) = exposure.rows(explainer, lambda _: ("error", steps))
 
-    assert row.state is State.ERROR
+    assert row.state is HostState.ERROR
     assert says(story(row, "no certificate"), "no certificate")
 
 
@@ -164,8 +164,8 @@ def test_a_host_of_an_ingress_that_cannot_be_used_shows_what_is_known() -> None:
     rows = shown(snapshot)
 
     assert says(rows[A].tunnel, "not a tunnel")
-    assert (rows[A].namespace, rows[A].state) == ("team", State.REFUSED)
-    assert (rows[B].namespace, rows[B].state) == ("prod", State.KEPT)
+    assert (rows[A].namespace, rows[A].state) == ("team", HostState.REFUSED)
+    assert (rows[B].namespace, rows[B].state) == ("prod", HostState.KEPT)
 
 
 def test_long_texts_and_long_lists_are_clipped() -> None:
@@ -192,7 +192,7 @@ def test_a_review_begins_with_what_changes() -> None:
         "f": "moved",
         "g": "",
     }
-    rows = [HostRow(host, State.LIVE, change=change) for host, change in changes.items()]
+    rows = [HostRow(host, HostState.LIVE, change=change) for host, change in changes.items()]
 
     assert "".join(it.host for it in exposure.changed_first(rows)) == "cefdbag"
 
@@ -206,33 +206,33 @@ def test_the_notices_that_no_row_shows_remain() -> None:
         Notice(Reason.NO_RULES, web, "four"),
     ]
 
-    rest = exposure.unplaced(about, [HostRow(A, State.HELD)])
+    rest = exposure.unplaced(about, [HostRow(A, HostState.HELD)])
 
     assert [notice.message for notice in rest] == ["three", "four"]
 
 
 ROWS = (
-    HostRow(A, State.READY, "public"),
-    HostRow(B, State.ERROR, "login"),
-    HostRow(C, State.REFUSED),
-    HostRow("d.example.com", State.GONE),
+    HostRow(A, HostState.READY, "public"),
+    HostRow(B, HostState.ERROR, "login"),
+    HostRow(C, HostState.REFUSED),
+    HostRow("d.example.com", HostState.GONE),
 )
 WEEK = "2025-12-27T00:00:00Z"
 OLD = "2025-12-25T00:00:00Z"
 
 
 def test_the_summary_counts_hosts_and_what_needs_a_look() -> None:
-    assert says(exposure.counts(Exposure("x", ROWS)), 3, 1)
-    assert says(exposure.counts(Exposure("x", ROWS[:1])), 1)
+    assert says(exposure.counts(ExposureReport("x", ROWS)), 3, 1)
+    assert says(exposure.counts(ExposureReport("x", ROWS[:1])), 1)
 
 
 @pytest.mark.parametrize(
     ("past", "cut", "count"),
     [
-        (Past(), False, None),
-        (Past(deployments=1, since=OLD), False, 0),
+        (HostHistory(), False, None),
+        (HostHistory(deployments=1, since=OLD), False, 0),
         (
-            Past(
+            HostHistory(
                 (
                     Happening(WEEK, A, What.CHANGED, deployment=Deployment(2)),
                     Happening(WEEK, A, What.EXPOSED),
@@ -245,18 +245,18 @@ def test_the_summary_counts_hosts_and_what_needs_a_look() -> None:
             True,
             1,
         ),
-        (Past((Happening(WEEK, A, What.CHANGED),), 1, WEEK), True, 1),
+        (HostHistory((Happening(WEEK, A, What.CHANGED),), 1, WEEK), True, 1),
     ],
     ids=["no past", "none", "all known", "cut short"],
 )
 def test_the_summary_counts_what_changed_this_week(
-    past: Past,
+    past: HostHistory,
     cut: bool,  # noqa: FBT001 - a parameter of the table
     count: int | None,
 ) -> None:
-    known = Exposure("x", ROWS[:1], past=past, now=NOW, cut=cut)
+    known = ExposureReport("x", ROWS[:1], past=past, now=NOW, cut=cut)
 
-    plain = exposure.counts(Exposure("x", ROWS[:1]))
+    plain = exposure.counts(ExposureReport("x", ROWS[:1]))
     added = exposure.counts(known).replace(plain, "")
     assert added == "" if count is None else says(added, count)
 
@@ -266,7 +266,7 @@ def test_removed_hosts_are_not_counted_among_the_listed_ones() -> None:
         *(Happening(WEEK, host, What.REMOVED) for host in (A, B, C)),
         Happening(WEEK, A, What.EXPOSED),
     )
-    known = Exposure("x", ROWS[:1], past=Past(happenings, 1, OLD), now=NOW)
+    known = ExposureReport("x", ROWS[:1], past=HostHistory(happenings, 1, OLD), now=NOW)
 
     _, _, lately = exposure.counts(known).partition(". ")
 
@@ -276,12 +276,12 @@ def test_removed_hosts_are_not_counted_among_the_listed_ones() -> None:
 def test_held_hosts_need_attention_first_and_then_those_that_become_public() -> None:
     warned, waits = (Concern("why"),), (Concern("why", "0123456789abcdef"),)
     rows = (
-        HostRow("calm", State.READY, "public"),
-        HostRow("ignored", State.IGNORED, concerns=warned),
-        HostRow("warned", State.READY, concerns=warned),
-        HostRow("broken", State.ERROR),
-        HostRow("opens", State.PLANNED, after="public"),
-        HostRow("waits", State.LEAVING, concerns=waits),
+        HostRow("calm", HostState.READY, "public"),
+        HostRow("ignored", HostState.IGNORED, concerns=warned),
+        HostRow("warned", HostState.READY, concerns=warned),
+        HostRow("broken", HostState.ERROR),
+        HostRow("opens", HostState.PLANNED, after="public"),
+        HostRow("waits", HostState.LEAVING, concerns=waits),
     )
 
     assert [(it.host, it.label) for it in exposure.attention(rows)] == [

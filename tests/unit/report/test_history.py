@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from pic.model.register import Register
 from pic.planning.changes import FieldChange
-from pic.planning.explain.past import REGISTER, Deployment, Happening, Past, What, tell
+from pic.planning.explain.past import REGISTER, Deployment, Happening, HostHistory, What, tell
 from pic.report import history
 from tests.support.wording import says
 
@@ -19,7 +19,7 @@ CHANGED = Happening(
 )
 OLD = Happening("", "nas.lan", What.EXPOSED, "192.0.2.1", remark=REGISTER, is_record=True)
 EVIL = Happening(TIME, "=cmd()\x1b[31m\u202e", What.REMOVED, deployment=Deployment(8, actor="@x"))
-PAST = Past((CHANGED, OLD, EVIL), 2, TIME, ("one\x1b remark",))
+PAST = HostHistory((CHANGED, OLD, EVIL), 2, TIME, ("one\x1b remark",))
 
 
 def test_the_text_has_one_line_for_each_happening_and_says_how_far_back_it_goes() -> None:
@@ -46,8 +46,8 @@ def test_a_failed_run_is_no_deployment() -> None:
 
 
 def test_nothing_is_said_plainly() -> None:
-    assert says(history.render(Past()))
-    assert says(history.horizon(Past((), 1)), 1)
+    assert says(history.render(HostHistory()))
+    assert says(history.horizon(HostHistory((), 1)), 1)
 
 
 def test_the_json_has_the_same_content() -> None:
@@ -81,11 +81,14 @@ def test_an_inferred_actor_is_marked() -> None:
     guessed = Happening(TIME, "a", What.EXPOSED, deployment=Deployment(1, actor="c", inferred=True))
 
     assert says(history.row(guessed)["BY"], "c")
-    assert next(csv.DictReader(io.StringIO(history.as_csv(Past((guessed,))))))["inferred"] == "true"
+    assert (
+        next(csv.DictReader(io.StringIO(history.as_csv(HostHistory((guessed,))))))["inferred"]
+        == "true"
+    )
 
 
 def test_the_footer_counts_the_deployments_that_were_not_read() -> None:
-    assert says(history.horizon(Past((), 1, older=3)), 3)
+    assert says(history.horizon(HostHistory((), 1, older=3)), 3)
 
 
 def test_a_digest_is_shown_once_for_its_run_and_at_no_host() -> None:

@@ -13,7 +13,7 @@ from markdown_it.token import Token
 from pic.core.text import visible
 from pic.forge import inert, offer
 from pic.model.backends import Backend
-from pic.model.notices import Ending, Notice, Reason, Ref, Source
+from pic.model.notices import Ending, Notice, Reason, Ref, SourceAccount
 from pic.model.plan import LiveResource, Plan, Resource, Spec
 from pic.planning.changes import Changes, FieldChange, Update
 from pic.planning.guard.refusals import Refusal
@@ -213,7 +213,7 @@ def test_a_report_has_its_verdict_a_table_one_way_to_approve_and_then_folded_lis
 
 
 def test_all_sources_are_no_second_table() -> None:
-    sources = (Source(WEB, Ending.IGNORED),)
+    sources = (SourceAccount(WEB, Ending.IGNORED),)
 
     text = markdown.render_review(replace(of_everything(), sources=sources, all_sources=True))
 

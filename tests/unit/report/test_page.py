@@ -11,10 +11,10 @@ from pic.core.text import visible
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Plan
 from pic.planning.changes import Changes
-from pic.planning.explain.past import Happening, Past, What
+from pic.planning.explain.past import Happening, HostHistory, What
 from pic.planning.guard.refusals import Refusal
 from pic.report import page
-from pic.report.exposure import Concern, Exposure, HostRow, State
+from pic.report.exposure import Concern, ExposureReport, HostRow, HostState
 from pic.report.review import StackRef, build
 from tests.support.outline import Outline
 from tests.support.wording import says
@@ -28,14 +28,14 @@ HOSTILE = ("<script>alert(1)</script>", '"><img src=x>', "</table>", "</script>"
 def outline(text: str, *refusals: Refusal, stale: str = "") -> Outline:
     """Return the page of a review in which every text is the same one."""
     row = HostRow(
-        *(text, State.REFUSED, "public", "login", "changed", text),
+        *(text, HostState.REFUSED, "public", "login", "changed", text),
         *((text,), (text,), text, text, (text,)),
         warns=True,
         story=((text, text),),
     )
     happening = Happening(text, text, What.EXPOSED, text, text, remark=text)
-    past = Past((happening,), 1, text, (text,))
-    shown = Exposure(text, (row,), past=past, footer=text)
+    past = HostHistory((happening,), 1, text, (text,))
+    shown = ExposureReport(text, (row,), past=past, footer=text)
     plan = Plan(notices=(Notice(Reason.NO_RULES, WEB, text),))
     review = build(StackRef("pic", "prod"), plan, NONE, refusals=refusals, acknowledgement=stale)
     return Outline(page.render(shown, review))
@@ -117,13 +117,13 @@ def test_a_review_has_every_change() -> None:
     changes = Changes("pic.prod", "cluster-1", removed=removed)
     review = build(StackRef("pic", "prod"), Plan(), changes)
 
-    text = page.render(Exposure("Changes", ()), review)
+    text = page.render(ExposureReport("Changes", ()), review)
 
     assert text.count("<strong>prod/pic-") == 5000
 
 
 def test_a_page_without_a_past_and_without_notices_says_nothing_of_them() -> None:
-    shown = Outline(page.render(Exposure("What stack prod exposes", ())))
+    shown = Outline(page.render(ExposureReport("What stack prod exposes", ())))
 
     assert "details" not in shown.names
     assert says([text.strip() for text in shown.text if text.strip()], 0)
@@ -131,11 +131,11 @@ def test_a_page_without_a_past_and_without_notices_says_nothing_of_them() -> Non
 
 def test_the_filters_have_the_values_of_the_rows_with_their_counts() -> None:
     rows = tuple(
-        HostRow(f"{name}.example.com", State.READY, "public", namespace=namespace)
+        HostRow(f"{name}.example.com", HostState.READY, "public", namespace=namespace)
         for name, namespace in (("a", "team"), ("b", "team"), ("c", "<prod>"))
     )
 
-    shown = Outline(page.render(Exposure("x", rows)))
+    shown = Outline(page.render(ExposureReport("x", rows)))
 
     options = [dict(pairs)["value"] for name, pairs in shown.tags if name == "option"]
     assert options == ["", "public", "", "ready", "", "<prod>", "team", ""]
@@ -145,8 +145,8 @@ def test_the_filters_have_the_values_of_the_rows_with_their_counts() -> None:
 @pytest.mark.parametrize("text", HOSTILE)
 def test_what_needs_attention_is_text_above_the_table_with_its_command(text: str) -> None:
     def of(words: str) -> Outline:
-        row = HostRow(words, State.HELD, concerns=(Concern(words, "0123456789abcdef"),))
-        return Outline(page.render(Exposure("x", (row,) * 12, stack="prod")))
+        row = HostRow(words, HostState.HELD, concerns=(Concern(words, "0123456789abcdef"),))
+        return Outline(page.render(ExposureReport("x", (row,) * 12, stack="prod")))
 
     shown = of(text)
 

@@ -8,13 +8,15 @@ from pic.model.access import Access, rule
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import HttpConfig, Plan, Resource, Spec
 from pic.planning.changes import Changes
-from pic.planning.hosts.contests import Offer
+from pic.planning.hosts.contests import MoveOffer
 from pic.report import markdown, offers, review, summary, text, wrapping
 from tests.support.wording import says
 
 STACK = review.StackRef("pic", "prod")
 DIGEST = "0123456789abcdef"
-OFFER = f"{'a.' * 200}org goes to Ingress a/web. {Offer('b', 'from a to b', DIGEST).advice.text}"
+OFFER = (
+    f"{'a.' * 200}org goes to Ingress a/web. {MoveOffer('b', 'from a to b', DIGEST).advice.text}"
+)
 
 
 def ruled(*lines):

@@ -19,7 +19,7 @@ from pic.cluster.status import StatusReport, StatusRow, as_json, as_text
 from pic.core import http
 from pic.model.problems import HostProblem, Link
 from pic.run import probing
-from pic.run.probing import Found, Kind
+from pic.run.probing import ProbeOutcome, ProbeResult
 from tests.support.wording import says
 
 HOST = "web.example.com"
@@ -61,23 +61,23 @@ def serving(
 @pytest.mark.parametrize(
     ("answer", "kind"),
     [
-        (Answer(200, "hello"), Kind.BACKEND),
-        (Answer(401, "who?"), Kind.BACKEND),
-        (Answer(404, "no such page"), Kind.BACKEND),
-        (Answer(302, "", {"Location": "/start"}), Kind.BACKEND),
-        (Answer(302, "", {"Location": LOGIN}), Kind.LOGIN),
-        (Answer(401, "<html>", {"WWW-Authenticate": 'Basic realm="pangolin"'}), Kind.LOGIN),
-        (Answer(401, "", {"WWW-Authenticate": 'Basic realm="app"'}), Kind.BACKEND),
-        (Answer(200, f"{PAGE}Shop</title>", HTML), Kind.BACKEND),
-        (Answer(200, f"{PAGE}Private Placeholder</title>", HTML), Kind.NOTHING),
-        (Answer(403, "Forbidden"), Kind.REFUSED),
-        (Answer(404, "404 page not found\n"), Kind.NOTHING),
-        (Answer(502, "Bad Gateway"), Kind.NOTHING),
+        (Answer(200, "hello"), ProbeOutcome.BACKEND),
+        (Answer(401, "who?"), ProbeOutcome.BACKEND),
+        (Answer(404, "no such page"), ProbeOutcome.BACKEND),
+        (Answer(302, "", {"Location": "/start"}), ProbeOutcome.BACKEND),
+        (Answer(302, "", {"Location": LOGIN}), ProbeOutcome.LOGIN),
+        (Answer(401, "<html>", {"WWW-Authenticate": 'Basic realm="pangolin"'}), ProbeOutcome.LOGIN),
+        (Answer(401, "", {"WWW-Authenticate": 'Basic realm="app"'}), ProbeOutcome.BACKEND),
+        (Answer(200, f"{PAGE}Shop</title>", HTML), ProbeOutcome.BACKEND),
+        (Answer(200, f"{PAGE}Private Placeholder</title>", HTML), ProbeOutcome.NOTHING),
+        (Answer(403, "Forbidden"), ProbeOutcome.REFUSED),
+        (Answer(404, "404 page not found\n"), ProbeOutcome.NOTHING),
+        (Answer(502, "Bad Gateway"), ProbeOutcome.NOTHING),
     ],
-    ids=lambda it: it.name if isinstance(it, Kind) else None,
+    ids=lambda it: it.name if isinstance(it, ProbeOutcome) else None,
 )
 def test_what_answers_is_told_apart_by_one_request(
-    answer: Answer, kind: Kind, folder: Path, trusting: ssl.SSLContext
+    answer: Answer, kind: ProbeOutcome, folder: Path, trusting: ssl.SSLContext
 ) -> None:
     requests: list[str] = []
 
@@ -97,7 +97,7 @@ def test_a_certificate_is_verified(folder: Path, trusting: ssl.SSLContext) -> No
         unknown = to(ssl.create_default_context())(HOST, "/")
         other = to(trusting)("other.example.com", "/")
 
-    assert (unknown.kind, other.kind) == (Kind.NOTHING, Kind.NOTHING)
+    assert (unknown.kind, other.kind) == (ProbeOutcome.NOTHING, ProbeOutcome.NOTHING)
     assert says(unknown.detail, "self", varying={r"self.signed.*": "<openssl>"})
     assert "Hostname mismatch" in other.detail
 
@@ -116,8 +116,8 @@ def test_a_server_that_is_silent_or_cuts_the_connection_is_nothing(
         silent = to(trusting, 0.05)(HOST, "/hang")
         over.set()
 
-    assert cut == Found(Kind.NOTHING, "Remote end closed connection without response")
-    assert silent.kind is Kind.NOTHING
+    assert cut == ProbeResult(ProbeOutcome.NOTHING, "Remote end closed connection without response")
+    assert silent.kind is ProbeOutcome.NOTHING
     assert says(silent.detail, "0.05")
 
 
@@ -131,7 +131,7 @@ def test_a_request_as_a_whole_has_a_limit(folder: Path, trusting: ssl.SSLContext
         found = to(trusting, 15, 0.05)(HOST, "/")
         over.set()
 
-    assert found.kind is Kind.NOTHING
+    assert found.kind is ProbeOutcome.NOTHING
     assert says(found.detail, "0.05")
 
 
@@ -139,8 +139,8 @@ def test_a_host_that_does_not_exist_is_nothing() -> None:
     def dial(host: str, *_: object) -> socket.socket:
         raise socket.gaierror(-2, f"no address of {host}")
 
-    assert probing.asking(http.pool(None, dial=dial))(HOST, "/") == Found(
-        Kind.NOTHING, "[Errno -2] no address of web.example.com"
+    assert probing.asking(http.pool(None, dial=dial))(HOST, "/") == ProbeResult(
+        ProbeOutcome.NOTHING, "[Errno -2] no address of web.example.com"
     )
 
 
@@ -163,30 +163,30 @@ def row(access: str, host: str = HOST, **fields: Any) -> StatusRow:
     return StatusRow(host, "prod", host, ReadyState.READY, **values)
 
 
-ANSWERS = {kind: Found(kind, "x") for kind in Kind}
+ANSWERS = {kind: ProbeResult(kind, "x") for kind in ProbeOutcome}
 
 
 @pytest.mark.parametrize(
     ("access", "kind", "state"),
     [
-        ("public", Kind.BACKEND, ReadyState.READY),
-        ("public", Kind.LOGIN, ReadyState.ERROR),
-        ("login", Kind.LOGIN, ReadyState.READY),
-        ("login", Kind.BACKEND, ReadyState.ERROR),
-        ("login", Kind.NOTHING, ReadyState.ERROR),
-        ("blocked", Kind.REFUSED, ReadyState.READY),
-        ("login", Kind.REFUSED, ReadyState.READY),
-        ("public", Kind.REFUSED, ReadyState.ERROR),
-        ("off", Kind.NOTHING, ReadyState.READY),
-        ("blocked", Kind.BACKEND, ReadyState.ERROR),
-        ("", Kind.BACKEND, ReadyState.READY),
-        ("private", Kind.NOTHING, ReadyState.READY),
-        ("private", Kind.LOGIN, ReadyState.ERROR),
+        ("public", ProbeOutcome.BACKEND, ReadyState.READY),
+        ("public", ProbeOutcome.LOGIN, ReadyState.ERROR),
+        ("login", ProbeOutcome.LOGIN, ReadyState.READY),
+        ("login", ProbeOutcome.BACKEND, ReadyState.ERROR),
+        ("login", ProbeOutcome.NOTHING, ReadyState.ERROR),
+        ("blocked", ProbeOutcome.REFUSED, ReadyState.READY),
+        ("login", ProbeOutcome.REFUSED, ReadyState.READY),
+        ("public", ProbeOutcome.REFUSED, ReadyState.ERROR),
+        ("off", ProbeOutcome.NOTHING, ReadyState.READY),
+        ("blocked", ProbeOutcome.BACKEND, ReadyState.ERROR),
+        ("", ProbeOutcome.BACKEND, ReadyState.READY),
+        ("private", ProbeOutcome.NOTHING, ReadyState.READY),
+        ("private", ProbeOutcome.LOGIN, ReadyState.ERROR),
     ],
     ids=lambda it: getattr(it, "name", None),
 )
 def test_a_host_that_answers_otherwise_than_its_object_says_is_in_error(
-    access: str, kind: Kind, state: ReadyState
+    access: str, kind: ProbeOutcome, state: ReadyState
 ) -> None:
     report = probing.probed(lambda: StatusReport((row(access),)), lambda *_: ANSWERS[kind])
 
@@ -208,17 +208,17 @@ def test_what_was_wrong_before_is_still_said() -> None:
         (row("public").having(HostProblem(Link.SITE, ReadyState.ERROR, "site home is offline")),)
     )
 
-    [probed] = probing.probed(lambda: read, lambda *_: ANSWERS[Kind.NOTHING]).rows
+    [probed] = probing.probed(lambda: read, lambda *_: ANSWERS[ProbeOutcome.NOTHING]).rows
 
-    assert says(probed.message, "site home is offline", Kind.NOTHING, "(x)")
+    assert says(probed.message, "site home is offline", ProbeOutcome.NOTHING, "(x)")
 
 
 def test_the_number_of_requests_has_a_limit() -> None:
     asked: list[str] = []
 
-    def ask(host: str, _: str) -> Found:
+    def ask(host: str, _: str) -> ProbeResult:
         asked.append(host)
-        return ANSWERS[Kind.BACKEND]
+        return ANSWERS[ProbeOutcome.BACKEND]
 
     hosts = [row("public", f"h{number:03}") for number in range(probing.MOST_HOSTS + 5)]
     pathless = row("public", "a-regex", path="")
@@ -249,14 +249,14 @@ def test_probes_are_a_column_where_there_are_any() -> None:
 
 
 def test_the_refusal_of_badger_is_told_from_that_of_a_backend() -> None:
-    assert probing.judge(401, "", b"Unauthorized\n") == Found(Kind.REFUSED, "401")
-    assert probing.judge(401, "", b'{"error": "token"}') == Found(Kind.BACKEND, "401")
+    assert probing.judge(401, "", b"Unauthorized\n") == ProbeResult(ProbeOutcome.REFUSED, "401")
+    assert probing.judge(401, "", b'{"error": "token"}') == ProbeResult(ProbeOutcome.BACKEND, "401")
 
 
 def test_a_public_host_with_rules_may_refuse_this_machine() -> None:
     report = StatusReport((row("public", ruled=True),))
 
-    assert probing.probed(lambda: report, lambda *_: ANSWERS[Kind.REFUSED]).is_ready
+    assert probing.probed(lambda: report, lambda *_: ANSWERS[ProbeOutcome.REFUSED]).is_ready
 
 
 @pytest.mark.parametrize(
@@ -269,7 +269,9 @@ def test_a_public_host_with_rules_may_refuse_this_machine() -> None:
     ],
 )
 def test_a_request_that_fails_does_not_prove_a_host_closed(access, is_unreachable, is_ready):
-    found = probing.Found(Kind.NOTHING, "x", is_inconclusive=True, is_unreachable=is_unreachable)
+    found = probing.ProbeResult(
+        ProbeOutcome.NOTHING, "x", is_inconclusive=True, is_unreachable=is_unreachable
+    )
 
     report = probing.probed(lambda: StatusReport((row(access),)), lambda *_: found)
 

@@ -46,8 +46,8 @@ def test_a_host_is_ready_once_it_is_published(publisher: Publisher) -> None:
 @pytest.mark.parametrize(
     ("sso", "action", "found", "access"),
     [
-        ("false", "DROP", probing.Kind.REFUSED, "rules-only"),
-        ("true", "ACCEPT", probing.Kind.BACKEND, "public"),
+        ("false", "DROP", probing.ProbeOutcome.REFUSED, "rules-only"),
+        ("true", "ACCEPT", probing.ProbeOutcome.BACKEND, "public"),
     ],
     ids=["closing", "opening"],
 )
@@ -62,7 +62,7 @@ def test_a_probe_checks_the_rules_that_others_have_set(
 
     [row] = probing.probed(
         lambda: published_status.Poller(situation).read(),
-        lambda *_: probing.Found(found, "x"),
+        lambda *_: probing.ProbeResult(found, "x"),
     ).rows
 
     is_open = access == "public"

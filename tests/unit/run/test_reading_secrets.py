@@ -12,11 +12,11 @@ from pic.model.notices import Reason
 from pic.model.published import Depth
 from pic.model.resource_id import ResourceId
 from pic.run import reading
-from pic.run.reading import Closer, Cluster, Reading
+from pic.run.reading import ClusterReader, DetailReader, Reading
 from pic.run.situation import gather, read_deeper
 from pic.settings.parse import TargetName
 from pic.watch.evaluation import SECRETS_A_CHECK, Evaluator
-from pic.watch.store import Store
+from pic.watch.store import ObjectStore
 from tests.support.api import ingress
 from tests.support.evaluators import refill
 from tests.support.publishing import HOST, publishing
@@ -38,7 +38,7 @@ def transport_of(publisher):
 
 
 def gathered(publisher, **closer):
-    source = Cluster(transport_of(publisher), Closer(publisher.environment, **closer))
+    source = ClusterReader(transport_of(publisher), DetailReader(publisher.environment, **closer))
     return gather(publisher.config(), source)
 
 
@@ -109,7 +109,7 @@ def test_a_secret_that_is_coming_may_be_missing_but_not_forbidden(publisher):
 def evaluator_of(publisher):
     """Return one that has planned, and takes its plan for deployed."""
     config = publisher.config()
-    store = Store(listing.listings(config.settings), lambda: 1.0, lambda: None)
+    store = ObjectStore(listing.listings(config.settings), lambda: 1.0, lambda: None)
     evaluator = Evaluator(config, transport_of(publisher), store, publisher.environment)
     refill(evaluator)
     evaluation, _ = evaluator.evaluate()

@@ -12,7 +12,7 @@ from pic.core.errors import ClusterError
 from pic.model.ingress import Deletion
 from pic.model.plan import LiveResource
 from pic.run import settling
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.parse import ResourceSchema, Settings
 from tests.support.deployed import CLUSTER, A, B, make_live, make_situation, wanted
 from tests.support.wording import says
@@ -62,7 +62,7 @@ class Cluster:
         return Clock(self.lines.append, lambda: self.seconds, self.sleep)
 
 
-def settled(situation: Situation, cluster: Cluster) -> Situation:
+def settled(situation: RunContext, cluster: Cluster) -> RunContext:
     return settling.settle(replace(situation, transport=cluster), {}, cluster.clock)
 
 

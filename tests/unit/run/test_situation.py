@@ -39,7 +39,7 @@ def api(tmp_path: Path) -> Iterator[Api]:
         yield api
 
 
-def read_situation(tmp_path: Path, url: str) -> situations.Situation:
+def read_situation(tmp_path: Path, url: str) -> situations.RunContext:
     config = StackConfig(pihole_settings(url), "pic.prod", OURS, ())
     variables = environment(tmp_path, PIHOLE_PASSWORD=PASSWORD)
     transport = listing.connect(config.settings, variables)

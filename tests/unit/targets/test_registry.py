@@ -13,7 +13,7 @@ from pic.settings.targets import CAPABILITIES
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
 from pic.targets.base.interface import Target
-from pic.targets.operator.target import Pangolin
+from pic.targets.operator.target import OperatorTarget
 from tests.support.memories import forgetful
 from tests.support.wording import says
 
@@ -112,9 +112,9 @@ def test_a_host_can_be_blocked_only_where_pic_deletes_its_object(
     unpublish: Unpublish, *, owner_references: bool
 ) -> None:
     settings = Settings(unpublish=unpublish, owner_references=owner_references)
-    problems = Pangolin().problems(settings, {})
+    problems = OperatorTarget().problems(settings, {})
 
-    assert Target.problems(Pangolin(), settings, {}) == ()
+    assert Target.problems(OperatorTarget(), settings, {}) == ()
     assert len(problems) == (owner_references and unpublish is Unpublish.BLOCK)
     for problem in problems:
         assert says(problem, "pic:unpublish", "pic:ownerReferences")

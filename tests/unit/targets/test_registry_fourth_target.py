@@ -89,7 +89,7 @@ class Relay(Target):
 def relay(monkeypatch):
     target = Relay()
     monkeypatch.setitem(sys.modules, "relay.target", SimpleNamespace(TARGET=target))
-    monkeypatch.setitem(registry.ENTRIES, "relay", registry.Entry("relay.target", TYPE))
+    monkeypatch.setitem(registry.ENTRIES, "relay", registry.TargetEntry("relay.target", TYPE))
     monkeypatch.setitem(CAPABILITIES, "relay", Capabilities(hosts=True, direct=True))
     return target
 

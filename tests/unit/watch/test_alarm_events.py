@@ -6,7 +6,7 @@ from pic.core.errors import ClusterError
 from pic.model.ingress import Owner
 from pic.model.problems import Risk
 from pic.watch.alarm_events import EVENTS_A_ROUND, RETRY_SECONDS, AlarmEvents
-from pic.watch.findings import Finding
+from pic.watch.findings import ProtectionFault
 from pic.watch.schedule import NEVER
 from tests.support.wording import says
 
@@ -25,7 +25,9 @@ class Cluster:
 
 
 def alarms(count, namespace="prod", kind="Ingress"):
-    finding = Finding(Risk.NOT_IN_FORCE, "it is open", (Owner(namespace, "web", "1", kind),))
+    finding = ProtectionFault(
+        Risk.NOT_IN_FORCE, "it is open", (Owner(namespace, "web", "1", kind),)
+    )
     return {f"h{number}.{namespace}.example.com": finding for number in range(count)}
 
 
@@ -80,7 +82,7 @@ def test_a_further_cause_gets_an_event():
     cluster, sources = Cluster(), (Owner("prod", "web", "1"),)
 
     for message in ("a rule", "a rule; a role", "a rule; a role"):
-        cluster.events.post({"h": Finding(Risk.NOT_IN_FORCE, message, sources)})
+        cluster.events.post({"h": ProtectionFault(Risk.NOT_IN_FORCE, message, sources)})
         cluster.time += 10
 
     assert [it["message"] for it in cluster.posted] == ["h: a rule", "h: a rule; a role"]

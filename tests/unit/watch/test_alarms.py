@@ -10,11 +10,11 @@ from pic.model.policy import Part
 from pic.model.problems import Risk
 from pic.watch import run_report
 from pic.watch.alarms import BEGUN, ENDED, Alarms
-from pic.watch.findings import UNKNOWN, Finding, Findings
+from pic.watch.findings import UNKNOWN, Findings, ProtectionFault
 from pic.watch.metrics import HostValues
 
 HOST = "web.example.com"
-OPEN = Finding(Risk.NOT_IN_FORCE, "open", (Owner("prod", "web", "1"),))
+OPEN = ProtectionFault(Risk.NOT_IN_FORCE, "open", (Owner("prod", "web", "1"),))
 FOUND = Findings({HOST: OPEN}, frozenset({HOST}))
 UNREADABLE = Findings({HOST: replace(OPEN, risk=Risk.UNVERIFIED)})
 DUE = replace(FOUND, changing=frozenset({HOST}))

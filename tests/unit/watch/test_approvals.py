@@ -10,7 +10,7 @@ from pic.core.errors import TargetError
 from pic.model.plan import Unanswered
 from pic.run import stack_config
 from pic.settings.parse import Settings
-from pic.watch.approvals import VALID, Approvals, mailbox_of
+from pic.watch.approvals import VALID, PendingApprovals, mailbox_of
 from pic.watch.evaluation import TargetReading
 from pic.watch.run_report import RunReport
 from pic.watch.runs import RunLimits
@@ -32,7 +32,9 @@ class Desk:
         transport = listing.connect(Settings(), {"KUBECONFIG": api.kubeconfig(folder / "config")})
         self.mailbox = mailbox_of(transport, self.config)
         self.other = mailbox_of(transport, stack_config.of("lab", self.config.settings))
-        self.approvals = Approvals(transport, self.config, lambda _, line: self.lines.append(line))
+        self.approvals = PendingApprovals(
+            transport, self.config, lambda _, line: self.lines.append(line)
+        )
 
 
 @pytest.fixture

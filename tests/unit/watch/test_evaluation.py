@@ -17,7 +17,7 @@ from pic.planning.ownership.memory import Ownership
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.watch.evaluation import Evaluator
-from pic.watch.store import Store
+from pic.watch.store import ObjectStore
 from tests.support.api import (
     CRD_FILE,
     REGISTER,
@@ -55,7 +55,7 @@ def evaluator(api: Api, tmp_path: Path) -> Evaluator:
     config = StackConfig(SETTINGS, STACK, Ownership(STACK), ())
     environment = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
     transport = listing.connect(config.settings, environment, SHORT_TIMEOUTS)
-    store = Store(listing.listings(config.settings), lambda: 1.0, lambda: None)
+    store = ObjectStore(listing.listings(config.settings), lambda: 1.0, lambda: None)
     evaluator = Evaluator(config, transport, store)
     refill(evaluator)
     return evaluator

@@ -15,7 +15,7 @@ from pic.run import fingerprint
 from pic.snapshot import failures
 from pic.targets.base.interface import ReadTimeouts
 from pic.watch.evaluation import Evaluator
-from pic.watch.store import Store
+from pic.watch.store import ObjectStore
 from tests.support.api import REGISTER, SHORT_TIMEOUTS, ingress, service
 from tests.support.evaluators import refill
 from tests.support.publishing import HOST, LABEL, LISTS, Publisher, publishing
@@ -35,7 +35,7 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
 def evaluator_of(publisher: Publisher) -> Evaluator:
     config = publisher.config()
     transport = listing.connect(config.settings, publisher.environment, SHORT_TIMEOUTS)
-    store = Store(listing.listings(config.settings), lambda: 1.0, lambda: None)
+    store = ObjectStore(listing.listings(config.settings), lambda: 1.0, lambda: None)
     evaluator = Evaluator(config, transport, store, publisher.environment, QUICK)
     refill(evaluator)
     return evaluator

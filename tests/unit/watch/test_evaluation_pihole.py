@@ -16,7 +16,7 @@ from pic.run.stack_config import StackConfig
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.targets.pihole.client.lock import hold_lock
 from pic.watch.evaluation import Evaluator
-from pic.watch.store import Store
+from pic.watch.store import ObjectStore
 from tests.support.api import CLUSTER, SHORT_TIMEOUTS, Api, fill_cluster, ingress, serving
 from tests.support.deployed import STACK
 from tests.support.evaluators import refill
@@ -58,7 +58,7 @@ def evaluator_for(api: Api, folder: Path, url: str, **fields: Any) -> Evaluator:
         targets=(TargetName.PIHOLE,), pihole_url=url, pihole_target_ip=TARGET, **fields
     )
     environment = {"KUBECONFIG": api.kubeconfig(folder / "config"), "PIHOLE_PASSWORD": PASSWORD}
-    store = Store(listing.listings(settings), lambda: 1.0, lambda: None)
+    store = ObjectStore(listing.listings(settings), lambda: 1.0, lambda: None)
     transport = listing.connect(settings, environment, SHORT_TIMEOUTS)
     config = StackConfig(settings, STACK, Ownership(STACK), ())
     evaluator = Evaluator(config, transport, store, environment)

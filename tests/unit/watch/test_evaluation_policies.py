@@ -6,7 +6,7 @@ from pic.planning.ownership.memory import Ownership
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import parse
 from pic.watch.evaluation import Evaluator
-from pic.watch.store import Store
+from pic.watch.store import ObjectStore
 from tests.support.api import Answer, fill_cluster, serving
 from tests.support.deployed import STACK
 
@@ -19,7 +19,7 @@ def test_a_new_policy_makes_the_next_evaluation_plan(tmp_path):
     with serving() as api:
         fill_cluster(api, [])
         transport = listing.connect(SETTINGS, {"KUBECONFIG": api.kubeconfig(tmp_path / "config")})
-        store = Store(listing.listings(SETTINGS), lambda: 1.0, lambda: None)
+        store = ObjectStore(listing.listings(SETTINGS), lambda: 1.0, lambda: None)
         evaluator = Evaluator(StackConfig(SETTINGS, STACK, Ownership(STACK), ()), transport, store)
         evaluator.deployed = evaluator.evaluate()[0].deployment
         assert evaluator.evaluate()[1] is None

@@ -8,7 +8,7 @@ import pytest
 import urllib3
 
 from pic.cluster.connection import Credentials, Stream
-from pic.cluster.endpoint import Access
+from pic.cluster.endpoint import ServerAccess
 from pic.cluster.listing import ApiTransport, Listing, Timeouts
 from pic.core import logs
 from pic.core.errors import ClusterError
@@ -16,7 +16,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.settings import kinds
 from pic.watch.follower import Follower, FollowerTimes, ProblemLog, following
-from pic.watch.store import Store
+from pic.watch.store import ObjectStore
 from tests.support.waiting import until
 from tests.support.watched import FakeCollection, Fault, serving
 from tests.support.wording import says
@@ -30,7 +30,7 @@ class Following:
     """A collection, what the store knows of it, and what was logged."""
 
     collection: FakeCollection
-    store: Store
+    store: ObjectStore
     lines: list[tuple[int, str]] = field(default_factory=list)
 
     @property
@@ -59,7 +59,7 @@ class Following:
 
 @contextmanager
 def follow(collection: FakeCollection, times: FollowerTimes = SHORT_TIMES) -> Iterator[Following]:
-    store = Store([SERVICES], lambda: 1.0, lambda: None)
+    store = ObjectStore([SERVICES], lambda: 1.0, lambda: None)
     result = Following(collection, store)
     transport = collection.transport()
     with following([SERVICES], transport, store, result.log, times):
@@ -324,9 +324,9 @@ class LateTransport(ApiTransport):
 
 
 def test_a_watch_that_opens_after_the_stop_is_closed() -> None:
-    credentials = Credentials(Access(""), lambda: Access(""))
+    credentials = Credentials(ServerAccess(""), lambda: ServerAccess(""))
     transport = LateTransport(urllib3.PoolManager(), "", Timeouts(), credentials)
-    store = Store([SERVICES], lambda: 1.0, lambda: None)
+    store = ObjectStore([SERVICES], lambda: 1.0, lambda: None)
     follower = Follower(SERVICES, transport, store, ProblemLog(lambda *_: None), SHORT_TIMES)
     transport.followers.append(follower)
 

@@ -7,7 +7,7 @@ from pic.cluster.listing import IDENTITY
 from pic.settings.parse import Settings
 from pic.watch.follower import FollowerTimes, following
 from pic.watch.probes import MaxAges
-from pic.watch.store import Store
+from pic.watch.store import ObjectStore
 from tests.support.api import serving
 from tests.support.waiting import until
 
@@ -18,7 +18,7 @@ LATER = 1000.0
 @pytest.mark.parametrize(("status", "contact"), [(200, LATER), (503, 0.0)])
 def test_after_a_silence_only_an_answer_counts_as_contact(tmp_path, status, contact):
     now = [0.0]
-    store = Store([], lambda: now[0], lambda: None)
+    store = ObjectStore([], lambda: now[0], lambda: None)
     store.record_contact()
     with serving() as api:
         transport = listing.connect(Settings(), {"KUBECONFIG": api.kubeconfig(tmp_path / "config")})

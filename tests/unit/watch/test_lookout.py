@@ -9,8 +9,8 @@ from pic.planning.sources.annotations import PREFIX
 from pic.settings import kinds
 from pic.settings.parse import Settings
 from pic.watch import lookout
-from pic.watch.schedule import Intervals, Outlook, Verdict
-from pic.watch.store import Store, pack
+from pic.watch.schedule import EvaluationResult, Intervals, Outlook
+from pic.watch.store import ObjectStore, pack
 from tests.unit.watch.test_loop import DIFFERS, IN_SYNC, SERVICES, Stage, do_nothing
 
 UNKNOWN, LIKELY, SURE = Outlook
@@ -81,7 +81,9 @@ class Watching(Stage):
 
     def __post_init__(self) -> None:
         super().__post_init__()
-        self.store = self.loop.store = Store([SERVICES, INGRESSES], self.loop.clock, do_nothing)
+        self.store = self.loop.store = ObjectStore(
+            [SERVICES, INGRESSES], self.loop.clock, do_nothing
+        )
         self.loop.__post_init__()
         self.fill()
         self.store.replace(INGRESSES, {"web": WEB})
@@ -127,7 +129,7 @@ def test_a_plan_in_sync_beside_a_run_does_not_count_as_its_end() -> None:
 
 
 def test_a_removal_waits_for_the_plan() -> None:
-    stage = settled(Verdict(in_sync=False, work="a", removes=True))
+    stage = settled(EvaluationResult(in_sync=False, work="a", removes=True))
 
     stage.play(stage.put("web", None), stage.note, stage.end, do_nothing)
 

@@ -20,8 +20,8 @@ from pic.watch.loop import Loop, StopReason
 from pic.watch.presence import Presence
 from pic.watch.run_report import RunReport
 from pic.watch.runs import Runs
-from pic.watch.schedule import Verdict
-from pic.watch.store import Store
+from pic.watch.schedule import EvaluationResult
+from pic.watch.store import ObjectStore
 from pic.watch.wakeup import Wakeup
 from tests.support.fakes import unchanged_situation
 from tests.support.leases import NO_ANSWER, FakeTime, Leases, failing, two_contenders
@@ -29,7 +29,10 @@ from tests.support.wording import says
 
 SERVICES = Listing(kinds.BY_NAME[kinds.SERVICE])
 DONE = RunReport(0, deployed={"digest": "d"}, raw={"exitCode": 0})
-DIFFERS, IN_SYNC = Verdict(in_sync=False, work="a"), Verdict(in_sync=True, work="b")
+DIFFERS, IN_SYNC = (
+    EvaluationResult(in_sync=False, work="a"),
+    EvaluationResult(in_sync=True, work="b"),
+)
 
 # The loop reports that the only watcher leads.
 LEADS = ("leading", True)
@@ -91,7 +94,9 @@ class ScriptedRuns(Runs):
 class ScriptedEvaluator(Evaluator):
     """Returns the verdicts of a script, or raises its errors."""
 
-    def __init__(self, store: Store, log: list[object], results: list[Verdict | ClusterError]):
+    def __init__(
+        self, store: ObjectStore, log: list[object], results: list[EvaluationResult | ClusterError]
+    ):
         situation = unchanged_situation("a.example.com")
         super().__init__(situation.config, situation.transport, store)
         self.events, self.results = log, results
@@ -156,7 +161,7 @@ class ScriptedLeader(Leader):
 class Stage:
     """A loop and its scripted parts, which log to `events`; `lines` is the log of the watcher."""
 
-    results: list[Verdict | ClusterError]
+    results: list[EvaluationResult | ClusterError]
     leader: list[bool | ClusterError] | None = None
     events: list[object] = field(default_factory=list)
     lines: list[str] = field(default_factory=list)
@@ -164,7 +169,7 @@ class Stage:
     settings_changed: Callable[[], bool] = lambda: False
 
     def __post_init__(self) -> None:
-        self.store = Store([SERVICES], lambda: self.wakeup.now, self.wakeup.wake)
+        self.store = ObjectStore([SERVICES], lambda: self.wakeup.now, self.wakeup.wake)
         self.runs = ScriptedRuns(self.events)
         self.evaluator = ScriptedEvaluator(self.store, self.events, self.results)
         self.loop = Loop(

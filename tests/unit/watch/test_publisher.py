@@ -5,7 +5,7 @@ import threading
 
 import pytest
 
-from pic.model.notices import Ending, Ref, Source
+from pic.model.notices import Ending, Ref, SourceAccount
 from pic.model.plan import Plan
 from pic.watch.publisher import FIRST_RETRY, Publisher
 from pic.watch.run_report import RunReport
@@ -45,7 +45,7 @@ def press():
 
 
 def test_only_news_and_resyncs_are_published(press):
-    ignored = Plan(sources=(Source(Ref("Ingress", "apps", "web"), Ending.IGNORED),))
+    ignored = Plan(sources=(SourceAccount(Ref("Ingress", "apps", "web"), Ending.IGNORED),))
     for plan, is_resync, is_due in (
         (Plan(), False, True),
         (Plan(), False, False),

@@ -11,19 +11,19 @@ from pic.watch import schedule
 from pic.watch.run_report import RunReport
 from pic.watch.schedule import (
     NEVER,
-    Action,
     Decision,
+    EvaluationResult,
     Intervals,
+    LoopAction,
     Outlook,
     RunSuppression,
     ScheduleState,
-    Verdict,
 )
 
 INTERVALS = Intervals()
-WAIT, EVALUATE, RUN = Action.WAIT, Action.EVALUATE, Action.RUN
-IN_SYNC, DIFFERS = Verdict(in_sync=True), Verdict(in_sync=False, work="a")
-OTHER_WORK = Verdict(in_sync=False, work="b")
+WAIT, EVALUATE, RUN = LoopAction.WAIT, LoopAction.EVALUATE, LoopAction.RUN
+IN_SYNC, DIFFERS = EvaluationResult(in_sync=True), EvaluationResult(in_sync=False, work="a")
+OTHER_WORK = EvaluationResult(in_sync=False, work="b")
 IDLE = ScheduleState(ready=True, evaluated_at=0.0, resynced_at=0.0, verdict=IN_SYNC)
 
 
@@ -35,7 +35,7 @@ def changed(state: ScheduleState, now: float) -> ScheduleState:
     return schedule.after_changes(state, now, now)
 
 
-def evaluated(state: ScheduleState, now: float, verdict: Verdict) -> ScheduleState:
+def evaluated(state: ScheduleState, now: float, verdict: EvaluationResult) -> ScheduleState:
     return schedule.after_evaluation(state, now, verdict, INTERVALS)
 
 
@@ -223,7 +223,7 @@ def test_invalid_objects_are_retried_after_a_change_or_at_a_resync() -> None:
     assert decide(other, 103.0) == Decision(RUN)
 
 
-REFUSED = Verdict(in_sync=False, work="a", refusal="6 of 6")
+REFUSED = EvaluationResult(in_sync=False, work="a", refusal="6 of 6")
 
 
 def test_a_refusal_is_reported_by_one_run() -> None:
@@ -237,7 +237,7 @@ def test_a_refusal_is_reported_by_one_run() -> None:
 
 
 @pytest.mark.parametrize("verdict", [replace(REFUSED, refusal="5 of 6"), DIFFERS])
-def test_a_changed_or_lifted_refusal_is_a_reason_for_a_run(verdict: Verdict) -> None:
+def test_a_changed_or_lifted_refusal_is_a_reason_for_a_run(verdict: EvaluationResult) -> None:
     state = run_end(evaluated(IDLE, 0.0, REFUSED), 5.0, RunReport(3))
 
     assert decide(evaluated(changed(state, 6.0), 8.0, verdict), 8.0) == Decision(RUN)
@@ -330,15 +330,15 @@ NEW_HOST = schedule.with_outlook(changed(IDLE, 10.0), Outlook.SURE)
 
 def test_a_run_that_is_surely_due_waits_for_the_quiet_period_alone() -> None:
     assert decide(NEW_HOST, 10.0) == Decision(WAIT, 12.0)
-    assert decide(NEW_HOST, 12.0) == Decision(Action.RUN_AND_EVALUATE)
+    assert decide(NEW_HOST, 12.0) == Decision(LoopAction.RUN_AND_EVALUATE)
 
 
 @pytest.mark.parametrize(
     ("fields", "stands_by"),
     [
         ({"outlook": Outlook.LIKELY}, True),
-        ({"verdict": Verdict(in_sync=False, removes=True)}, True),
-        ({"verdict": Verdict(in_sync=False, refusal="r")}, True),
+        ({"verdict": EvaluationResult(in_sync=False, removes=True)}, True),
+        ({"verdict": EvaluationResult(in_sync=False, refusal="r")}, True),
         ({"retry_at": 11.0}, True),
         ({"ended_at": 11.0}, True),
         ({"paused_until": 11.0}, True),

@@ -7,7 +7,7 @@ import pytest
 from pic.cluster.listing import Listing
 from pic.core.json_values import MalformedError
 from pic.settings import kinds
-from pic.watch.store import Store, UnpackedObjects, Updates, object_key, pack
+from pic.watch.store import ObjectStore, UnpackedObjects, Updates, object_key, pack
 
 SERVICES_A, SERVICES_B = (
     Listing(kinds.BY_NAME[kinds.SERVICE], namespace) for namespace in ("a", "b")
@@ -31,10 +31,10 @@ class Counter:
         self.count += 1
 
 
-def new_store(*listings: Listing) -> tuple[Store, Counter]:
+def new_store(*listings: Listing) -> tuple[ObjectStore, Counter]:
     """Return a store whose clock counts its calls, and the counter of its wakeups."""
     ticks, wakeups = count(1), Counter()
-    return Store(listings, lambda: float(next(ticks)), wakeups), wakeups
+    return ObjectStore(listings, lambda: float(next(ticks)), wakeups), wakeups
 
 
 def test_no_kind_is_synced_at_first() -> None:

@@ -15,14 +15,14 @@ from pic.model.proxies import ELSEWHERE, FilterKind
 from pic.planning.hosts import weakening
 from pic.planning.hosts.claims import Contest
 from pic.planning.hosts.proxies import filters, placement
-from pic.planning.hosts.proxies.serving import Check, Reach, Serving
+from pic.planning.hosts.proxies.serving import Reach, RouteFilter, Serving
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.trail import NoticeLog
 
 _TIGHT_RULES = "deny cidr 0.0.0.0/0 and deny cidr ::/0"
 
 
-class Exposure:
+class ProxyExposure:
     """Looks at each planned host that leads to a proxy."""
 
     def __init__(self, request: PlanRequest, log: NoticeLog) -> None:
@@ -69,7 +69,7 @@ def blocked(resource: Resource) -> Resource:
     return replace(resource, spec=replace(resource.spec, http=http))
 
 
-def list_notice(reach: Reach, lists: Sequence[Check], about: Ref, fate: str) -> Notice:
+def list_notice(reach: Reach, lists: Sequence[RouteFilter], about: Ref, fate: str) -> Notice:
     """Return the warning about a host that is closed because of an address list."""
     message = (
         f"{reach.host} {fate}, because {lists[0]}. The {reach.proxy.noun} sees only the address of"
@@ -82,7 +82,7 @@ def list_notice(reach: Reach, lists: Sequence[Check], about: Ref, fate: str) -> 
     return Notice(Reason.ALLOW_LIST_BYPASSED, about, message, reach.host)
 
 
-def unknown_in_words(reach: Reach, checks: Sequence[Check]) -> str:
+def unknown_in_words(reach: Reach, checks: Sequence[RouteFilter]) -> str:
     """Name some unknown filters, and say how to vouch for them."""
     sentences = list(dict.fromkeys(map(str, checks)))
     names = dict.fromkeys(filters.vouchable(it.filter) for it in checks if not it.doubt)

@@ -9,7 +9,7 @@ from pic.model.proxies import Filter, FilterKind, ProxyRule, Reference
 from pic.planning.hosts.proxies import middlewares
 from pic.planning.hosts.proxies.directory import Proxy
 from pic.planning.hosts.proxies.middlewares import UNREAD, Middlewares
-from pic.planning.hosts.proxies.routes import Route, of_traefik
+from pic.planning.hosts.proxies.routes import ProxyRoute, of_traefik
 from pic.planning.hosts.proxies.software import ENVOY, NGINX, TABLES, TRAEFIK, Software
 from pic.planning.sources.foreign import filters as keys
 from pic.settings.kinds import MIDDLEWARE, POLICY
@@ -29,7 +29,7 @@ class Filters:
         self._services = {(it.namespace, it.name): it for it in snapshot.services or ()}
         self._is_strict = settings.foreign_protection is ForeignProtection.HOLD
 
-    def of(self, route: Route, proxy: Proxy) -> tuple[Filter, ...]:
+    def of(self, route: ProxyRoute, proxy: Proxy) -> tuple[Filter, ...]:
         """Return the filters of a route, without those that are harmless."""
         found = []
         for it in dict.fromkeys(self._all(route, proxy)):
@@ -41,7 +41,7 @@ class Filters:
                 found.append(it)
         return tuple(found)
 
-    def middlewares_of(self, route: Route) -> Iterator[str]:
+    def middlewares_of(self, route: ProxyRoute) -> Iterator[str]:
         """Yield the full names of the Middlewares that Traefik looks up for a route."""
         for rule in self._with_nested(route.rule):
             for extension in rule.extensions:
@@ -54,7 +54,7 @@ class Filters:
             if service := self._services.get((backend.namespace, backend.name)):
                 yield from of_traefik(dict(service.foreign), "service.middlewares")
 
-    def _all(self, route: Route, proxy: Proxy) -> Iterator[Filter]:
+    def _all(self, route: ProxyRoute, proxy: Proxy) -> Iterator[Filter]:
         software = route.software
         if route.about.kind == names.INGRESS and not route.class_name:
             # A proxy with the class of nginx may be Traefik, which reads its own keys here.
@@ -109,14 +109,14 @@ class Filters:
             yield it if software.kind == names.INGRESS else _unsure(it)
 
 
-def asked_lists(route: Route) -> list[Filter]:
+def asked_lists(route: ProxyRoute) -> list[Filter]:
     """Return the address lists that an Ingress asks of any proxy, as one may after a migration."""
     if route.about.kind != names.INGRESS:
         return []
     return [it for it in keys.of(route.annotations, TABLES) if it.kind is FilterKind.ADDRESS_LIST]
 
 
-def _policies(route: Route) -> Iterator[Filter]:
+def _policies(route: ProxyRoute) -> Iterator[Filter]:
     if route.source is None or route.door is None:
         return
     own = [it for it in route.source.filters if it.section in ("", route.rule.name)]

@@ -7,7 +7,7 @@ from pic.planning.hosts.proxies import placement
 from pic.planning.hosts.proxies.directory import Proxy
 from pic.planning.hosts.proxies.filters import Filters
 from pic.planning.hosts.proxies.middlewares import PROVIDER, UNREAD, Middlewares, normalised
-from pic.planning.hosts.proxies.routes import Route
+from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.software import TRAEFIK
 from pic.settings.kinds import MIDDLEWARE
 from pic.settings.parse import Settings
@@ -30,7 +30,7 @@ class Outages:
             if it.kind == MIDDLEWARE
         }
 
-    def of(self, route: Route, proxy: Proxy) -> str:
+    def of(self, route: ProxyRoute, proxy: Proxy) -> str:
         """Return what goes wrong, as it completes "the proxy, which …"; empty for nothing."""
         kind = route.about.kind
         why = "" if route.door else placement.missed(route, proxy)
@@ -40,7 +40,7 @@ class Outages:
             return f"speaks plain HTTP, so {cause} of this {kind} may redirect visitors for ever"
         return ""
 
-    def lacks_backend(self, route: Route) -> bool:
+    def lacks_backend(self, route: ProxyRoute) -> bool:
         """Say whether a Service of a route, or its port, is missing. Traefik drops such a route."""
         for backend in route.rule.backends:
             if backend.kind != names.SERVICE:
@@ -54,7 +54,7 @@ class Outages:
                 return True
         return False
 
-    def _missing_middleware(self, route: Route) -> str:
+    def _missing_middleware(self, route: ProxyRoute) -> str:
         if route.software.name != TRAEFIK:
             return ""
         for it in route.rule.extensions:
@@ -63,7 +63,7 @@ class Outages:
         name = self.lacking(route)
         return f"pic found no Middleware {name}" if name else ""
 
-    def lacking(self, route: Route) -> str:
+    def lacking(self, route: ProxyRoute) -> str:
         """Return a Middleware of a route that does not exist. Traefik drops such a route."""
         if route.software.name != TRAEFIK:
             return ""
@@ -73,7 +73,7 @@ class Outages:
                 return found.name
         return ""
 
-    def _redirect(self, route: Route) -> str:
+    def _redirect(self, route: ProxyRoute) -> str:
         if route.rule.redirects:
             return "a filter"
         if route.software.name != TRAEFIK:

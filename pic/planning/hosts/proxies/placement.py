@@ -8,7 +8,7 @@ from functools import cache
 from pic.model import names
 from pic.model.plan import Snapshot
 from pic.planning.hosts.proxies.directory import Directory, Proxy
-from pic.planning.hosts.proxies.routes import Route, of_traefik
+from pic.planning.hosts.proxies.routes import ProxyRoute, of_traefik
 from pic.planning.hosts.proxies.software import (
     CILIUM,
     ENVOY,
@@ -50,14 +50,14 @@ class Placement:
                 self._of_classes[name].update(source.addresses)
         self._of_proxy = cache(self._find_addresses)
 
-    def of(self, route: Route, proxy: Proxy) -> Place:
+    def of(self, route: ProxyRoute, proxy: Proxy) -> Place:
         """Return whether the tunnel's requests to a proxy can reach a route."""
         place = Place.HERE if is_own(route, proxy) else self._of_another_class(route, proxy)
         if place is Place.HERE and _is_at_another_port(route, proxy):
             return Place.LIKELY_ELSEWHERE
         return place
 
-    def _of_another_class(self, route: Route, proxy: Proxy) -> Place:
+    def _of_another_class(self, route: ProxyRoute, proxy: Proxy) -> Place:
         if self._has_another_proxy(route, proxy):
             return Place.ELSEWHERE
         theirs, ours = self._addresses(route), self._of_proxy(proxy)
@@ -67,7 +67,7 @@ class Placement:
             return Place.LIKELY_ELSEWHERE
         return Place.ELSEWHERE
 
-    def _has_another_proxy(self, route: Route, proxy: Proxy) -> bool:
+    def _has_another_proxy(self, route: ProxyRoute, proxy: Proxy) -> bool:
         software = route.software
         if route.door and software.name != TRAEFIK:
             # Traefik mixes the routes of all its Gateways. Others give each Gateway its Service.
@@ -97,7 +97,7 @@ class Placement:
             for name, addresses in self._of_classes.items()
         )
 
-    def _addresses(self, route: Route) -> AbstractSet[str]:
+    def _addresses(self, route: ProxyRoute) -> AbstractSet[str]:
         if route.door:
             return set(route.door.gateway.addresses)
         if route.source and route.source.addresses and not route.source.has_own_address:
@@ -112,14 +112,14 @@ class Placement:
         return addresses | {it for name in proxy.gateways for it in self._of_gateways.get(name, ())}
 
 
-def is_own(route: Route, proxy: Proxy) -> bool:
+def is_own(route: ProxyRoute, proxy: Proxy) -> bool:
     """Say whether a route has a class or a Gateway that is known to lead to a proxy."""
     if route.door:
         return route.door.gateway.head.about in proxy.gateways
     return route.about.kind == names.INGRESS and route.class_name in proxy.classes
 
 
-def _is_at_another_port(route: Route, proxy: Proxy) -> bool:
+def _is_at_another_port(route: ProxyRoute, proxy: Proxy) -> bool:
     if route.door:
         protocols = {it.protocol.lower() for it in route.door.gateway.listeners}
         return proxy.scheme in protocols and route.door.listener.protocol.lower() != proxy.scheme
@@ -128,7 +128,7 @@ def _is_at_another_port(route: Route, proxy: Proxy) -> bool:
     return route.entry_points <= proxy.other_port_names
 
 
-def missed(route: Route, proxy: Proxy) -> str:
+def missed(route: ProxyRoute, proxy: Proxy) -> str:
     """Return why the tunnel's port does not seem to serve an Ingress; empty if it does."""
     name, is_https = route.software.name, proxy.scheme == "https"
     if name in ("", TRAEFIK):
@@ -152,7 +152,7 @@ def _lacks_entry_point(named: frozenset[str], proxy: Proxy) -> bool:
     return all(_USUAL.get(it, proxy.scheme) != proxy.scheme for it in named)
 
 
-def _needs_tls(route: Route) -> bool:
+def _needs_tls(route: ProxyRoute) -> bool:
     if any("/router.tls." in key.lower() for key in route.annotations):
         return True
     return [it.lower() for it in of_traefik(route.annotations, "router.tls")] == ["true"]

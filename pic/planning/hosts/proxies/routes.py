@@ -52,7 +52,7 @@ _EVERY_GATEWAY = GatewayEntry("*/*", status=StatusCheck.IGNORE)
 
 
 @dataclass(frozen=True, eq=False)
-class Route:
+class ProxyRoute:
     """One rule of an object, for one hostname.
 
     Attributes:
@@ -101,7 +101,7 @@ def of_traefik(annotations: Mapping[str, str | None], name: str) -> list[str]:
     return [it.strip() for it in ",".join(values).split(",") if it.strip()]
 
 
-class Routes:
+class ProxyRoutes:
     """All routes of a snapshot, whichever proxy serves them.
 
     Most Ingresses of a controller may be local, so each is read only once its host is asked for.
@@ -113,26 +113,26 @@ class Routes:
         for source in (*snapshot.ingresses, *snapshot.unchosen):
             for host in _hostnames(source):
                 self._ingresses[host].append(source)
-        self._others: dict[str, list[Route]] = defaultdict(list)
+        self._others: dict[str, list[ProxyRoute]] = defaultdict(list)
         for route in _of_other_kinds(snapshot, self._classes):
             self._others[route.host].append(route)
         self._named = cache(self._find_named)
 
-    def defaults(self) -> list[Route]:
+    def defaults(self) -> list[ProxyRoute]:
         """Return the default backends. One of them may answer for any host."""
         return [it for it in self._with_hostname(EVERY_HOST) if it.is_default]
 
-    def _find_named(self, hostname: str) -> list[Route]:
+    def _find_named(self, hostname: str) -> list[ProxyRoute]:
         return [it for it in self._with_hostname(hostname) if not it.is_default]
 
-    def _with_hostname(self, hostname: str) -> list[Route]:
+    def _with_hostname(self, hostname: str) -> list[ProxyRoute]:
         found = list(self._others.get(hostname, ()))
         for ingress in self._ingresses.get(hostname, ()):
             found += _of_ingress(ingress, hostname, self._classes)
         # The order of a listing means nothing, and digests must not depend on it.
         return sorted(found, key=lambda it: it.about)
 
-    def at(self, host: str) -> list[Route]:
+    def at(self, host: str) -> list[ProxyRoute]:
         """Return the routes that can match a host, without the default backends."""
         labels = host.split(".")
         # The wildcards of nginx and of the Gateway API match several labels.
@@ -144,7 +144,7 @@ class Routes:
         return _without_orphans(found)
 
 
-def _matching(route: Route, host: str) -> list[Route]:
+def _matching(route: ProxyRoute, host: str) -> list[ProxyRoute]:
     if route.rule.paths:
         return [route]
     paths = traefik_rules.paths(traefik_rules.parse(route.rule.expression), host)
@@ -154,7 +154,7 @@ def _matching(route: Route, host: str) -> list[Route]:
     return [replace(route, host=host, rule=replace(route.rule, paths=paths))] if paths else []
 
 
-def _without_orphans(routes: list[Route]) -> list[Route]:
+def _without_orphans(routes: list[ProxyRoute]) -> list[ProxyRoute]:
     while True:
         present = {it.about for it in routes}
         kept = [it for it in routes if not it.parents or not present.isdisjoint(it.parents)]
@@ -163,7 +163,7 @@ def _without_orphans(routes: list[Route]) -> list[Route]:
         routes = kept
 
 
-def _of_other_kinds(snapshot: Snapshot, classes: Classes) -> Iterator[Route]:
+def _of_other_kinds(snapshot: Snapshot, classes: Classes) -> Iterator[ProxyRoute]:
     sources = (*snapshot.ingresses, *snapshot.unchosen)
     yield from _of_http_routes(sources, snapshot, classes)
     for ingress_route in snapshot.ingress_routes:
@@ -191,10 +191,10 @@ def _hostnames(source: Ingress) -> set[str]:
     return set(map(_hostname, written))
 
 
-def _of_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Iterator[Route]:
+def _of_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Iterator[ProxyRoute]:
     class_name, written = selection.class_of(ingress), ingress.annotations
     software = classes.of_ingress(class_name)
-    fallback = Route(
+    fallback = ProxyRoute(
         ingress.about,
         hostname,
         ProxyRule(paths=(EVERY_PATH,), backends=_services(ingress, ingress.default_backend)),
@@ -241,7 +241,7 @@ def _match(path: IngressPath, software: Software) -> PathMatch:
 
 def _of_http_routes(
     sources: Sequence[Ingress], snapshot: Snapshot, classes: Classes
-) -> Iterator[Route]:
+) -> Iterator[ProxyRoute]:
     # A Gateway that pic cannot see may exist, and a selector may admit labels that it cannot read.
     partial = bool(snapshot.files and snapshot.files.partial)
     partial = partial or any(it.kind == names.GATEWAY for it in snapshot.all_unreadable)
@@ -259,7 +259,7 @@ def _of_http_routes(
         for it in attached:
             software = classes.of_gateway(it.door.gateway.head.class_name)
             for rule in source.route.proxy_rules:
-                yield Route(
+                yield ProxyRoute(
                     source.about, it.host, rule, software, "", source.annotations, source, it.door
                 )
 
@@ -274,7 +274,7 @@ def _unselective(gateway: Gateway) -> Gateway:
     return gateway._replace(listeners=listeners, allowed=widened(gateway.allowed))
 
 
-def _of_ingress_route(route: IngressRoute) -> Iterator[Route]:
+def _of_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:
     for rule in route.rules:
         term, filters = traefik_rules.parse(rule.expression), list(rule.filters)
         if not traefik_rules.is_readable(term):
@@ -282,7 +282,7 @@ def _of_ingress_route(route: IngressRoute) -> Iterator[Route]:
         if traefik_rules.checks_address(term):
             filters.append(Filter(FilterKind.ADDRESS_LIST, "ClientIP"))
         for host in sorted(traefik_rules.hosts(term) or [EVERY_HOST]):
-            yield Route(
+            yield ProxyRoute(
                 Ref(INGRESS_ROUTE, route.namespace, route.name),
                 host,
                 replace(rule, filters=tuple(filters)),
@@ -294,10 +294,10 @@ def _of_ingress_route(route: IngressRoute) -> Iterator[Route]:
             )
 
 
-def _of_unreadable(broken: Unreadable) -> Iterator[Route]:
+def _of_unreadable(broken: Unreadable) -> Iterator[ProxyRoute]:
     unknown = Filter(FilterKind.UNKNOWN, "a spec", "pic cannot parse")
     rule = ProxyRule(paths=(replace(EVERY_PATH, conditional=True),), filters=(unknown,))
     software = OF_INGRESS_ROUTES if broken.kind == INGRESS_ROUTE else Software("", broken.kind)
     for host in broken.hosts:
         about = Ref(broken.kind, broken.namespace, broken.name)
-        yield Route(about, _hostname(host), rule, software)
+        yield ProxyRoute(about, _hostname(host), rule, software)

@@ -18,7 +18,7 @@ from pic.planning.hosts.proxies.filters import Filters, asked_lists, is_trusted
 from pic.planning.hosts.proxies.middlewares import UNREAD
 from pic.planning.hosts.proxies.outages import Outages
 from pic.planning.hosts.proxies.placement import Place, Placement
-from pic.planning.hosts.proxies.routes import EVERY_PATH, Route, Routes, of_traefik
+from pic.planning.hosts.proxies.routes import EVERY_PATH, ProxyRoute, ProxyRoutes, of_traefik
 from pic.planning.hosts.proxies.software import NGINX, TRAEFIK
 from pic.planning.sources import selection
 from pic.planning.sources.annotations import PREFIX
@@ -36,7 +36,7 @@ class Served:
     """An object that serves some paths of a host."""
 
     about: Ref
-    routes: Sequence[Route]
+    routes: Sequence[ProxyRoute]
 
     @cached_property
     def paths(self) -> tuple[str, ...]:
@@ -66,7 +66,7 @@ def token_for(route: Ref, *parts: str) -> str:
 
 
 @frozen
-class Check:
+class RouteFilter:
     """A filter in front of a route.
 
     Attributes:
@@ -75,7 +75,7 @@ class Check:
         is_trusted: Whether the settings vouch for it.
     """
 
-    route: Route
+    route: ProxyRoute
     filter: Filter
     paths: tuple[PathMatch, ...]
     doubt: str = ""
@@ -112,7 +112,7 @@ class Reach:
     host: str
     proxy: Proxy
     served: Sequence[Served]
-    checks: Sequence[Check]
+    checks: Sequence[RouteFilter]
     missed: Mapping[Ref, str]
     logins: Sequence[tuple[Served, Sequence[str]]]
     lacking: Mapping[Ref, str]
@@ -127,20 +127,20 @@ class Reach:
             return f"Create the Middleware {name}, or remove it from {source.title}"
         return f"Change the {source.kind}, or the service in {self.proxy.setting}"
 
-    def of_kind(self, kind: FilterKind) -> list[Check]:
+    def of_kind(self, kind: FilterKind) -> list[RouteFilter]:
         """Return the filters of a kind that are known to apply, and that nobody vouches for."""
         counting = (it for it in self.checks if not it.doubt and not it.is_trusted)
         return [it for it in counting if it.filter.kind is kind]
 
-    def open_to_strangers(self, kind: FilterKind, policy: AccessPolicy) -> list[Check]:
+    def open_to_strangers(self, kind: FilterKind, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the filters of a kind that strangers get to under a policy of Pangolin."""
         return [it for it in self.of_kind(kind) if strangers.reach(it.paths, policy)]
 
-    def bypassed(self, policy: AccessPolicy) -> list[Check]:
+    def bypassed(self, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the address lists that strangers would pass."""
         return self.open_to_strangers(FilterKind.ADDRESS_LIST, policy)
 
-    def unknown(self, policy: AccessPolicy) -> list[Check]:
+    def unknown(self, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the filters of which pic cannot tell whether strangers would pass them."""
         if not self.checks or not strangers.enter(policy):
             return []
@@ -158,7 +158,7 @@ class Serving:
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
         self._directory = Directory(snapshot, settings)
         self._placement = Placement(snapshot, settings, self._directory)
-        self._routes, self._filters = Routes(snapshot), Filters(snapshot, settings)
+        self._routes, self._filters = ProxyRoutes(snapshot), Filters(snapshot, settings)
         self._reach, self._place = cache(self._find), cache(self._placement.of)
         self._filters_of = cache(self._filters.of)
         self._outages = Outages(snapshot, settings, self._filters)
@@ -205,7 +205,7 @@ class Serving:
             {it.about: name for it in routes if (name := self._lacking(it))},
         )
 
-    def _reachable(self, host: str, proxy: Proxy) -> list[Route]:
+    def _reachable(self, host: str, proxy: Proxy) -> list[ProxyRoute]:
         """Return the routes of a host, without those that only get what no other route takes."""
         routes = self._routes.at(host)
         taking = [it for it in routes if it.host == host and self._takes_every_path(it, proxy)]
@@ -213,10 +213,10 @@ class Serving:
             return [it for it in routes if not self._is_fallback(it, host, proxy, priority)]
         return [*routes, *self._defaults(proxy)]
 
-    def _find_defaults(self, proxy: Proxy) -> list[Route]:
+    def _find_defaults(self, proxy: Proxy) -> list[ProxyRoute]:
         """Return the default backends. Every host would name them all, so one stands for many."""
-        found: list[Route] = []
-        alike: dict[object, list[Route]] = defaultdict(list)
+        found: list[ProxyRoute] = []
+        alike: dict[object, list[ProxyRoute]] = defaultdict(list)
         for route in self._routes.defaults():
             place = self._place(route, proxy)
             if place is Place.HERE and not (self._filters_of(route, proxy) or asked_lists(route)):
@@ -226,7 +226,7 @@ class Serving:
                 found.append(route)
         return [*found, *(route for group in alike.values() for route in _folded(group))]
 
-    def _takes_every_path(self, route: Route, proxy: Proxy) -> bool:
+    def _takes_every_path(self, route: ProxyRoute, proxy: Proxy) -> bool:
         if not placement.is_own(route, proxy) or self._place(route, proxy) is not Place.HERE:
             return False
         # Traefik drops the route if a Middleware that pic cannot read does not exist.
@@ -244,40 +244,42 @@ class Serving:
             for it in route.rule.paths
         )
 
-    def _is_down(self, route: Route, proxy: Proxy) -> bool:
+    def _is_down(self, route: ProxyRoute, proxy: Proxy) -> bool:
         if self._outage(route, proxy):
             return True
         return self._outages.lacks_backend(route) and self._placement.may_be_traefik(proxy)
 
-    def _is_fallback(self, route: Route, host: str, proxy: Proxy, priority: int) -> bool:
+    def _is_fallback(self, route: ProxyRoute, host: str, proxy: Proxy, priority: int) -> bool:
         if self._placement.may_be_traefik(proxy):
             # Traefik prefers the higher priority, whatever the host of the rule.
             return not route.parents and 0 < route.rule.priority < priority
         # nginx and the Gateway API prefer the exact host.
         return route.host != host and (route.software.name == NGINX or route.door is not None)
 
-    def _checks(self, routes: Sequence[Route], proxy: Proxy) -> Iterator[Check]:
+    def _checks(self, routes: Sequence[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
         found = [(route, it) for route in routes for it in self._filters_of(route, proxy)]
         # In nginx, one such Ingress turns the paths of all others into expressions.
         is_vague = bool(found) and any(map(_has_expressions, routes))
         for route, it in found:
             paths = (EVERY_PATH,) if it.whole_host or is_vague else route.rule.paths
-            yield Check(route, it, paths, is_trusted=is_trusted(it, proxy))
+            yield RouteFilter(route, it, paths, is_trusted=is_trusted(it, proxy))
 
-    def _lists_elsewhere(self, routes: Iterable[Route], proxy: Proxy) -> Iterator[Check]:
+    def _lists_elsewhere(self, routes: Iterable[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
         doubtful = [it for it in routes if self._place(it, proxy) is Place.LIKELY_ELSEWHERE]
         for check in self._checks(doubtful, proxy):
             if check.filter.kind is FilterKind.ADDRESS_LIST:
                 yield replace(check, doubt=_ELSEWHERE)
 
-    def _ignored_lists(self, routes: Iterable[Route], proxy: Proxy) -> Iterator[Check]:
+    def _ignored_lists(self, routes: Iterable[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
         for route in routes:
             for it in asked_lists(route):
                 if it not in self._filters_of(route, proxy):
-                    yield Check(route, it, route.rule.paths, _IGNORED)
+                    yield RouteFilter(route, it, route.rule.paths, _IGNORED)
 
-    def _logins(self, routes: Sequence[Route], proxy: Proxy) -> Iterator[tuple[Served, list[str]]]:
-        asking: dict[Route, list[str]] = {}
+    def _logins(
+        self, routes: Sequence[ProxyRoute], proxy: Proxy
+    ) -> Iterator[tuple[Served, list[str]]]:
+        asking: dict[ProxyRoute, list[str]] = {}
         for route in routes:
             found = self._filters_of(route, proxy)
             logins = [it.name for it in found if it.kind is FilterKind.LOGIN]
@@ -294,7 +296,7 @@ class Serving:
             yield served, sorted({name for it in served.routes for name in asking[it]})
 
 
-def _folded(defaults: Sequence[Route]) -> Sequence[Route]:
+def _folded(defaults: Sequence[ProxyRoute]) -> Sequence[ProxyRoute]:
     rest = defaults[_MOST_DEFAULTS:]
     if len(rest) < 2:
         return defaults
@@ -304,22 +306,22 @@ def _folded(defaults: Sequence[Route]) -> Sequence[Route]:
     return [*defaults[:_MOST_DEFAULTS], replace(rest[0], about=about)]
 
 
-def _by_object(routes: Iterable[Route]) -> list[Served]:
-    grouped: dict[Ref, list[Route]] = defaultdict(list)
+def _by_object(routes: Iterable[ProxyRoute]) -> list[Served]:
+    grouped: dict[Ref, list[ProxyRoute]] = defaultdict(list)
     for route in routes:
         grouped[route.about].append(route)
     return [Served(about, grouped[about]) for about in sorted(grouped)]
 
 
-def _has_expressions(route: Route) -> bool:
+def _has_expressions(route: ProxyRoute) -> bool:
     return keys.has_expressions(route.annotations, route.software.tables)
 
 
-def _has_priority(route: Route) -> bool:
+def _has_priority(route: ProxyRoute) -> bool:
     return bool(of_traefik(route.annotations, "router.priority"))
 
 
-def _least_priority(route: Route) -> int:
+def _least_priority(route: ProxyRoute) -> int:
     """Return the priority that Traefik gives a route at least; 0 if it may lose to any route."""
     written = ",".join(of_traefik(route.annotations, "router.priority"))
     if route.software.name != TRAEFIK or not written:
@@ -330,7 +332,7 @@ def _least_priority(route: Route) -> int:
     return int(written) if is_plain else 0
 
 
-def _may_replace(other: Route, route: Route) -> bool:
+def _may_replace(other: ProxyRoute, route: ProxyRoute) -> bool:
     """Say whether another route may answer at the very paths of a route."""
     is_alike = other.source and (other.software, other.host) == (route.software, route.host)
     longer_wins = is_alike and not (_has_priority(other) or _has_priority(route))

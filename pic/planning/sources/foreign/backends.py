@@ -8,7 +8,7 @@ from pic.model.names import SERVICE
 from pic.model.notices import Misplaced, Ref
 from pic.model.plan import Snapshot
 from pic.planning.sources.foreign import reading
-from pic.planning.sources.foreign.words import Effect
+from pic.planning.sources.foreign.words import AnnotationEffect
 
 _Guards = Mapping[tuple[str, str], Collection[str]]
 
@@ -30,7 +30,7 @@ def guarded(snapshot: Snapshot) -> Snapshot:
 
 
 def _protecting(annotations: Mapping[str, str]) -> list[str]:
-    return [it.key for it in reading.read(annotations) if it.effect is Effect.PROTECTS]
+    return [it.key for it in reading.read(annotations) if it.effect is AnnotationEffect.PROTECTS]
 
 
 def at_backends(source: Ingress, guards: _Guards) -> Iterator[Misplaced]:

@@ -9,16 +9,16 @@ from functools import lru_cache
 
 from pic.model.proxies import Filter, FilterKind
 from pic.planning.sources.foreign import nginx, peers, proxies, reading, values
-from pic.planning.sources.foreign.snippets import Check
+from pic.planning.sources.foreign.snippets import SnippetCheck
 from pic.planning.sources.foreign.words import Controller, Topic, Word
 
 Annotations = Mapping[str, str | None]
 
 _KINDS = {
-    Check.LOGIN: FilterKind.LOGIN,
-    Check.UNLISTED: FilterKind.UNLISTED,
-    Check.UNKNOWN: FilterKind.UNKNOWN,
-    Check.ADDRESS: FilterKind.ADDRESS_LIST,
+    SnippetCheck.LOGIN: FilterKind.LOGIN,
+    SnippetCheck.UNLISTED: FilterKind.UNLISTED,
+    SnippetCheck.UNKNOWN: FilterKind.UNKNOWN,
+    SnippetCheck.ADDRESS: FilterKind.ADDRESS_LIST,
 }
 _FOR_THE_HOST = (
     *("server-snippet", "frontend-config-snippet", "config-frontend", "cr-frontend"),

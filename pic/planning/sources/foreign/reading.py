@@ -18,7 +18,7 @@ from pic.model.notices import Misplaced, Reason
 from pic.model.ports import Port
 from pic.planning.sources.annotations import FALSE, LOOK_ALIKES, PREFIX, IngressOptions
 from pic.planning.sources.foreign import balancers, clouds, nginx, peers, proxies
-from pic.planning.sources.foreign.words import Controller, Effect, Topic, Word
+from pic.planning.sources.foreign.words import AnnotationEffect, Controller, Topic, Word
 from pic.planning.trail import Problem
 
 CONTROLLERS = (
@@ -93,7 +93,7 @@ _INTERNAL = "its load balancer is off the internet unless {} says otherwise"
 
 
 @frozen
-class Found:
+class ForeignAnnotation:
     """An annotation of another controller on an Ingress.
 
     Attributes:
@@ -104,7 +104,7 @@ class Found:
 
     controller: Controller
     word: Word
-    effect: Effect
+    effect: AnnotationEffect
     guard: Misplaced | None = None
 
     @property
@@ -113,16 +113,16 @@ class Found:
         return self.word.key
 
 
-def read(annotations: Mapping[str, str | None]) -> tuple[Found, ...]:
+def read(annotations: Mapping[str, str | None]) -> tuple[ForeignAnnotation, ...]:
     """Return the annotations of other controllers, by key, also those that ask for nothing."""
     return tuple(_found(annotations))
 
 
-def _found(annotations: Mapping[str, str | None]) -> Iterator[Found]:
+def _found(annotations: Mapping[str, str | None]) -> Iterator[ForeignAnnotation]:
     for key in sorted(annotations):
         if match := find(key):
             controller, word = match
-            yield Found(controller, word, effect(controller, word, annotations[key]))
+            yield ForeignAnnotation(controller, word, effect(controller, word, annotations[key]))
 
 
 def kept(key: str, value: object) -> str | None:
@@ -141,7 +141,7 @@ def kept(key: str, value: object) -> str | None:
     bare = (text or "").strip()
     if bare and is_of_a_proxy(controller, word) and (stays := _for_filters(*match, bare)):
         return stays
-    if effect(controller, word, text) is not Effect.NONE:
+    if effect(controller, word, text) is not AnnotationEffect.NONE:
         return "false" if word.topic in (Topic.OPT_OUT, Topic.NO_LOGIN) else "true"
     if word.topic is Topic.NO_LOGIN:
         return "true"
@@ -190,16 +190,16 @@ def _is_read_at_backend(key: str) -> bool:
     return any(SERVICE in it.kinds for it in (match[0], *sharing))
 
 
-def effect(controller: Controller, word: Word, value: str | None) -> Effect:
+def effect(controller: Controller, word: Word, value: str | None) -> AnnotationEffect:
     """Return what is lost without an annotation of this value."""
     text = value or ""
     if not asks(word.topic, text):
-        return Effect.NONE
+        return AnnotationEffect.NONE
     if word.topic not in (Topic.SNIPPET, Topic.CONDITIONS):
         return word.effect
     from pic.planning.sources.foreign import values  # noqa: PLC0415 - few stacks need it
 
-    return Effect.PROTECTS if values.protects(controller, word, text) else word.effect
+    return AnnotationEffect.PROTECTS if values.protects(controller, word, text) else word.effect
 
 
 def asks(topic: Topic, value: str) -> bool:
@@ -320,8 +320,8 @@ def is_decided(options: IngressOptions, annotations: Mapping[str, str | None]) -
 
 
 def implied(
-    source: Ingress, others: Sequence[Found], origin: Controller | None = None
-) -> Iterator[Found]:
+    source: Ingress, others: Sequence[ForeignAnnotation], origin: Controller | None = None
+) -> Iterator[ForeignAnnotation]:
     """Yield what protects a source although none of its annotations says so.
 
     Args:
@@ -332,7 +332,7 @@ def implied(
     for guard in source.guards:
         if match := find(guard.key):
             word = Word(str(guard), match[1].topic, match[1].there)
-            yield Found(match[0], word, Effect.PROTECTS, guard)
+            yield ForeignAnnotation(match[0], word, AnnotationEffect.PROTECTS, guard)
     # Whoever misspells an annotation of ours does not come from elsewhere for that.
     signs = (
         it.controller
@@ -347,17 +347,19 @@ def implied(
             if source.kind != SERVICE:
                 there = _INTERNAL.format(switch)
                 word = Word(f"the default scheme of {peer.title}", Topic.INTERNAL, there)
-                yield Found(peer, word, Effect.PROTECTS)
-        elif not any(it.controller is peer and it.effect is Effect.PROTECTS for it in others):
+                yield ForeignAnnotation(peer, word, AnnotationEffect.PROTECTS)
+        elif not any(
+            it.controller is peer and it.effect is AnnotationEffect.PROTECTS for it in others
+        ):
             off = "true" if peer is peers.DXAS90 else "false"
             word = Word(
                 f"the default login of {peer.title}", Topic.LOGIN, _BY_DEFAULT.format(switch, off)
             )
-            yield Found(peer, word, Effect.PROTECTS)
+            yield ForeignAnnotation(peer, word, AnnotationEffect.PROTECTS)
 
 
 def unguarded(
-    source: Ingress, options: IngressOptions, others: Sequence[Found]
+    source: Ingress, options: IngressOptions, others: Sequence[ForeignAnnotation]
 ) -> tuple[Misplaced, ...]:
     """Return all that protects a source elsewhere, and that no annotation of ours replaces."""
     found = (*others, *implied(source, others))
@@ -367,12 +369,14 @@ def unguarded(
 
 
 def protecting(
-    others: Sequence[Found], options: IngressOptions, annotations: Mapping[str, str | None]
+    others: Sequence[ForeignAnnotation],
+    options: IngressOptions,
+    annotations: Mapping[str, str | None],
 ) -> tuple[Misplaced, ...]:
     """Return the annotations that limit who may open the hosts, and that none of ours replaces."""
     if options.restricts:
         return ()
-    found = [it for it in others if it.effect is Effect.PROTECTS]
+    found = [it for it in others if it.effect is AnnotationEffect.PROTECTS]
     if _SSO in annotations and not options.sso:
         # A controller with our prefix reads sso too: there, false stands beside a password.
         found = [it for it in found if it.key.startswith(PREFIX) and it.key in peers.KEYS]
@@ -422,14 +426,16 @@ def unprotected(
     return Problem(Reason.FOREIGN_PROTECTION, message, host)
 
 
-def without_effect(others: Sequence[Found], reported: Sequence[str]) -> Problem | None:
+def without_effect(others: Sequence[ForeignAnnotation], reported: Sequence[str]) -> Problem | None:
     """Return the remark about all annotations of an Ingress that are lost; None without any.
 
     Args:
         others: The annotations of other controllers.
         reported: Those that get a warning.
     """
-    lost = [it for it in others if it.effect is not Effect.NONE and it.key not in reported]
+    lost = [
+        it for it in others if it.effect is not AnnotationEffect.NONE and it.key not in reported
+    ]
     if not lost:
         return None
     parts = [f"{found.key} ({_here(found)})" for found in lost[:MOST_KEYS]]
@@ -440,9 +446,9 @@ def without_effect(others: Sequence[Found], reported: Sequence[str]) -> Problem 
     )
 
 
-def _here(found: Found) -> str:
+def _here(found: ForeignAnnotation) -> str:
     # What protects is reported here only where an annotation of ours decides, or the settings do.
-    protects = found.effect is Effect.PROTECTS
+    protects = found.effect is AnnotationEffect.PROTECTS
     return "its protection does not apply" if protects else found.word.here_in_text
 
 

@@ -11,7 +11,7 @@ from enum import StrEnum
 from pic.core.frozen import frozen
 
 
-class Check(StrEnum):
+class SnippetCheck(StrEnum):
     """What a piece of configuration checks. Of several, the last in this order counts.
 
     Attributes:
@@ -35,13 +35,13 @@ class Summary:
         escapes: Whether it closes the block that the proxy puts it in.
     """
 
-    check: Check
+    check: SnippetCheck
     ranges: tuple[str, ...] = ()
     escapes: bool = False
 
 
-def _strictest(checks: Sequence[Check]) -> Check:
-    return max(checks, key=list(Check).index, default=Check.NOTHING)
+def _strictest(checks: Sequence[SnippetCheck]) -> SnippetCheck:
+    return max(checks, key=list(SnippetCheck).index, default=SnippetCheck.NOTHING)
 
 
 def _any_of(patterns: str) -> re.Pattern[str]:
@@ -118,7 +118,7 @@ class _Nginx:
     """Reads one snippet, and follows the client's address through the variables that it sets."""
 
     def __init__(self) -> None:
-        self._variables: dict[str, Check] = {}
+        self._variables: dict[str, SnippetCheck] = {}
         self._allowed: list[str] = []
         self._depth = 0
 
@@ -130,40 +130,42 @@ class _Nginx:
                 names.add(words[0])
                 checks.append(self._directive(words[0], words[1:]))
             elif words or end != "}":
-                checks.append(Check.UNKNOWN)
+                checks.append(SnippetCheck.UNKNOWN)
             self._depth += {"{": 1, "}": -1}.get(end, 0)
             escapes = escapes or self._depth < 0
         if self._depth or escapes:
-            checks.append(Check.UNKNOWN)
+            checks.append(SnippetCheck.UNKNOWN)
         # A snippet that only notes the address is no list, but something else may act on the note.
-        if Check.ADDRESS in checks and all(map(_PASSIVE.fullmatch, names - {"if", "set"})):
-            return Summary(Check.UNKNOWN, escapes=escapes)
-        only_allows = checks.count(Check.ADDRESS) == len(self._allowed)
-        is_plain = only_allows and Check.REQUEST in checks and Check.UNKNOWN not in checks
+        if SnippetCheck.ADDRESS in checks and all(map(_PASSIVE.fullmatch, names - {"if", "set"})):
+            return Summary(SnippetCheck.UNKNOWN, escapes=escapes)
+        only_allows = checks.count(SnippetCheck.ADDRESS) == len(self._allowed)
+        is_plain = (
+            only_allows and SnippetCheck.REQUEST in checks and SnippetCheck.UNKNOWN not in checks
+        )
         return Summary(_strictest(checks), tuple(self._allowed) if is_plain else (), escapes)
 
-    def _directive(self, name: str, arguments: Sequence[str]) -> Check:
+    def _directive(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
         if name in ("allow", "deny"):
             return self._access(name, " ".join(arguments))
         if name == "if":
             return self._depends_on(arguments)
         if name in ("internal", "return"):
             refuses = not arguments or arguments[0].startswith(("4", "5"))
-            return Check.REQUEST if refuses else Check.NOTHING
+            return SnippetCheck.REQUEST if refuses else SnippetCheck.NOTHING
         if arguments and (name == "set" or name in _LEADING or name in _LOGINS):
             return self._deciding(name, arguments)
         is_passive = _PASSIVE.fullmatch(name) and "_by_lua" not in name
-        return Check.NOTHING if is_passive else Check.UNKNOWN
+        return SnippetCheck.NOTHING if is_passive else SnippetCheck.UNKNOWN
 
-    def _access(self, name: str, whom: str) -> Check:
+    def _access(self, name: str, whom: str) -> SnippetCheck:
         if name == "deny":
-            return Check.REQUEST if whom == "all" else Check.ADDRESS
+            return SnippetCheck.REQUEST if whom == "all" else SnippetCheck.ADDRESS
         if whom in ("all", "0.0.0.0/0"):
-            return Check.NOTHING
+            return SnippetCheck.NOTHING
         self._allowed.append(whom)
-        return Check.ADDRESS
+        return SnippetCheck.ADDRESS
 
-    def _deciding(self, name: str, arguments: Sequence[str]) -> Check:
+    def _deciding(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
         first = arguments[0]
         source = self._depends_on(arguments[1:] if name == "set" else arguments)
         if name == "set":
@@ -171,25 +173,25 @@ class _Nginx:
             self._variables[variable] = _strictest([source, self._variables.get(variable, source)])
             # ingress-nginx chooses the backend by such variables.
             if variable.startswith("proxy_"):
-                return Check.UNKNOWN
-        if source is not Check.NOTHING:
-            return Check.UNKNOWN
+                return SnippetCheck.UNKNOWN
+        if source is not SnippetCheck.NOTHING:
+            return SnippetCheck.UNKNOWN
         if name in _LOGINS:
             if first not in ("off", "optional", "optional_no_ca"):
-                return Check.LOGIN
+                return SnippetCheck.LOGIN
             # Outside a block of its own, it may switch off the login of an annotation.
-            return Check.NOTHING if self._depth else Check.UNKNOWN
-        return Check.NOTHING
+            return SnippetCheck.NOTHING if self._depth else SnippetCheck.UNKNOWN
+        return SnippetCheck.NOTHING
 
-    def _depends_on(self, arguments: Sequence[str]) -> Check:
+    def _depends_on(self, arguments: Sequence[str]) -> SnippetCheck:
         checks = []
         for name in _VARIABLE.findall(" ".join(arguments).lower()):
             if _ADDRESS_VARIABLES.fullmatch(name):
-                checks.append(Check.ADDRESS)
+                checks.append(SnippetCheck.ADDRESS)
             elif name in self._variables:
                 checks.append(self._variables[name])
             elif not _REQUEST_VARIABLES.fullmatch(name):
-                checks.append(Check.UNKNOWN)
+                checks.append(SnippetCheck.UNKNOWN)
         return _strictest(checks)
 
 
@@ -218,41 +220,41 @@ _NEUTRAL_TERMS = _any_of(r"!* or \|\| TRUE FALSE HTTP METH_[A-Z]+")
 def haproxy(text: str) -> Summary:
     """Return what a snippet of HAProxy does."""
     checks = []
-    acls: dict[str, Check] = {}
+    acls: dict[str, SnippetCheck] = {}
     for line in text.split("\n"):
         try:
             words = shlex.split(line, comments=True)
         except ValueError:
-            checks.append(Check.UNKNOWN)
+            checks.append(SnippetCheck.UNKNOWN)
             continue
         if words[:1] == ["acl"] and words[2:]:
             name, fetch = words[1:3]
-            acls[name] = _strictest([_fetched(fetch), acls.get(name, Check.NOTHING)])
+            acls[name] = _strictest([_fetched(fetch), acls.get(name, SnippetCheck.NOTHING)])
             # Lines with one name add up, so it may extend an ACL that is used elsewhere.
-            if acls[name] is not Check.NOTHING:
-                checks.append(Check.UNKNOWN)
+            if acls[name] is not SnippetCheck.NOTHING:
+                checks.append(SnippetCheck.UNKNOWN)
         elif words:
             action = _action(" ".join(words))
             condition = _strictest(list(_conditions(words, acls)))
-            only_notes = action is Check.NOTHING and "redirect" not in words
-            if only_notes and condition is Check.ADDRESS:
-                condition = Check.UNKNOWN
+            only_notes = action is SnippetCheck.NOTHING and "redirect" not in words
+            if only_notes and condition is SnippetCheck.ADDRESS:
+                condition = SnippetCheck.UNKNOWN
             checks += [action, condition]
     return Summary(_strictest(checks))
 
 
-def _action(line: str) -> Check:
+def _action(line: str) -> SnippetCheck:
     for pattern, check in (
-        (_HAPROXY_PASSIVE.pattern, Check.NOTHING),
-        (_HAPROXY_REFUSING.pattern, Check.REQUEST),
-        ("http-request auth", Check.LOGIN),
+        (_HAPROXY_PASSIVE.pattern, SnippetCheck.NOTHING),
+        (_HAPROXY_REFUSING.pattern, SnippetCheck.REQUEST),
+        ("http-request auth", SnippetCheck.LOGIN),
     ):
         if re.match(f"({pattern})( |$)", line):
             return check
-    return Check.UNKNOWN
+    return SnippetCheck.UNKNOWN
 
 
-def _conditions(words: Sequence[str], acls: dict[str, Check]) -> Iterator[Check]:
+def _conditions(words: Sequence[str], acls: dict[str, SnippetCheck]) -> Iterator[SnippetCheck]:
     rest = iter(words)
     for word in rest:
         if word in ("if", "unless"):
@@ -263,12 +265,14 @@ def _conditions(words: Sequence[str], acls: dict[str, Check]) -> Iterator[Check]
             yield _fetched(next(rest, ""))
             # This skips the patterns, up to the closing brace.
             if not any(it == "}" for it in rest):
-                yield Check.UNKNOWN
+                yield SnippetCheck.UNKNOWN
         elif term in acls or not _NEUTRAL_TERMS.fullmatch(term):
-            yield acls.get(term, Check.UNKNOWN)
+            yield acls.get(term, SnippetCheck.UNKNOWN)
 
 
-def _fetched(fetch: str) -> Check:
+def _fetched(fetch: str) -> SnippetCheck:
     if _ADDRESS_FETCHES.fullmatch(fetch.lower()):
-        return Check.ADDRESS
-    return Check.NOTHING if _REQUEST_FETCHES.fullmatch(fetch.lower()) else Check.UNKNOWN
+        return SnippetCheck.ADDRESS
+    return (
+        SnippetCheck.NOTHING if _REQUEST_FETCHES.fullmatch(fetch.lower()) else SnippetCheck.UNKNOWN
+    )

@@ -11,12 +11,12 @@ from dataclasses import replace
 
 from pic.model.proxies import coarse_ranges
 from pic.planning.sources.foreign import nginx, proxies, snippets
-from pic.planning.sources.foreign.snippets import Check, Summary
+from pic.planning.sources.foreign.snippets import SnippetCheck, Summary
 from pic.planning.sources.foreign.words import Controller, Topic, Word
 
 ANY_HOST = "*"
 _KEPT = re.compile(
-    rf"#pic\|(?P<check>{'|'.join(Check)})\|(?P<hash>[0-9a-f]{{32}})(?P<escapes>\|escapes)?"
+    rf"#pic\|(?P<check>{'|'.join(SnippetCheck)})\|(?P<hash>[0-9a-f]{{32}})(?P<escapes>\|escapes)?"
     r"(?P<ranges>(\|[0-9a-f.:]+/[0-9]+)*)"
 )
 _NO_HASH = "0" * 32
@@ -50,7 +50,7 @@ def kept(controller: Controller, word: Word, value: str) -> str:
     """Return what a snapshot keeps of a value."""
     found = summary(controller, word, value)
     # Nobody approves a harmless snippet, and a hash would let a reader test guesses at its secrets.
-    is_harmless = found.check in (Check.NOTHING, Check.REQUEST)
+    is_harmless = found.check in (SnippetCheck.NOTHING, SnippetCheck.REQUEST)
     parts = ["#pic", found.check, _NO_HASH if is_harmless else content(value)]
     if found.escapes:
         parts.append("escapes")
@@ -63,38 +63,47 @@ def summary(controller: Controller, word: Word, value: str) -> Summary:
     match = _KEPT.fullmatch(text)
     if match and match["check"] in _possible(word):
         ranges = _ranges(match["ranges"].split("|"))
-        return Summary(Check(match["check"]), ranges, bool(match["escapes"]))
+        return Summary(SnippetCheck(match["check"]), ranges, bool(match["escapes"]))
     if not word.listed:
         name = word.key.partition("/")[2].lower()
         holds_more = _NOT_PLAIN.search(name) or "\n" in text or _ranges(_parts(text))
-        return Summary(Check.UNKNOWN if holds_more else Check.UNLISTED)
+        return Summary(SnippetCheck.UNKNOWN if holds_more else SnippetCheck.UNLISTED)
     if word.topic is Topic.ALLOWED:
-        return Summary(Check.ADDRESS, _ranges(_parts(text)))
+        return Summary(SnippetCheck.ADDRESS, _ranges(_parts(text)))
     if word.topic is Topic.SNIPPET:
         is_nginx = controller in (nginx.INGRESS_NGINX, nginx.F5_NGINX)
         found = snippets.nginx(text) if is_nginx else snippets.haproxy(text)
         return replace(found, ranges=_ranges(found.ranges))
     if word.topic in _LOGINS:
         types = _AUTH_TYPES.get(word.key.removesuffix("auth-type"))
-        return Summary(Check.LOGIN if types is None or text in types else Check.UNKNOWN)
-    return Summary(Check.ADDRESS if _TESTS_ADDRESS.search(text) else Check.UNKNOWN)
+        return Summary(
+            SnippetCheck.LOGIN if types is None or text in types else SnippetCheck.UNKNOWN
+        )
+    return Summary(SnippetCheck.ADDRESS if _TESTS_ADDRESS.search(text) else SnippetCheck.UNKNOWN)
 
 
 def protects(controller: Controller, word: Word, value: str) -> bool:
     """Say whether a snippet or a route's conditions may keep visitors out."""
     check = summary(controller, word, value).check
-    return check is not Check.NOTHING if word.topic is Topic.SNIPPET else check is Check.ADDRESS
+    return (
+        check is not SnippetCheck.NOTHING
+        if word.topic is Topic.SNIPPET
+        else check is SnippetCheck.ADDRESS
+    )
 
 
-def _possible(word: Word) -> tuple[Check, ...]:
+def _possible(word: Word) -> tuple[SnippetCheck, ...]:
     """Return what the values of an annotation can check. A summary that says more is forged."""
     if not word.listed:
-        return (Check.UNLISTED, Check.UNKNOWN)
+        return (SnippetCheck.UNLISTED, SnippetCheck.UNKNOWN)
     if word.topic is Topic.ALLOWED:
-        return (Check.ADDRESS,)
+        return (SnippetCheck.ADDRESS,)
     if word.topic is Topic.SNIPPET:
-        return tuple(Check)
-    return (Check.UNKNOWN, Check.LOGIN if word.topic in _LOGINS else Check.ADDRESS)
+        return tuple(SnippetCheck)
+    return (
+        SnippetCheck.UNKNOWN,
+        SnippetCheck.LOGIN if word.topic in _LOGINS else SnippetCheck.ADDRESS,
+    )
 
 
 def _parts(text: str) -> list[str]:

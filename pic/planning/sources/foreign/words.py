@@ -19,7 +19,7 @@ _API = "with pangolin-api"
 _OURS = "pangolin.ingress.k8s.io/"
 
 
-class Effect(StrEnum):
+class AnnotationEffect(StrEnum):
     """What it means that pic does not read an annotation.
 
     Attributes:
@@ -108,7 +108,7 @@ class Remedy:
         closest: What comes closer to its protection than `sso`, for the warning.
     """
 
-    effect: Effect
+    effect: AnnotationEffect
     here: wording.Text
     closest: wording.Text = ""
 
@@ -118,16 +118,18 @@ def _through_gateway() -> str:
 
 
 def _protection(closest: str) -> Remedy:
-    return Remedy(Effect.PROTECTS, f"{closest}; otherwise {_SSO}", closest)
+    return Remedy(AnnotationEffect.PROTECTS, f"{closest}; otherwise {_SSO}", closest)
 
 
-_NO_CERTIFICATES = Remedy(Effect.PROTECTS, f"Pangolin does not check client certificates; {_SSO}")
-_NO_FIREWALL = Remedy(Effect.PROTECTS, f"Pangolin does not filter requests; {_SSO}")
-_NO_ROUTING = Remedy(Effect.LOST, "requests are routed by host and path only")
+_NO_CERTIFICATES = Remedy(
+    AnnotationEffect.PROTECTS, f"Pangolin does not check client certificates; {_SSO}"
+)
+_NO_FIREWALL = Remedy(AnnotationEffect.PROTECTS, f"Pangolin does not filter requests; {_SSO}")
+_NO_ROUTING = Remedy(AnnotationEffect.LOST, "requests are routed by host and path only")
 
 REMEDIES: Mapping[Topic, Remedy] = {
-    Topic.LOGIN: Remedy(Effect.PROTECTS, _SSO),
-    Topic.NO_LOGIN: Remedy(Effect.PROTECTS, _SSO),
+    Topic.LOGIN: Remedy(AnnotationEffect.PROTECTS, _SSO),
+    Topic.NO_LOGIN: Remedy(AnnotationEffect.PROTECTS, _SSO),
     Topic.BASIC: _protection(
         f"{_API}, `{_OURS}basic-auth-secret-ref` names a Secret with a username and a password in"
         " clear text"
@@ -144,7 +146,9 @@ REMEDIES: Mapping[Topic, Remedy] = {
     ),
     Topic.OPT_OUT: _protection(f'`{_OURS}enabled: "false"` keeps pic from exposing it'),
     Topic.GATEWAY: Remedy(
-        Effect.PROTECTS, lambda: f"{_through_gateway()}; otherwise {_SSO}", _through_gateway
+        AnnotationEffect.PROTECTS,
+        lambda: f"{_through_gateway()}; otherwise {_SSO}",
+        _through_gateway,
     ),
     Topic.ALLOWED: _protection(
         f"{_API}, `{_OURS}rules` that end with `deny cidr 0.0.0.0/0` and `deny cidr ::/0` allow"
@@ -155,76 +159,88 @@ REMEDIES: Mapping[Topic, Remedy] = {
     Topic.TLS_OPTIONS: _NO_CERTIFICATES,
     Topic.FIREWALL: _NO_FIREWALL,
     Topic.FIREWALL_RULES: _NO_FIREWALL,
-    Topic.PLUGINS: Remedy(Effect.PROTECTS, f"none of them runs; if one checks visitors, {_SSO}"),
+    Topic.PLUGINS: Remedy(
+        AnnotationEffect.PROTECTS, f"none of them runs; if one checks visitors, {_SSO}"
+    ),
     Topic.INTERNAL: _protection(
         f"{_API}, `{_OURS}visibility: private` keeps a host off the internet"
     ),
-    Topic.SNIPPET: Remedy(Effect.LOST, f"it is not run; if it checks visitors, {_SSO}"),
+    Topic.SNIPPET: Remedy(AnnotationEffect.LOST, f"it is not run; if it checks visitors, {_SSO}"),
     Topic.SCHEME: Remedy(
-        Effect.LOST,
+        AnnotationEffect.LOST,
         "set `pangolin.ingress.k8s.io/backend-scheme`, or appProtocol of the Service port",
     ),
     Topic.REGEX: Remedy(
-        Effect.LOST, 'paths are plain text; set `pangolin.ingress.k8s.io/path-regex: "true"`'
+        AnnotationEffect.LOST,
+        'paths are plain text; set `pangolin.ingress.k8s.io/path-regex: "true"`',
     ),
     Topic.REWRITE: Remedy(
-        Effect.LOST,
+        AnnotationEffect.LOST,
         "the backend gets the path as the visitor sent it; with pangolin-api, set"
         " `pangolin.ingress.k8s.io/rewrite-path`",
     ),
-    Topic.HOST: Remedy(Effect.LOST, "write each host as a rule of its own"),
-    Topic.REDIRECT: Remedy(Effect.LOST, "Pangolin does not redirect; let the application redirect"),
+    Topic.HOST: Remedy(AnnotationEffect.LOST, "write each host as a rule of its own"),
+    Topic.REDIRECT: Remedy(
+        AnnotationEffect.LOST, "Pangolin does not redirect; let the application redirect"
+    ),
     Topic.PASSTHROUGH: Remedy(
-        Effect.LOST,
+        AnnotationEffect.LOST,
         'Pangolin terminates TLS; with `pangolin.ingress.k8s.io/backend-scheme: "https"` the'
         f" connection to the backend is encrypted again; {_API}, `{_OURS}tcp-ports` on the Service"
         " passes TLS on, at a port of its own",
     ),
     Topic.HEADERS: Remedy(
-        Effect.LOST,
+        AnnotationEffect.LOST,
         f"headers stay unchanged; let the application set them, or, {_API}, a filter of an"
         " HTTPRoute",
     ),
     Topic.HOST_HEADER: Remedy(
-        Effect.LOST, "with pangolin-api, set `pangolin.ingress.k8s.io/host-header`"
+        AnnotationEffect.LOST, "with pangolin-api, set `pangolin.ingress.k8s.io/host-header`"
     ),
     Topic.SERVER_NAME: Remedy(
-        Effect.LOST, "with pangolin-api, set `pangolin.ingress.k8s.io/tls-server-name`"
+        AnnotationEffect.LOST, "with pangolin-api, set `pangolin.ingress.k8s.io/tls-server-name`"
     ),
     Topic.VISITORS_HOST: Remedy(
-        Effect.NONE, f"the backend gets the host of the visitor, unless `{_OURS}host-header` is set"
+        AnnotationEffect.NONE,
+        f"the backend gets the host of the visitor, unless `{_OURS}host-header` is set",
     ),
     Topic.HEALTH: Remedy(
-        Effect.LOST,
+        AnnotationEffect.LOST,
         f"{_API}, set `{_OURS}health-check-path`; docs/annotations.md has the other options of a"
         " health check",
     ),
-    Topic.SITE: Remedy(Effect.LOST, f"set `{_OURS}tunnel-name`"),
+    Topic.SITE: Remedy(AnnotationEffect.LOST, f"set `{_OURS}tunnel-name`"),
     Topic.PORTS: Remedy(
-        Effect.LOST, f"{_API}, set `{_OURS}tcp-ports` or `{_OURS}udp-ports` on the Service"
+        AnnotationEffect.LOST,
+        f"{_API}, set `{_OURS}tcp-ports` or `{_OURS}udp-ports` on the Service",
     ),
-    Topic.SOURCE: Remedy(Effect.LOST, "write it in the spec of an Ingress or an HTTPRoute"),
+    Topic.SOURCE: Remedy(
+        AnnotationEffect.LOST, "write it in the spec of an Ingress or an HTTPRoute"
+    ),
     Topic.DASHBOARD: Remedy(
-        Effect.LOST, f"pic does not set it; {_API}, what you set in Pangolin's dashboard stays"
+        AnnotationEffect.LOST,
+        f"pic does not set it; {_API}, what you set in Pangolin's dashboard stays",
     ),
-    Topic.NAME: Remedy(Effect.LOST, "a resource is named by its host"),
-    Topic.RECORD: Remedy(Effect.NONE, "pic keeps its own records"),
-    Topic.LIMITS: Remedy(Effect.LOST, "Pangolin does not limit requests"),
+    Topic.NAME: Remedy(AnnotationEffect.LOST, "a resource is named by its host"),
+    Topic.RECORD: Remedy(AnnotationEffect.NONE, "pic keeps its own records"),
+    Topic.LIMITS: Remedy(AnnotationEffect.LOST, "Pangolin does not limit requests"),
     Topic.ROUTING: _NO_ROUTING,
     Topic.CONDITIONS: _NO_ROUTING,
-    Topic.TUNING: Remedy(Effect.LOST, "Pangolin's own limits and timeouts apply"),
+    Topic.TUNING: Remedy(AnnotationEffect.LOST, "Pangolin's own limits and timeouts apply"),
     Topic.STICKY: Remedy(
-        Effect.LOST,
+        AnnotationEffect.LOST,
         "no sticky sessions; with pangolin-api, set `pangolin.ingress.k8s.io/sticky-session`",
     ),
-    Topic.CANARY: Remedy(Effect.LOST, "pic ignores a canary, and exposes the main Ingress"),
-    Topic.UNKNOWN: Remedy(Effect.LOST, "pic does not read it"),
-    Topic.TLS: Remedy(Effect.NONE, "Pangolin has the certificates and terminates TLS"),
-    Topic.HTTPS: Remedy(Effect.NONE, "Pangolin always sends visitors to HTTPS"),
-    Topic.WEBSOCKET: Remedy(Effect.NONE, "WebSockets always work"),
-    Topic.DETAIL: Remedy(Effect.NONE, "it only configures another annotation"),
-    Topic.SETUP: Remedy(Effect.NONE, "there is no such proxy or load balancer to set up"),
-    Topic.CLASS: Remedy(Effect.NONE, "set `spec.ingressClassName` to pangolin"),
+    Topic.CANARY: Remedy(
+        AnnotationEffect.LOST, "pic ignores a canary, and exposes the main Ingress"
+    ),
+    Topic.UNKNOWN: Remedy(AnnotationEffect.LOST, "pic does not read it"),
+    Topic.TLS: Remedy(AnnotationEffect.NONE, "Pangolin has the certificates and terminates TLS"),
+    Topic.HTTPS: Remedy(AnnotationEffect.NONE, "Pangolin always sends visitors to HTTPS"),
+    Topic.WEBSOCKET: Remedy(AnnotationEffect.NONE, "WebSockets always work"),
+    Topic.DETAIL: Remedy(AnnotationEffect.NONE, "it only configures another annotation"),
+    Topic.SETUP: Remedy(AnnotationEffect.NONE, "there is no such proxy or load balancer to set up"),
+    Topic.CLASS: Remedy(AnnotationEffect.NONE, "set `spec.ingressClassName` to pangolin"),
 }
 
 
@@ -251,7 +267,7 @@ class Word:
         return self.topic in _HARMLESS
 
     @property
-    def effect(self) -> Effect:
+    def effect(self) -> AnnotationEffect:
         """What is lost without it."""
         return REMEDIES[self.topic].effect
 

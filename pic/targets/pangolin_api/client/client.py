@@ -31,7 +31,7 @@ from pic.model.published import PublicResource
 from pic.model.resource_id import ResourceId
 from pic.model.servers import name_in
 from pic.targets.pangolin_api.client import answers, naming, parse, reading, steps, targets
-from pic.targets.pangolin_api.client.connection import Timeouts, api_key, open_connection
+from pic.targets.pangolin_api.client.connection import PangolinTimeouts, api_key, open_connection
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
     GoneError,
@@ -44,11 +44,11 @@ from pic.targets.pangolin_api.client.lag import NO_LAG, ROUTES, Lag
 from pic.targets.pangolin_api.client.model import ENABLED, Live, Wanted
 from pic.targets.pangolin_api.client.openapi import Dialect
 from pic.targets.pangolin_api.client.reading import Reader
-from pic.targets.pangolin_api.client.updating import ATTEMPTS, Update, backoff
+from pic.targets.pangolin_api.client.updating import ATTEMPTS, ResourceUpdate, backoff
 
 
 @frozen
-class Server:
+class ApiServer:
     """Where the Integration API is.
 
     Attributes:
@@ -63,9 +63,9 @@ class Server:
 
 
 def connect(
-    server: Server,
+    server: ApiServer,
     environment: Mapping[str, str],
-    timeouts: Timeouts | None = None,
+    timeouts: PangolinTimeouts | None = None,
     dialect: Dialect | None = None,
 ) -> "Client":
     """Connect to an organisation.
@@ -79,7 +79,7 @@ def connect(
     Raises:
         PangolinError: The key is malformed, or the server is unreachable, no Pangolin or too old.
     """
-    timeouts = timeouts or Timeouts()
+    timeouts = timeouts or PangolinTimeouts()
     connection = open_connection(server.url, api_key(environment), timeouts, server.ca)
     dialect = dialect or reading.dialect(connection)
     return Client(Reader(connection, dialect, server.org))
@@ -324,7 +324,7 @@ class Client:
         self, live: Live, wanted: Wanted, earlier: Lag = NO_LAG, *, is_new: bool = False
     ) -> Lag:
         try:
-            return Update(self.reader, self.sleep, live, wanted, is_new=is_new).run(earlier)
+            return ResourceUpdate(self.reader, self.sleep, live, wanted, is_new=is_new).run(earlier)
         except GoneError:
             raise
         except PangolinError as error:

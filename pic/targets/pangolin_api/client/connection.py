@@ -74,7 +74,7 @@ class Patience:
 
 
 @frozen
-class Timeouts(http.Timeouts):
+class PangolinTimeouts(http.Timeouts):
     """How long to wait for Pangolin.
 
     Attributes:
@@ -142,7 +142,7 @@ class Connection:
     """
 
     url: str
-    timeouts: Timeouts
+    timeouts: PangolinTimeouts
     _key: str = field(repr=False)
     _pool: http.Pool = field(repr=False)
     _patience: Patience = field(repr=False)
@@ -228,7 +228,7 @@ class Connection:
         )
 
 
-def open_connection(url: str, key: str, timeouts: Timeouts, ca: str = "") -> Connection:
+def open_connection(url: str, key: str, timeouts: PangolinTimeouts, ca: str = "") -> Connection:
     """Prepare requests; send nothing.
 
     Args:

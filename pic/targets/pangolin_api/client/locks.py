@@ -8,10 +8,10 @@ from typing import NamedTuple
 
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
-from pic.targets.pangolin_api.client.model import Credentials, Live, Wanted
+from pic.targets.pangolin_api.client.model import Live, LockValue, Wanted
 
 
-class Route(NamedTuple):
+class LockEndpoint(NamedTuple):
     """Where a lock is set, the action of the key for that, and the field of its id in the list."""
 
     path: str
@@ -20,9 +20,9 @@ class Route(NamedTuple):
 
 
 ROUTES = {
-    "password": Route("/password", "setResourcePassword", "passwordId"),
-    "pincode": Route("/pincode", "setResourcePincode", "pincodeId"),
-    "basic_auth": Route("/header-auth", "setResourceHeaderAuth", "headerAuthId"),
+    "password": LockEndpoint("/password", "setResourcePassword", "passwordId"),
+    "pincode": LockEndpoint("/pincode", "setResourcePincode", "pincodeId"),
+    "basic_auth": LockEndpoint("/header-auth", "setResourceHeaderAuth", "headerAuthId"),
 }
 
 
@@ -48,7 +48,7 @@ def compare(live: Live, wanted: Wanted) -> LockChange:
     return LockChange(have - going, going, coming)
 
 
-def body(name: str, credentials: Credentials | None) -> Raw:
+def body(name: str, credentials: LockValue | None) -> Raw:
     """Return the body that sets a lock, or without credentials removes it."""
     value = credentials.value if credentials else None
     if name != "basic_auth":

@@ -24,7 +24,7 @@ _WORDS = {word: action for action, word in ACTIONS.items()}
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class Rule:
+class PangolinRule:
     """A rule that comes before the login; the lowest priority counts first.
 
     Attributes:
@@ -45,7 +45,7 @@ class Rule:
 
 
 @frozen
-class Credentials:
+class LockValue:
     """The value of a lock.
 
     Attributes:
@@ -89,7 +89,7 @@ class Wanted(HostOrPort):
     enabled: bool = True
     ssl: bool | None = None
     pass_through: OptionValues = NO_VALUES
-    rules: tuple[Rule, ...] | None = None
+    rules: tuple[PangolinRule, ...] | None = None
     roles: frozenset[int] | None = None
     users: frozenset[str] | None = None
     emails: frozenset[str] | None = None
@@ -97,7 +97,7 @@ class Wanted(HostOrPort):
     response_headers: tuple[str, ...] | None = None
     locks: Mapping[str, str] = field(default_factory=dict)
     renewed: frozenset[str] = frozenset()
-    credentials: Callable[[str, str], Credentials] | None = field(default=None, compare=False)
+    credentials: Callable[[str, str], LockValue] | None = field(default=None, compare=False)
     private: bool = False
 
     @property
@@ -139,7 +139,7 @@ class Live(HostOrPort):
     host: str
     fields: Raw
     targets: tuple[LiveTarget, ...] = ()
-    rules: tuple[tuple[int, Rule], ...] = ()
+    rules: tuple[tuple[int, PangolinRule], ...] = ()
     roles: frozenset[int] = frozenset()
     users: frozenset[str] = frozenset()
     emails: frozenset[str] = field(default_factory=frozenset)
@@ -179,7 +179,7 @@ class Live(HostOrPort):
         return self.fields.get(INLINE) is not None
 
     @property
-    def rules_in_force(self) -> tuple[Rule, ...]:
+    def rules_in_force(self) -> tuple[PangolinRule, ...]:
         """The rules that the proxy uses, in the order in which they count."""
         rows = sorted((rule.priority, number, rule) for number, rule in self.rules if rule.enabled)
         return tuple(rule for _, _, rule in rows) if self.flag(RULED) else ()

@@ -26,7 +26,7 @@ from pic.targets.pangolin_api.client.model import (
     WHITELIST,
     Live,
     LiveTarget,
-    Rule,
+    PangolinRule,
 )
 
 # Pangolin 1.24 renamed the request headers. Past this module they have the older name.
@@ -186,9 +186,9 @@ def _headers(value: object) -> object:
         raise MalformedError("its headers are no JSON") from None
 
 
-def rule(row: Raw) -> tuple[int, Rule]:
+def rule(row: Raw) -> tuple[int, PangolinRule]:
     """Parse a rule and its id."""
-    return number(row, "ruleId"), Rule(
+    return number(row, "ruleId"), PangolinRule(
         number(row, "priority"),
         text(row.get("action")),
         text(row.get("match")),

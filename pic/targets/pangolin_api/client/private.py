@@ -13,7 +13,7 @@ from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import parse
 from pic.targets.pangolin_api.client.errors import GoneError, RejectedError
 from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, SSO, WHITELIST, Live, LiveTarget
-from pic.targets.pangolin_api.client.reading import HostReader, Reader
+from pic.targets.pangolin_api.client.reading import Reader, ResourceReader
 
 LIST, CREATE = "listSiteResources", "createSiteResource"
 UPDATE, DELETE = "updateSiteResource", "deleteSiteResource"
@@ -41,7 +41,7 @@ def listing(reader: Reader) -> tuple[tuple[PublicResource, Live], ...]:
 def live(reader: Reader, number: ResourceId, wanted: Asked | None = None) -> Live | None:
     """Read a private resource as `Reader.live` reads a public one; None if it is gone."""
     found: Live | None
-    if isinstance(reader, HostReader):
+    if isinstance(reader, ResourceReader):
         found = _as_live(reader.row, {"domainId": reader.row.domain_id})
     else:
         found = next((it for _, it in listing(reader) if it.id == number), None)

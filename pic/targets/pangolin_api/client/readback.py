@@ -9,7 +9,15 @@ from collections.abc import Iterator, Mapping
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model.access import LOCKS, Asked
-from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, SSO, WHITELIST, Live, Rule, Wanted
+from pic.targets.pangolin_api.client.model import (
+    BLOCK,
+    ENABLED,
+    SSO,
+    WHITELIST,
+    Live,
+    PangolinRule,
+    Wanted,
+)
 
 _NOUNS = {
     SSO: "the login",
@@ -25,7 +33,7 @@ _OLD_GRANTS = (
 
 
 @frozen
-class Gap:
+class Mismatch:
     """One difference.
 
     Attributes:
@@ -74,7 +82,7 @@ def beyond_policy(live: Live, wanted: Wanted) -> str:
 
 def gaps(
     live: Live, wanted: Wanted, ended: Mapping[str, int] | None = None, *, is_final: bool = True
-) -> list[Gap]:
+) -> list[Mismatch]:
     """Return the differences. A switch that `live` does not have was not read.
 
     Args:
@@ -89,18 +97,18 @@ def gaps(
     access += _locks(live, wanted, ended or {})
     access += _rules(live, wanted, is_final=is_final)
     if wanted.block and live.flag(BLOCK):
-        access = [Gap(gap.text, opens=False) for gap in access]
+        access = [Mismatch(gap.text, opens=False) for gap in access]
     return [gap for gap in (*found, *access) if gap.opens or is_final]
 
 
-def _switch(live: Live, name: str, wanted: bool, *, opens: bool) -> Iterator[Gap]:  # noqa: FBT001
+def _switch(live: Live, name: str, wanted: bool, *, opens: bool) -> Iterator[Mismatch]:  # noqa: FBT001
     value = live.flag(name)
     if name in live.fields and value is not wanted:
         state = {True: "on", False: "off", None: "unknown"}[value]
-        yield Gap(f"{_NOUNS[name]} is {state}", opens)
+        yield Mismatch(f"{_NOUNS[name]} is {state}", opens)
 
 
-def _login(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Gap]:
+def _login(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Mismatch]:
     # Each kind of login is one more way in, so one too many opens, as none at all does.
     lacks = wanted.declared.has_login and not live.in_force.has_login
     yield from _switch(
@@ -114,35 +122,37 @@ def _login(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Gap]:
         yield from _listed("email", live.emails, wanted.emails, opens=wanted.declared.has_login)
 
 
-def _locks(live: Live, wanted: Wanted, ended: Mapping[str, int]) -> Iterator[Gap]:
+def _locks(live: Live, wanted: Wanted, ended: Mapping[str, int]) -> Iterator[Mismatch]:
     for name, stamp in sorted(wanted.locks.items()):
         if name not in live.locks:
             if stamp:
-                yield Gap(f"the {LOCKS[name]} is missing", opens=not live.in_force.has_login)
+                yield Mismatch(f"the {LOCKS[name]} is missing", opens=not live.in_force.has_login)
         elif not stamp or live.locks[name] == ended.get(name):
-            yield Gap(f"the old {LOCKS[name]} is still in force", opens=wanted.declared.has_login)
+            yield Mismatch(
+                f"the old {LOCKS[name]} is still in force", opens=wanted.declared.has_login
+            )
 
 
-def _members(live: Live, wanted: Wanted) -> Iterator[Gap]:
+def _members(live: Live, wanted: Wanted) -> Iterator[Mismatch]:
     if wanted.roles is not None:
         yield from _listed("role", live.roles, wanted.roles, opens=wanted.sso)
     if wanted.users is not None:
         users = live.users | wanted.users if live.hides_users else live.users
         for gap in _listed("user", users, wanted.users, opens=wanted.sso):
             is_old = gap.opens and live.fields.get("defaultResourcePolicyId") is not None
-            yield Gap(f"{gap.text} ({_OLD_GRANTS})", opens=True) if is_old else gap
+            yield Mismatch(f"{gap.text} ({_OLD_GRANTS})", opens=True) if is_old else gap
 
 
 def _listed(
     noun: str, live: frozenset[object], wanted: frozenset[object], *, opens: bool
-) -> Iterator[Gap]:
+) -> Iterator[Mismatch]:
     if more := live - wanted:
-        yield Gap(f"{noun} {_some(more)} is still there", opens)
+        yield Mismatch(f"{noun} {_some(more)} is still there", opens)
     if missing := wanted - live:
-        yield Gap(f"{noun} {_some(missing)} is missing", opens=False)
+        yield Mismatch(f"{noun} {_some(missing)} is missing", opens=False)
 
 
-def _rules(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Gap]:
+def _rules(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Mismatch]:
     if wanted.rules is None:
         return
     used = {_line(rule): rule.action for rule in live.rules_in_force}
@@ -150,14 +160,14 @@ def _rules(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Gap]:
     # Of a PASS, only its place says whether it opens, and that is settled at the end.
     passes = ("PASS",) if is_final else ()
     for line in (line for line in asked if line not in used):
-        yield Gap(f"rule {line} is not in force", asked[line] in ("DROP", *passes))
+        yield Mismatch(f"rule {line} is not in force", asked[line] in ("DROP", *passes))
     for line in (line for line in used if line not in asked):
-        yield Gap(f"rule {line} is still in force", used[line] in ("ACCEPT", *passes))
+        yield Mismatch(f"rule {line} is still in force", used[line] in ("ACCEPT", *passes))
     if used == asked and list(used) != list(asked):
-        yield Gap("the rules are in another order", opens=is_final)
+        yield Mismatch("the rules are in another order", opens=is_final)
 
 
-def _line(rule: Rule) -> str:
+def _line(rule: PangolinRule) -> str:
     return f"{rule.action} {rule.match} {rule.value}"
 
 

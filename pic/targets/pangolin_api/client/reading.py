@@ -68,7 +68,7 @@ class Reader:
     anew, so it sees what was written before.
 
     Attributes:
-        org_lists: The lists of the organisation that its `HostReader`s share.
+        org_lists: The lists of the organisation that its `ResourceReader`s share.
         refusals: What they have learnt not to ask for.
     """
 
@@ -78,10 +78,10 @@ class Reader:
     org_lists: Memo = field(default_factory=Memo, compare=False, repr=False)
     refusals: Refusals = field(default_factory=Refusals, compare=False, repr=False)
 
-    def for_host(self, row: PublicResource) -> "HostReader":
+    def for_host(self, row: PublicResource) -> "ResourceReader":
         """Return a reader for one look at a resource of the list."""
         shared = self.org_lists, self.refusals
-        return HostReader(self.connection, self.dialect, self.org, *shared, row=row)
+        return ResourceReader(self.connection, self.dialect, self.org, *shared, row=row)
 
     def request(self, method: str, path: str, action: str, body: Raw | None = None) -> Raw:
         """Send a request and return its data.
@@ -332,7 +332,7 @@ class Reader:
         return tuple(rows), total
 
     def _result(self, _path: str, read: Callable[[], Row], /) -> Row:
-        """Read a path. A `HostReader` answers from memory here."""
+        """Read a path. A `ResourceReader` answers from memory here."""
         return read()
 
     def _ask(self, path: str, query: Mapping[str, str] | None = None) -> Answer:
@@ -362,7 +362,7 @@ class Reader:
 
 
 @frozen
-class HostReader(Reader):
+class ResourceReader(Reader):
     """Reads one resource by as few requests as it can, and sends none twice.
 
     Attributes:

@@ -14,25 +14,25 @@ from dataclasses import replace
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
-from pic.targets.pangolin_api.client.model import Rule
+from pic.targets.pangolin_api.client.model import PangolinRule
 
 _STEP = 100  # leaves room for rules in between
 _ACCEPT, _DROP, _PASS = "ACCEPT", "DROP", "PASS"
 
-LiveRule = tuple[int, Rule]  # the id of a rule, and the rule
+LiveRule = tuple[int, PangolinRule]  # the id of a rule, and the rule
 Pairs = tuple[tuple[int, LiveRule], ...]  # positions among the wanted rules, with the live ones
 
 
 @frozen
-class Part:
+class RuleBatch:
     """What happens to rules at one time: some come first, and then some go."""
 
-    new: tuple[Rule, ...] = ()
+    new: tuple[PangolinRule, ...] = ()
     old: tuple[int, ...] = ()
 
 
 @frozen
-class Logins:
+class LoginPhases:
     """Whether a visitor has to log in whom no rule concerns.
 
     Attributes:
@@ -44,7 +44,7 @@ class Logins:
     between: bool
 
 
-def check(rules: Sequence[Rule], matches: frozenset[str]) -> None:
+def check(rules: Sequence[PangolinRule], matches: frozenset[str]) -> None:
     """Refuse rules that this Pangolin does not have.
 
     Args:
@@ -73,7 +73,12 @@ class RuleChange:
     """
 
     def __init__(
-        self, live: Sequence[LiveRule], wanted: Sequence[Rule], logins: Logins, *, is_ruled: bool
+        self,
+        live: Sequence[LiveRule],
+        wanted: Sequence[PangolinRule],
+        logins: LoginPhases,
+        *,
+        is_ruled: bool,
     ) -> None:
         """Decide it.
 
@@ -92,22 +97,22 @@ class RuleChange:
             self._kept = {at: it for at, it in self._kept.items() if it.action != _ACCEPT}
             self._set(live, rules)
 
-    def _set(self, live: Sequence[LiveRule], rules: Sequence[Rule]) -> None:
+    def _set(self, live: Sequence[LiveRule], rules: Sequence[PangolinRule]) -> None:
         kept = set(self._kept.values())
         self._gone = [it for it in live if it[0] not in self._kept]
         self._new = [rule for rule in rules if rule not in kept]
 
     @property
-    def closing(self) -> tuple[Part, ...]:
+    def closing(self) -> tuple[RuleBatch, ...]:
         """What happens before the targets change, in this order."""
         if not self._is_ruled:
             gone = tuple(number for number, _ in self._gone)
-            return (Part(old=gone), Part(self._of(_DROP, _PASS)))
-        passing = Part(self._early, tuple(number for number, _ in self._leaving))
-        return (Part(old=self._ids(_ACCEPT)), passing, Part(self._of(_DROP)))
+            return (RuleBatch(old=gone), RuleBatch(self._of(_DROP, _PASS)))
+        passing = RuleBatch(self._early, tuple(number for number, _ in self._leaving))
+        return (RuleBatch(old=self._ids(_ACCEPT)), passing, RuleBatch(self._of(_DROP)))
 
     @property
-    def opening(self) -> tuple[Rule, ...]:
+    def opening(self) -> tuple[PangolinRule, ...]:
         """Which rules come after the targets have changed, in this order."""
         if not self._is_ruled:
             return self._of(_ACCEPT)
@@ -123,7 +128,7 @@ class RuleChange:
         return (*self._ids(_DROP), *(number for number, _ in left))
 
     @property
-    def _early(self) -> tuple[Rule, ...]:
+    def _early(self) -> tuple[PangolinRule, ...]:
         """Each PASS that comes before the targets change, since it only closes."""
         present = [*self._kept.values(), *(rule for _, rule in self._gone)]
         return tuple(rule for rule in self._of(_PASS) if not _has(_DROP, rule, present))
@@ -143,21 +148,21 @@ class RuleChange:
         closes = [rule for _, rule in self._leaving] if self._logins.before else []
         return any(_has(_ACCEPT, rule, self._kept.values()) for rule in (*opens, *closes))
 
-    def _of(self, *actions: str) -> tuple[Rule, ...]:
+    def _of(self, *actions: str) -> tuple[PangolinRule, ...]:
         return tuple(rule for action in actions for rule in self._new if rule.action == action)
 
     def _ids(self, action: str) -> tuple[int, ...]:
         return tuple(number for number, rule in self._gone if rule.action == action)
 
 
-def _has(action: str, above: Rule, rules: Iterable[Rule]) -> bool:
+def _has(action: str, above: PangolinRule, rules: Iterable[PangolinRule]) -> bool:
     """Say whether rules below another one have an action."""
     return any(it.action == action and it.priority >= above.priority for it in rules)
 
 
 def _aligned(
-    live: Sequence[LiveRule], wanted: Sequence[Rule]
-) -> tuple[dict[int, Rule], tuple[Rule, ...]]:
+    live: Sequence[LiveRule], wanted: Sequence[PangolinRule]
+) -> tuple[dict[int, PangolinRule], tuple[PangolinRule, ...]]:
     """Return the live rules that stay, by their ids, and all rules as Pangolin should have them."""
     ordered = sorted(set(wanted))
     kept = _longest(_distinct(live), ordered)
@@ -181,7 +186,7 @@ def _distinct(live: Sequence[LiveRule]) -> list[LiveRule]:
     return [*first.values()]
 
 
-def _longest(live: Sequence[LiveRule], wanted: Sequence[Rule]) -> Pairs:
+def _longest(live: Sequence[LiveRule], wanted: Sequence[PangolinRule]) -> Pairs:
     """Return the longest part of the live rules that the wanted ones have in the same order."""
     rows: list[list[Pairs]] = [[()] * (len(wanted) + 1)]
     for number, rule in live:

@@ -44,9 +44,9 @@ from pic.targets.pangolin_api.client.model import (
     BLOCK,
     ENABLED,
     SSO,
-    Credentials,
     Live,
-    Rule,
+    LockValue,
+    PangolinRule,
     Wanted,
 )
 from pic.targets.pangolin_api.client.targets import NOWHERE
@@ -64,11 +64,11 @@ _OPTIONAL = frozenset(
 ).union(access.LOCKS.values(), PORTS.values())
 _NAME = "pic-self-test"
 _RULES = (
-    Rule(1, "ACCEPT", "IP", "192.0.2.1"),
-    Rule(2, "PASS", "CIDR", "192.0.2.0/24"),
-    Rule(3, "DROP", "COUNTRY", "AQ"),
-    Rule(4, "DROP", "ASN", "AS64500"),
-    Rule(5, "DROP", "PATH", "/*"),
+    PangolinRule(1, "ACCEPT", "IP", "192.0.2.1"),
+    PangolinRule(2, "PASS", "CIDR", "192.0.2.0/24"),
+    PangolinRule(3, "DROP", "COUNTRY", "AQ"),
+    PangolinRule(4, "DROP", "ASN", "AS64500"),
+    PangolinRule(5, "DROP", "PATH", "/*"),
 )
 Fields = Mapping[str, Any]
 _OFF_AND_ON: tuple[Fields, ...] = ({"enabled": False}, {"enabled": True})
@@ -176,11 +176,11 @@ def _differs(how: str) -> PangolinError:
     return PangolinError(f"Pangolin accepts it, but {how}")
 
 
-def _credentials(lock: str, _stamp: str) -> Credentials:
+def _credentials(lock: str, _stamp: str) -> LockValue:
     """Return a value that nobody ever learns."""
     if lock == "pincode":
-        return Credentials(f"{secrets.randbelow(10**6):06}")
-    return Credentials(secrets.token_urlsafe(), _NAME if lock == "basic_auth" else "")
+        return LockValue(f"{secrets.randbelow(10**6):06}")
+    return LockValue(secrets.token_urlsafe(), _NAME if lock == "basic_auth" else "")
 
 
 class _Subject(ABC):

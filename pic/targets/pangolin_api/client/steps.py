@@ -29,11 +29,11 @@ from pic.targets.pangolin_api.client.model import (
     SSO,
     WHITELIST,
     Live,
-    Rule,
+    PangolinRule,
     Wanted,
 )
 from pic.targets.pangolin_api.client.openapi import Dialect
-from pic.targets.pangolin_api.client.rules import Logins, RuleChange
+from pic.targets.pangolin_api.client.rules import LoginPhases, RuleChange
 from pic.targets.pangolin_api.client.targets import TargetChanges
 
 METHODS = ("http", "https", "h2c")
@@ -43,7 +43,7 @@ Member = TypeVar("Member", int, str)
 
 
 @frozen
-class Step:
+class WriteStep:
     """One request.
 
     Attributes:
@@ -70,17 +70,17 @@ class Steps:
         reopen: Lifts that block, once all else is in force.
     """
 
-    tighten: tuple[Step, ...] = ()
-    new: tuple[Step, ...] = ()
-    old: tuple[Step, ...] = ()
-    loosen: tuple[Step, ...] = ()
+    tighten: tuple[WriteStep, ...] = ()
+    new: tuple[WriteStep, ...] = ()
+    old: tuple[WriteStep, ...] = ()
+    loosen: tuple[WriteStep, ...] = ()
     wait_for_health: bool = False
     closes: bool = False
     is_blocked: bool = False
-    reopen: tuple[Step, ...] = ()
+    reopen: tuple[WriteStep, ...] = ()
 
     @property
-    def all(self) -> tuple[Step, ...]:
+    def all(self) -> tuple[WriteStep, ...]:
         """All requests in their order."""
         return (*self.tighten, *self.new, *self.old, *self.loosen, *self.reopen)
 
@@ -163,7 +163,9 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
     return Steps(
         tuple(tighten),
         tuple(_new_targets(change)),
-        tuple(Step("DELETE", f"/target/{target}", "deleteTarget") for target in change.deletes),
+        tuple(
+            WriteStep("DELETE", f"/target/{target}", "deleteTarget") for target in change.deletes
+        ),
         tuple(loosen),
         change.wait_for_health,
         closes,
@@ -190,22 +192,22 @@ def protection(live: Live, wanted: Wanted) -> Raw:
     return fields
 
 
-def _new_targets(change: TargetChanges) -> Iterator[Step]:
+def _new_targets(change: TargetChanges) -> Iterator[WriteStep]:
     for body in change.creates:
-        yield Step("PUT", "/target", "createTarget", body)
+        yield WriteStep("PUT", "/target", "createTarget", body)
     for target, body in change.updates:
-        yield Step("POST", f"/target/{target}", "updateTarget", body)
+        yield WriteStep("POST", f"/target/{target}", "updateTarget", body)
 
 
-def _update(fields: Raw) -> list[Step]:
-    return [Step("POST", "", "updateResource", fields)] if fields else []
+def _update(fields: Raw) -> list[WriteStep]:
+    return [WriteStep("POST", "", "updateResource", fields)] if fields else []
 
 
-def _updates(steps: Iterable[Step]) -> list[Raw]:
+def _updates(steps: Iterable[WriteStep]) -> list[Raw]:
     return [step.body or {} for step in steps if step.action == "updateResource"]
 
 
-def _merged(steps: list[Step]) -> list[Step]:
+def _merged(steps: list[WriteStep]) -> list[WriteStep]:
     """Make one update of all those that nothing has to come between: there is no route yet.
 
     The whitelist must be on before its emails are set, so it stays the first.
@@ -217,8 +219,8 @@ def _merged(steps: list[Step]) -> list[Step]:
 
 
 def _with_neutral(
-    tighten: list[Step], loosen: list[Step], neutral: Raw
-) -> tuple[list[Step], list[Step]]:
+    tighten: list[WriteStep], loosen: list[WriteStep], neutral: Raw
+) -> tuple[list[WriteStep], list[WriteStep]]:
     """Put fields that neither tighten nor loosen into an update that is sent anyway."""
     if not neutral:
         return tighten, loosen
@@ -228,7 +230,7 @@ def _with_neutral(
     return _joined(tighten, neutral), loosen
 
 
-def _joined(steps: list[Step], fields: Raw) -> list[Step]:
+def _joined(steps: list[WriteStep], fields: Raw) -> list[WriteStep]:
     """Add fields to the first update, or begin with one."""
     bodies = _updates(steps)
     if not bodies:
@@ -330,12 +332,12 @@ class _Access:
             self._between = {WHITELIST} if is_replaced else self._before & self._after
             going = change.going if moves else change.going - change.coming
             self._early = replace(self._early, going=going)
-        logins = Logins(before=self._had_login, between=self._had_login or has_login)
+        logins = LoginPhases(before=self._had_login, between=self._had_login or has_login)
         self._rules = None
         if wanted.rules is not None:
             self._rules = RuleChange(live.rules, wanted.rules, logins, is_ruled=self._is_ruled)
 
-    def tighten(self) -> list[Step]:
+    def tighten(self) -> list[WriteStep]:
         """Return what lets fewer visitors pass."""
         fields = self._switched(self._before, self._between)
         if self._wanted.block or (WHITELIST in fields and self._has_old_emails()):
@@ -352,7 +354,7 @@ class _Access:
             *self._members(before=True),
         ]
 
-    def loosen(self) -> list[Step]:
+    def loosen(self) -> list[WriteStep]:
         """Return what lets more visitors pass."""
         first: dict[str, object] = {}
         if WHITELIST in self._after - self._between:
@@ -379,7 +381,7 @@ class _Access:
             *self._rules_last(),
         ]
 
-    def _late_locks(self) -> list[Step]:
+    def _late_locks(self) -> list[WriteStep]:
         all_, early = self._locks, self._early
         return _lock_steps(all_.coming - early.coming, all_.going - early.going - all_.coming)
 
@@ -414,14 +416,14 @@ class _Access:
             return frozenset()
         return self._live.emails if self._wanted.emails is None else self._wanted.emails
 
-    def _emails(self, start: frozenset[str], end: frozenset[str]) -> list[Step]:
+    def _emails(self, start: frozenset[str], end: frozenset[str]) -> list[WriteStep]:
         if start == end:
             return []
-        return [Step("POST", "/whitelist", "setResourceWhitelist", {"emails": sorted(end)})]
+        return [WriteStep("POST", "/whitelist", "setResourceWhitelist", {"emails": sorted(end)})]
 
     # Roles and users
 
-    def _members(self, *, before: bool) -> list[Step]:
+    def _members(self, *, before: bool) -> list[WriteStep]:
         roles = _replaced(self._live.roles, self._wanted.roles, before=before)
         users = _replaced(self._live.users, self._wanted.users, before=before)
         if self._live.hides_users:
@@ -429,9 +431,13 @@ class _Access:
             users = self._wanted.users if before else None
         steps = []
         if roles is not None:
-            steps.append(Step("POST", "/roles", "setResourceRoles", {"roleIds": sorted(roles)}))
+            steps.append(
+                WriteStep("POST", "/roles", "setResourceRoles", {"roleIds": sorted(roles)})
+            )
         if users is not None:
-            steps.append(Step("POST", "/users", "setResourceUsers", {"userIds": sorted(users)}))
+            steps.append(
+                WriteStep("POST", "/users", "setResourceUsers", {"userIds": sorted(users)})
+            )
         return steps
 
     # Rules
@@ -442,20 +448,20 @@ class _Access:
     def _has_closing_rule(self) -> bool:
         return any(rule.action != "ACCEPT" for rule in self._wanted.rules or ())
 
-    def _rules_closing(self) -> list[Step]:
+    def _rules_closing(self) -> list[WriteStep]:
         parts = self._rules.closing if self._rules else ()
         return [step for it in parts for step in (*map(_rule_step, it.new), *map(_gone, it.old))]
 
-    def _rules_opening(self) -> list[Step]:
+    def _rules_opening(self) -> list[WriteStep]:
         return [*map(_rule_step, self._rules.opening)] if self._rules else []
 
-    def _rules_last(self) -> list[Step]:
+    def _rules_last(self) -> list[WriteStep]:
         return [*map(_gone, self._rules.last)] if self._rules else []
 
 
-def _lock_steps(coming: Iterable[str], going: Iterable[str]) -> list[Step]:
-    def step(name: str, body: Raw | None) -> Step:
-        return Step("POST", locks.ROUTES[name].path, locks.ROUTES[name].action, body, name)
+def _lock_steps(coming: Iterable[str], going: Iterable[str]) -> list[WriteStep]:
+    def step(name: str, body: Raw | None) -> WriteStep:
+        return WriteStep("POST", locks.ROUTES[name].path, locks.ROUTES[name].action, body, name)
 
     return [
         *(step(name, None) for name in sorted(coming)),
@@ -463,8 +469,8 @@ def _lock_steps(coming: Iterable[str], going: Iterable[str]) -> list[Step]:
     ]
 
 
-def _gone(rule: int) -> Step:
-    return Step("DELETE", f"/rule/{rule}", "deleteResourceRule")
+def _gone(rule: int) -> WriteStep:
+    return WriteStep("DELETE", f"/rule/{rule}", "deleteResourceRule")
 
 
 def _replaced(
@@ -478,7 +484,7 @@ def _replaced(
     return wanted if wanted != between else None
 
 
-def _rule_step(rule: Rule) -> Step:
+def _rule_step(rule: PangolinRule) -> WriteStep:
     body = {
         "action": rule.action,
         "match": rule.match,
@@ -486,4 +492,4 @@ def _rule_step(rule: Rule) -> Step:
         "priority": rule.priority,
         "enabled": rule.enabled,
     }
-    return Step("PUT", "/rule", "createResourceRule", body)
+    return WriteStep("PUT", "/rule", "createResourceRule", body)

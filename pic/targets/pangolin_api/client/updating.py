@@ -26,7 +26,7 @@ from pic.targets.pangolin_api.client import (
     steps,
     targets,
 )
-from pic.targets.pangolin_api.client.connection import Timeouts
+from pic.targets.pangolin_api.client.connection import PangolinTimeouts
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
     GivenUpError,
@@ -42,13 +42,13 @@ from pic.targets.pangolin_api.client.model import (
     POLICY,
     SSO,
     WHITELIST,
-    Credentials,
     Live,
+    LockValue,
     Wanted,
 )
-from pic.targets.pangolin_api.client.readback import Gap
+from pic.targets.pangolin_api.client.readback import Mismatch
 from pic.targets.pangolin_api.client.reading import Reader
-from pic.targets.pangolin_api.client.steps import Step, Steps
+from pic.targets.pangolin_api.client.steps import Steps, WriteStep
 
 ATTEMPTS = 3
 _POLL = 1.0  # seconds between two looks at the health of a target
@@ -58,14 +58,14 @@ _MEMBERS = ("/roles", "/users", "/whitelist")
 _KEEPS_POLICY = "loadBalancingStrategy"
 
 
-def backoff(timeouts: Timeouts, error: PangolinError, attempt: int) -> float:
+def backoff(timeouts: PangolinTimeouts, error: PangolinError, attempt: int) -> float:
     """Return the seconds to wait after an attempt has failed."""
     if error.retry_after is not None:
         return min(float(error.retry_after), timeouts.retry_after)
     return timeouts.backoff * 2.0 ** (attempt - 1)
 
 
-class Update:
+class ResourceUpdate:
     """One change of one resource.
 
     Args:
@@ -90,7 +90,7 @@ class Update:
         # These outlast an attempt, since the next one no longer sees what was sent.
         self._is_closed = self._is_unconfirmed = self._block_changes = False
         self._access_pause = self._route_pause = 0.0
-        self._credentials: dict[str, Credentials] = {}
+        self._credentials: dict[str, LockValue] = {}
         self._ended: dict[str, int] = {}
         self._is_blocked = self._is_lock_refused = False
         self._first, self._locks_sent = live, 0
@@ -202,7 +202,7 @@ class Update:
         self._open(change.loosen, wanted)
         self._open(change.reopen, self._own())
 
-    def _open(self, part: Sequence[Step], wanted: Wanted) -> None:
+    def _open(self, part: Sequence[WriteStep], wanted: Wanted) -> None:
         if part:
             self._route_pause = self._pause(self._route_pause)
             self._is_unconfirmed = True
@@ -222,7 +222,7 @@ class Update:
             self._wait_for_health({step.path for step in change.old})
         self._steps(change.old)
 
-    def _steps(self, part: Sequence[Step]) -> None:
+    def _steps(self, part: Sequence[WriteStep]) -> None:
         for step in part:
             if step.action == "updateResource":
                 self._update(step.body or {})
@@ -239,7 +239,7 @@ class Update:
                 if step.method != "DELETE":
                     raise
 
-    def _lock(self, step: Step) -> None:
+    def _lock(self, step: WriteStep) -> None:
         name, path = step.lock, f"{self._reader.path(self._live.id)}{step.path}"
         body = step.body or locks.body(name, self._credentials[name])
         self._locks_sent += 1
@@ -303,7 +303,7 @@ class Update:
             return self._reader.at(found.host)
         return rows
 
-    def _not_in_force(self, gaps: Sequence[Gap]) -> NotInForceError:
+    def _not_in_force(self, gaps: Sequence[Mismatch]) -> NotInForceError:
         fate = "It is not published"
         if self._live.targets:
             is_open = any(gap.opens for gap in gaps)
@@ -394,6 +394,6 @@ class Update:
         )
 
 
-def _cached(tighten: Sequence[Step]) -> float:
+def _cached(tighten: Sequence[WriteStep]) -> float:
     """Return for how long the proxy may go on letting pass whom these requests keep out."""
     return lag.MEMBERS if any(step.path in _MEMBERS for step in tighten) else lag.ACCESS

@@ -10,7 +10,7 @@ from typing import Any, TypedDict
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 from pic.model import access
 from pic.model.pass_through import OPTIONS, OptionValues
-from pic.targets.pangolin_api.client.model import WHITELIST, Live, Rule, Wanted
+from pic.targets.pangolin_api.client.model import WHITELIST, Live, PangolinRule, Wanted
 
 RULES, ROLES, USERS, EMAILS = "rules", "roleIds", "userIds", "emails"
 HEADERS, RESPONSE_HEADERS = "headers", "responseHeaders"
@@ -51,7 +51,7 @@ FIELDS: Mapping[str, Mapping[str, object]] = {
 class Parts(TypedDict):
     """The fields of a wanted resource that this module knows."""
 
-    rules: tuple[Rule, ...] | None
+    rules: tuple[PangolinRule, ...] | None
     roles: frozenset[int] | None
     users: frozenset[str] | None
     emails: frozenset[str] | None
@@ -74,7 +74,7 @@ def encode(wanted: Wanted) -> dict[str, Any]:
     }
 
 
-def _rule(rule: Rule) -> Raw:
+def _rule(rule: PangolinRule) -> Raw:
     return {"action": rule.action, "match": rule.match, "value": rule.value}
 
 
@@ -104,10 +104,10 @@ def _list(properties: Raw, name: str) -> tuple[object, ...] | None:
     return None if value is None else tuple(sequence(value, name))
 
 
-def _decoded(at: int, value: object) -> Rule:
+def _decoded(at: int, value: object) -> PangolinRule:
     row = mapping(value, "a rule")
     action, match, it = (text(row.get(name)) for name in _RULE)
-    return Rule(at, action, match, it)
+    return PangolinRule(at, action, match, it)
 
 
 def _number(value: object) -> int:

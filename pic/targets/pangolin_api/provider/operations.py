@@ -29,19 +29,19 @@ from pic.targets.pangolin_api.client.model import (
     ENABLED,
     SSO,
     WHITELIST,
-    Credentials,
     Live,
     LiveTarget,
+    LockValue,
     Wanted,
 )
 from pic.targets.pangolin_api.client.removing import Removals
 from pic.targets.pangolin_api.provider import access_inputs, backend_inputs, inputs, locks, resource
 
 # Returns the value of a lock and a stamp.
-ReadSecret = Callable[[str, str], Credentials]
+ReadSecret = Callable[[str, str], LockValue]
 
 
-class Link:
+class SharedClient:
     """The only client of the process, from the first call that needs it.
 
     A connection that failed is not tried again: each of many calls would wait as long.
@@ -82,7 +82,7 @@ class Link:
             return self._removals
 
 
-def _no_secrets(lock: str, stamp: str) -> Credentials:
+def _no_secrets(lock: str, stamp: str) -> LockValue:
     raise PangolinError(
         f"the {LOCKS[lock]} comes from the Secret {Stamp.of(stamp).secret}, but"
         f" {wording.setting('readSecrets')} is off. Set it to true",
@@ -97,7 +97,7 @@ def read(client: Client, number: ResourceId, asked: Wanted | None = None) -> Liv
     return client.reader.live(number, asked)
 
 
-def as_listed(link: Link, number: ResourceId) -> Raw | None:
+def as_listed(link: SharedClient, number: ResourceId) -> Raw | None:
     """Return what the list shows of a public resource of pic, as the state of an unfinished one."""
     row = link.client.catalogue.row(number) if number.public else None
     if row is None or not naming.is_marker(row.nice_id):
@@ -106,7 +106,7 @@ def as_listed(link: Link, number: ResourceId) -> Raw | None:
     return resource.unfinished({**fields, SSO: row.sso, ENABLED: row.enabled}, {})
 
 
-def create(link: Link, properties: Raw) -> tuple[ResourceId, Raw]:
+def create(link: SharedClient, properties: Raw) -> tuple[ResourceId, Raw]:
     """Publish a host, and return its id and its outputs.
 
     Raises:
@@ -127,7 +127,7 @@ def create(link: Link, properties: Raw) -> tuple[ResourceId, Raw]:
     return number, _outputs(client, number, properties)
 
 
-def _remove_twins(link: Link, wanted: Wanted) -> None:
+def _remove_twins(link: SharedClient, wanted: Wanted) -> None:
     """Delete what the host has of the other visibility, whether or not the state has it."""
     reader = link.client.reader
     if not wanted.private:
@@ -151,7 +151,7 @@ def _remove_twins(link: Link, wanted: Wanted) -> None:
             raise PangolinError(message, kind=error.kind, retry_after=error.retry_after) from error
 
 
-def _disable(link: Link, number: ResourceId, host: str) -> str:
+def _disable(link: SharedClient, number: ResourceId, host: str) -> str:
     """Take a public resource off the internet, and say how that went."""
     reader = link.client.reader
     with contextlib.suppress(PangolinError):
@@ -166,7 +166,7 @@ def _disable(link: Link, number: ResourceId, host: str) -> str:
     )
 
 
-def update(link: Link, number: ResourceId, state: Raw, properties: Raw) -> Raw:
+def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) -> Raw:
     """Change a resource, and return its outputs.
 
     Raises:
@@ -286,7 +286,7 @@ def _protect(
     return client.update(live, wanted)
 
 
-def remove(link: Link, number: ResourceId, state: Raw) -> None:
+def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
     """Unpublish a host, and look that it is gone. What others still have is only forgotten."""
     client = link.client
     if row := client.catalogue.row(number) if number.public else None:

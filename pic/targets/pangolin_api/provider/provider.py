@@ -19,13 +19,13 @@ from pic.model.plan import READS_SECRETS
 from pic.targets.base import INTERRUPTED, NOT_CONFIGURED, values
 from pic.targets.base.values import plain, wrapped
 from pic.targets.pangolin_api.client import readback
-from pic.targets.pangolin_api.client.client import Client, Server
+from pic.targets.pangolin_api.client.client import ApiServer, Client
 from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
 from pic.targets.pangolin_api.provider import inputs, operations, resource
-from pic.targets.pangolin_api.provider.operations import Link, ReadSecret
+from pic.targets.pangolin_api.provider.operations import ReadSecret, SharedClient
 
 # Connects to the organisation that the engine configured.
-Connect = Callable[[Server], Client]
+Connect = Callable[[ApiServer], Client]
 # Leads to the Secrets in the cluster of a kubeconfig and a context.
 OpenSecrets = Callable[[str, str], ReadSecret]
 # The client has four requests in flight. More calls wait there, and share their looks and their
@@ -34,7 +34,7 @@ _CALLS = 4096
 T = TypeVar("T")
 
 
-class Pangolin(sdk.Provider):
+class PangolinProvider(sdk.Provider):
     """The provider of the public hosts of one organisation."""
 
     def __init__(
@@ -44,7 +44,7 @@ class Pangolin(sdk.Provider):
         secrets: OpenSecrets | None = None,
     ) -> None:
         self._connect, self._secrets = connect, secrets
-        self._link: Link | None = None
+        self._link: SharedClient | None = None
         self._threads = ThreadPoolExecutor(calls, thread_name_prefix="pangolin")
         self._is_cancelled = False
 
@@ -56,14 +56,14 @@ class Pangolin(sdk.Provider):
     async def configure(self, request: sdk.ConfigureRequest) -> sdk.ConfigureResponse:
         """Store where Pangolin is; send nothing yet."""
         args = plain(request.args)
-        server = Server(*(text(args.get(name)) for name in ("url", "org", "ca")))
+        server = ApiServer(*(text(args.get(name)) for name in ("url", "org", "ca")))
         if not server.url or not server.org:
             raise PangolinError(
                 f"the provider needs url and org: set {wording.setting('pangolinUrl')} and"
                 f" {wording.setting('pangolinOrg')}",
                 kind=FailureClass.INVALID,
             )
-        self._link = Link(lambda: self._connect(server))
+        self._link = SharedClient(lambda: self._connect(server))
         if self._secrets and args.get(READS_SECRETS):
             cluster = text(args.get("kubeconfig")), text(args.get("context"))
             self._link.read_secret = self._secrets(*cluster)
@@ -150,7 +150,7 @@ class Pangolin(sdk.Provider):
         self._is_cancelled = True
         await asyncio.to_thread(self._threads.shutdown)
 
-    async def _do(self, work: Callable[[Link], T]) -> T:
+    async def _do(self, work: Callable[[SharedClient], T]) -> T:
         link = self._link
         if link is None:
             raise PangolinError(NOT_CONFIGURED)

@@ -5,7 +5,7 @@ import re
 from pic.core import wording
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.json_values import Raw, text
-from pic.targets.pihole.client.http import Response
+from pic.targets.pihole.client.http import PiholeResponse
 
 # Seconds to wait after a 429, because Pi-hole sends no Retry-After header.
 RETRY_AFTER = 60
@@ -78,7 +78,7 @@ def cli_session_reads_only() -> str:
     )
 
 
-def refusal(answer: Response, action: str) -> PiholeError:
+def refusal(answer: PiholeResponse, action: str) -> PiholeError:
     """Return the error that an unsuccessful answer stands for.
 
     Args:
@@ -99,29 +99,29 @@ def refusal(answer: Response, action: str) -> PiholeError:
             return PiholeError(f"{action} failed: Pi-hole answered {_quoted(answer)}")
 
 
-def rate_limited(answer: Response) -> PiholeError:
+def rate_limited(answer: PiholeResponse) -> PiholeError:
     """Return the error that a 429 stands for: no free session, or too many logins."""
     message = SEATS if error_key(answer) == "api_seats_exceeded" else RATE
     return PiholeError(message, kind=FailureClass.RATE_LIMITED, retry_after=RETRY_AFTER)
 
 
-def error_key(answer: Response) -> str:
+def error_key(answer: PiholeResponse) -> str:
     """Return the key of Pi-hole's error; empty if the answer has none."""
     return text(_error(answer).get("key"))
 
 
-def error_message(answer: Response) -> str:
+def error_message(answer: PiholeResponse) -> str:
     """Return the message of Pi-hole's error; empty if the answer has none."""
     return text(_error(answer).get("message"))
 
 
-def position(answer: Response) -> int | None:
+def position(answer: PiholeResponse) -> int | None:
     """Return the index of the line that Pi-hole complains about; None if it names no line."""
     match = _LINE_NUMBER.search(text(_error(answer).get("hint")))
     return int(match[1]) if match else None
 
 
-def complaint(answer: Response) -> str:
+def complaint(answer: PiholeResponse) -> str:
     """Return what is wrong with the line that `position` names, in Pi-hole's words."""
     hint = text(_error(answer).get("hint"))
     # Versions before 6.0.3 take the comment of a line for a host name.
@@ -129,7 +129,7 @@ def complaint(answer: Response) -> str:
     return _LINE_NUMBER.sub("", hint).removeprefix(": ") + advice
 
 
-def _invalid(answer: Response, action: str) -> PiholeError:
+def _invalid(answer: PiholeResponse, action: str) -> PiholeError:
     if "environment variable" in error_message(answer):
         return PiholeError(ENVIRONMENT, kind=FailureClass.INVALID)
     return PiholeError(
@@ -137,7 +137,7 @@ def _invalid(answer: Response, action: str) -> PiholeError:
     )
 
 
-def _forbidden(answer: Response, action: str) -> PiholeError:
+def _forbidden(answer: PiholeResponse, action: str) -> PiholeError:
     hint, message = text(_error(answer).get("hint")), error_message(answer)
     # A 403 has three causes, and only the English text of the answer tells them apart.
     for applies, remedy in (
@@ -152,13 +152,13 @@ def _forbidden(answer: Response, action: str) -> PiholeError:
     )
 
 
-def _error(answer: Response) -> Raw:
+def _error(answer: PiholeResponse) -> Raw:
     # A wrong password gets a 401 without this object.
     error = answer.data.get("error")
     return error if isinstance(error, dict) else {}
 
 
-def _quoted(answer: Response) -> str:
+def _quoted(answer: PiholeResponse) -> str:
     error = _error(answer)
     parts = (text(error.get("message")), text(error.get("hint")), answer.text)
     return " ".join([str(answer.status), *(f"({part})" for part in parts if part)])

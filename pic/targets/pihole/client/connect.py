@@ -14,9 +14,9 @@ from pic.settings.parse import PiholeApi, Settings
 from pic.targets.pihole.client import answers, hosts_lines
 from pic.targets.pihole.client.dns_local import DnsLocal
 from pic.targets.pihole.client.hosts_lines import Rules
-from pic.targets.pihole.client.http import Client, HttpTimeouts, Trust
+from pic.targets.pihole.client.http import HttpTimeouts, PiholeClient, Trust
 from pic.targets.pihole.client.lock import LockTimeouts, hold_lock
-from pic.targets.pihole.client.protocol import Hosts
+from pic.targets.pihole.client.protocol import LocalRecords
 from pic.targets.pihole.client.v6 import V6
 from pic.targets.pihole.client.v6_session import Session
 
@@ -72,7 +72,7 @@ def open_session(
     environment: Environment,
     owned: frozenset[str] = frozenset(),
     timeouts: SessionTimeouts | None = None,
-) -> AbstractContextManager[Hosts]:
+) -> AbstractContextManager[LocalRecords]:
     """Open a session with a Pi-hole, as the only pic on this machine.
 
     The session logs out and releases the lock when its block ends.
@@ -106,7 +106,7 @@ def open_session(
     return _dns_local(client, hosts, timeouts)
 
 
-def new_client(settings: Settings, timeouts: SessionTimeouts) -> Client:
+def new_client(settings: Settings, timeouts: SessionTimeouts) -> PiholeClient:
     """Return a client for the Pi-hole of a stack; sends nothing.
 
     Raises:
@@ -118,12 +118,12 @@ def new_client(settings: Settings, timeouts: SessionTimeouts) -> Client:
             kind=FailureClass.INVALID,
         )
     trust = Trust(settings.pihole_ca, settings.pihole_server_name, settings.pihole_insecure)
-    return Client(settings.pihole_url, trust, timeouts.http)
+    return PiholeClient(settings.pihole_url, trust, timeouts.http)
 
 
 @contextlib.contextmanager
 def logged_in(
-    client: Client, environment: Environment, timeouts: SessionTimeouts
+    client: PiholeClient, environment: Environment, timeouts: SessionTimeouts
 ) -> Iterator[Session]:
     """Open a session of version 6 for requests of any kind, as `pic doctor` needs them.
 
@@ -157,7 +157,7 @@ def ping(settings: Settings, timeouts: SessionTimeouts) -> bool:
 
 
 @frozen
-class Reading:
+class PiholeContents:
     """What Pi-hole has.
 
     Attributes:
@@ -173,7 +173,7 @@ def read(
     cluster_id: str,
     environment: Environment,
     timeouts: SessionTimeouts | None = None,
-) -> Reading:
+) -> PiholeContents:
     """Read every record of a Pi-hole, in a session of its own.
 
     The arguments are those of `open_session`.
@@ -182,18 +182,22 @@ def read(
         PiholeError: The session could not be opened, or Pi-hole did not return all records.
     """
     with open_session(settings, cluster_id, environment, timeouts=timeouts) as hosts:
-        return Reading(hosts.read(), hosts.shadows())
+        return PiholeContents(hosts.read(), hosts.shadows())
 
 
 @contextlib.contextmanager
-def _v6(client: Client, secret: str, rules: Rules, timeouts: SessionTimeouts) -> Iterator[Hosts]:
+def _v6(
+    client: PiholeClient, secret: str, rules: Rules, timeouts: SessionTimeouts
+) -> Iterator[LocalRecords]:
     # First the lock: a run that waits for it must not use up one of Pi-hole's 16 sessions.
     with hold_lock(client.url, timeouts.lock), Session(client, secret, timeouts.sleep) as session:
         yield V6(session, rules)
 
 
 @contextlib.contextmanager
-def _dns_local(client: Client, hosts: DnsLocal, timeouts: SessionTimeouts) -> Iterator[Hosts]:
+def _dns_local(
+    client: PiholeClient, hosts: DnsLocal, timeouts: SessionTimeouts
+) -> Iterator[LocalRecords]:
     with hold_lock(client.url, timeouts.lock):
         yield hosts
 

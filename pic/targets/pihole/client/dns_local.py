@@ -15,7 +15,7 @@ from pic.model.plan import Family, LiveRecord
 from pic.settings.field import TakeOver
 from pic.targets.pihole.client import hosts_lines
 from pic.targets.pihole.client.hosts_lines import Rules
-from pic.targets.pihole.client.http import Client, Response
+from pic.targets.pihole.client.http import PiholeClient, PiholeResponse
 from pic.targets.pihole.client.protocol import RecordEdit
 
 RECORDS_PATH = "/admin/api/dns/local"
@@ -34,7 +34,7 @@ class DnsLocal:
 
     def __init__(
         self,
-        client: Client,
+        client: PiholeClient,
         token: str,
         owned: frozenset[str],
         *,
@@ -150,7 +150,9 @@ class DnsLocal:
             addresses.setdefault(host, set()).add(ip)
         return addresses
 
-    def _send(self, method: str, path: str, body: Mapping[str, str] | None = None) -> Response:
+    def _send(
+        self, method: str, path: str, body: Mapping[str, str] | None = None
+    ) -> PiholeResponse:
         """Send a request and return its answer.
 
         Raises:
@@ -220,7 +222,7 @@ def _undone(host: str) -> PiholeError:
     )
 
 
-def _refusal(answer: Response, action: str) -> PiholeError:
+def _refusal(answer: PiholeResponse, action: str) -> PiholeError:
     problem = f"{action} failed: Pi-hole answered {answer.status}"
     match answer.status:
         case 401 | 403:

@@ -85,7 +85,7 @@ class Rules:
 
 
 @frozen
-class Change:
+class LineChange:
     """The change that one edit makes to the lines.
 
     Attributes:
@@ -111,7 +111,7 @@ class Merged:
     """
 
     lines: tuple[str, ...]
-    changes: tuple[Change, ...] = ()
+    changes: tuple[LineChange, ...] = ()
     refusals: Mapping[RecordEdit, PiholeError] = field(default_factory=dict)
 
 
@@ -176,7 +176,7 @@ def merge(lines: Sequence[str], edits: Sequence[RecordEdit], rules: Rules) -> Me
     return Merged(apply_changes(lines, changes, rules.marker), tuple(changes), refusals)
 
 
-def remainders(lines: Sequence[str], changes: Sequence[Change], marker: str) -> dict[int, str]:
+def remainders(lines: Sequence[str], changes: Sequence[LineChange], marker: str) -> dict[int, str]:
     """Return what is left of the shared lines that lose names, by position; "" for nothing."""
     leaving: dict[int, set[str]] = {}
     for change in changes:
@@ -190,7 +190,9 @@ def remainders(lines: Sequence[str], changes: Sequence[Change], marker: str) -> 
     return texts
 
 
-def apply_changes(lines: Sequence[str], changes: Sequence[Change], marker: str) -> tuple[str, ...]:
+def apply_changes(
+    lines: Sequence[str], changes: Sequence[LineChange], marker: str
+) -> tuple[str, ...]:
     """Return the lines after some changes."""
     replacements: dict[int, str | None] = {
         index: text or None for index, text in remainders(lines, changes, marker).items()
@@ -256,7 +258,7 @@ def _by_key(lines: Sequence[str], rules: Rules) -> dict[Key, _Lines]:
     return lines_by_key
 
 
-def _decide(edit: RecordEdit, live: _Lines, rules: Rules) -> Change | None:
+def _decide(edit: RecordEdit, live: _Lines, rules: Rules) -> LineChange | None:
     ours, foreign = live.visible_to(edit)
     if edit.ip is None:
         return _removal(edit, None, ours) if ours else None
@@ -268,31 +270,31 @@ def _decide(edit: RecordEdit, live: _Lines, rules: Rules) -> Change | None:
         keep = next(correct, None)
         return _update(edit, text, ours, keep)
     if not foreign:
-        return Change(edit, text)
+        return LineChange(edit, text)
     may_replace = all(map(rules.may_take_over, foreign.values()))
     if may_replace and all(rules.maker(it) is Maker.OTHER_STACK for it in foreign.values()):
-        return Change(edit, text, tuple(foreign))  # this stack may have had that id before
+        return LineChange(edit, text, tuple(foreign))  # this stack may have had that id before
     # The host resolves as wanted already; a second line with the same address adds nothing.
     if any(line.ip == ip for line in foreign.values()):
         return None
     if not may_replace:
         raise conflict_error(edit, [line.ip for line in foreign.values()], rules)
-    return Change(edit, text, tuple(foreign))
+    return LineChange(edit, text, tuple(foreign))
 
 
 def _update(
     edit: RecordEdit, text: str, ours: Mapping[int, Line], keep: int | None
-) -> Change | None:
+) -> LineChange | None:
     if keep is None:
         return _removal(edit, text, ours)
     others = {index: line for index, line in ours.items() if index != keep}
     return _removal(edit, None, others) if others else None
 
 
-def _removal(edit: RecordEdit, text: str | None, ours: Mapping[int, Line]) -> Change:
+def _removal(edit: RecordEdit, text: str | None, ours: Mapping[int, Line]) -> LineChange:
     """Return a change that removes a host from lines: the whole line, or only its name."""
     removed = tuple(index for index, line in ours.items() if len(line.names) == 1)
-    return Change(edit, text, removed, tuple(index for index in ours if index not in removed))
+    return LineChange(edit, text, removed, tuple(index for index in ours if index not in removed))
 
 
 def conflict_error(edit: RecordEdit, addresses: Sequence[str], rules: Rules) -> PiholeError:

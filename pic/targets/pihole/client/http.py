@@ -51,7 +51,7 @@ class HttpTimeouts(http.Timeouts):
 
 
 @frozen
-class Response:
+class PiholeResponse:
     """An answer of Pi-hole.
 
     Attributes:
@@ -86,7 +86,7 @@ def encode(body: object) -> bytes:
     return json.dumps(body, separators=(",", ":")).encode()
 
 
-class Client:
+class PiholeClient:
     """Sends requests to one Pi-hole.
 
     Attributes:
@@ -115,7 +115,7 @@ class Client:
         path: str,
         body: Raw | None = None,
         headers: Mapping[str, str] | None = None,
-    ) -> Response:
+    ) -> PiholeResponse:
         """Wait for other requests of this process, then send one and return its answer.
 
         Args:
@@ -146,7 +146,7 @@ class Client:
                 )
             self.settled = True
         data, text = answer.object_or_quote()
-        return Response(answer.status, data or {}, text)
+        return PiholeResponse(answer.status, data or {}, text)
 
     def _unanswered(self, failure: http.NoAnswerError) -> PiholeError:
         # The most specific class comes first: most of these are subclasses of OSError.

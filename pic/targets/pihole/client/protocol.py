@@ -29,7 +29,7 @@ class RecordEdit:
         return self.host, self.family
 
 
-class Hosts(Protocol):
+class LocalRecords(Protocol):
     """The local DNS records of a Pi-hole, within one session."""
 
     def read(self) -> tuple[LiveRecord, ...]:

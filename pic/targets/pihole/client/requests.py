@@ -12,7 +12,7 @@ from dataclasses import field
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.frozen import frozen
 from pic.targets.pihole.client import hosts_lines
-from pic.targets.pihole.client.hosts_lines import Change, Merged, apply_changes
+from pic.targets.pihole.client.hosts_lines import LineChange, Merged, apply_changes
 from pic.targets.pihole.client.http import encode
 from pic.targets.pihole.client.lines import compact, parse, shared_lines
 from pic.targets.pihole.client.protocol import RecordEdit
@@ -33,7 +33,7 @@ class ReplaceList:
     """
 
     lines: tuple[str, ...]
-    by_line: Mapping[str, tuple[Change, ...]]
+    by_line: Mapping[str, tuple[LineChange, ...]]
 
 
 @frozen
@@ -45,7 +45,7 @@ class Put:
     """
 
     text: str
-    changes: tuple[Change, ...] = ()
+    changes: tuple[LineChange, ...] = ()
 
 
 @frozen
@@ -58,7 +58,7 @@ class EditLines:
     """
 
     puts: tuple[Put, ...]
-    deletes: tuple[tuple[str, tuple[Change, ...]], ...] = ()
+    deletes: tuple[tuple[str, tuple[LineChange, ...]], ...] = ()
     refusals: Mapping[RecordEdit, PiholeError] = field(default_factory=dict)
 
 
@@ -73,7 +73,7 @@ def list_body(lines: Sequence[str]) -> Mapping[str, object]:
 
 
 def next_write(
-    lines: Sequence[str], changes: Sequence[Change], marker: str
+    lines: Sequence[str], changes: Sequence[LineChange], marker: str
 ) -> ReplaceList | EditLines:
     """Return the next write.
 
@@ -100,7 +100,9 @@ def restore(merged: Merged, marker: str) -> ReplaceList:
     return write or ReplaceList(merged.lines, _added(merged.changes, merged.lines))
 
 
-def _fitting(lines: Sequence[str], changes: Sequence[Change], marker: str) -> ReplaceList | None:
+def _fitting(
+    lines: Sequence[str], changes: Sequence[LineChange], marker: str
+) -> ReplaceList | None:
     """Return the write of a whole list, on as few lines as it needs; None if it is too long."""
     if list_size(lines) > SHARED_FROM:
         lines = compact(lines, marker)
@@ -109,7 +111,9 @@ def _fitting(lines: Sequence[str], changes: Sequence[Change], marker: str) -> Re
     return ReplaceList(tuple(lines), _added(changes, lines))
 
 
-def _added(changes: Sequence[Change], lines: Sequence[str]) -> dict[str, tuple[Change, ...]]:
+def _added(
+    changes: Sequence[LineChange], lines: Sequence[str]
+) -> dict[str, tuple[LineChange, ...]]:
     """Return the changes that add a name, by the line that has the name after the write."""
     by_name = {key: change for change in changes for key in _names(change.put or "")}
     added = {text: tuple(by_name[it] for it in _names(text) if it in by_name) for text in lines}
@@ -122,7 +126,7 @@ def _names(text: str) -> list[tuple[str, str]]:
     return [(name, line.ip) for name in line.names] if line else []
 
 
-def _line_by_line(lines: Sequence[str], changes: Sequence[Change], marker: str) -> EditLines:
+def _line_by_line(lines: Sequence[str], changes: Sequence[LineChange], marker: str) -> EditLines:
     """Return the requests for single lines.
 
     A change that removes a line with a slash is refused. Pi-hole decodes a path before it splits
@@ -142,7 +146,7 @@ def _line_by_line(lines: Sequence[str], changes: Sequence[Change], marker: str) 
     possible = [change for change in changes if change.edit not in refusals]
     remainders = hosts_lines.remainders(lines, possible, marker)
     puts = (*_new_lines(possible, marker), *(Put(text) for text in remainders.values() if text))
-    by_index: dict[int, list[Change]] = {}
+    by_index: dict[int, list[LineChange]] = {}
     for change in possible:
         for index in (*change.removed, *change.left):
             by_index.setdefault(index, []).append(change)
@@ -156,9 +160,9 @@ def _line_by_line(lines: Sequence[str], changes: Sequence[Change], marker: str) 
     return EditLines(tuple(put for put in puts if put.text not in lines), deletes, refusals)
 
 
-def _new_lines(changes: Sequence[Change], marker: str) -> Iterator[Put]:
+def _new_lines(changes: Sequence[LineChange], marker: str) -> Iterator[Put]:
     """Yield the lines to add: names with one address share them."""
-    by_address: dict[str, dict[str, Change]] = {}
+    by_address: dict[str, dict[str, LineChange]] = {}
     for change in changes:
         for name, ip in _names(change.put or ""):
             by_address.setdefault(ip, {})[name] = change

@@ -12,8 +12,8 @@ from pic.core.errors import FailureClass, PiholeError
 from pic.core.json_values import MalformedError, Raw, mapping
 from pic.model.plan import LiveRecord
 from pic.targets.pihole.client import answers, hosts_lines, requests
-from pic.targets.pihole.client.hosts_lines import Change, Merged, Rules
-from pic.targets.pihole.client.http import Response
+from pic.targets.pihole.client.hosts_lines import LineChange, Merged, Rules
+from pic.targets.pihole.client.http import PiholeResponse
 from pic.targets.pihole.client.lines import address_of, is_ours, name_of
 from pic.targets.pihole.client.protocol import RecordEdit
 from pic.targets.pihole.client.requests import EditLines, Put, ReplaceList
@@ -175,14 +175,14 @@ class V6:
         # Of equal lines, Pi-hole removes the first one as well.
         current.remove(text)
 
-    def _check_blocked(self, answer: Response, current: Sequence[str]) -> None:
+    def _check_blocked(self, answer: PiholeResponse, current: Sequence[str]) -> None:
         """Raise if the refusal is about another line: Pi-hole validates all lines at each write."""
         # The position of a new line is the length of the list.
         index = answers.position(answer)
         if index is not None and index < len(current):
             raise self._blocked(current[index], answer)
 
-    def _blocked(self, text: str, answer: Response) -> PiholeError:
+    def _blocked(self, text: str, answer: PiholeResponse) -> PiholeError:
         ours = is_ours(text, self._rules.marker) or self._rules.is_legacy(text)
         owner = "that pic wrote" if ours else "of another owner"
         return PiholeError(
@@ -224,14 +224,14 @@ def config_value(answer: Raw, *path: str) -> object:
     return value
 
 
-def _blamed(changes: Sequence[Change], answer: Response) -> Sequence[Change]:
+def _blamed(changes: Sequence[LineChange], answer: PiholeResponse) -> Sequence[LineChange]:
     """Return the changes that a refusal of a shared line is about: all, if it names no host."""
     complaint = answers.complaint(answer)
     named = [change for change in changes if f'"{change.edit.host}"' in complaint]
     return named or changes
 
 
-def _refusal(text: str, answer: Response) -> PiholeError:
+def _refusal(text: str, answer: PiholeResponse) -> PiholeError:
     return PiholeError(
         f"Pi-hole refuses {text!r}: {answers.complaint(answer)}", kind=FailureClass.INVALID
     )

@@ -15,7 +15,7 @@ from pic.core.errors import FailureClass, PiholeError
 from pic.core.http import NoAnswerError
 from pic.core.json_values import Raw, text
 from pic.targets.pihole.client import answers
-from pic.targets.pihole.client.http import Client, Response
+from pic.targets.pihole.client.http import PiholeClient, PiholeResponse
 
 ATTEMPTS = 3
 # Seconds. Pi-hole counts the logins within each second of its clock, so a longer pause is enough.
@@ -30,7 +30,11 @@ class Session:
     """Sends requests with a session id, and logs in again if Pi-hole has forgotten the session."""
 
     def __init__(
-        self, client: Client, password: str, sleep: Callable[[float], None], pause: float = PAUSE
+        self,
+        client: PiholeClient,
+        password: str,
+        sleep: Callable[[float], None],
+        pause: float = PAUSE,
     ) -> None:
         self._client = client
         self._password = password
@@ -61,7 +65,7 @@ class Session:
                 self._send("DELETE", "/api/auth")
         self._sid = None
 
-    def request(self, method: str, path: str, body: Raw | None = None) -> Response:
+    def request(self, method: str, path: str, body: Raw | None = None) -> PiholeResponse:
         """Send a request and return its answer, whatever its status.
 
         Raises:
@@ -76,7 +80,7 @@ class Session:
         self._may_restart = may_restart or (method != "GET" and answer.status < 300)
         return answer
 
-    def _send_through_restart(self, method: str, path: str, body: Raw | None) -> Response:
+    def _send_through_restart(self, method: str, path: str, body: Raw | None) -> PiholeResponse:
         """Repeat a request while Pi-hole is away. Each request of pic may arrive twice."""
         for _ in range(RESTART_PAUSES):
             try:
@@ -107,7 +111,7 @@ class Session:
             raise answers.refusal(answer, action)
         return answer.data
 
-    def _send(self, method: str, path: str, body: Raw | None = None) -> Response:
+    def _send(self, method: str, path: str, body: Raw | None = None) -> PiholeResponse:
         if not self._client.settled:
             # Pi-hole may still work on a request that got no answer, and two at once can crash it.
             self._sleep(self._pause)
@@ -123,7 +127,7 @@ class Session:
         sid = session.get("sid")
         self._sid = None if sid is None else _header_value(text(sid))
 
-    def _try_login(self) -> Response:
+    def _try_login(self) -> PiholeResponse:
         """Send the password, and again after a pause if the rate limit may have refused it.
 
         Over the limit, Pi-hole answers a correct app password as if it were wrong. So this also
@@ -138,7 +142,7 @@ class Session:
             answer = self._send("POST", "/api/auth", {"password": self._password})
         return answer
 
-    def _refusal(self, answer: Response) -> PiholeError:
+    def _refusal(self, answer: PiholeResponse) -> PiholeError:
         if "2FA" in answers.error_message(answer):
             return PiholeError(answers.second_factor(), kind=FailureClass.AUTH)
         if answer.status in (401, 403, 429) or answer.status >= 500:

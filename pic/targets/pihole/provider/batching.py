@@ -18,10 +18,10 @@ from pic.core.errors import FailureClass, PicError, PiholeError
 from pic.core.frozen import frozen
 from pic.model.plan import LiveRecord
 from pic.targets.base import INTERRUPTED
-from pic.targets.pihole.client.protocol import Hosts, RecordEdit
+from pic.targets.pihole.client.protocol import LocalRecords, RecordEdit
 
 Owned = frozenset[str]
-OpenHosts = Callable[[Owned], AbstractContextManager[Hosts]]
+OpenHosts = Callable[[Owned], AbstractContextManager[LocalRecords]]
 Records = tuple[LiveRecord, ...]
 T = TypeVar("T")
 
@@ -163,7 +163,7 @@ class Batcher:
         """Take the requests of the next batch: at most one edit of each record."""
         if self._ended:
             return []
-        # `Hosts.apply` drops the first of two edits of one record, so the second one has to wait.
+        # `LocalRecords.apply` drops the first of two edits of one record, so the second one has to wait.
         keys: set[object] = set()
         batch: list[_Request] = []
         rest: list[_Request] = []
@@ -192,7 +192,7 @@ class _Connection:
 
     def __init__(self, open_hosts: OpenHosts) -> None:
         self._open_hosts = open_hosts
-        self._hosts: Hosts | None = None
+        self._hosts: LocalRecords | None = None
         self._owned: Owned = frozenset()
         self._closing = contextlib.ExitStack()
         self._failure: Exception | None = None
@@ -234,7 +234,7 @@ class _Connection:
         if not isinstance(error, PiholeError) or error.kind is not FailureClass.INVALID:
             self._failure = error
 
-    def _open(self, owned: Owned) -> Hosts:
+    def _open(self, owned: Owned) -> LocalRecords:
         if self._failure:
             raise self._failure
         # Only dns-local uses the owned hosts. It gets them when the session opens.

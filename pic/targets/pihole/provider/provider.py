@@ -20,15 +20,15 @@ from pic.targets.base import NOT_CONFIGURED, values
 from pic.targets.base.values import Values, plain, wrapped
 from pic.targets.pihole.client import hosts_lines
 from pic.targets.pihole.client.hosts_lines import Rules
-from pic.targets.pihole.client.protocol import Hosts, RecordEdit
+from pic.targets.pihole.client.protocol import LocalRecords, RecordEdit
 from pic.targets.pihole.provider import provider_config, resource
 from pic.targets.pihole.provider.batching import Batcher, Owned, Window
 
 # Opens a session with the settings and the cluster id that the engine configured.
-OpenSession = Callable[[Settings, str, Owned], AbstractContextManager[Hosts]]
+OpenSession = Callable[[Settings, str, Owned], AbstractContextManager[LocalRecords]]
 
 
-class Pihole(sdk.Provider):
+class PiholeProvider(sdk.Provider):
     """The provider of our records in one Pi-hole."""
 
     def __init__(self, open_session: OpenSession, window: Window | None = None) -> None:

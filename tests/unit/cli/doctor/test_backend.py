@@ -10,7 +10,7 @@ import pytest
 
 from pic.backend import processes, stores
 from pic.cli.doctor import backend
-from pic.cli.doctor.project import Stack
+from pic.cli.doctor.project import CheckedStack
 from pic.core import private_folder
 from pic.report.findings import Finding, passed
 from pic.settings.stack_file import StackFile
@@ -31,7 +31,7 @@ def checkout(tmp_path: Path) -> FakeCheckout:
 
 def findings(checkout: FakeCheckout, stack: str | None = "prod") -> list[Finding]:
     """Return what the doctor finds in the backend of a checkout, except for the state."""
-    *found, _ = backend.examine(checkout.context(), Stack(stack), has_project=True)
+    *found, _ = backend.examine(checkout.context(), CheckedStack(stack), has_project=True)
     return found
 
 
@@ -56,7 +56,7 @@ def test_without_a_cli_every_check_is_skipped(tmp_path: Path) -> None:
 
 
 def test_without_a_project_every_check_is_skipped(checkout: FakeCheckout) -> None:
-    found = backend.examine(checkout.context(), Stack("prod"), has_project=False)
+    found = backend.examine(checkout.context(), CheckedStack("prod"), has_project=False)
 
     assert skips(found, ["backend", "passphrase", "locks", "state"], "Pulumi.yaml")
 
@@ -107,7 +107,7 @@ def test_a_wrong_passphrase_is_detected_with_a_copy_of_the_stack_file(
     given = {**context.environment, "PULUMI_CONFIG_PASSPHRASE": "another"}
 
     _, found, *_ = backend.examine(
-        replace(context, environment=given), Stack("prod"), has_project=True
+        replace(context, environment=given), CheckedStack("prod"), has_project=True
     )
 
     assert fails(found, "passphrase", "PULUMI_CONFIG_PASSPHRASE_FILE", "encryptionsalt", code=2)

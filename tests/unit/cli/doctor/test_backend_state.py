@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from pic.cli.doctor import backend
-from pic.cli.doctor.project import Stack
+from pic.cli.doctor.project import CheckedStack
 from pic.report.findings import Finding
 from tests.support.doctor_contexts import FakeCheckout
 from tests.support.doctor_findings import fails, passes, skips
@@ -17,7 +17,7 @@ def examined(root: Path, verb: str, out: str = "", err: str = "", code: int = 0)
     checkout = FakeCheckout(root)
     checkout.make_healthy()
     checkout.answer(verb, out, err, code)
-    return list(backend.examine(checkout.context(), Stack("prod"), has_project=True))
+    return list(backend.examine(checkout.context(), CheckedStack("prod"), has_project=True))
 
 
 @pytest.mark.parametrize(
@@ -50,6 +50,6 @@ def test_a_file_that_is_cut_off_is_no_matter_of_the_login(tmp_path: Path) -> Non
     checkout.answer("stack", err="error: unexpected end of JSON input", code=1)
     checkout.answer("export", err="error: failed to load checkpoint: end of JSON input", code=1)
 
-    found = next(backend.examine(checkout.context(), Stack("prod"), has_project=True))
+    found = next(backend.examine(checkout.context(), CheckedStack("prod"), has_project=True))
 
     assert fails(found, "backend", ".pulumi/stacks/pic/prod.json", "pic up")

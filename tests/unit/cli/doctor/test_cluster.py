@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from pic.cli.doctor import cluster, contents
-from pic.cli.doctor.project import Stack
+from pic.cli.doctor.project import CheckedStack
 from pic.cluster.listing import CRD, IDENTITY, PANGOLIN, Timeouts
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.report.findings import Finding, passed
@@ -41,7 +41,7 @@ def checkout(tmp_path: Path) -> FakeCheckout:
 def everything(checkout: FakeCheckout, api: Api, settings: Settings = BOUND) -> list[Finding]:
     context = checkout.context({"KUBECONFIG": api.kubeconfig(checkout.root / "config")})
     # The server answers at once, so a retry need not wait.
-    return list(cluster.examine(context, Stack("prod", settings), Timeouts(backoff=0.0)))
+    return list(cluster.examine(context, CheckedStack("prod", settings), Timeouts(backoff=0.0)))
 
 
 def findings(checkout: FakeCheckout, api: Api, settings: Settings = BOUND) -> list[Finding]:
@@ -71,7 +71,7 @@ def test_a_healthy_cluster_passes_every_check(checkout: FakeCheckout, api: Api) 
 
 
 def test_without_settings_every_check_is_skipped(checkout: FakeCheckout) -> None:
-    assert skips(cluster.examine(checkout.context(), Stack("prod")), ["cluster", *CHECKS])
+    assert skips(cluster.examine(checkout.context(), CheckedStack("prod")), ["cluster", *CHECKS])
 
 
 def test_an_unreachable_cluster_fails_one_check_and_skips_the_others(
@@ -79,7 +79,7 @@ def test_an_unreachable_cluster_fails_one_check_and_skips_the_others(
 ) -> None:
     nowhere = checkout.context({"KUBECONFIG": str(checkout.root / "none")})
 
-    first, *others = cluster.examine(nowhere, Stack("prod", BOUND))
+    first, *others = cluster.examine(nowhere, CheckedStack("prod", BOUND))
 
     assert fails(first, "cluster", checkout.root / "none")
     assert skips(others, CHECKS)

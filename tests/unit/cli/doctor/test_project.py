@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from pic.cli.doctor import project
-from pic.cli.doctor.project import Stack
+from pic.cli.doctor.project import CheckedStack
 from pic.report.findings import Finding
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
@@ -78,7 +78,7 @@ def test_the_stack_is_read_with_its_settings(checkout: FakeCheckout) -> None:
 
     stack, (found,) = project.read_stack(checkout.context(stack=None, pairs=["adopt=true"]))
 
-    assert stack == Stack("prod", Settings(max_removals=3, events=False, adopt=True))
+    assert stack == CheckedStack("prod", Settings(max_removals=3, events=False, adopt=True))
     assert passes(found, "stack", "stacks/Pulumi.prod.yaml", 2)
 
 
@@ -114,14 +114,14 @@ def test_with_invalid_settings_the_name_of_the_stack_is_still_known(checkout: Fa
 
     stack, (found,) = project.read_stack(checkout.context())
 
-    assert stack == Stack("prod")
+    assert stack == CheckedStack("prod")
     assert fails(found, "stack", "stacks/Pulumi.prod.yaml:2", "pic:tunel", code=2)
 
 
 def test_without_a_stack_file_the_stack_is_unknown(checkout: FakeCheckout) -> None:
     stack, (found,) = project.read_stack(checkout.context(stack=None))
 
-    assert stack == Stack()
+    assert stack == CheckedStack()
     assert fails(found, "stack", "pic init --stack", code=2)
 
 

@@ -5,14 +5,14 @@ from pathlib import Path
 import pytest
 import yaml
 
-from pic.report.admission import Action, policies
+from pic.report.admission import ValidationAction, policies
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER
 from tests.support.fakes import run_pic
 
 
-@pytest.mark.parametrize("action", Action)
+@pytest.mark.parametrize("action", ValidationAction)
 def test_the_policies_of_the_settings_are_printed_as_yaml(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], action: str
 ) -> None:
@@ -23,4 +23,4 @@ def test_the_policies_of_the_settings_are_printed_as_yaml(
 
     settings = Settings(cluster_id=CLUSTER, host_policy={"a": ("a.example",)})
     assert (code, err) == (0, "")
-    assert list(yaml.safe_load_all(out)) == policies(settings, "prod", Action(action))
+    assert list(yaml.safe_load_all(out)) == policies(settings, "prod", ValidationAction(action))

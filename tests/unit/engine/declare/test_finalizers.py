@@ -12,7 +12,7 @@ from pic.engine.declare.hooks import Hooks
 from pic.model.names import STACK_LABEL
 from pic.planning.ownership.memory import Ownership
 from pic.snapshot.pangolin import live_resource
-from pic.targets.base.hooks import RunContext
+from pic.targets.base.hooks import HookContext
 from tests.support import engine
 from tests.support.hooks import OBJECT_PATH, STACK, hook_args, inputs
 from tests.support.wording import says
@@ -54,7 +54,7 @@ def create_successor(cluster, replaced=OLD):
 
     async def program():
         hooks, moves = Hooks(), {("team", "pic-web"): replaced} if replaced else {}
-        hooks.bind(RunContext(cluster, Ownership(STACK), events=False, replaced=moves))
+        hooks.bind(HookContext(cluster, Ownership(STACK), events=False, replaced=moves))
         await hooks.callbacks["pic:before-create"](hook_args(new_inputs=inputs(namespace="team")))
 
     return str(engine.run(program).error or "")

@@ -13,7 +13,7 @@ from pic.core.errors import ClusterError
 from pic.engine.declare.hooks import Hooks
 from pic.model.names import NAME_LABEL, NAMESPACE_LABEL, STACK_LABEL, UID_LABEL
 from pic.planning.ownership.memory import OwnerKind, Ownership
-from pic.targets.base.hooks import RunContext
+from pic.targets.base.hooks import HookContext
 from pic.targets.operator.declaration import TOKEN
 from tests.support import engine
 from tests.support.hooks import (
@@ -287,7 +287,7 @@ def test_26_a_namespace_that_is_being_deleted_gets_no_event() -> None:
 
     async def program() -> None:
         hooks = Hooks()
-        hooks.bind(RunContext(transport, Ownership(STACK), events=True, quiet=going))
+        hooks.bind(HookContext(transport, Ownership(STACK), events=True, quiet=going))
         await delete(hooks)
 
     assert engine.run(program).error is None

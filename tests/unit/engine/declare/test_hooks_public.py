@@ -7,7 +7,7 @@ import pytest
 from pic.engine.declare.hooks import Hooks
 from pic.model.ingress import Owner
 from pic.planning.ownership.memory import Ownership
-from pic.targets.base.hooks import RunContext
+from pic.targets.base.hooks import HookContext
 from tests.support import engine
 from tests.support.hooks import STACK, OneObjectTransport, hook_args
 from tests.support.wording import says
@@ -16,7 +16,7 @@ HOST = "app.example.com"
 OWNERS = {HOST: (Owner("prod", "web", "uid-1"),)}
 
 
-def call(hook: str, context: RunContext | None) -> str:
+def call(hook: str, context: HookContext | None) -> str:
     """Call a hook of a host, and return the text of its error."""
     values = {"host": HOST}
     errors: list[str] = []
@@ -44,7 +44,7 @@ def call(hook: str, context: RunContext | None) -> str:
 )
 def test_a_changed_host_is_reported_at_its_ingress(hook: str, reason: str) -> None:
     transport = OneObjectTransport()
-    context = RunContext(transport, Ownership(STACK), events=True, owners={"pangolin-api": OWNERS})
+    context = HookContext(transport, Ownership(STACK), events=True, owners={"pangolin-api": OWNERS})
 
     assert call(hook, context) == ""
     assert call(hook, replace(context, owners={})) == ""
@@ -56,7 +56,7 @@ def test_a_changed_host_is_reported_at_its_ingress(hook: str, reason: str) -> No
 
 
 def test_no_host_is_deleted_if_pangolin_was_not_read() -> None:
-    context = RunContext(OneObjectTransport(), Ownership(STACK), events=True)
+    context = HookContext(OneObjectTransport(), Ownership(STACK), events=True)
     unread = replace(context, unread_reasons={"pangolin-api": "no answer [temporary]"})
 
     assert call("pic:public-before-delete", context) == ""

@@ -7,13 +7,13 @@ import pytest
 from pic.engine.declare.hooks import Hooks
 from pic.model.ingress import Owner
 from pic.planning.ownership.memory import Ownership
-from pic.targets.base.hooks import RunContext
+from pic.targets.base.hooks import HookContext
 from tests.support import engine
 from tests.support.hooks import STACK, OneObjectTransport, hook_args
 from tests.support.wording import says
 
 
-def call_record_hook(hook: str, context: RunContext | None) -> Exception | None:
+def call_record_hook(hook: str, context: HookContext | None) -> Exception | None:
     """Call a hook of a record of app.lan, and return its error."""
     values = {"host": "app.lan", "ip": "10.0.0.1"}
     error: list[Exception] = []
@@ -47,17 +47,17 @@ def test_a_changed_record_is_reported_at_each_of_its_ingresses(hook: str, reason
 
     assert (
         call_record_hook(
-            hook, RunContext(transport, Ownership(STACK), events=True, owners={"pihole": OWNERS})
+            hook, HookContext(transport, Ownership(STACK), events=True, owners={"pihole": OWNERS})
         )
         is None
     )
     assert (
         call_record_hook(
-            hook, RunContext(transport, Ownership(STACK), events=False, owners={"pihole": OWNERS})
+            hook, HookContext(transport, Ownership(STACK), events=False, owners={"pihole": OWNERS})
         )
         is None
     )
-    assert call_record_hook(hook, RunContext(transport, Ownership(STACK), events=True)) is None
+    assert call_record_hook(hook, HookContext(transport, Ownership(STACK), events=True)) is None
     assert call_record_hook(hook, None) is None
 
     events = [
@@ -70,7 +70,7 @@ def test_a_changed_record_is_reported_at_each_of_its_ingresses(hook: str, reason
 
 def test_no_record_is_deleted_if_pihole_was_not_read() -> None:
     unread = {"pihole": "no answer [temporary]"}
-    read = RunContext(OneObjectTransport(), Ownership(STACK), events=True)
+    read = HookContext(OneObjectTransport(), Ownership(STACK), events=True)
 
     assert call_record_hook("pic:pihole-before-delete", read) is None
     error = call_record_hook("pic:pihole-before-delete", replace(read, unread_reasons=unread))

@@ -4,7 +4,7 @@ import pulumi
 import pytest
 
 from pic.engine.declare import fast_registration, public_registration, stack_resources
-from pic.engine.declare.batches import STACK, Place
+from pic.engine.declare.batches import STACK, ResourcePlace
 from pic.engine.declare.hooks import Hooks
 from pic.model.plan import RECORD_TYPE
 from pic.targets.base.interface import Declaration, Declarations, Provider
@@ -26,7 +26,7 @@ def run(way, faults=NO_FAULTS, *, below=False):
     async def program():
         protected = pulumi.ResourceOptions(protect=True)
         parent = pulumi.ComponentResource("a:b:C", "c", None, protected) if below else None
-        place = Place(parent, "c/", version="1") if below else STACK
+        place = ResourcePlace(parent, "c/", version="1") if below else STACK
         (batch,) = stack_resources.batched([DECLARED], Hooks(), place, events=True)
         failed.update(await way.register(batch))
 

@@ -10,7 +10,7 @@ from pic.backend import state as states
 from pic.engine.declare import scope, stack_outputs
 from pic.engine.outcome.events import Outcome, host_of
 from pic.model.plan import Resource
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.parse import Settings
 from tests.support import driving
 from tests.support.deployed import CLUSTER, TYPE, URN, A, B, C, make_live, make_situation, wanted
@@ -23,7 +23,7 @@ STANDING = tuple(wanted(f"h{number}.example.com") for number in range(scope.SMAL
 BEFORE = wanted(A), wanted(B)
 
 
-def planning(*resources: Resource, **settings: Any) -> Situation:
+def planning(*resources: Resource, **settings: Any) -> RunContext:
     live = tuple(map(make_live, (*BEFORE, *STANDING)))
     made = make_situation(live, (*resources, *STANDING), Settings(cluster_id=CLUSTER, **settings))
     return replace(made, snapshot=replace(made.snapshot, now=NOW))
@@ -56,7 +56,7 @@ def engine_of(root: Path, stored: dict[str, Any], *outcomes: Outcome) -> FakeEng
     return FakeEngine(root, state.outputs, state, *outcomes)
 
 
-def targets(situation: Situation, stored: dict[str, Any], *refreshed: str) -> list[str] | None:
+def targets(situation: RunContext, stored: dict[str, Any], *refreshed: str) -> list[str] | None:
     differing = scope.of(situation, states.read({"deployment": stored}), refreshed)
     return None if differing is None else sorted(map(host_of, differing.urns))
 

@@ -12,7 +12,7 @@ from pic.engine.drive import driver
 from pic.engine.outcome.events import Outcome
 from pic.model.plan import RECORD_TYPE, Unanswered
 from pic.model.register import RecordEntry, bucket_of
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.parse import TargetName
 from tests.support import engine as mocks
 from tests.support import memories
@@ -46,12 +46,12 @@ class Recording(FakeEngine):
         return [it for it in self.log if isinstance(it, tuple)]
 
 
-def with_settings(situation: Situation, **values: object) -> Situation:
+def with_settings(situation: RunContext, **values: object) -> RunContext:
     settings = replace(situation.settings, **values)  # type: ignore[arg-type]
     return replace(situation, config=replace(situation.config, settings=settings))
 
 
-def registered(*records: RecordEntry) -> Situation:
+def registered(*records: RecordEntry) -> RunContext:
     situation = with_settings(situation_to_destroy(A), register_namespace="pic")
     stored = memories.register(
         [replace(memories.entry(A), name=wanted(A).name)], records, stack_id=""
@@ -59,7 +59,7 @@ def registered(*records: RecordEntry) -> Situation:
     return replace(situation, snapshot=replace(situation.snapshot, registers={STACK: stored}))
 
 
-def unanswered() -> Situation:
+def unanswered() -> RunContext:
     targets = TargetName.PANGOLIN, TargetName.PIHOLE
     situation = with_settings(situation_to_destroy(A), targets=targets)
     silence = Unanswered("http://pi.hole", PiholeError("no answer"))
@@ -119,7 +119,7 @@ def test_a_target_that_only_the_state_has_stops_a_destroy(tmp_path: Path) -> Non
 
 
 @pytest.mark.parametrize("situation", [unanswered(), situation_to_destroy(A)])
-def test_a_target_that_is_given_up_is_forgotten(tmp_path: Path, situation: Situation) -> None:
+def test_a_target_that_is_given_up_is_forgotten(tmp_path: Path, situation: RunContext) -> None:
     engine = Recording(tmp_path, {}, BOTH)
 
     result = driver.destroy(engine, situation, ignore, given_up=["pihole"])

@@ -18,7 +18,7 @@ from pic.planning import changes as comparing
 from pic.planning.dns.requests import MANAGED_HOSTS
 from pic.planning.ownership.memory import recall
 from pic.run import fingerprint
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.targets.registry import build_plan
@@ -72,7 +72,7 @@ def make_situation(
     *wanted: str,
     settings: Settings = SETTINGS,
     managed: str | None = None,
-) -> Situation:
+) -> RunContext:
     hosts = ",".join(wanted) if managed is None else managed
     ingress = Ingress("prod", "web", "uid-1", annotations={MANAGED_HOSTS: hosts})
     snapshot = Snapshot(CLUSTER, (ingress,), records=records)
@@ -80,13 +80,13 @@ def make_situation(
         snapshot = replace(snapshot, unread={"pihole": Unanswered("http://pi.hole", NO_ANSWER)})
     plan = Plan(records=tuple(Record(host, IP, (WEB,)) for host in wanted))
     changes = comparing.between(snapshot, plan, STACK, recall(snapshot, OURS, settings))
-    return Situation(
+    return RunContext(
         StackConfig(settings, STACK, OURS, ()), AnnotatedCluster(), snapshot, plan, changes
     )
 
 
 def make_engine(
-    root: Path, situation: Situation, state: StackState, *outcomes: Outcome
+    root: Path, situation: RunContext, state: StackState, *outcomes: Outcome
 ) -> FakeEngine:
     return FakeEngine(root, {**outputs_of(situation), "digest": "other"}, state, *outcomes)
 
@@ -119,7 +119,7 @@ def test_without_markers_no_record_is_imported_for_deletion(tmp_path: Path) -> N
 
 def unmarked(
     *hosts: str, wanted: str, settings: Settings = SETTINGS, legacy: bool = False
-) -> Situation:
+) -> RunContext:
     """Return a situation in which only the state says which records in Pi-hole are ours."""
     annotations = {"pihole.io/register": "true", "pihole.io/hosts": wanted}
     records = tuple(LiveRecord(host, IP, ours=legacy, legacy=legacy) for host in hosts)
@@ -127,7 +127,7 @@ def unmarked(
     snapshot = replace(snapshot, records=records)
     plan = build_plan(snapshot, settings, STACK, OURS)
     changes = comparing.between(snapshot, plan, STACK, recall(snapshot, OURS, settings))
-    return Situation(
+    return RunContext(
         StackConfig(settings, STACK, OURS, ()), AnnotatedCluster(), snapshot, plan, changes
     )
 
@@ -237,7 +237,7 @@ def test_a_record_that_others_deleted_is_refreshed(tmp_path: Path) -> None:
     assert steps(engine) == [("refresh", f"urn::{RECORD_TYPE}::{A}/A"), ("up", {f"{A}/A": ""})]
 
 
-def moved_pihole(root: Path, *outcomes: Outcome) -> tuple[FakeEngine, Situation]:
+def moved_pihole(root: Path, *outcomes: Outcome) -> tuple[FakeEngine, RunContext]:
     """Return an engine whose last deployment declared the records in another Pi-hole."""
     situation = make_situation((), A)
     former = {**fingerprint.conditions(situation), "piholeUrl": "http://former.hole"}
@@ -284,7 +284,7 @@ def test_without_changes_only_the_annotations_are_repaired(tmp_path: Path) -> No
     assert (steps(engine), written_annotations(situation)) == ([], [{MANAGED_HOSTS: A}])
 
 
-def written_annotations(situation: Situation) -> list[dict[str, str]]:
+def written_annotations(situation: RunContext) -> list[dict[str, str]]:
     assert isinstance(situation.transport, AnnotatedCluster)
     return situation.transport.written
 
@@ -339,7 +339,7 @@ def test_a_destroy_that_failed_keeps_the_annotations(tmp_path: Path) -> None:
     assert written_annotations(situation) == []
 
 
-def acknowledged(situation: Situation) -> Situation:
+def acknowledged(situation: RunContext) -> RunContext:
     digest = driver.full_removal(situation).digest
     settings = replace(situation.settings, acknowledge=digest)
     return replace(situation, config=replace(situation.config, settings=settings))

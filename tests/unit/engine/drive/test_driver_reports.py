@@ -10,7 +10,7 @@ from pic.engine.outcome.events import DeployResult, Outcome
 from pic.model.ingress import Owner
 from pic.model.plan import LiveRecord, Record
 from pic.planning.changes import Changes, Move, RecordChanges, RecordUpdate, Update
-from pic.targets.base.hooks import RunContext
+from pic.targets.base.hooks import HookContext
 from tests.support import driving, engine
 from tests.support.deployed import OURS, A, B, C, make_live, make_situation, make_state, urn, wanted
 from tests.support.driving import FAILED_OUTCOME, ignore, situation_to_destroy
@@ -173,7 +173,7 @@ def test_21_a_message_names_the_first_of_many_namespaces() -> None:
 
 def test_21_a_quiet_namespace_posts_no_events() -> None:
     transport = OneObjectTransport()
-    context = RunContext(transport, OURS, events=True, quiet=frozenset({"noisy"}))
+    context = HookContext(transport, OURS, events=True, quiet=frozenset({"noisy"}))
 
     async def program() -> None:
         hooks = Hooks()

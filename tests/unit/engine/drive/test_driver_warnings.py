@@ -9,7 +9,7 @@ from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan
 from pic.report import event_texts
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.parse import Settings
 from tests.support import driving
 from tests.support import engine as mocks
@@ -33,7 +33,9 @@ class EventRecorder(UnusedTransport):
         return body
 
 
-def warned(transport: EventRecorder, *messages: str, settings: Settings | None = None) -> Situation:
+def warned(
+    transport: EventRecorder, *messages: str, settings: Settings | None = None
+) -> RunContext:
     """Return an unchanged situation with warnings about an Ingress."""
     situation = unchanged_situation(A, settings=settings)
     about = Ref("Ingress", "prod", "web")

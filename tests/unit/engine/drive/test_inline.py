@@ -8,7 +8,7 @@ import pytest
 
 from pic.core.errors import EngineError, RefusedError
 from pic.engine.declare.hooks import Hooks
-from pic.engine.drive.inline import Program
+from pic.engine.drive.inline import InlineProgram
 from tests.support.fakes import FakeEngine
 
 
@@ -21,13 +21,13 @@ def test_the_error_of_the_program_replaces_the_error_of_the_engine(
     engine = FakeEngine(tmp_path, {})
 
     with pytest.raises(RefusedError, match=r"^no$"):
-        Program(refuse).run(engine.up)
+        InlineProgram(refuse).run(engine.up)
 
     def broken(_: Hooks) -> None:
         raise KeyError
 
     with pytest.raises(EngineError, match=r"^the program failed$"):
-        Program(broken).run(engine.up)
+        InlineProgram(broken).run(engine.up)
 
 
 # Imports are two thirds of a small run that has nothing to do.

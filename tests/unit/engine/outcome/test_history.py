@@ -34,7 +34,7 @@ from tests.support.wording import says
 FIRST = {"create": 3}
 
 
-def read(root: Path, most: int = 50) -> past.Reading:
+def read(root: Path, most: int = 50) -> past.ReadHistory:
     return past.read(f"file://{root}", "pic", "prod", most)
 
 
@@ -102,7 +102,7 @@ def test_what_is_older_than_the_history_has_no_time(tmp_path: Path) -> None:
 
 
 def test_a_history_of_another_tool_and_no_history_are_empty(tmp_path: Path) -> None:
-    assert read(tmp_path) == past.Reading()
+    assert read(tmp_path) == past.ReadHistory()
 
     histories.write(tmp_path, 1, message="Actor: mallory\nchore: update")
 

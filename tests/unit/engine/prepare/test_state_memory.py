@@ -12,7 +12,7 @@ from pic.model.notices import Reason
 from pic.model.plan import HttpConfig, LiveResource, Plan, Record
 from pic.model.register import Bucket, RecordEntry, Register, RegisterStatus, StateMemory, bucket_of
 from pic.planning.ownership.registering import entry_of_live
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.settings.parse import Settings
 from pic.snapshot.register import data
 from tests.support.deployed import (
@@ -35,7 +35,7 @@ ABSENT: dict[str, Register] = {}
 
 def situation(
     registers: dict[str, Register] | None, *live: LiveResource, settings: Settings = SETTINGS
-) -> Situation:
+) -> RunContext:
     made = make_situation(live, (), settings)
     config = replace(made.config, ownership=OURS)
     return replace(made, config=config, snapshot=replace(made.snapshot, registers=registers))

@@ -10,7 +10,7 @@ from dev.gateway_api.objects import Object, named, route
 from pic.model.names import INGRESS, SERVICE
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.foreign import balancers, reading
-from pic.planning.sources.foreign.words import Controller, Effect, Topic, Word
+from pic.planning.sources.foreign.words import AnnotationEffect, Controller, Topic, Word
 from tests.support.fakes import run_pic
 from tests.support.routes import with_metadata
 
@@ -77,13 +77,13 @@ def test_each_row_of_a_controller(printed: Printed, controller: Controller, outp
 
 @pytest.mark.parametrize("controller", _AT_BACKENDS, ids=lambda it: it.name)
 def test_each_loss_at_the_backend_of_an_ingress(printed: Printed, controller: Controller) -> None:
-    losing = (it for it in controller.words if it.effect is not Effect.NONE)
+    losing = (it for it in controller.words if it.effect is not AnnotationEffect.NONE)
     words = [it for it in losing if reading.kept_at_backend(key(it), "true")]
     annotations = {name: value for it in words for name, value in written(it).items()}
 
     text = printed(controller.name, [ingress(), service(annotations)])
 
-    assert any(it.effect is Effect.LOST for it in words)
+    assert any(it.effect is AnnotationEffect.LOST for it in words)
     assert lacking(text, words, " on Service apps/web") == []
 
 

@@ -2,7 +2,7 @@
 
 from pic.model.register import GoneBy, RecordEntry, Register
 from pic.planning.explain import past
-from pic.planning.explain.past import REGISTER, Deployment, Happening, Past, What
+from pic.planning.explain.past import REGISTER, Deployment, Happening, HostHistory, What
 from tests.support.memories import entry, register
 from tests.support.wording import says
 
@@ -47,7 +47,7 @@ def test_a_deployment_counts_more_than_the_register() -> None:
     told = past.tell([MADE, LATER], [exposed, changed], register([entry(A)]))
 
     assert told.happenings == (changed, exposed)
-    assert past.of_host(told, B) == Past((), 2, MAY)
+    assert past.of_host(told, B) == HostHistory((), 2, MAY)
     assert past.of_host(told, A) == told
 
 

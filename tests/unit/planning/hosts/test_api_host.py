@@ -12,11 +12,11 @@ from pic.model.register import GoneBy, Register, StateMemory
 from pic.planning.hosts import api_host
 from pic.run import situation as situations
 from pic.settings.fields import GatewayEntry
-from pic.targets.pangolin_api.client.client import Server, connect
+from pic.targets.pangolin_api.client.client import ApiServer, connect
 from pic.targets.pangolin_api.provider import inputs
 from pic.targets.pangolin_api.target import PangolinApi
 from pic.watch.evaluation import Evaluator
-from pic.watch.store import Store
+from pic.watch.store import ObjectStore
 from tests.support import loopback_names, memories, tenants
 from tests.support.api import GATEWAY_API, Answer, ingress, serving
 from tests.support.doctor_contexts import FakeCheckout
@@ -212,7 +212,7 @@ def test_the_register_of_another_stack_explains_it(publisher, backend):
 def test_the_provider_does_not_create_it_from_an_old_declaration(publisher, url):
     publisher.ingresses(ingress("web", API))
     [declared] = publisher.declarations(publisher.situation())
-    client = connect(Server(url, "home"), publisher.environment)
+    client = connect(ApiServer(url, "home"), publisher.environment)
 
     with pytest.raises(PangolinError) as raised:
         client.create(inputs.decode(declared.inputs))
@@ -225,7 +225,7 @@ def test_the_watcher_does_not_plan_it(publisher, url):
     publisher.ingresses(ingress("web", API, HOST))
     config = publisher.config(pangolin_url=url)
     transport = listing.connect(config.settings, publisher.environment)
-    store = Store(listing.listings(config.settings), lambda: 1.0, lambda: None)
+    store = ObjectStore(listing.listings(config.settings), lambda: 1.0, lambda: None)
     evaluator = Evaluator(config, transport, store, publisher.environment)
     refill(evaluator)
 

@@ -6,7 +6,7 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.serialise import order
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.routes import Resolver, Route, Routes
-from pic.planning.sources.paths import ROOT, PathMatch
+from pic.planning.sources.paths import ROOT, PangolinMatch
 from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings
 from tests.support.unworded import sentences, unworded
@@ -79,7 +79,7 @@ def test_the_first_of_equal_paths_wins() -> None:
 
     routes.add(claim("/a", "/a/"))
 
-    assert [route.match for route in routes.routes] == [PathMatch("^/a(/|$)", "regex", 106, 2)]
+    assert [route.match for route in routes.routes] == [PangolinMatch("^/a(/|$)", "regex", 106, 2)]
     assert unworded(routes.notices.sorted()) == (
         Notice(Reason.DUPLICATE_PATH, Ref("Ingress", "prod", "web"), "", HOST),
     )

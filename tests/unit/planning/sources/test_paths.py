@@ -8,8 +8,8 @@ import pytest
 from pic.model.ingress import IngressPath, PathType
 from pic.planning.sources.paths import (
     ROOT,
-    Dialect,
-    PathMatch,
+    PangolinMatch,
+    PathSyntax,
     UnusablePathError,
     quote,
     shown,
@@ -20,7 +20,7 @@ from tests.support.wording import says
 PREFIX, EXACT, SPECIFIC = PathType.PREFIX, PathType.EXACT, PathType.IMPLEMENTATION_SPECIFIC
 
 
-def matches(route: PathMatch, request: str) -> bool:
+def matches(route: PangolinMatch, request: str) -> bool:
     if route.path is None:
         return True
     if route.match == "exact":
@@ -28,7 +28,7 @@ def matches(route: PathMatch, request: str) -> bool:
     return re.search(route.path, request) is not None
 
 
-def chosen(routes: list[PathMatch], request: str) -> PathMatch | None:
+def chosen(routes: list[PangolinMatch], request: str) -> PangolinMatch | None:
     fitting = [route for route in routes if matches(route, request)]
     return max(fitting, key=lambda route: route.priority or 0, default=None)
 
@@ -85,25 +85,30 @@ def test_the_longest_path_wins_and_exact_wins_over_prefix(
         ("", PREFIX, False, ROOT),
         ("/", SPECIFIC, False, ROOT),
         ("/", SPECIFIC, True, ROOT),
-        ("", EXACT, False, PathMatch("/", "exact", 105, 1)),
-        ("/foo/", EXACT, False, PathMatch("/foo/", "exact", 113, 5)),
-        ("/foo/", PREFIX, True, PathMatch("^/foo(/|$)", "regex", 110, 4)),
-        ("/foo", SPECIFIC, False, PathMatch("^/foo(/|$)", "regex", 110, 4)),
-        ("/f.o$", SPECIFIC, True, PathMatch("^/f.o$", "regex", 112, 5)),
-        ("^/f", SPECIFIC, True, PathMatch("^/f", "regex", 106, 2)),
-        ("/a.b", PREFIX, False, PathMatch("^/a\\.b(/|$)", "regex", 110, 4)),
-        ("/.well-known/x", PREFIX, False, PathMatch("^/\\.well-known/x(/|$)", "regex", 130, 14)),
-        ("/" + "a" * 448, PREFIX, False, PathMatch(f"^/{'a' * 448}(/|$)", "regex", 1000, 449)),
+        ("", EXACT, False, PangolinMatch("/", "exact", 105, 1)),
+        ("/foo/", EXACT, False, PangolinMatch("/foo/", "exact", 113, 5)),
+        ("/foo/", PREFIX, True, PangolinMatch("^/foo(/|$)", "regex", 110, 4)),
+        ("/foo", SPECIFIC, False, PangolinMatch("^/foo(/|$)", "regex", 110, 4)),
+        ("/f.o$", SPECIFIC, True, PangolinMatch("^/f.o$", "regex", 112, 5)),
+        ("^/f", SPECIFIC, True, PangolinMatch("^/f", "regex", 106, 2)),
+        ("/a.b", PREFIX, False, PangolinMatch("^/a\\.b(/|$)", "regex", 110, 4)),
+        (
+            "/.well-known/x",
+            PREFIX,
+            False,
+            PangolinMatch("^/\\.well-known/x(/|$)", "regex", 130, 14),
+        ),
+        ("/" + "a" * 448, PREFIX, False, PangolinMatch(f"^/{'a' * 448}(/|$)", "regex", 1000, 449)),
         (
             "/" + "a" * 448,
             EXACT,
             False,
-            PathMatch("/" + "a" * 448, "exact", 1000, 449, capped=True),
+            PangolinMatch("/" + "a" * 448, "exact", 1000, 449, capped=True),
         ),
     ],
 )
 def test_a_path_becomes_a_route(
-    path: str, kind: PathType, *, regex: bool, route: PathMatch
+    path: str, kind: PathType, *, regex: bool, route: PangolinMatch
 ) -> None:
     assert translate(path, kind, regex=regex) == route
 
@@ -148,20 +153,20 @@ def test_only_characters_with_a_meaning_are_quoted() -> None:
 @pytest.mark.parametrize(
     ("path", "kind", "dialect"),
     [
-        ("/api/*", SPECIFIC, Dialect.BELOW),
-        ("/*", SPECIFIC, Dialect.BELOW),
-        ("/api/*", PREFIX, Dialect.PATTERN),
-        ("/api/*", EXACT, Dialect.PATTERN),
-        ("/api*", SPECIFIC, Dialect.PATTERN),
-        ("/*/api/*", SPECIFIC, Dialect.PATTERN),
-        ("/api/.*", SPECIFIC, Dialect.PATTERN),
-        ("/a(/|$)(.*)", PREFIX, Dialect.PATTERN),
-        ("/a{1}", EXACT, Dialect.PATTERN),
-        ("/a.b-c_d~e", SPECIFIC, Dialect.PLAIN),
-        ("/", SPECIFIC, Dialect.PLAIN),
+        ("/api/*", SPECIFIC, PathSyntax.BELOW),
+        ("/*", SPECIFIC, PathSyntax.BELOW),
+        ("/api/*", PREFIX, PathSyntax.PATTERN),
+        ("/api/*", EXACT, PathSyntax.PATTERN),
+        ("/api*", SPECIFIC, PathSyntax.PATTERN),
+        ("/*/api/*", SPECIFIC, PathSyntax.PATTERN),
+        ("/api/.*", SPECIFIC, PathSyntax.PATTERN),
+        ("/a(/|$)(.*)", PREFIX, PathSyntax.PATTERN),
+        ("/a{1}", EXACT, PathSyntax.PATTERN),
+        ("/a.b-c_d~e", SPECIFIC, PathSyntax.PLAIN),
+        ("/", SPECIFIC, PathSyntax.PLAIN),
     ],
 )
-def test_the_dialect_of_a_path(path: str, kind: PathType, dialect: Dialect) -> None:
+def test_the_dialect_of_a_path(path: str, kind: PathType, dialect: PathSyntax) -> None:
     assert translate(path, kind, regex=False).dialect is dialect
 
 
@@ -174,7 +179,7 @@ def test_a_star_at_the_end_is_a_prefix_without_it(path: str, same: str | None) -
             translate(path, SPECIFIC, regex=False)
     else:
         match = translate(path, SPECIFIC, regex=False)
-        assert replace(match, dialect=Dialect.PLAIN) == translate(same, PREFIX, regex=False)
+        assert replace(match, dialect=PathSyntax.PLAIN) == translate(same, PREFIX, regex=False)
 
 
 def test_a_path_is_shown_as_written_with_its_place() -> None:

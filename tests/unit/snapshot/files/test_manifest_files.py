@@ -9,10 +9,10 @@ import pytest
 
 from pic.core.errors import ManifestError
 from pic.snapshot.files.bounded_reading import MIB
-from pic.snapshot.files.manifest_files import FileFilter, Limits, contents
+from pic.snapshot.files.manifest_files import FileFilter, SizeLimits, contents
 from tests.support.wording import says
 
-SMALL = Limits(file=2 * MIB, total=3 * MIB)
+SMALL = SizeLimits(file=2 * MIB, total=3 * MIB)
 
 
 def files(folder: Path, *names: str) -> None:
@@ -22,7 +22,7 @@ def files(folder: Path, *names: str) -> None:
         file.write_text(name)
 
 
-def read(*paths: Path | str, limits: Limits = SMALL) -> list[tuple[str, str | bytes]]:
+def read(*paths: Path | str, limits: SizeLimits = SMALL) -> list[tuple[str, str | bytes]]:
     return list(contents(list(map(str, paths)), io.BytesIO(b"stdin"), limits))
 
 

@@ -11,7 +11,7 @@ from pic.core.json_values import Raw
 from pic.engine.declare.hooks import Hooks
 from pic.model.names import STACK_LABEL
 from pic.planning.ownership.memory import Ownership
-from pic.targets.base.hooks import RunContext
+from pic.targets.base.hooks import HookContext
 from pic.targets.operator import hooks as operator_hooks
 from tests.support import engine
 from tests.support.hooks import OBJECT_PATH, STACK, OneObjectTransport, hook_args, inputs
@@ -70,7 +70,7 @@ def before_delete(cluster: OneObjectTransport, *, unpublish: bool = True) -> str
 
     async def program() -> None:
         hooks = Hooks()
-        context = RunContext(cluster, Ownership(STACK), events=False, unpublish=unpublish)
+        context = HookContext(cluster, Ownership(STACK), events=False, unpublish=unpublish)
         hooks.bind(context)
         await hooks.callbacks["pic:before-delete"](hook_args(old_inputs=inputs()))
 
@@ -175,7 +175,7 @@ def test_the_event_says_that_the_host_was_blocked() -> None:
 
     async def program() -> None:
         hooks = Hooks()
-        hooks.bind(RunContext(transport, Ownership(STACK), events=True, unpublish=True))
+        hooks.bind(HookContext(transport, Ownership(STACK), events=True, unpublish=True))
         await hooks.callbacks["pic:after-delete"](hook_args(old_inputs=inputs()))
 
     assert engine.run(program).error is None

@@ -19,7 +19,7 @@ from pic.model.register import Register
 from pic.planning.sources import annotations
 from pic.planning.sources.keys import SECRET_REFS
 from pic.run.reading import Reading
-from pic.run.situation import Situation, gather
+from pic.run.situation import RunContext, gather
 from tests.support.api import ingress
 from tests.support.pangolin_server import on_each_profile
 from tests.support.publishing import HOST, Publisher, publishing
@@ -95,11 +95,11 @@ def on_the_server(publisher: Publisher) -> dict[str, Any]:
     }
 
 
-def fields(situation: Situation) -> list[str]:
+def fields(situation: RunContext) -> list[str]:
     return [field.path for update in situation.changes.updated for field in update.fields]
 
 
-def held(situation: Situation) -> list[tuple[Verdict, str]]:
+def held(situation: RunContext) -> list[tuple[Verdict, str]]:
     return [(it.verdict, it.new) for it in situation.plan.held]
 
 

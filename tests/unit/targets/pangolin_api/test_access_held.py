@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from pic.model.notices import Reason
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from tests.support.api import ingress
 from tests.support.pass_through import passing
 from tests.support.publishing import HOST, Publisher, publishing
@@ -23,7 +23,7 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
         yield publisher
 
 
-def deployed(publisher: Publisher, **options: str) -> Situation:
+def deployed(publisher: Publisher, **options: str) -> RunContext:
     publisher.ingresses(ingress("web", HOST, **options))
     return publisher.deploy()
 

@@ -8,7 +8,7 @@ import pytest
 
 from pic.model.notices import Reason
 from pic.model.register import moment, timestamp
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.targets.pangolin_api.target import PangolinApi
 from tests.support.api import ingress
 from tests.support.publishing import HOST, Publisher, publishing
@@ -24,7 +24,7 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
         yield publisher
 
 
-def messages(situation: Situation, reason: Reason) -> list[str]:
+def messages(situation: RunContext, reason: Reason) -> list[str]:
     return [notice.message for notice in situation.plan.notices if notice.reason is reason]
 
 

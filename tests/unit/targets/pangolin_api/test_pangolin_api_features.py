@@ -15,7 +15,7 @@ from pic.run import published_status
 from pic.run import situation as situations
 from pic.settings.fields import GatewayEntry
 from pic.targets.pangolin_api.client import naming, private, private_writing
-from pic.targets.pangolin_api.client.model import Credentials
+from pic.targets.pangolin_api.client.model import LockValue
 from pic.targets.pangolin_api.provider import inputs
 from pic.targets.pangolin_api.target import PangolinApi
 from tests.support import secrets
@@ -46,7 +46,7 @@ def deploy(publisher: Publisher, **settings):
     client = publisher.client
     for declaration in publisher.declarations(situation):
         wanted = inputs.decode(declaration.inputs)
-        wanted = replace(wanted, credentials=lambda *_: Credentials("123456"))
+        wanted = replace(wanted, credentials=lambda *_: LockValue("123456"))
         if wanted.private:
             private_writing.create(client.reader, wanted)
         elif number := live.get(declaration.name):

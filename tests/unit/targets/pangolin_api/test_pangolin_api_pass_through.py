@@ -35,7 +35,7 @@ class Stack:
         # The engine stores every number as a float.
         properties = json.loads(json.dumps(declared.inputs), parse_int=float)
         assert list(resource.problems(properties)) == []
-        link = operations.Link(lambda: self.publisher.client)
+        link = operations.SharedClient(lambda: self.publisher.client)
         if self.state:
             self.state = operations.update(link, self.id, self.state, properties)
         else:
@@ -91,7 +91,7 @@ def test_an_option_goes_from_the_ingress_to_pangolin_and_back(stack: Stack, opti
     stack.annotate(option, option.type.example)
     situation = stack.publisher.situation()
     assert serialise.spec(situation.plan.resources[0].spec)["access"] == {option.key: value}
-    policies = admission.policies(situation.settings, "prod", admission.Action.DENY)
+    policies = admission.policies(situation.settings, "prod", admission.ValidationAction.DENY)
     assert f"!('{PREFIX}{option.annotation}' in variables.annotations) ||" in json.dumps(policies)
     assert stack.differences() == [(path, empty, value)]
     stack.deploy()

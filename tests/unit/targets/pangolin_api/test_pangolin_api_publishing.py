@@ -9,7 +9,7 @@ import pytest
 from pic.core.errors import FailureClass
 from pic.model.notices import Reason, Verdict
 from pic.model.register import Register
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.targets.pangolin_api.client import naming
 from tests.support.api import STACK_ID, ingress
 from tests.support.publishing import HOST, LISTS, Publisher, publishing
@@ -25,15 +25,15 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
         yield publisher
 
 
-def reasons(situation: Situation) -> list[str]:
+def reasons(situation: RunContext) -> list[str]:
     return [str(notice.reason) for notice in situation.plan.notices]
 
 
-def messages(situation: Situation, reason: Reason) -> list[str]:
+def messages(situation: RunContext, reason: Reason) -> list[str]:
     return [notice.message for notice in situation.plan.notices if notice.reason is reason]
 
 
-def fields(situation: Situation) -> list[tuple[str, object, object]]:
+def fields(situation: RunContext) -> list[tuple[str, object, object]]:
     return [
         (field.path, field.old, field.new)
         for update in situation.changes.updated

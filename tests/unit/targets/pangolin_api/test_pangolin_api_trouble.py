@@ -13,7 +13,7 @@ from pic.core.errors import PangolinError
 from pic.model.access import Access, rule
 from pic.model.notices import Reason
 from pic.run import published_status
-from pic.run.situation import Situation
+from pic.run.situation import RunContext
 from pic.targets.pangolin_api.target import PangolinApi
 from tests.support.api import ingress, serving
 from tests.support.pangolin_client import raising
@@ -32,12 +32,12 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
         yield publisher
 
 
-def deployed(publisher: Publisher, **options: str) -> Situation:
+def deployed(publisher: Publisher, **options: str) -> RunContext:
     publisher.ingresses(ingress("web", HOST, **options))
     return publisher.deploy()
 
 
-def reasons(situation: Situation) -> list[Reason]:
+def reasons(situation: RunContext) -> list[Reason]:
     return [notice.reason for notice in situation.plan.notices]
 
 
@@ -45,7 +45,7 @@ def status(publisher: Publisher) -> StatusRow:
     return published_status.Poller(publisher.situation()).read().rows[0]
 
 
-def as_released(publisher: Publisher, situation: Situation, **fields: object) -> None:
+def as_released(publisher: Publisher, situation: RunContext, **fields: object) -> None:
     """Write the register as 3025fc0 did, whose forms have no prefix."""
     register = situation.plan.register
     assert register is not None

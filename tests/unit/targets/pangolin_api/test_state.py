@@ -21,7 +21,7 @@ from pic.model.published import Published
 from pic.model.register import HostEntry, Register
 from pic.model.resource_id import ResourceId
 from pic.run import fingerprint
-from pic.run.situation import Situation, with_details
+from pic.run.situation import RunContext, with_details
 from pic.targets.pangolin_api import state as public_state
 from pic.targets.pangolin_api.target import PangolinApi
 from tests.support import driving
@@ -46,7 +46,7 @@ def urn(host: str) -> str:
     return f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::{host}"
 
 
-def state_of(publisher: Publisher, situation: Situation) -> StackState:
+def state_of(publisher: Publisher, situation: RunContext) -> StackState:
     """Return the state after a deployment."""
     entries: list[dict[str, Any]] = [
         {
@@ -96,7 +96,7 @@ def test_a_lost_register_is_completed_from_the_state(publisher: Publisher) -> No
     assert not complete.changes
 
 
-def stale(situation: Situation, state: StackState) -> tuple[str, ...]:
+def stale(situation: RunContext, state: StackState) -> tuple[str, ...]:
     return repair.stale(
         situation.snapshot,
         situation.plan,

@@ -6,7 +6,7 @@ import pytest
 
 from pic.backend import state as states
 from pic.component import repairing
-from pic.component.past import Past
+from pic.component.past import ComponentState
 from pic.core.errors import PangolinError, TargetError
 from pic.engine import drift
 from pic.engine.declare import revocations, scope
@@ -43,7 +43,7 @@ def deploy(publisher, *ingresses, kubeconfig=""):
     publisher.ingresses(*ingresses)
     secrets.put(publisher.api, secrets.secret(**DOOR))
     situation, entries = publisher.situation(), []
-    link = operations.Link(lambda: publisher.client)
+    link = operations.SharedClient(lambda: publisher.client)
     link.read_secret = plugin.opener({} if kubeconfig else publisher.environment)(kubeconfig, "")
     for it in publisher.declarations(situation):
         number, outputs = operations.create(link, it.inputs)
@@ -175,7 +175,9 @@ def test_a_withheld_list_is_an_error_if_it_leaves_a_host_open(
 def test_a_component_does_not_replace_a_private_host_that_it_cannot_list(publisher):
     state = deploy(publisher, ingress("web", HOST, **PRIVATE))
     child = {"urn": f"{URN}public/{HOST}", "type": PUBLIC_TYPE, "replacementTrigger": "0"}
-    past = Past("urn", children=[{**child, "inputs": state.resources[HOST].inputs}], state=state)
+    past = ComponentState(
+        "urn", children=[{**child, "inputs": state.resources[HOST].inputs}], state=state
+    )
     publisher.server.forbid(private.LIST)
     situation = driving.final(publisher.situation(), state)
 
@@ -195,7 +197,7 @@ def test_a_repair_moves_a_resource_back_to_its_host_without_a_refresh(publisher)
     (declared,) = scope.declarations(driving.final(situation, state))[-1].resources
 
     assert [*resource.differences(last.inputs, declared.inputs)] == [("repairs", False)]
-    link = operations.Link(lambda: publisher.client)
+    link = operations.SharedClient(lambda: publisher.client)
     outputs = operations.update(link, last.published, last.inputs, declared.inputs)
     assert [*map(publisher.server.reach, (HOST, "store.example.com"))] == ["open", "nothing"]
     assert [*resource.differences(outputs, last.inputs)] == []

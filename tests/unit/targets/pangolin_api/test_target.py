@@ -15,7 +15,7 @@ from pic.model.register import Register
 from pic.model.resource_id import ResourceId
 from pic.planning.ownership.memory import Ownership
 from pic.run import planning
-from pic.run.reading import Closer, Reading
+from pic.run.reading import DetailReader, Reading
 from pic.run.situation import gather
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot.assemble import RawSnapshot
@@ -110,7 +110,7 @@ def test_a_pangolin_that_stops_to_answer_in_between_changes_nothing(publisher: P
     publisher.remember(Register())
     situation = publisher.situation()
     publisher.server.die("a test")
-    config, closer = situation.config, Closer(publisher.environment)
+    config, closer = situation.config, DetailReader(publisher.environment)
     published = replace(situation.snapshot.published or Published(), readings={})
     shallow = planning.decided(config, replace(situation.snapshot, published=published))
 

@@ -12,7 +12,7 @@ from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.targets.pihole import doctor
 from pic.targets.pihole.client import answers
 from pic.targets.pihole.client.lock import hold_lock
-from pic.targets.pihole.target import Pihole
+from pic.targets.pihole.target import PiholeTarget
 from tests.support.check_lines import Outcome, verdicts, words
 from tests.support.doctor_contexts import FakeCheckout
 from tests.support.pihole_fakes import CLUSTER, no_sleep, ours
@@ -367,7 +367,7 @@ def test_a_refused_list_of_sessions_is_no_failed_login(checkout, app_sudo, passw
 def test_the_target_examines_its_plugin_and_its_pi_hole(checkout: FakeCheckout) -> None:
     with PiHole() as server:
         context = checkout.context({"PIHOLE_PASSWORD": server.password})
-        examined = list(Pihole().examine(context, settings(server)))
+        examined = list(PiholeTarget().examine(context, settings(server)))
 
     assert verdicts(examined[:3]) == [MISSING, *passing("pihole", TLS)]
     assert says(words(*examined[:3]), PLUGIN, server.url, "v6")

@@ -10,11 +10,11 @@ from pic.planning.sources import annotations
 from pic.planning.sources.annotations import NAMES, PREFIX
 from pic.planning.sources.foreign.peers import without_passed_on
 from pic.planning.sources.foreign.reading import CONTROLLERS, find, kept, read
-from pic.planning.sources.foreign.words import REMEDIES, Effect, Topic
+from pic.planning.sources.foreign.words import REMEDIES, AnnotationEffect, Topic
 
 NGINX = "nginx.ingress.kubernetes.io/"
 LB = "service.beta.kubernetes.io/"
-PROTECTS, LOST, NONE = Effect.PROTECTS, Effect.LOST, Effect.NONE
+PROTECTS, LOST, NONE = AnnotationEffect.PROTECTS, AnnotationEffect.LOST, AnnotationEffect.NONE
 
 
 @pytest.mark.parametrize(
@@ -102,7 +102,7 @@ PROTECTS, LOST, NONE = Effect.PROTECTS, Effect.LOST, Effect.NONE
     ],
 )
 def test_what_is_lost_depends_on_the_annotation_and_its_value(
-    key: str, value: str | None, effect: Effect
+    key: str, value: str | None, effect: AnnotationEffect
 ) -> None:
     (found,) = read({key: value})
 

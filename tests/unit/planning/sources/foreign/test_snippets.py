@@ -3,7 +3,7 @@
 import pytest
 
 from pic.planning.sources.foreign import snippets
-from pic.planning.sources.foreign.snippets import Check
+from pic.planning.sources.foreign.snippets import SnippetCheck
 
 FILE_SERVER = r"""
 server_tokens off;
@@ -14,7 +14,7 @@ location = /robots.txt { allow all; log_not_found off; access_log off; }
 location ~ ^/(?:config|data)/ { deny all; }
 """
 NGINX = {
-    Check.NOTHING: [
+    SnippetCheck.NOTHING: [
         "proxy_set_header X-Real-IP $remote_addr;",
         "proxy_set_header X-Forwarded-Method $request_method;",
         "auth_request_set $user $upstream_http_remote_user; proxy_set_header Remote-User $user;",
@@ -24,14 +24,17 @@ NGINX = {
         "rewrite ^/old/(.*)$ /new/${1} break;",
         "location /health { auth_basic off; }",
     ],
-    Check.REQUEST: [
+    SnippetCheck.REQUEST: [
         FILE_SERVER,
         "if ($http_user_agent ~* bot) { return 444; }",
         "location /metrics { internal; }",
         "allow 0.0.0.0/0; deny all;",
     ],
-    Check.LOGIN: ["auth_request /check;", 'auth_basic "Staff"; auth_basic_user_file /users;'],
-    Check.UNKNOWN: [
+    SnippetCheck.LOGIN: [
+        "auth_request /check;",
+        'auth_basic "Staff"; auth_basic_user_file /users;',
+    ],
+    SnippetCheck.UNKNOWN: [
         "include lan-only.conf;",
         "access_by_lua_block { check() }",
         "proxy_ssl_verify_by_lua_file check.lua;",
@@ -52,7 +55,7 @@ NGINX = {
         ";",
         "set;",
     ],
-    Check.ADDRESS: [
+    SnippetCheck.ADDRESS: [
         "allow 10.0.0.0/8; deny all;",
         "allow ::/0; deny all;",
         '"allow" 10.0.0.0/8; deny all;',
@@ -66,14 +69,14 @@ NGINX = {
     ],
 }
 HAPROXY = {
-    Check.NOTHING: [
+    SnippetCheck.NOTHING: [
         "# src\n\ntimeout server 1h\noption forwardfor",
         "http-request set-header X-Real-IP %[src]",
         "http-request redirect scheme https unless { ssl_fc }",
     ],
-    Check.REQUEST: ["acl closed path_beg /data\nhttp-request deny if closed or METH_TRACE"],
-    Check.LOGIN: ["http-request auth unless { http_auth(staff) }"],
-    Check.UNKNOWN: [
+    SnippetCheck.REQUEST: ["acl closed path_beg /data\nhttp-request deny if closed or METH_TRACE"],
+    SnippetCheck.LOGIN: ["http-request auth unless { http_auth(staff) }"],
+    SnippetCheck.UNKNOWN: [
         "http-request deny unless defined_elsewhere",
         "http-request deny unless LOCALHOST",
         "http-request deny if { var(txn.far) -m bool }",
@@ -84,7 +87,7 @@ HAPROXY = {
         "acl office src 10.0.0.0/8",
         'http-request set-header A "b',
     ],
-    Check.ADDRESS: [
+    SnippetCheck.ADDRESS: [
         "tcp-request content reject if !{ src 10.0.0.0/8 }",
         "acl ok src 10.0.0.0/8\nacl ok path /\nhttp-request deny if !ok",
         "http-request redirect location / if { path /a } ! { hdr(X-Real-IP) 10.0.0.1 }",
@@ -120,4 +123,4 @@ def test_only_a_plain_list_has_ranges(text, ranges):
 
 
 def test_deep_blocks_need_no_recursion():
-    assert snippets.nginx("location / {" * 5000 + "}" * 5000).check is Check.NOTHING
+    assert snippets.nginx("location / {" * 5000 + "}" * 5000).check is SnippetCheck.NOTHING

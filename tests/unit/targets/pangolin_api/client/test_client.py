@@ -11,7 +11,7 @@ from pic.core.errors import FailureClass
 from pic.model.backends import Backend, HealthCheck
 from pic.targets.pangolin_api.client.client import Client
 from pic.targets.pangolin_api.client.errors import ConflictError, GoneError, UnfinishedError
-from pic.targets.pangolin_api.client.model import Rule, Wanted
+from pic.targets.pangolin_api.client.model import PangolinRule, Wanted
 from pic.targets.pangolin_api.client.targets import health_of
 from tests.support.pangolin_api import HOST, Caller, Witness
 from tests.support.pangolin_client import (
@@ -77,7 +77,7 @@ def test_nothing_is_sent_if_nothing_differs(version: Version) -> None:
         ),
         ssl=True,
         pass_through=passing(sticky_session=True, host_header="h.example.com", tls_server_name=""),
-        rules=(Rule(1, "DROP", "IP", "192.0.2.1"),),
+        rules=(PangolinRule(1, "DROP", "IP", "192.0.2.1"),),
         roles=frozenset([2]),
         users=frozenset(["user-1"]),
         emails=frozenset(["a@example.com"]),

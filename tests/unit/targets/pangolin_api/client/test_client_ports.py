@@ -11,7 +11,7 @@ from pic.model.backends import HealthCheck
 from pic.model.ports import Port
 from pic.targets.pangolin_api.client import naming, parse
 from pic.targets.pangolin_api.client.lag import ROUTES
-from pic.targets.pangolin_api.client.model import Rule, Wanted
+from pic.targets.pangolin_api.client.model import PangolinRule, Wanted
 from pic.targets.pangolin_api.client.targets import NOWHERE
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_client import OTHER, STACK, STACK_ID, TARGET, fails, pangolin
@@ -90,7 +90,11 @@ def test_nothing_of_http_is_sent_and_a_block_disables():
 
 @pytest.mark.parametrize(
     "fields",
-    [{"sso": True}, {"locks": {"password": "a/b"}}, {"rules": (Rule(1, "DROP", "PATH", "/*"),)}],
+    [
+        {"sso": True},
+        {"locks": {"password": "a/b"}},
+        {"rules": (PangolinRule(1, "DROP", "PATH", "/*"),)},
+    ],
 )
 def test_a_port_that_should_be_protected_is_not_published(fields):
     with pangolin() as (server, client):

@@ -12,7 +12,7 @@ from pic.targets.pangolin_api.client.connection import (
     KEY,
     Answer,
     Connection,
-    Timeouts,
+    PangolinTimeouts,
     api_key,
     normalise,
     open_connection,
@@ -23,7 +23,7 @@ from tests.support.waiting import until
 SITES = "/org/home/sites"
 
 
-def connection(server: Pangolin, timeouts: Timeouts = QUICK, ca: str = "") -> Connection:
+def connection(server: Pangolin, timeouts: PangolinTimeouts = QUICK, ca: str = "") -> Connection:
     return open_connection(server.url, server.key, timeouts, ca)
 
 

@@ -14,7 +14,7 @@ from pic.model.access import LOCKS
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import lag, naming, steps
 from pic.targets.pangolin_api.client.client import Client
-from pic.targets.pangolin_api.client.model import BLOCK, SSO, WHITELIST, Credentials, Live, Wanted
+from pic.targets.pangolin_api.client.model import BLOCK, SSO, WHITELIST, Live, LockValue, Wanted
 from tests.support.pangolin_api import HOST, Caller
 from tests.support.pangolin_client import OTHER, TARGET, fails, pangolin, raising, wanted
 from tests.support.pangolin_server import on_each_profile
@@ -27,7 +27,7 @@ def locked(*names: str, renewed: str = "", gone: str = "", **fields: object) -> 
     return wanted(
         locks=dict.fromkeys(names, "team/login") | dict.fromkeys(gone.split(), ""),
         renewed=frozenset(renewed.split()),
-        credentials=lambda *_: Credentials(VALUE, "visitor"),
+        credentials=lambda *_: LockValue(VALUE, "visitor"),
         **{"sso": False, **fields},
     )
 
@@ -232,7 +232,7 @@ class Table:
     def __init__(self):
         self.bench, self.versions = bench(), {}
 
-    def plan(self, want: Wanted) -> tuple[steps.Step, ...]:
+    def plan(self, want: Wanted) -> tuple[steps.WriteStep, ...]:
         live = replace(self.bench.live(), locks=dict.fromkeys(self.versions, 1))
         renewed = frozenset(it for it in want.locks if want.locks[it] != self.versions.get(it))
         return steps.plan(live, replace(want, renewed=renewed), self.bench.dialect).all

@@ -11,7 +11,7 @@ from pic.model.policy import OPEN, AccessPolicy, Part
 from pic.model.published import Members
 from pic.targets.pangolin_api.client import policies, private, private_writing
 from pic.targets.pangolin_api.client.errors import GoneError
-from pic.targets.pangolin_api.client.model import Rule
+from pic.targets.pangolin_api.client.model import PangolinRule
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_client import client_of, pangolin, wanted
 from tests.support.pangolin_server import on_each_profile, serve
@@ -37,7 +37,7 @@ def everything(server, client):
         roles=frozenset([role]),
         users=frozenset([user]),
         emails=frozenset(["*@example.org"]),
-        rules=(Rule(1, "DROP", "PATH", "/admin/*"),),
+        rules=(PangolinRule(1, "DROP", "PATH", "/admin/*"),),
         block=True,
     )
     resource = client.create(want)
@@ -218,8 +218,8 @@ def test_a_whole_host_has_the_values_of_the_single_reads(version, forbidden):
     ("fields", "forbidden", "each", "once"),
     [
         ({"sso": False}, (), 2, 1),
-        ({"sso": False, "rules": (Rule(1, "DROP", "PATH", "/a"),)}, (), 3, 1),
-        ({"rules": (Rule(1, "DROP", "PATH", "/a"),)}, (), 4, 1),
+        ({"sso": False, "rules": (PangolinRule(1, "DROP", "PATH", "/a"),)}, (), 3, 1),
+        ({"rules": (PangolinRule(1, "DROP", "PATH", "/a"),)}, (), 4, 1),
         ({}, ("getResourcePolicy",), 4, 2),
         ({}, ("getResourcePolicy", "listAccessTokens", *LIST_ACTIONS), 2, 4),
     ],

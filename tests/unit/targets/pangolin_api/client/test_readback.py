@@ -10,13 +10,13 @@ from pic.core.errors import FailureClass
 from pic.model import access
 from pic.model.backends import Backend, HealthCheck
 from pic.targets.pangolin_api.client.client import Client
-from pic.targets.pangolin_api.client.model import Rule, Wanted
+from pic.targets.pangolin_api.client.model import PangolinRule, Wanted
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import OTHER, client_of, fails, wanted
 from tests.support.pass_through import passing
 
 INVALID = FailureClass.INVALID
-DROP = (Rule(1, "DROP", "PATH", "/*"),)
+DROP = (PangolinRule(1, "DROP", "PATH", "/*"),)
 PUBLIC = wanted(sso=False)
 UNKNOWN: dict[str, Callable[[dict[str, Any]], object]] = {
     "null": lambda row: row.update(sso=None),
@@ -175,7 +175,7 @@ def test_a_login_and_a_block_arrive_whatever_else_fails(
     client.create(PUBLIC)
     rules = {"refused": "COUNTRY", "unread": "IP", "unknown field": "PLANET"}
     server.forbid(*(["listResourceRules", "getResourcePolicy"] if trouble == "unread" else []))
-    rule = Rule(1, "DROP", rules[trouble], "XX")
+    rule = PangolinRule(1, "DROP", rules[trouble], "XX")
 
     with fails(INVALID):
         change(client, wanted(**{"sso": False, **asked}, rules=(rule,), targets=(OTHER,)))

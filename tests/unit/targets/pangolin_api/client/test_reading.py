@@ -7,9 +7,9 @@ import pytest
 from dev.pangolin_api import V1_16, Fault, Pangolin, Version
 from pic.core.errors import FailureClass
 from pic.model.published import BaseDomain, PublicTarget, Role, Site, User
-from pic.targets.pangolin_api.client.client import Server, connect
-from pic.targets.pangolin_api.client.connection import KEY, Timeouts
-from pic.targets.pangolin_api.client.model import Rule
+from pic.targets.pangolin_api.client.client import ApiServer, connect
+from pic.targets.pangolin_api.client.connection import KEY, PangolinTimeouts
+from pic.targets.pangolin_api.client.model import PangolinRule
 from tests.support.pangolin_api import HOST, Caller
 from tests.support.pangolin_client import QUICK, client_of, fails, pangolin, wanted
 from tests.support.pangolin_server import on_each_profile, serve
@@ -85,7 +85,7 @@ def test_a_host_is_looked_up_as_a_whole(version: Version) -> None:
 def test_a_resource_is_read_with_two_requests_and_its_access_if_it_matters(
     version: Version,
 ) -> None:
-    rule = Rule(1, "DROP", "IP", "192.0.2.1")
+    rule = PangolinRule(1, "DROP", "IP", "192.0.2.1")
     want = wanted(
         rules=(rule,),
         roles=frozenset([2]),
@@ -118,7 +118,7 @@ def test_a_resource_of_another_form_is_reported() -> None:
 
 def test_the_name_of_an_organisation_is_quoted() -> None:
     with pangolin() as (server, _):
-        client = connect(Server(server.url, "a/b"), {KEY: server.key}, QUICK)
+        client = connect(ApiServer(server.url, "a/b"), {KEY: server.key}, QUICK)
         assert client.reader.org_path == "/org/a%2Fb"
 
 
@@ -146,5 +146,5 @@ def test_a_dialect_that_the_caller_remembers_saves_a_request() -> None:
 
 def test_the_timeouts_have_defaults() -> None:
     with serve() as server:
-        client = connect(Server(server.url, "home"), {KEY: server.key})
-        assert client.reader.connection.timeouts == Timeouts()
+        client = connect(ApiServer(server.url, "home"), {KEY: server.key})
+        assert client.reader.connection.timeouts == PangolinTimeouts()

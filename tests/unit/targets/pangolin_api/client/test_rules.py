@@ -6,21 +6,23 @@ from hypothesis import strategies as st
 
 from pic.core.errors import FailureClass
 from pic.targets.pangolin_api.client import rules
-from pic.targets.pangolin_api.client.model import Rule
+from pic.targets.pangolin_api.client.model import PangolinRule
 from tests.support.pangolin_client import fails
 
 
-def made(*pairs: tuple[int, str]) -> tuple[Rule, ...]:
-    return tuple(Rule(priority, "DROP", "IP", f"10.0.0.{word}") for priority, word in pairs)
+def made(*pairs: tuple[int, str]) -> tuple[PangolinRule, ...]:
+    return tuple(PangolinRule(priority, "DROP", "IP", f"10.0.0.{word}") for priority, word in pairs)
 
 
-def live(*pairs: tuple[int, str]) -> list[tuple[int, Rule]]:
+def live(*pairs: tuple[int, str]) -> list[tuple[int, PangolinRule]]:
     return list(enumerate(made(*pairs), 1))
 
 
-def applied(known: list[tuple[int, Rule]], wanted: tuple[Rule, ...]) -> list[Rule]:
+def applied(
+    known: list[tuple[int, PangolinRule]], wanted: tuple[PangolinRule, ...]
+) -> list[PangolinRule]:
     """Return the rules that the server has after a change, in their order."""
-    change = rules.RuleChange(known, wanted, rules.Logins(True, True), is_ruled=True)  # noqa: FBT003
+    change = rules.RuleChange(known, wanted, rules.LoginPhases(True, True), is_ruled=True)  # noqa: FBT003
     new = [*(rule for part in change.closing for rule in part.new), *change.opening]
     gone = {*(number for part in change.closing for number in part.old), *change.last}
     return sorted([*(rule for number, rule in known if number not in gone), *new])
@@ -67,7 +69,7 @@ def test_the_order_is_always_the_wanted_one(
 
 
 def test_rules_that_an_older_pangolin_does_not_have_are_refused() -> None:
-    asn = Rule(1, "DROP", "ASN", "AS1")
+    asn = PangolinRule(1, "DROP", "ASN", "AS1")
 
     rules.check([asn], frozenset())
     with fails(FailureClass.INVALID, "asn"):

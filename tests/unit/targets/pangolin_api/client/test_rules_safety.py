@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from pic.targets.pangolin_api.client.model import Rule
+from pic.targets.pangolin_api.client.model import PangolinRule
 from tests.support.examples import SCALE
 from tests.support.pangolin_client import wanted
 from tests.support.passages import IP, bench, check, check_killed
@@ -18,8 +18,8 @@ KINDS = [
 LISTS = [chosen for count in range(4) for chosen in permutations(KINDS, count)]
 
 
-def numbered(kinds: tuple[tuple[str, str, str], ...]) -> tuple[Rule, ...]:
-    return tuple(Rule(at, *kind) for at, kind in enumerate(kinds, 1))
+def numbered(kinds: tuple[tuple[str, str, str], ...]) -> tuple[PangolinRule, ...]:
+    return tuple(PangolinRule(at, *kind) for at, kind in enumerate(kinds, 1))
 
 
 @pytest.mark.parametrize("before", [True, False])

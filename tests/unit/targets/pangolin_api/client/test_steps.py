@@ -11,8 +11,8 @@ from pic.core.errors import FailureClass
 from pic.model.backends import Backend
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import openapi
-from pic.targets.pangolin_api.client.model import Live, LiveTarget, Rule, Wanted
-from pic.targets.pangolin_api.client.steps import Step, plan, problems
+from pic.targets.pangolin_api.client.model import Live, LiveTarget, PangolinRule, Wanted
+from pic.targets.pangolin_api.client.steps import WriteStep, plan, problems
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import OTHER, TARGET, fails, wanted
 from tests.support.pass_through import passing
@@ -24,7 +24,8 @@ OLD = LiveTarget(
     {"siteId": 1, "ip": "10.0.0.1", "port": 80, "method": "http", "enabled": True, "priority": 100},
 )
 ACCEPT, DROP, PASS = (
-    Rule(at, action, "IP", "192.0.2.1") for at, action in enumerate(("ACCEPT", "DROP", "PASS"))
+    PangolinRule(at, action, "IP", "192.0.2.1")
+    for at, action in enumerate(("ACCEPT", "DROP", "PASS"))
 )
 PASS0, ACCEPT9 = replace(PASS, priority=0), replace(ACCEPT, priority=9)
 OFF = {"blockAccess": False, "emailWhitelistEnabled": False, "applyRules": False}
@@ -36,7 +37,7 @@ def live(fields: dict[str, object] | None = None, **parts: Any) -> Live:
     return replace(Live(ResourceId(1), HOST, {**OFF, **own, **(fields or {})}, (OLD,)), **parts)
 
 
-def short(step: Step) -> str:
+def short(step: WriteStep) -> str:
     if step.action in {"updateResource", "setResourceWhitelist", "setResourceRoles"}:
         body = ", ".join(f"{name}={value}" for name, value in (step.body or {}).items())
         return f"{step.method} {step.path} {body}".replace("  ", " ")
@@ -151,7 +152,7 @@ def test_roles_and_users_go_before_and_come_after() -> None:
     ],
 )
 def test_rules_that_close_come_before_those_that_open(
-    before: tuple[Rule, ...], after: tuple[Rule, ...], requests: list[str]
+    before: tuple[PangolinRule, ...], after: tuple[PangolinRule, ...], requests: list[str]
 ) -> None:
     resource = live({"applyRules": True}, rules=tuple(enumerate(before)))
     assert order(resource, wanted(rules=after)) == requests
@@ -159,7 +160,7 @@ def test_rules_that_close_come_before_those_that_open(
 
 def test_rules_get_their_effect_only_when_all_that_close_exist() -> None:
     resource = live(rules=((7, ACCEPT),))
-    both = order(resource, wanted(rules=(DROP, Rule(9, "ACCEPT", "IP", "192.0.2.9"))))
+    both = order(resource, wanted(rules=(DROP, PangolinRule(9, "ACCEPT", "IP", "192.0.2.9"))))
     opening = order(live(), wanted(rules=(ACCEPT,)))
     assert both == [
         "DELETE /rule/7",

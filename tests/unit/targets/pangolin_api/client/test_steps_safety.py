@@ -10,23 +10,25 @@ from typing import Any
 
 import pytest
 
-from pic.targets.pangolin_api.client.model import Rule, Wanted
+from pic.targets.pangolin_api.client.model import PangolinRule, Wanted
 from tests.support.examples import SCALE
 from tests.support.pangolin_client import wanted
 from tests.support.passages import IP, A, B, bench, check, check_killed
 
 EMAILS: tuple[frozenset[str], ...] = (frozenset(), frozenset([A]), frozenset([A, B]))
-ACCEPT, DROP = Rule(1, "ACCEPT", "IP", IP), Rule(1, "DROP", "IP", IP)
-RULES: tuple[tuple[Rule, ...], ...] = (
+ACCEPT, DROP = PangolinRule(1, "ACCEPT", "IP", IP), PangolinRule(1, "DROP", "IP", IP)
+RULES: tuple[tuple[PangolinRule, ...], ...] = (
     (),
     (ACCEPT,),
     (DROP,),
-    (DROP, Rule(2, "ACCEPT", "CIDR", "0.0.0.0/0")),
-    (Rule(0, "PASS", "IP", IP), DROP),
+    (DROP, PangolinRule(2, "ACCEPT", "CIDR", "0.0.0.0/0")),
+    (PangolinRule(0, "PASS", "IP", IP), DROP),
 )
 
 
-def states(rules: tuple[tuple[Rule, ...], ...], **fields: tuple[object, ...]) -> list[Wanted]:
+def states(
+    rules: tuple[tuple[PangolinRule, ...], ...], **fields: tuple[object, ...]
+) -> list[Wanted]:
     names = ("sso", "emails", "rules", *fields)
     values = product((True, False), EMAILS, rules, *fields.values())
     chosen: list[dict[str, Any]] = [dict(zip(names, choice, strict=True)) for choice in values]

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from pic.core.json_values import Raw
 from pic.model.backends import Backend, HealthCheck
-from pic.targets.pangolin_api.client.model import Rule, Wanted
+from pic.targets.pangolin_api.client.model import PangolinRule, Wanted
 from pic.targets.pangolin_api.provider import inputs, resource
 from tests.support.pangolin_client import raising
 from tests.support.pass_through import passing
@@ -50,7 +50,7 @@ resources = st.builds(
     enabled=st.booleans(),
     rules=st.none()
     | st.lists(kinds, max_size=3).map(
-        lambda found: tuple(Rule(at, *kind) for at, kind in enumerate(found, 1))
+        lambda found: tuple(PangolinRule(at, *kind) for at, kind in enumerate(found, 1))
     ),
     roles=st.none() | st.frozensets(st.integers(2, 9), max_size=2),
     users=st.none() | st.frozensets(st.sampled_from("ab"), max_size=2),
@@ -75,8 +75,8 @@ def test_what_is_asked_for_passes_the_engine_unchanged(wanted: Wanted) -> None:
 @pytest.mark.parametrize(
     "more",
     [
-        {"rules": (Rule(1, "DROP", "COUNTRY", "XX", enabled=False),)},
-        {"rules": (Rule(7, "DROP", "COUNTRY", "XX"),)},
+        {"rules": (PangolinRule(1, "DROP", "COUNTRY", "XX", enabled=False),)},
+        {"rules": (PangolinRule(7, "DROP", "COUNTRY", "XX"),)},
         {"ssl": True},
     ],
 )

@@ -12,9 +12,9 @@ from pic.targets.base.partial import PartialError
 from pic.targets.base.values import plain
 from pic.targets.pangolin_api.client import policies, private, private_writing
 from pic.targets.pangolin_api.client.errors import GoneError
-from pic.targets.pangolin_api.client.model import Credentials
+from pic.targets.pangolin_api.client.model import LockValue
 from pic.targets.pangolin_api.provider import inputs, operations, resource
-from pic.targets.pangolin_api.provider.operations import Link
+from pic.targets.pangolin_api.provider.operations import SharedClient
 from tests.support.pangolin_api import HOST, Caller
 from tests.support.pangolin_client import OTHER, TARGET, client_of, fails, raising, wanted
 from tests.support.pangolin_provider import properties
@@ -33,9 +33,9 @@ def server():
 
 def link(server, *, readable=True):
     """Return the link of a new run."""
-    made = Link(lambda: client_of(server))
+    made = SharedClient(lambda: client_of(server))
     if readable:
-        made.read_secret = lambda _, stamp: Credentials(f"word-{stamp[-1]}")
+        made.read_secret = lambda _, stamp: LockValue(f"word-{stamp[-1]}")
     return made
 
 

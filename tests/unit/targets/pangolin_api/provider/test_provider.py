@@ -13,7 +13,7 @@ from dev.pangolin_api.messages import plain
 from pic.core import wording
 from pic.targets.base import NOT_CONFIGURED
 from pic.targets.pangolin_api.client.model import Wanted
-from pic.targets.pangolin_api.provider.provider import Pangolin as Provider
+from pic.targets.pangolin_api.provider.provider import PangolinProvider as Provider
 from tests.support.pangolin_api import HOST, Caller, Witness
 from tests.support.pangolin_client import OTHER, TARGET, wanted
 from tests.support.pangolin_provider import URN, properties, with_provider

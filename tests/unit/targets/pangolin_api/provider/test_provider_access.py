@@ -11,10 +11,10 @@ from dev.pangolin_api import Fault, Pangolin
 from pic.core.json_values import Raw
 from pic.model.backends import Backend, HealthCheck
 from pic.model.plan import PUBLIC_TYPE
-from pic.targets.pangolin_api.client.client import Client, Server
-from pic.targets.pangolin_api.client.model import Rule, Wanted
+from pic.targets.pangolin_api.client.client import ApiServer, Client
+from pic.targets.pangolin_api.client.model import PangolinRule, Wanted
 from pic.targets.pangolin_api.provider import inputs
-from pic.targets.pangolin_api.provider.provider import Pangolin as Provider
+from pic.targets.pangolin_api.provider.provider import PangolinProvider as Provider
 from tests.support.pangolin_api import HOST, Caller
 from tests.support.pangolin_client import TARGET, client_of, wanted
 from tests.support.pangolin_server import serve
@@ -22,11 +22,11 @@ from tests.support.pass_through import passing
 from tests.support.provider import Calls, partial_failure, talk
 
 URN = f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::{HOST}"
-DROP = Rule(1, "DROP", "IP", "192.0.2.1")
+DROP = PangolinRule(1, "DROP", "IP", "192.0.2.1")
 CHECKED: Backend = replace(TARGET, health=HealthCheck(path="/up", interval=30))
 FULL = wanted(
     targets=(CHECKED,),
-    rules=(DROP, Rule(2, "ACCEPT", "CIDR", "10.0.0.0/8")),
+    rules=(DROP, PangolinRule(2, "ACCEPT", "CIDR", "10.0.0.0/8")),
     roles=frozenset([2]),
     users=frozenset(["user-1"]),
     emails=frozenset(["a@example.com"]),
@@ -48,7 +48,7 @@ def properties(want: Wanted) -> dict[str, Any]:
 
 
 def with_provider(server: Pangolin, act: Callable[[Calls], Awaitable[Any]]) -> Any:
-    def connect(_: Server) -> Client:
+    def connect(_: ApiServer) -> Client:
         client = client_of(server)
         client.sleep = lambda _: server.report_health("healthy")
         return client

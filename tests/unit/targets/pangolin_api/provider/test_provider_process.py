@@ -15,9 +15,9 @@ from dev.pangolin_api import Pangolin
 from pic.core.errors import PangolinError
 from pic.pangolin_api import plugin
 from pic.targets.base import INTERRUPTED, values
-from pic.targets.pangolin_api.client.client import Client, Server
+from pic.targets.pangolin_api.client.client import ApiServer, Client
 from pic.targets.pangolin_api.client.connection import KEY
-from pic.targets.pangolin_api.provider.provider import Pangolin as Provider
+from pic.targets.pangolin_api.provider.provider import PangolinProvider as Provider
 from tests.support.pangolin_provider import URN, properties, with_provider
 from tests.support.provider import Calls, failure, talk
 from tests.support.waiting import until
@@ -38,7 +38,7 @@ def test_a_cancel_refuses_what_comes_later() -> None:
 def test_a_cancel_refuses_what_waits_and_finishes_what_has_begun() -> None:
     begun, release = threading.Event(), threading.Event()
 
-    def connect(_: Server) -> Client:
+    def connect(_: ApiServer) -> Client:
         begun.set()
         release.wait()
         raise PangolinError("it was tried")
@@ -78,7 +78,7 @@ def test_the_provider_returns_its_schema() -> None:
 
 def test_the_key_comes_from_the_environment() -> None:
     with Pangolin() as server:
-        connected = plugin.connector({KEY: server.key})(Server(server.url, "home"))
+        connected = plugin.connector({KEY: server.key})(ApiServer(server.url, "home"))
         assert connected.reader.resources() == ()
 
 

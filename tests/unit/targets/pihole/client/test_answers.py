@@ -13,13 +13,13 @@ from pic.targets.pihole.client.answers import (
     refusal,
     wrong_password,
 )
-from pic.targets.pihole.client.http import Response
+from pic.targets.pihole.client.http import PiholeResponse
 from tests.support.pihole_fakes import Details, details, is_error
 from tests.support.wording import says
 
 
-def error(status: int, key: str, message: str, hint: str | None = None) -> Response:
-    return Response(status, {"error": {"key": key, "message": message, "hint": hint}})
+def error(status: int, key: str, message: str, hint: str | None = None) -> PiholeResponse:
+    return PiholeResponse(status, {"error": {"key": key, "message": message, "hint": hint}})
 
 
 READ = "Unable to change configuration (read-only)"
@@ -51,11 +51,11 @@ APP = "The current app session is not allowed to … (webserver.api.app_sudo is 
             error(429, "api_seats_exceeded", "API seats exceeded"),
             (FailureClass.RATE_LIMITED, 60, SEATS),
         ),
-        (Response(429, {"error": "odd"}), (FailureClass.RATE_LIMITED, 60, RATE)),
+        (PiholeResponse(429, {"error": "odd"}), (FailureClass.RATE_LIMITED, 60, RATE)),
     ],
 )
 def test_each_unsuccessful_answer_has_an_error_with_its_class(
-    answer: Response, expected: Details
+    answer: PiholeResponse, expected: Details
 ) -> None:
     assert details(refusal(answer, "writing")) == expected
 
@@ -64,8 +64,12 @@ def test_each_unsuccessful_answer_has_an_error_with_its_class(
     ("answer", "kind", "facts"),
     [
         (error(403, "forbidden", "Something else"), FailureClass.AUTH, ["Something else"]),
-        (Response(400, text="Malformed message"), FailureClass.INVALID, ["Malformed message"]),
-        (Response(404, {"took": 0.1}), FailureClass.TEMPORARY, []),
+        (
+            PiholeResponse(400, text="Malformed message"),
+            FailureClass.INVALID,
+            ["Malformed message"],
+        ),
+        (PiholeResponse(404, {"took": 0.1}), FailureClass.TEMPORARY, []),
         (
             error(500, "internal_error", "Cannot write", "disk full"),
             FailureClass.TEMPORARY,
@@ -75,7 +79,7 @@ def test_each_unsuccessful_answer_has_an_error_with_its_class(
     ids=["403", "400", "404", "500"],
 )
 def test_any_other_answer_is_quoted_with_its_status(
-    answer: Response, kind: FailureClass, facts: list[str]
+    answer: PiholeResponse, kind: FailureClass, facts: list[str]
 ) -> None:
     assert is_error(details(refusal(answer, "writing")), kind, "writing", answer.status, *facts)
 

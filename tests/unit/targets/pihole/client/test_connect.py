@@ -7,7 +7,13 @@ from dev.pihole import PiHole
 from pic.core.errors import FailureClass
 from pic.model.plan import LiveRecord
 from pic.settings.parse import PiholeApi, Settings, TakeOver
-from pic.targets.pihole.client.connect import Reading, SessionTimeouts, open_session, password, read
+from pic.targets.pihole.client.connect import (
+    PiholeContents,
+    SessionTimeouts,
+    open_session,
+    password,
+    read,
+)
 from pic.targets.pihole.client.lock import LockTimeouts, hold_lock
 from tests.support.pihole_fakes import CLUSTER, a, is_error, ours, refused
 
@@ -51,7 +57,7 @@ def test_a_session_uses_the_interface_of_the_settings(api: str) -> None:
         reading = read(settings(server), CLUSTER, environment)
 
         # Without markers, the register and the state decide whose a record is.
-        assert reading == Reading(
+        assert reading == PiholeContents(
             (LiveRecord("nas", "192.0.2.1"), LiveRecord("web", "192.0.2.9", ours=api == "v6"))
         )
         assert server.lines[1] == (ours("192.0.2.9", "web") if api == "v6" else "192.0.2.9 web")

@@ -11,7 +11,7 @@ from pic.core.errors import FailureClass
 from pic.model.plan import Family, LiveRecord
 from pic.settings.field import TakeOver
 from pic.targets.pihole.client.dns_local import RECORDS_PATH, DnsLocal
-from pic.targets.pihole.client.http import Client
+from pic.targets.pihole.client.http import PiholeClient
 from pic.targets.pihole.client.protocol import RecordEdit
 from tests.support.pihole_fakes import (
     Details,
@@ -35,7 +35,9 @@ def pihole(*records: str, **options: Any) -> Iterator[tuple[PiHole, DnsLocal]]:
 
 
 def dns_local(server: PiHole, *owned: str, take_over: TakeOver = TakeOver.NONE) -> DnsLocal:
-    return DnsLocal(Client(server.url), server.password, frozenset(owned), take_over=take_over)
+    return DnsLocal(
+        PiholeClient(server.url), server.password, frozenset(owned), take_over=take_over
+    )
 
 
 def requests(server: PiHole) -> list[str]:
@@ -224,7 +226,7 @@ def test_a_real_pihole_does_not_have_this_interface() -> None:
 
 def test_a_wrong_token_fails_at_the_first_request() -> None:
     with pihole() as (server, _):
-        local = DnsLocal(Client(server.url), "wrong", frozenset())
+        local = DnsLocal(PiholeClient(server.url), "wrong", frozenset())
 
         assert refused(lambda: local.apply([a("a"), a("b")]))[0] == FailureClass.AUTH
         assert requests(server) == ["GET "]
@@ -233,6 +235,6 @@ def test_a_wrong_token_fails_at_the_first_request() -> None:
 @pytest.mark.parametrize("body", [[], {}, {"data": {}}, {"data": [3]}, {"data": [{"domain": "a"}]}])
 def test_records_of_an_unknown_form_are_an_error_and_not_an_empty_list(body: object) -> None:
     with scripted_server(answer(200, body)) as server:
-        local = DnsLocal(Client(server.url), "token", frozenset())
+        local = DnsLocal(PiholeClient(server.url), "token", frozenset())
 
         assert is_error(refused(local.read), FailureClass.INVALID, "pic:piholeApi")

@@ -4,7 +4,7 @@ from pic.core.errors import FailureClass, PiholeError
 from pic.model.plan import Family, LiveRecord, Maker
 from pic.settings.field import TakeOver
 from pic.targets.pihole.client.hosts_lines import (
-    Change,
+    LineChange,
     Merged,
     Rules,
     lost_lines,
@@ -69,9 +69,9 @@ def test_new_lines_come_last_sorted_by_host_and_all_other_lines_stay() -> None:
     assert merged == Merged(
         (*lines, ours("192.0.2.9", "a"), ours("2001:db8::1", "a"), ours("192.0.2.9", "b")),
         (
-            Change(a("a"), ours("192.0.2.9", "a")),
-            Change(aaaa("a", "2001:DB8::1"), ours("2001:db8::1", "a")),
-            Change(a("b"), ours("192.0.2.9", "b")),
+            LineChange(a("a"), ours("192.0.2.9", "a")),
+            LineChange(aaaa("a", "2001:DB8::1"), ours("2001:db8::1", "a")),
+            LineChange(a("b"), ours("192.0.2.9", "b")),
         ),
     )
 
@@ -86,7 +86,7 @@ def test_a_new_address_replaces_all_our_lines_of_that_host_and_family() -> None:
 
     assert merge(lines, [a("web")], RULES) == Merged(
         (ours("192.0.2.9", "web"), "192.0.2.7 nas", ours("2001:db8::1", "web")),
-        (Change(a("web"), ours("192.0.2.9", "web"), (0, 2)),),
+        (LineChange(a("web"), ours("192.0.2.9", "web"), (0, 2)),),
     )
 
 
@@ -107,7 +107,7 @@ def test_a_delete_removes_all_our_lines_of_that_host_and_family_and_nothing_else
     lines = [ours("192.0.2.9", "web"), *foreign, ours("192.0.2.1", "web")]
 
     assert merge(lines, [a("web.", None)], RULES) == Merged(
-        tuple(foreign), (Change(a("web.", None), None, (0, 5)),)
+        tuple(foreign), (LineChange(a("web.", None), None, (0, 5)),)
     )
     assert merge(foreign, [a("web", None)], RULES) == Merged(tuple(foreign))
 
@@ -143,7 +143,7 @@ def test_a_foreign_line_with_one_name_is_taken_over_if_allowed() -> None:
 
     assert merge(lines, [a("web")], TAKE_OVER) == Merged(
         (ours("192.0.2.9", "web"), "192.0.2.1 nas", "2001:db8::1 web"),
-        (Change(a("web"), ours("192.0.2.9", "web"), (0, 2)),),
+        (LineChange(a("web"), ours("192.0.2.9", "web"), (0, 2)),),
     )
 
 
@@ -286,13 +286,13 @@ def test_an_edit_takes_its_host_from_a_shared_line() -> None:
 
     assert merge(lines, [a("b", "192.0.2.1")], RULES) == Merged(tuple(lines))
     assert merge(lines, [a("b", None)], RULES) == Merged(
-        (shared("192.0.2.1", "a", "c"), lines[1]), (Change(a("b", None), None, (), (0,)),)
+        (shared("192.0.2.1", "a", "c"), lines[1]), (LineChange(a("b", None), None, (), (0,)),)
     )
     assert merge(lines, [a("b"), a("c", None)], RULES) == Merged(
         (ours("192.0.2.1", "a"), lines[1], ours("192.0.2.9", "b")),
         (
-            Change(a("b"), ours("192.0.2.9", "b"), (), (0,)),
-            Change(a("c", None), None, (), (0,)),
+            LineChange(a("b"), ours("192.0.2.9", "b"), (), (0,)),
+            LineChange(a("c", None), None, (), (0,)),
         ),
     )
     assert merge(lines, [a(host, None) for host in "abc"], RULES).lines == (lines[1],)

@@ -12,9 +12,9 @@ from dev.pihole import PiHole, tls
 from pic.core.errors import FailureClass, PiholeError
 from pic.targets.pihole.client.http import (
     LARGEST_ANSWER,
-    Client,
     HttpTimeouts,
-    Response,
+    PiholeClient,
+    PiholeResponse,
     Trust,
     certificate_remedy,
     normalise,
@@ -36,8 +36,8 @@ def secured() -> Iterator[PiHole]:
         yield server
 
 
-def client(server: PiHole, trust: Trust | None = None) -> Client:
-    return Client(server.url, trust)
+def client(server: PiHole, trust: Trust | None = None) -> PiholeClient:
+    return PiholeClient(server.url, trust)
 
 
 @pytest.mark.parametrize(
@@ -60,12 +60,12 @@ def test_a_url_from_a_browser_is_cut_back_to_the_base_url(url: str, base: str) -
 
 def test_each_request_goes_below_the_url_on_its_own_connection() -> None:
     with scripted_server(answer(200, {"a": 1}), answer(204)) as server:
-        client = Client(f"{server.url}/pihole/admin")
+        client = PiholeClient(f"{server.url}/pihole/admin")
         answers = [client.send("PUT", "/api/x", {"b": "ü"}, {"X-It": "y"}), client.send("GET", "/")]
 
     host = server.url.removeprefix("http://")
     common = ["Accept: application/json", "Connection: close", "Content-Type: application/json"]
-    assert answers == [Response(200, {"a": 1}), Response(204)]
+    assert answers == [PiholeResponse(200, {"a": 1}), PiholeResponse(204)]
     assert server.heads == [
         [
             "PUT /pihole/api/x HTTP/1.1",
@@ -90,20 +90,21 @@ def test_each_request_goes_below_the_url_on_its_own_connection() -> None:
 def test_a_body_that_is_not_a_json_object_is_returned_as_text() -> None:
     bodies = [b"<html>\xff", b"[1]", b"[" * 100_000, b" " + b"x" * 300]
     with scripted_server(*(answer(400, body) for body in bodies)) as server:
-        answers = [Client(server.url).send("GET", "/") for _ in bodies]
+        answers = [PiholeClient(server.url).send("GET", "/") for _ in bodies]
 
     assert answers == [
-        Response(400, text="<html>\ufffd"),
-        Response(400, text="[1]"),
-        Response(400, text="[" * 200),
-        Response(400, text="x" * 199),
+        PiholeResponse(400, text="<html>\ufffd"),
+        PiholeResponse(400, text="[1]"),
+        PiholeResponse(400, text="[" * 200),
+        PiholeResponse(400, text="x" * 199),
     ]
 
 
 def test_many_threads_send_one_request_at_a_time() -> None:
     with PiHole() as server:
         work = [
-            threading.Thread(target=Client(server.url).send, args=("GET", "/x")) for _ in "12345"
+            threading.Thread(target=PiholeClient(server.url).send, args=("GET", "/x"))
+            for _ in "12345"
         ]
         for thread in work:
             thread.start()
@@ -125,7 +126,7 @@ def test_many_threads_send_one_request_at_a_time() -> None:
 )
 def test_an_incomplete_answer_is_a_temporary_error(raw: bytes, fact: str) -> None:
     with scripted_server(raw) as server:
-        error = refused(lambda: Client(server.url).send("GET", "/"))
+        error = refused(lambda: PiholeClient(server.url).send("GET", "/"))
 
     assert is_error(error, FailureClass.TEMPORARY, server.url, fact, "pic:piholeUrl")
 
@@ -133,15 +134,15 @@ def test_an_incomplete_answer_is_a_temporary_error(raw: bytes, fact: str) -> Non
 def test_a_server_that_does_not_answer_is_a_temporary_error() -> None:
     with socket.create_server(("127.0.0.1", 0)) as silent:
         url = f"http://127.0.0.1:{silent.getsockname()[1]}"
-        silence = refused(lambda: Client(url, timeouts=SHORT).send("GET", "/"))
-    refusal = refused(lambda: Client(url).send("GET", "/"))
+        silence = refused(lambda: PiholeClient(url, timeouts=SHORT).send("GET", "/"))
+    refusal = refused(lambda: PiholeClient(url).send("GET", "/"))
 
     assert is_error(silence, FailureClass.TEMPORARY, url, "0.05")
     assert is_error(refusal, FailureClass.TEMPORARY, url, "Connection refused", "pic:piholeUrl")
 
 
 def test_a_name_that_does_not_resolve_is_a_temporary_error() -> None:
-    kind, _, message = refused(lambda: Client("http://pi.hole.invalid").send("GET", "/"))
+    kind, _, message = refused(lambda: PiholeClient("http://pi.hole.invalid").send("GET", "/"))
 
     assert (kind, "http://pi.hole.invalid" in message) == (FailureClass.TEMPORARY, True)
 
@@ -149,7 +150,9 @@ def test_a_name_that_does_not_resolve_is_a_temporary_error() -> None:
 @pytest.mark.parametrize("length", [b"Content-Length: 1000\r\n", b""], ids=["length", "to the end"])
 def test_an_answer_that_drips_is_cut_off(length: bytes) -> None:
     with dripping(b"HTTP/1.1 200 X\r\n" + length + b"\r\n") as url:
-        error = refused(lambda: Client(url, timeouts=HttpTimeouts(total=0.2)).send("GET", "/"))
+        error = refused(
+            lambda: PiholeClient(url, timeouts=HttpTimeouts(total=0.2)).send("GET", "/")
+        )
 
     assert is_error(error, FailureClass.TEMPORARY, url, "0.2")
 
@@ -158,7 +161,7 @@ def test_an_answer_that_drips_through_tls_is_cut_off(secured: PiHole) -> None:
     assert secured.ca is not None
     with dripping(b"HTTP/1.1 200 X\r\n\r\n", tls.context(secured.ca.parent)) as url:
         address = url.replace("http", "https")
-        client = Client(address, Trust(insecure=True), HttpTimeouts(total=0.2))
+        client = PiholeClient(address, Trust(insecure=True), HttpTimeouts(total=0.2))
         error = refused(lambda: client.send("GET", "/"))
 
     assert is_error(error, FailureClass.TEMPORARY, address, "0.2")
@@ -190,7 +193,7 @@ def dripping(head: bytes, secured: ssl.SSLContext | None = None) -> Iterator[str
 
 def test_a_redirect_is_an_error_and_is_not_followed() -> None:
     with scripted_server(answer(308, None, "Location: https://pi.hole/api"), answer(302)) as server:
-        errors = [refused(lambda: Client(server.url).send("GET", "/api")) for _ in "12"]
+        errors = [refused(lambda: PiholeClient(server.url).send("GET", "/api")) for _ in "12"]
 
     assert is_error(
         errors[0], FailureClass.INVALID, server.url, "https://pi.hole/api", "pic:piholeUrl"
@@ -202,7 +205,7 @@ def test_tls_uses_the_name_and_the_authority_of_the_settings(secured: PiHole) ->
     trust = Trust(ca=str(secured.ca), server_name="pi.hole")
 
     for accepted in (trust, Trust(insecure=True)):
-        assert Client(secured.url, accepted).send("GET", "/api/auth").status == 401
+        assert PiholeClient(secured.url, accepted).send("GET", "/api/auth").status == 401
 
 
 def test_a_certificate_for_another_name_is_refused_with_the_remedy(secured: PiHole) -> None:
@@ -212,13 +215,15 @@ def test_a_certificate_for_another_name_is_refused_with_the_remedy(secured: PiHo
     ):
         trust = Trust(ca=str(secured.ca), server_name=name)
 
-        error = refused(lambda: Client(secured.url, trust).send("GET", "/"))  # noqa: B023
+        error = refused(lambda: PiholeClient(secured.url, trust).send("GET", "/"))  # noqa: B023
 
         assert is_error(error, FailureClass.AUTH, secured.url, reason, "pic:piholeServerName")
 
 
 def test_a_certificate_of_an_unknown_authority_is_refused_with_the_remedy(secured: PiHole) -> None:
-    error = refused(lambda: Client(secured.url, Trust(server_name="pi.hole")).send("GET", "/"))
+    error = refused(
+        lambda: PiholeClient(secured.url, Trust(server_name="pi.hole")).send("GET", "/")
+    )
 
     assert is_error(
         error,
@@ -234,7 +239,7 @@ def test_an_invalid_certificate_file_is_an_error_before_any_request(tmp_path: Pa
     wrong.write_text("no certificate")
 
     errors = [
-        refused(lambda: Client("https://pi.hole", Trust(ca=str(path))))  # noqa: B023
+        refused(lambda: PiholeClient("https://pi.hole", Trust(ca=str(path))))  # noqa: B023
         for path in (missing, wrong)
     ]
 
@@ -253,7 +258,7 @@ def test_https_to_a_server_without_tls_is_an_error_with_a_remedy() -> None:
         thread = threading.Thread(target=_answer_in_clear, args=[server])
         thread.start()
         url = f"https://127.0.0.1:{server.getsockname()[1]}"
-        _, _, message = refused(lambda: Client(url).send("GET", "/"))
+        _, _, message = refused(lambda: PiholeClient(url).send("GET", "/"))
         thread.join()
 
     assert says(message, url, "TLS", "pic:piholeUrl", "http://", varying=OF_OPENSSL)
@@ -262,7 +267,7 @@ def test_https_to_a_server_without_tls_is_an_error_with_a_remedy() -> None:
 def test_http_to_a_port_for_https_is_an_error_with_a_remedy() -> None:
     with PiHole(tls=True) as server:
         url = server.url.replace("https:", "http:")
-        _, _, message = refused(lambda: Client(url).send("GET", "/"))
+        _, _, message = refused(lambda: PiholeClient(url).send("GET", "/"))
 
     assert says(message, url, "webserver.acl", "pic:piholeUrl", "https://")
 
@@ -272,7 +277,7 @@ def test_a_server_that_closes_a_connection_for_tls_may_have_an_access_list() -> 
         thread = threading.Thread(target=_close_the_next, args=[server])
         thread.start()
         url = f"https://127.0.0.1:{server.getsockname()[1]}"
-        _, _, message = refused(lambda: Client(url).send("GET", "/"))
+        _, _, message = refused(lambda: PiholeClient(url).send("GET", "/"))
         thread.join()
 
     assert says(message, url, "webserver.acl")
@@ -295,6 +300,6 @@ def _answer_in_clear(server: socket.socket) -> None:
 def test_no_error_contains_a_header_or_a_body() -> None:
     secret = "hunter2"  # noqa: S105 - the test searches for it
     with scripted_server(b"") as server, pytest.raises(PiholeError) as error:
-        Client(server.url).send("POST", "/", {"password": secret}, {"X-It": secret})
+        PiholeClient(server.url).send("POST", "/", {"password": secret}, {"X-It": secret})
 
     assert secret not in "".join(traceback.format_exception(error.value))

@@ -2,7 +2,7 @@
 
 from pic.core.errors import FailureClass
 from pic.model.plan import Family
-from pic.targets.pihole.client.hosts_lines import Change, merge, rules_for
+from pic.targets.pihole.client.hosts_lines import LineChange, merge, rules_for
 from pic.targets.pihole.client.lines import compact, shared_line
 from pic.targets.pihole.client.protocol import RecordEdit
 from pic.targets.pihole.client.requests import (
@@ -36,12 +36,12 @@ def write(lines: list[str], *edits: RecordEdit) -> ReplaceList | EditLines:
     return next_write(lines, merge(lines, edits, RULES).changes, MARKER)
 
 
-def added(host: str, *removed: int) -> Change:
-    return Change(edit(host), line(host), removed)
+def added(host: str, *removed: int) -> LineChange:
+    return LineChange(edit(host), line(host), removed)
 
 
 def test_a_single_change_goes_line_by_line() -> None:
-    gone = Change(edit("a", None), None, (0,))
+    gone = LineChange(edit("a", None), None, (0,))
 
     assert write([], edit("a")) == EditLines((Put(line("a"), (added("a"),)),))
     assert write([line("a")], edit("a", None)) == EditLines((), ((line("a"), (gone,)),))
@@ -53,7 +53,7 @@ def test_a_single_change_goes_line_by_line() -> None:
 
 def test_a_host_leaves_a_shared_line_after_the_rest_of_it_was_added() -> None:
     shared = shared_line(OLD, ["a", "b"], MARKER)
-    change = Change(edit("a", None), None, (), (0,))
+    change = LineChange(edit("a", None), None, (), (0,))
 
     assert write([shared], edit("a", None)) == EditLines(
         (Put(line("b", OLD)),), ((shared, (change,)),)
@@ -104,7 +104,7 @@ def test_a_list_that_is_too_long_is_changed_line_by_line() -> None:
         ),
         (
             (old[67], (added("a", 67),)),
-            (old[68], (Change(edit("d", None), None, (), (68,)),)),
+            (old[68], (LineChange(edit("d", None), None, (), (68,)),)),
         ),
     )
     assert write(LONG, edit("b"), edit("c")) == EditLines((Put(shared, (b, c)),))

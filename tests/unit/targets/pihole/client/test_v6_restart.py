@@ -5,7 +5,7 @@ import pytest
 from dev.pihole import Fault, PiHole
 from pic.core.errors import FailureClass
 from pic.targets.pihole.client.hosts_lines import rules_for
-from pic.targets.pihole.client.http import Client
+from pic.targets.pihole.client.http import PiholeClient
 from pic.targets.pihole.client.v6 import HOSTS_PATH, V6
 from pic.targets.pihole.client.v6_session import RESTART_PAUSES, Session
 from tests.support.pihole_fakes import CLUSTER, a, ours, refused
@@ -44,7 +44,7 @@ def test_a_closed_port_and_a_lost_session_do_not_fail_the_write() -> None:
                 server.restart()
 
         server.inject(read_back("die", 1))
-        with Session(Client(server.url), server.password, come_back) as session:
+        with Session(PiholeClient(server.url), server.password, come_back) as session:
             assert V6(session, rules_for(CLUSTER, "")).apply([a("web")]) == {}
 
         assert server.lines == [*FOREIGN, ours("192.0.2.9", "web")]

@@ -7,7 +7,7 @@ import pytest
 from dev.pihole import Fault, PiHole
 from pic.core.errors import FailureClass, PiholeError
 from pic.targets.pihole.client import answers
-from pic.targets.pihole.client.http import Client
+from pic.targets.pihole.client.http import PiholeClient
 from pic.targets.pihole.client.v6_session import Session
 from tests.support.pihole_fakes import answer, is_error, no_sleep, refused, scripted_server
 from tests.support.pihole_v6 import APP_PASSWORD
@@ -18,7 +18,7 @@ READ_ONLY = "/api/config/misc/readOnly"
 
 def new_session(server: PiHole, password: str = "", pauses: list[float] | None = None) -> Session:
     sleep = ([] if pauses is None else pauses).append
-    return Session(Client(server.url), password or server.password, sleep)
+    return Session(PiholeClient(server.url), password or server.password, sleep)
 
 
 def open_and_close(session: Session) -> None:
@@ -156,7 +156,7 @@ def test_a_login_succeeds_once_the_rate_limit_ends(server: PiHole) -> None:
     def lift_limit(_: float) -> None:
         server.logins = "accepted"
 
-    open_and_close(Session(Client(server.url), server.password, lift_limit))
+    open_and_close(Session(PiholeClient(server.url), server.password, lift_limit))
 
 
 def test_pic_does_not_wait_for_a_free_session() -> None:
@@ -200,14 +200,18 @@ def test_an_answer_that_is_not_from_pihole_v6_has_an_error_of_its_own(
     raw: bytes, facts: list[object]
 ) -> None:
     with scripted_server(raw) as server:
-        error = refused(lambda: open_and_close(Session(Client(server.url), "secret", no_sleep)))
+        error = refused(
+            lambda: open_and_close(Session(PiholeClient(server.url), "secret", no_sleep))
+        )
 
     assert is_error(error, FailureClass.INVALID, server.url, *facts, "pic:piholeApi", "v6.0.3")
 
 
 def test_a_pihole_that_answers_503_is_a_temporary_error() -> None:
     with scripted_server(answer(503, b"Service Unavailable")) as server:
-        error = refused(lambda: open_and_close(Session(Client(server.url), "secret", no_sleep)))
+        error = refused(
+            lambda: open_and_close(Session(PiholeClient(server.url), "secret", no_sleep))
+        )
 
     assert is_error(error, FailureClass.TEMPORARY, 503, "Service Unavailable")
 
@@ -215,6 +219,8 @@ def test_a_pihole_that_answers_503_is_a_temporary_error() -> None:
 def test_a_session_id_that_would_break_a_header_is_refused() -> None:
     raw = answer(200, {"session": {"valid": True, "sid": "a\r\nX-Evil: 1"}})
     with scripted_server(raw) as server:
-        error = refused(lambda: open_and_close(Session(Client(server.url), "secret", no_sleep)))
+        error = refused(
+            lambda: open_and_close(Session(PiholeClient(server.url), "secret", no_sleep))
+        )
 
     assert is_error(error, FailureClass.TEMPORARY)

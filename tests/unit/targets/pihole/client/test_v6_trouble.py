@@ -9,7 +9,7 @@ from dev.pihole import Fault, PiHole
 from pic.core.errors import FailureClass
 from pic.targets.pihole.client import answers
 from pic.targets.pihole.client.hosts_lines import rules_for
-from pic.targets.pihole.client.http import Client
+from pic.targets.pihole.client.http import PiholeClient
 from pic.targets.pihole.client.v6 import HOSTS_PATH, V6
 from pic.targets.pihole.client.v6_session import Session
 from tests.support.pihole_fakes import (
@@ -99,7 +99,7 @@ NEW = [ours("192.0.2.9", "a"), ours("192.0.2.9", "b")]
 
 def applied(url: str) -> Callable[[], object]:
     def apply() -> object:
-        with Session(Client(url), "secret", no_sleep) as session:
+        with Session(PiholeClient(url), "secret", no_sleep) as session:
             return V6(session, rules_for(CLUSTER, "")).apply([a("a"), a("b")])
 
     return apply

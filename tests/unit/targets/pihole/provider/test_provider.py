@@ -15,7 +15,7 @@ from pic.core.errors import FailureClass, PiholeError
 from pic.model.plan import RECORD_TYPE, LiveRecord
 from pic.pihole import plugin
 from pic.settings.parse import Settings, TakeOver
-from pic.targets.pihole.provider.provider import Pihole
+from pic.targets.pihole.provider.provider import PiholeProvider
 from tests.support.pihole import MemoryPihole
 from tests.support.provider import Calls, failure, talk
 from tests.support.waiting import until
@@ -73,7 +73,7 @@ def with_provider(act: Act, pihole: MemoryPihole | None = None, parent: int = 0)
     def acting(calls: Calls) -> Awaitable[Any]:
         return act(Provider(pihole, calls, configured))
 
-    return talk(Pihole(open_session), URN, acting, parent)
+    return talk(PiholeProvider(open_session), URN, acting, parent)
 
 
 def test_a_record_is_created_read_updated_and_deleted() -> None:
