@@ -19,8 +19,9 @@ from dev import browser
 from dev.browser import Browser, BrowserError
 from pic.planning.ownership.memory import Ownership
 from pic.planning.trail import FullTrail
-from pic.report import exposure, page
-from pic.report.exposure import ExposureReport
+from pic.report import page
+from pic.report.explain import exposure
+from pic.report.explain.exposure import ExposureReport
 from pic.run import explaining
 from pic.run.reading import Reading
 from pic.run.situation import gather

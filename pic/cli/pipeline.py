@@ -13,7 +13,8 @@ from dataclasses import field
 from datetime import UTC, datetime
 from pathlib import Path
 
-from pic.cli import main, reporting
+from pic.cli import main
+from pic.cli.review import reporting
 from pic.cluster import access, endpoint
 from pic.core.errors import PicError, SettingsError
 from pic.core.frozen import frozen

@@ -62,7 +62,7 @@ def _kind(options: argparse.Namespace, environment: Mapping[str, str]) -> type[R
 
 def _by_workflow(stack: str | None) -> type[Renderer]:
     """Advise the job if this folder has a schedule for the stack that keeps its own state."""
-    from pic.cli.pipeline_files import single_path  # noqa: PLC0415 - no deployment needs it
+    from pic.cli.project_files.pipeline_files import single_path  # noqa: PLC0415 - no deployment needs it
 
     names = [short_name(stack)] if stack else stacks(Path())
     if len(names) != 1:

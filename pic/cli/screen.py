@@ -5,7 +5,7 @@ import shutil
 from collections.abc import Mapping
 from typing import TextIO
 
-from pic.report import wrapping
+from pic.report.layout import wrapping
 
 # The sign that begins a block of a report, and the code of its colour.
 _COLOURS = {"-": "31", "!": "1;33", "+": "32", "~": "36", "=": "33"}

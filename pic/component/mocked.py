@@ -13,7 +13,7 @@ from pic.core.errors import EngineError, SettingsError
 from pic.core.json_values import Raw, mapping
 from pic.model.notices import Level
 from pic.report import hosts_output
-from pic.report import text as text_report
+from pic.report.plans import text as text_report
 from pic.run import situation as situations
 from pic.run import stack_config
 from pic.run.reading import Reading

@@ -19,7 +19,7 @@ from pic.model.resource_id import ResourceId
 from pic.planning.changes import FieldChange, differences
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
-from pic.report.ingress_words import name_of, shown_value
+from pic.report.plans.ingress_words import name_of, shown_value
 from pic.run.situation import RunContext
 from pic.targets.registry import active
 

@@ -1,7 +1,8 @@
 """Reads the reports and comments of earlier releases, which open pull requests still have."""
 
 from pic.model.notices import Held, Verdict
-from pic.report import change_rows, markdown, markup
+from pic.report.layout import markup
+from pic.report.plans import change_rows, markdown
 
 _HEADER = markup.header(("Host", "Verdict", "Now", "If approved", "Why", "Digest"))
 

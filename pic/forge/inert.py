@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 
 from pic.core.text import is_visible
-from pic.report import markup
+from pic.report.layout import markup
 
 _CODE = re.compile(
     r"(?<!`)`[^\s`|\\][^`|\\]*+`(?!`)"

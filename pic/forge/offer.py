@@ -12,8 +12,8 @@ from itertools import takewhile
 
 from pic.forge import earlier_comments, inert
 from pic.model.notices import Held
-from pic.report import change_rows, markdown
-from pic.report.blocks import counted
+from pic.report.layout.blocks import counted
+from pic.report.plans import change_rows, markdown
 from pic.settings.stack_file import PROJECT
 
 COMMAND = "/pic acknowledge"

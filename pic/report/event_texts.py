@@ -14,7 +14,7 @@ from pic.core.remedies import offered
 from pic.core.text import shortened, visible
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Level, Notice, Reason
-from pic.report import shares
+from pic.report.layout import shares
 
 # A plain `pulumi up` sends a request to the API server for each of these in every run.
 WARNINGS_A_RUN = 100

@@ -18,11 +18,12 @@ from jinja2 import Environment, StrictUndefined, Template
 from markupsafe import Markup
 
 from pic.core.text import visible
-from pic.report import accounts, comment_lists, exposure, history, notice_blocks, summary, tables
-from pic.report.blocks import Block
-from pic.report.exposure import ExposureReport, HostRow
-from pic.report.review import Review
-from pic.report.sections import Section
+from pic.report.explain import exposure, history
+from pic.report.explain.exposure import ExposureReport, HostRow
+from pic.report.layout.blocks import Block
+from pic.report.layout.sections import Section
+from pic.report.plans import accounts, comment_lists, notice_blocks, summary, tables
+from pic.report.plans.review import Review
 
 ASSETS = "assets"
 MOST_HAPPENINGS = 50

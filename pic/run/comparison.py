@@ -9,8 +9,8 @@ from pic.model.plan import OutsideExposure, Snapshot
 from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
-from pic.report import review as reviews
-from pic.report.review import Review, StackRef
+from pic.report.plans import review as reviews
+from pic.report.plans.review import Review, StackRef
 from pic.run import explaining, reading, stack_config
 from pic.run.situation import RunContext, gather
 from pic.run.sources import Sources

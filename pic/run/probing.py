@@ -39,7 +39,7 @@ _CHALLENGE = 'Basic realm="pangolin"'
 _PLACEHOLDER, _PAGE_START = b">Private Placeholder", 256 * 1024
 
 Read = Callable[[], StatusReport]
-Ask = Callable[[str, str], "Found"]
+Ask = Callable[[str, str], "ProbeResult"]
 
 
 class ProbeOutcome(StrEnum):

@@ -102,7 +102,7 @@ class Reading:
 
 
 class SnapshotReader(Protocol):
-    """Where a run reads: a `ClusterReader`, the `Sources` of a verb's flags, or an earlier `Reading`."""
+    """Where a run reads: the cluster, the files of a verb's flags, or an earlier `Reading`."""
 
     def read(self, settings: Settings) -> Reading:
         """Return what is there."""

@@ -36,7 +36,7 @@ SOURCES = (
     SourceKind(
         HTTP_ROUTE,
         related=tuple(it.name for it in KINDS if it.source == HTTP_ROUTE),
-        parser="pic.snapshot.gateway_api",
+        parser="pic.snapshot.gateways.gateway_api",
         planner="pic.planning.hosts.gateway.claiming",
     ),
 )

@@ -321,7 +321,7 @@ def port_source(body: Raw) -> Ingress:
     Raises:
         MalformedError: A field has the wrong type, or a name is not legal.
     """
-    from pic.planning.hosts import port_lists  # noqa: PLC0415 - few runs need it
+    from pic.planning.hosts.public_ports import port_lists  # noqa: PLC0415 - few runs need it
 
     head = source(body, names.SERVICE)
     entries = port_lists.read(head.keywords["annotations"])

@@ -34,12 +34,12 @@ from pic.snapshot import neighbours
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
 from pic.targets.base.interface import HostReader, ReadTimeouts
-from pic.watch import findings, sites
-from pic.watch.audit import Audit
-from pic.watch.findings import Findings
-from pic.watch.rivals import Rivals, contested
+from pic.watch.inputs.stack_conflicts import Rivals, contested
+from pic.watch.inputs.store import ObjectStore, UnpackedObjects, pack
+from pic.watch.monitor import findings, sites
+from pic.watch.monitor.audit import Audit
+from pic.watch.monitor.findings import Findings
 from pic.watch.schedule import EvaluationResult
-from pic.watch.store import ObjectStore, UnpackedObjects, pack
 
 # The loop that renews the Lease waits for an evaluation, so these are shorter than those of a run.
 TIMEOUTS = ReadTimeouts(lock=1.0, connect=2.0, answer=5.0)

@@ -16,8 +16,8 @@ from pic.planning.trail import NoticeLog
 from pic.settings.kinds import INGRESS, INGRESS_CLASS, SERVICE
 from pic.settings.parse import Settings
 from pic.snapshot import parse
+from pic.watch.inputs.store import ObjectStore, UnpackedObjects
 from pic.watch.schedule import Outlook
-from pic.watch.store import ObjectStore, UnpackedObjects
 
 # Each change of a burst is a reason to look again, so the cost of one look needs a bound.
 MOST_INGRESSES = 32

@@ -17,22 +17,22 @@ from pic.core.logs import Log
 from pic.model.plan import Plan
 from pic.run import plan_log
 from pic.watch import memory, presence, schedule
-from pic.watch.alarm_events import AlarmEvents
-from pic.watch.alarms import Alarms
-from pic.watch.approvals import PendingApprovals
-from pic.watch.connections import Connections
 from pic.watch.evaluation import Evaluator
-from pic.watch.health import Health
-from pic.watch.journal import Journal
+from pic.watch.inputs.approvals import PendingApprovals
+from pic.watch.inputs.connections import Connections
+from pic.watch.inputs.store import ObjectStore
 from pic.watch.leader import Leader
 from pic.watch.lookout import Lookout
+from pic.watch.monitor.alarm_events import AlarmEvents
+from pic.watch.monitor.alarms import Alarms
 from pic.watch.presence import Presence
-from pic.watch.publisher import Publisher
-from pic.watch.run_report import RunReport
-from pic.watch.runs import Runs
+from pic.watch.runner.run_report import RunReport
+from pic.watch.runner.runs import Runs
 from pic.watch.schedule import EvaluationResult, Intervals, LoopAction, ScheduleState
-from pic.watch.store import ObjectStore
-from pic.watch.unready import Unready
+from pic.watch.status.health import Health
+from pic.watch.status.journal import Journal
+from pic.watch.status.publisher import Publisher
+from pic.watch.status.unready import Unready
 from pic.watch.wakeup import Wakeup
 
 # The time between two renewals of the Lease, and between two checks of the settings.

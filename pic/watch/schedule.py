@@ -12,7 +12,7 @@ from enum import Enum, IntEnum
 
 from pic.core.frozen import frozen
 from pic.settings.parse import Settings
-from pic.watch.run_report import RunReport
+from pic.watch.runner.run_report import RunReport
 
 # `-NEVER` is a time in the past for every clock.
 NEVER = math.inf

@@ -17,20 +17,22 @@ from pic.model.ingress import Owner
 from pic.model.names import POD
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import register_namespace
-from pic.watch import alarm_events, follower, memory
-from pic.watch.alarm_events import AlarmEvents
-from pic.watch.approvals import PendingApprovals
-from pic.watch.connections import Connections
+from pic.watch import memory
 from pic.watch.evaluation import Evaluator
-from pic.watch.health import Health
+from pic.watch.inputs import follower
+from pic.watch.inputs.approvals import PendingApprovals
+from pic.watch.inputs.connections import Connections
+from pic.watch.inputs.store import ObjectStore
 from pic.watch.leader import Leader
 from pic.watch.loop import Loop, StopReason
+from pic.watch.monitor import alarm_events
+from pic.watch.monitor.alarm_events import AlarmEvents
 from pic.watch.presence import Presence
-from pic.watch.publisher import Publisher
-from pic.watch.runs import RunLimits, Runs
+from pic.watch.runner.runs import RunLimits, Runs
 from pic.watch.schedule import Intervals
-from pic.watch.store import ObjectStore
-from pic.watch.unready import Unready
+from pic.watch.status.health import Health
+from pic.watch.status.publisher import Publisher
+from pic.watch.status.unready import Unready
 from pic.watch.wakeup import Wakeup
 
 # A request must end within the grace period of a pod. The followers and the loop retry by

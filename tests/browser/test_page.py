@@ -10,7 +10,7 @@ import pytest
 from dev import browser as driving
 from dev.browser import Browser, BrowserError
 from pic.report import page
-from pic.report.exposure import ExposureReport, HostRow, HostState
+from pic.report.explain.exposure import ExposureReport, HostRow, HostState
 from tests.support import exposures
 from tests.support.facts import mentions, numbers
 

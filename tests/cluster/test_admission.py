@@ -18,7 +18,7 @@ from pic.planning.dns import requests as dns_requests
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import PREFIX
-from pic.report.admission import ValidationAction, policies
+from pic.report.policies.admission import ValidationAction, policies
 from pic.settings.parse import Settings, TargetName, parse
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot

@@ -14,9 +14,9 @@ from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.settings.kinds import KINDS
 from pic.settings.parse import Settings
-from pic.watch.follower import following
+from pic.watch.inputs.follower import following
+from pic.watch.inputs.store import ObjectStore
 from pic.watch.leader import Leader
-from pic.watch.store import ObjectStore
 from tests.support.accounts import Account, Grant, grants, open_account
 from tests.support.admin_api import api_of
 from tests.support.facts import mention_each

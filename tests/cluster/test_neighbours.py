@@ -8,8 +8,8 @@ from pic.cluster import listing
 from pic.cluster.listing import Listing
 from pic.settings.kinds import BY_NAME, RESOURCE
 from pic.settings.parse import TargetName
-from pic.watch.follower import FollowerTimes, following
-from pic.watch.store import ObjectStore
+from pic.watch.inputs.follower import FollowerTimes, following
+from pic.watch.inputs.store import ObjectStore
 from tests.support.admin_api import api_of
 from tests.support.neighbours import ID, LABEL, OURS, resource, whole_register
 from tests.support.waiting import until

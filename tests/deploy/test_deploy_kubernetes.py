@@ -14,7 +14,7 @@ from pic.cli import main
 from pic.settings.parse import Settings, TargetName, parse
 from pic.settings.permissions import Permission, read_permissions, watch_permissions
 from pic.targets.registry import write_permissions
-from pic.watch.runs import RunLimits
+from pic.watch.runner.runs import RunLimits
 from tests.support.containerfile import CONTAINERFILE, copied_paths, instructions
 
 ROOT = Path(__file__).parents[2]

@@ -8,10 +8,10 @@ import pytest
 import yaml
 
 from pic.report.advice import pages
-from pic.watch import metrics
 from pic.watch.leader import LeaseTimes
-from pic.watch.metrics import OUTCOMES, MetricValues
-from pic.watch.probes import MaxAges
+from pic.watch.status import metrics
+from pic.watch.status.metrics import OUTCOMES, MetricValues
+from pic.watch.status.probes import MaxAges
 
 ROOT = Path(__file__).parents[2]
 FOLDER = ROOT / "deploy" / "monitoring"

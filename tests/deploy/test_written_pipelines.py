@@ -12,7 +12,7 @@ import yaml
 
 from dev.programs import actionlint
 from dev.workspace import ROOT
-from pic.cli import pipeline_files, single_workflows
+from pic.cli.project_files import pipeline_files, single_workflows
 from pic.core import origin
 from pic.core.errors import SettingsError
 from pic.core.origin import Origin

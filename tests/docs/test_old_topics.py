@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.cli.help_topics import MOVED
+from pic.cli.manual.help_topics import MOVED
 from pic.core.errors import EXIT_CODES
 from tests.support.fakes import run_pic
 from tests.support.pages import exists

@@ -9,7 +9,7 @@ from pic.core import origin
 from pic.core.errors import EXIT_CODES
 from pic.model.notices import Ignored, Notice, Reason, Ref, Verdict
 from pic.report.advice import pages
-from pic.report.text import View, render_notices
+from pic.report.plans.text import View, render_notices
 from tests.support import pages as manual
 from tests.support.fakes import run_pic
 

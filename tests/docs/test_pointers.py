@@ -16,7 +16,7 @@ TOPIC = r"(?:pic help |command\('help'\)\} )([a-zA-Z][\w-]+)(#[\w-]+)?"
 SECTION = r"^pic/.*\" ?([a-z-]+)(#[a-z][a-z-]+[a-z])[.)]?\""
 NO_PAGES = {"notices", "REASON", "PAGE", "TOPIC", "for", "comment", *Reason}
 # These keep what releases have written, or name old topics on purpose.
-OLD = (":!tests", ":!pic/cli/help_topics.py")
+OLD = (":!tests", ":!pic/cli/manual/help_topics.py")
 
 
 def test_each_pointer_leads_to_a_page_and_a_section_of_today():

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from pic.report.engine_plan import PLANNED, REFUSED
+from pic.report.plans.engine_plan import PLANNED, REFUSED
 
 QUIET = ("refresh", "same", "read")
 # No run lists the register, nor does an answer.

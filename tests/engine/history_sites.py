@@ -16,7 +16,7 @@ from http.client import HTTPException
 
 from dev.controlplane.api import APPLY, RefusedError
 from dev.workspace import bare_workspace, workspace
-from pic.report.notice_blocks import OPENS, WOULD
+from pic.report.plans.notice_blocks import OPENS, WOULD
 from pic.settings.fields import FIELDS
 from pic.settings.stack_file import StackFile
 from tests.engine.answers import answer

@@ -13,7 +13,7 @@ from pic.backend import checkpoint, stores
 from pic.backend.history import prune
 from pic.backend.location import backend_url
 from pic.planning.explain.past import HostHistory
-from pic.report.history import horizon
+from pic.report.explain.history import horizon
 from pic.settings.stack_file import PROJECT
 from tests.engine import servers
 from tests.engine.answers import succeeded

@@ -9,7 +9,7 @@ from dev.controlplane.crds import DEFINITIONS
 from dev.controlplane.processes import Deadline
 from pic.cluster.listing import INSTALL_HINT
 from pic.model.names import STACK_LABEL
-from pic.report.text import STILL_SERVED
+from pic.report.plans.text import STILL_SERVED
 from tests.engine.stage import Object, Stage
 from tests.support.facts import mentions
 from tests.support.waiting import until

@@ -5,7 +5,7 @@ import secrets
 
 from pic.engine.declare.stack_resources import preview_stops
 from pic.planning.sources.annotations import PREFIX
-from pic.report.engine_plan import PLANNED
+from pic.report.plans.engine_plan import PLANNED
 from tests.engine.policies import denied
 from tests.engine.pulumi_service import busy_service
 from tests.support.facts import mentions

@@ -3,7 +3,7 @@
 from dev.pangolin_api import Fault, Pangolin
 from dev.pihole import Fault as PiHoleFault
 from pic.planning.sources.annotations import PREFIX
-from pic.report.text import STILL_SERVED
+from pic.report.plans.text import STILL_SERVED
 from pic.run.failing import unexplained
 from tests.engine.destroying import destroy, register
 from tests.engine.policies import denied

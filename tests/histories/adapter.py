@@ -30,9 +30,9 @@ from pic.pihole import plugin as pihole_plugin
 from pic.run import stack_config
 from pic.targets.base.partial import PartialError
 from pic.targets.base.values import plain, wrapped
-from pic.watch import run_report
-from pic.watch.approvals import PendingApprovals
+from pic.watch.inputs.approvals import PendingApprovals
 from pic.watch.presence import Presence
+from pic.watch.runner import run_report
 from tests.histories.applier import Kubernetes, Operation, StepError, finished
 
 PROJECT = "name: pic\nruntime: python\nstackConfigDir: stacks\n"

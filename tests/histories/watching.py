@@ -8,8 +8,10 @@ from unittest.mock import patch
 from pic.planning.depths import Focus, Purpose
 from pic.run import standby
 from pic.run.situation import read_and_plan
-from pic.watch import audit, handover, run_report
-from pic.watch.approvals import PendingApprovals
+from pic.watch.inputs.approvals import PendingApprovals
+from pic.watch.monitor import audit
+from pic.watch.runner import run_report
+from pic.watch.status import handover
 from tests.histories import adapter, invariants
 from tests.histories.steps import full_name
 from tests.support.auditing import InlineRuns, Watching

@@ -5,8 +5,8 @@ import re
 import pytest
 
 from pic.backend import processes
-from pic.report import blocks
-from pic.report.engine_plan import OF_WHOLE_RUN, PLANNED, REFUSED
+from pic.report.layout import blocks
+from pic.report.plans.engine_plan import OF_WHOLE_RUN, PLANNED, REFUSED
 from tests.support.api import fill_cluster, ingress, live_object
 from tests.support.wording import says
 

@@ -8,7 +8,7 @@ import pytest
 
 from pic.cluster.listing import CRD, IDENTITY, NETWORKING
 from pic.engine import program
-from pic.report.text import SHOWN_NOTICES
+from pic.report.plans.text import SHOWN_NOTICES
 from tests.support import engine
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object, mistyped
 from tests.support.engine import HOOKS

@@ -3,7 +3,7 @@
 import json
 
 from pic.cluster.events import EVENTS_A_RUN
-from pic.report.text import SHOWN_NOTICES
+from pic.report.plans.text import SHOWN_NOTICES
 from tests.support.api import Api, fill_cluster, ingress
 from tests.support.programs import RunProgram
 from tests.support.wording import says

@@ -9,13 +9,13 @@ from pic.planning.depths import Focus
 from pic.run import fingerprint
 from pic.run.situation import read_and_plan
 from pic.watch.evaluation import Evaluator
-from pic.watch.health import Health
+from pic.watch.inputs.store import ObjectStore
 from pic.watch.loop import Loop
-from pic.watch.publisher import Publisher
-from pic.watch.run_report import RunReport
-from pic.watch.runs import Runs
+from pic.watch.runner.run_report import RunReport
+from pic.watch.runner.runs import Runs
 from pic.watch.schedule import NEVER
-from pic.watch.store import ObjectStore
+from pic.watch.status.health import Health
+from pic.watch.status.publisher import Publisher
 from tests.support.evaluators import refill
 
 

@@ -15,7 +15,7 @@ from pulumi.runtime import config, mocks, settings, stack
 from pulumi.runtime.proto import resource_pb2 as proto
 
 from pic.model.names import BUCKET_TYPE
-from pic.report import engine_plan
+from pic.report.plans import engine_plan
 
 # The hooks that every program registers. States store their names, so they never change.
 HOOKS = [

@@ -2,7 +2,7 @@
 
 from pic.cluster import listing
 from pic.watch.evaluation import Evaluator
-from pic.watch.store import object_key, pack
+from pic.watch.inputs.store import object_key, pack
 
 
 def refill(evaluator: Evaluator) -> None:

@@ -17,9 +17,10 @@ from pic.model.plan import LiveResource, Plan
 from pic.planning.changes import Changes
 from pic.planning.explain.past import Deployment, Happening, HostHistory, What
 from pic.planning.guard.refusals import Refusal
-from pic.report import exposure, page
-from pic.report.exposure import ExposureReport, HostRow, HostState
-from pic.report.review import Review, StackRef, build
+from pic.report import page
+from pic.report.explain import exposure
+from pic.report.explain.exposure import ExposureReport, HostRow, HostState
+from pic.report.plans.review import Review, StackRef, build
 from tests.support.deployed import wanted
 
 NOW = "2026-11-29T09:00:00Z"

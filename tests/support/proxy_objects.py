@@ -6,7 +6,7 @@ from dev.gateway_api.objects import HOST, named
 from pic.settings.kinds import BY_NAME
 from pic.snapshot import assemble, privacy
 from pic.snapshot.assemble import RawSnapshot
-from pic.watch.store import pack
+from pic.watch.inputs.store import pack
 
 # Stands wherever a real object may have a credential.
 PRIVATE = "keep-me-private"

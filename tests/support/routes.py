@@ -8,7 +8,7 @@ from pic.model.plan import Plan, Resource, Snapshot
 from pic.planning.changes import Changes
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.trail import FullTrail
-from pic.report import tables
+from pic.report.plans import tables
 from pic.run import planning, stack_config
 from pic.settings.parse import parse
 from pic.snapshot import assemble, pangolin, snapshot_file

@@ -24,7 +24,7 @@ from dev.languagehost import interpreters
 from dev.languagehost.interpreters import Interpreter
 from dev.toolchain import layout
 from dev.toolchain.context import Context
-from pic.cli import environment_folder
+from pic.cli.project_files import environment_folder
 from tests.support.waiting import end, is_gone, pid_in, until
 
 NO_ENGINE = "127.0.0.1:1"

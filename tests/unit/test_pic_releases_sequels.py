@@ -16,8 +16,8 @@ from pic.cluster import listing
 from pic.run import stack_config
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
-from pic.watch import metrics
-from pic.watch.approvals import PendingApprovals
+from pic.watch.inputs.approvals import PendingApprovals
+from pic.watch.status import metrics
 from tests.support.api import Answer
 from tests.support.fakes import run_pic
 from tests.support.json_keys import values

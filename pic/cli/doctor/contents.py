@@ -17,8 +17,8 @@ from pic.model.notices import Ending, Reason
 from pic.model.operators import Organization, Tunnel, or_the_api
 from pic.model.plan import Plan, Snapshot
 from pic.planning.trail import FullTrail
-from pic.report import groups
 from pic.report.findings import Finding, failed, not_needed, passed, run_check, skipped, warned
+from pic.report.layout import groups
 from pic.run.reading import Reading, assembled
 from pic.run.situation import gather
 from pic.run.stack_config import StackConfig

@@ -6,8 +6,9 @@ import subprocess
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from pic.cli import environment_folder, foreign
-from pic.cli.requirements import NAMES_PIC
+from pic.cli import foreign
+from pic.cli.project_files import environment_folder
+from pic.cli.project_files.requirements import NAMES_PIC
 from pic.cli.setup import tenants
 from pic.core import wording, yaml_text
 from pic.core.frozen import frozen

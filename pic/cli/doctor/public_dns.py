@@ -13,8 +13,8 @@ from urllib.parse import urlsplit
 from pic.core.resolver import Resolver
 from pic.model.names import is_under
 from pic.model.plan import Family, Plan
-from pic.report import groups
 from pic.report.findings import Finding, passed, skipped, warned
+from pic.report.layout import groups
 from pic.settings.parse import Settings
 
 NAME = "public DNS"

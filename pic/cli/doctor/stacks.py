@@ -16,8 +16,8 @@ from pic.model.names import HTTP_ROUTE, INGRESS
 from pic.model.notices import Ending, Ref
 from pic.model.register import Register
 from pic.planning.trail import FullTrail
-from pic.report import groups
 from pic.report.findings import Finding, passed, skipped, warned
+from pic.report.layout import groups
 from pic.run import stack_config
 from pic.run.reading import Reading, assembled
 from pic.run.situation import gather

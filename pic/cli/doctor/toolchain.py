@@ -6,7 +6,7 @@ from importlib import metadata
 from pathlib import Path
 
 from pic.backend.installation import PLUGIN_SDK, cached_plugins, home, parse_version
-from pic.cli import requirements
+from pic.cli.project_files import requirements
 from pic.core import wording
 from pic.report.findings import Finding, failed, passed, run_check, skipped, warned
 from pic.targets.base.doctor_context import DoctorContext

@@ -14,7 +14,7 @@ from pic.core.errors import ClusterError, SettingsError
 from pic.core.remedies import Approve
 from pic.core.text import visible
 from pic.settings.stack_file import stacks
-from pic.watch.approvals import DIGEST
+from pic.watch.inputs.approvals import DIGEST
 
 
 def add(verbs: common.Verbs) -> None:

@@ -7,7 +7,7 @@ import yaml
 
 from pic.cli import common
 from pic.core import wording
-from pic.report.admission import ValidationAction, policies
+from pic.report.policies.admission import ValidationAction, policies
 
 WIDTH = 100
 

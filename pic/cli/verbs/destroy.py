@@ -6,14 +6,15 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
-from pic.cli import common, conclusion, deploying
+from pic.cli import common
+from pic.cli.deploy import conclusion, deploying
 from pic.cluster.listing import StatusError
 from pic.core import wording
 from pic.core.errors import ClusterError, FailedError, RefusedError
 from pic.model.plan import Plan
 from pic.run.situation import RunContext
 from pic.settings.parse import TargetName
-from pic.watch.approvals import mailbox_of
+from pic.watch.inputs.approvals import mailbox_of
 from pic.watch.presence import Presence
 
 _NOT_BY_YES = "--yes only skips the question. To approve the deletion, pass its digest."
@@ -58,7 +59,7 @@ def add(verbs: common.Verbs) -> None:
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Delete everything that the stack owns."""
     # These need Unix, and Windows loads this verb too.
-    from pic.cli import asking, deployment  # noqa: PLC0415
+    from pic.cli.deploy import asking, deployment  # noqa: PLC0415
     from pic.engine.drive import driver  # noqa: PLC0415
 
     with deploying.stoppable():

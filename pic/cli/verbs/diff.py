@@ -3,7 +3,8 @@
 import argparse
 from collections.abc import Mapping
 
-from pic.cli import common, reporting
+from pic.cli import common
+from pic.cli.review import reporting
 from pic.core import wording
 from pic.core.errors import SettingsError
 
@@ -25,7 +26,7 @@ def add(verbs: common.Verbs) -> None:
         " be a git revision. That needs no cluster, Pangolin or project. --expect-no-changes"
         " counts a held change only with --offline.\n\n"
         f"To see a held change field by field, run {pic} diff with PIC_ACKNOWLEDGE=DIGEST. The keys"
-        " of the JSON report are described at the function as_json in pic/report/review.py.",
+        " of the JSON report are described at the function as_json in pic/report/plans/review.py.",
         f"  {pic} diff --offline --base origin/main --manifests deploy/\n"
         f"  {pic} diff --stack prod\n"
         f"  {pic} diff --stack prod --expect-no-changes        exit with code 7 on changes\n"
@@ -53,7 +54,7 @@ def add(verbs: common.Verbs) -> None:
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Report the difference."""
     if options.offline:
-        from pic.cli import offline_diff  # noqa: PLC0415 - no other run needs it
+        from pic.cli.review import offline_diff  # noqa: PLC0415 - no other run needs it
 
         return reporting.deliver(offline_diff.review(options, environment), options, environment)
     if options.settings or options.base_settings or options.complete:

@@ -4,7 +4,8 @@ import argparse
 import json
 from collections.abc import Mapping
 
-from pic.cli import common, deploying
+from pic.cli import common
+from pic.cli.deploy import deploying
 from pic.core import wording
 from pic.engine import drift
 from pic.planning.depths import Focus, Purpose

@@ -6,7 +6,8 @@ import sys
 from collections.abc import Collection, Mapping, Sequence
 from difflib import get_close_matches
 
-from pic.cli import common, file_flags, file_summary, reporting
+from pic.cli import common
+from pic.cli.review import file_flags, file_summary, reporting
 from pic.cli.watcher import finding
 from pic.core import wording
 from pic.core.errors import SettingsError
@@ -22,10 +23,10 @@ from pic.model.notices import Ref, SourceAccount
 from pic.model.plan import gaps_json
 from pic.model.ports import Port
 from pic.planning.explain.explanation import Explainer, Explanation
-from pic.report import accounts
-from pic.report import explanation as report
-from pic.report import text as text_report
 from pic.report.advice import pages
+from pic.report.explain import explanation as report
+from pic.report.plans import accounts
+from pic.report.plans import text as text_report
 from pic.run import explaining
 from pic.run.explaining import World
 

@@ -8,8 +8,9 @@ from collections.abc import Mapping
 from difflib import get_close_matches
 from pathlib import Path
 
-from pic.cli import common, help_reasons, help_tables, shipped
-from pic.cli.help_topics import MOVED
+from pic.cli import common, shipped
+from pic.cli.manual import help_reasons, help_tables
+from pic.cli.manual.help_topics import MOVED
 from pic.cli.verbs import SUMMARIES
 from pic.core import wording
 from pic.core.errors import SettingsError

@@ -18,7 +18,7 @@ from pic.core.text import visible
 from pic.model.register import Register
 from pic.planning.explain import past
 from pic.planning.explain.past import HostHistory
-from pic.report import history as report
+from pic.report.explain import history as report
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.stack_file import PROJECT

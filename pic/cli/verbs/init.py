@@ -10,17 +10,9 @@ from pathlib import Path
 
 from pic.backend import location
 from pic.backend.command import Command
-from pic.cli import (
-    bind,
-    common,
-    foreign,
-    naming,
-    pipeline_files,
-    scaffold,
-    screen,
-    single_workflows,
-)
-from pic.cli.setup import backend, questions, remedies, tenants, tools
+from pic.cli import common, foreign, naming, screen
+from pic.cli.project_files import pipeline_files, scaffold, single_workflows
+from pic.cli.setup import backend, bind, questions, remedies, tenants, tools
 from pic.core import logs, wording
 from pic.core.errors import ClusterError, EngineError, RefusedError, SettingsError
 from pic.engine.drive.engine import Engine

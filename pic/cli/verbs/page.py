@@ -4,7 +4,8 @@ import argparse
 import sys
 from collections.abc import Mapping, Sequence
 
-from pic.cli import common, file_flags, file_summary, reporting
+from pic.cli import common
+from pic.cli.review import file_flags, file_summary, reporting
 from pic.cli.verbs import history
 from pic.core import wording
 from pic.core.errors import SettingsError
@@ -14,8 +15,10 @@ from pic.planning.explain import past
 from pic.planning.explain.explanation import Explanation
 from pic.planning.explain.past import HostHistory
 from pic.planning.explain.steps import Step
-from pic.report import accounts, exposure, page
-from pic.report.exposure import ExposureReport
+from pic.report import page
+from pic.report.explain import exposure
+from pic.report.explain.exposure import ExposureReport
+from pic.report.plans import accounts
 from pic.run import explaining
 from pic.run.explaining import World
 

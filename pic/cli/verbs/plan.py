@@ -9,7 +9,8 @@ import sys
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 
-from pic.cli import common, file_flags, file_summary, reporting, screen
+from pic.cli import common, screen
+from pic.cli.review import file_flags, file_summary, reporting
 from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.model import serialise
@@ -17,9 +18,9 @@ from pic.model.plan import Plan, gaps_json, require_read
 from pic.planning import gaps
 from pic.planning.sources.foreign.reading import ORIGINS
 from pic.planning.trail import FullTrail
-from pic.report import accounts, markdown
-from pic.report import text as text_report
-from pic.report.text import View
+from pic.report.plans import accounts, markdown
+from pic.report.plans import text as text_report
+from pic.report.plans.text import View
 from pic.run import stack_config
 from pic.run.reading import Reading
 from pic.run.situation import gather
@@ -117,7 +118,7 @@ def _print_moves(
     """Print what changes for the sources of the controller that `--from` names."""
     # These load every kind of source, whatever the stack reads.
     from pic.planning.explain import moving  # noqa: PLC0415
-    from pic.report import move_report  # noqa: PLC0415
+    from pic.report.explain import move_report  # noqa: PLC0415
 
     origin = moving.controller_named(options.origin)
     settings = moving.settings_for(origin, of_stack)

@@ -4,8 +4,10 @@ import argparse
 from collections.abc import Mapping
 from dataclasses import replace
 
-from pic.cli import common, conclusion, counting, deploying, reporting
-from pic.cli.progress import Progress
+from pic.cli import common
+from pic.cli.deploy import conclusion, counting, deploying
+from pic.cli.deploy.progress import Progress
+from pic.cli.review import reporting
 from pic.cluster import listing
 from pic.core import logs, wording
 from pic.core.errors import FailedError, RefusedError, SettingsError

@@ -5,8 +5,9 @@ from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
 
-from pic.cli import common, reporting
-from pic.cli.status_view import Shown, print_status, refusal_of
+from pic.cli import common
+from pic.cli.review import reporting
+from pic.cli.views.status_view import Shown, print_status, refusal_of
 from pic.cli.watcher import finding
 from pic.cluster import listing, wait
 from pic.cluster.status import StatusReport
@@ -17,7 +18,7 @@ from pic.model.policy import AccessLevel
 from pic.planning.depths import Focus, Purpose
 from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
-from pic.report.explanation import visible_lines
+from pic.report.explain.explanation import visible_lines
 from pic.run import probing, published_status, reading
 from pic.run.reading import DetailReader, Reading
 from pic.run.situation import RunContext, as_a_run_plans, gather

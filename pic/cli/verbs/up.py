@@ -6,8 +6,9 @@ from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
 
-from pic.cli import common, deploying
-from pic.cli.deploying import RunOutcome
+from pic.cli import common
+from pic.cli.deploy import deploying
+from pic.cli.deploy.deploying import RunOutcome
 from pic.core import logs, wording
 from pic.core.errors import PicError, SettingsError
 from pic.model.notices import Level, Reason
@@ -116,7 +117,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
 def _stand_by() -> tuple[ResourceId, ...] | None:
     """Load what a deployment needs, and return the watcher's word as `standby.wait` does."""
-    from pic.cli import deployment  # noqa: PLC0415 - as in `up`
+    from pic.cli.deploy import deployment  # noqa: PLC0415 - as in `up`
 
     deployment.import_ahead()
     return standby.wait(sys.stdin)
@@ -144,7 +145,7 @@ def up(
             print(line)
         return 0
 
-    from pic.cli import deployment  # noqa: PLC0415 - it loads the driver and the reports
+    from pic.cli.deploy import deployment  # noqa: PLC0415 - it loads the driver and the reports
 
     return deployment.deploy(engine, situation, options, environment, record)
 

@@ -23,14 +23,15 @@ from pic.core.version import installed_version
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import register_namespace
 from pic.settings.stack_file import StackFile
-from pic.watch import http_server, page, watcher
-from pic.watch.health import Health, serve
-from pic.watch.http_server import Pages
+from pic.watch import watcher
 from pic.watch.leader import TIMEOUTS, Leader, lease_name
 from pic.watch.loop import StopReason
-from pic.watch.probes import MaxAges
-from pic.watch.runs import RunLimits
+from pic.watch.runner.runs import RunLimits
 from pic.watch.schedule import Intervals
+from pic.watch.status import http_server, page
+from pic.watch.status.health import Health, serve
+from pic.watch.status.http_server import Pages
+from pic.watch.status.probes import MaxAges
 from pic.watch.wakeup import Wakeup, stop_on_signals
 from pic.watch.watcher import WatchConfig
 

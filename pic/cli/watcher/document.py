@@ -8,7 +8,7 @@ import lzma
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, field, replace
 
-from pic.cli.status_view import Shown
+from pic.cli.views.status_view import Shown
 from pic.cluster import mailbox
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core.dataclass_json import restore
@@ -19,7 +19,7 @@ from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import acknowledging
 from pic.model.plan import Gap
 from pic.model.serialise import Json
-from pic.report.offers import Offer
+from pic.report.plans.offers import Offer
 
 # It changes only if a reader of an earlier release would misread the document.
 VERSION = 1

@@ -20,7 +20,7 @@ from pic.core.json_values import MalformedError
 from pic.core.pod_wording import USUAL_NAMESPACE, Pod
 from pic.core.text import duration, visible
 from pic.model.register import expired, moment
-from pic.report.explanation import visible_lines
+from pic.report.explain.explanation import visible_lines
 from pic.run import stack_config
 from pic.settings.parse import parse
 from pic.settings.stack_file import short_name, stacks

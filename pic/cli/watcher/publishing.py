@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import timedelta
 
 from pic.cli import common
-from pic.cli.status_view import Shown, refusal_of
+from pic.cli.views.status_view import Shown, refusal_of
 from pic.cli.watcher import document
 from pic.cli.watcher.document import Explained, Status
 from pic.cluster import listing
@@ -21,7 +21,7 @@ from pic.model.register import moment, timestamp
 from pic.planning.depths import Focus, Purpose
 from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
-from pic.report import explanation as report
+from pic.report.explain import explanation as report
 from pic.run import audited, explaining, reading
 from pic.run.explaining import World
 from pic.run.reading import DetailReader, Reading
@@ -29,9 +29,9 @@ from pic.run.situation import RunContext, as_a_run_plans, gather
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import RESOURCE, SERVICE, register_namespace
 from pic.targets.base.interface import ReadTimeouts
-from pic.watch.approvals import mailbox_of
-from pic.watch.handover import HANDOVER_VARIABLE, receive
-from pic.watch.publisher import DIGEST_VARIABLE, ERROR_VARIABLE
+from pic.watch.inputs.approvals import mailbox_of
+from pic.watch.status.handover import HANDOVER_VARIABLE, receive
+from pic.watch.status.publisher import DIGEST_VARIABLE, ERROR_VARIABLE
 
 # A watcher may miss one resync, and a run may delay the next.
 _RESYNCS, _LEAST_VALID = 3, timedelta(minutes=2)

@@ -25,8 +25,8 @@ from pic.core.frozen import frozen
 from pic.model.notices import Level
 from pic.model.plan import LiveRecord, Record, record_id
 from pic.planning.changes import Changes, RecordChanges
-from pic.report import shares
 from pic.report.event_texts import EventText
+from pic.report.layout import shares
 from pic.targets import registry as targets
 from pic.targets.base.hooks import EngineStep, HookContext, Owners, TargetHooks
 from pic.targets.registry import TargetEntry

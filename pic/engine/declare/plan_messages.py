@@ -9,9 +9,10 @@ from pic.engine.prepare.repair import Strays
 from pic.model.notices import Level, Notice
 from pic.model.plan import record_id
 from pic.planning.changes import Changes
-from pic.report import engine_plan, groups, shares
-from pic.report import review as reviews
-from pic.report import text as text_report
+from pic.report.layout import groups, shares
+from pic.report.plans import engine_plan
+from pic.report.plans import review as reviews
+from pic.report.plans import text as text_report
 from pic.run import stack_config
 from pic.settings.stack_file import PROJECT
 

@@ -14,9 +14,9 @@ from pic.model import names
 from pic.model.ingress import Ingress, PathType
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
-from pic.planning.hosts import ports
 from pic.planning.hosts.gateway import claiming
 from pic.planning.hosts.gateway.attachment import Parents
+from pic.planning.hosts.public_ports import ports
 from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.annotations import IngressOptions, Switch
 from pic.planning.sources.foreign import backends, peers, reading

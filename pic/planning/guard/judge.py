@@ -37,7 +37,7 @@ from pic.planning.ownership.registering import Registrar
 from pic.planning.trail import NoticeLog
 
 if TYPE_CHECKING:
-    from pic.planning.guard.sharing import Sharing
+    from pic.planning.guard.proxies.sharing import Sharing
 
 _WITHHELD = ". pic cannot keep the old protection, so the host is {} until you approve"
 
@@ -187,7 +187,7 @@ def _sharing(request: PlanRequest, hosts: HostSubjects, notices: NoticeLog) -> "
     had_proxies = any(it.proxy or it.tenants for it in hosts.entries)
     if not (request.settings.has_proxies or had_proxies):
         return None
-    from pic.planning.guard.sharing import Sharing  # noqa: PLC0415 - few runs need it
+    from pic.planning.guard.proxies.sharing import Sharing  # noqa: PLC0415 - few runs need it
 
     return Sharing(request, hosts, notices)
 

@@ -91,7 +91,7 @@ def _ports(request: PlanRequest, merger: merge.Merger) -> list[Resource]:
     services = [it for it in snapshot.ingresses if it.kind == names.SERVICE]
     if not services and not any(it.kind == names.SERVICE for it in snapshot.unreadable):
         return []
-    from pic.planning.hosts.ports import PortMerger  # noqa: PLC0415 - few runs need it
+    from pic.planning.hosts.public_ports.ports import PortMerger  # noqa: PLC0415 - few runs need it
 
     shared = {it.name: getattr(merger, it.name) for it in fields(merger)}
     return list(PortMerger(**shared).resources(request, services))

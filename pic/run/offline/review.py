@@ -10,7 +10,7 @@ from pic.model.notices import Notice
 from pic.model.secrets import Secret
 from pic.planning.changes import Changes
 from pic.planning.trail import FullTrail
-from pic.report.review import Review
+from pic.report.plans.review import Review
 from pic.run import planning, stack_config
 from pic.run.comparison import Comparison
 from pic.run.offline import unselected

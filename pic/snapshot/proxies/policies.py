@@ -12,7 +12,7 @@ from pic.model.proxies import Filter, FilterKind
 from pic.settings import kinds
 from pic.snapshot import parse
 from pic.snapshot.assemble import Assembly
-from pic.snapshot.gateway import selector
+from pic.snapshot.gateways.gateway import selector
 from pic.snapshot.loose import maps_at, part, word
 from pic.snapshot.projection import hashed, projected
 from pic.snapshot.proxies import envoy, istio

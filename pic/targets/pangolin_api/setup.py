@@ -9,7 +9,7 @@ from pic.core import credentials, wording
 from pic.core.errors import PangolinError
 from pic.model.plan import listed_sites
 from pic.model.published import Site
-from pic.report.blocks import sentence
+from pic.report.layout.blocks import sentence
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.targets.base.doctor_context import DoctorContext

@@ -6,7 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from pic.cli import help_tables, main
+from pic.cli import main
+from pic.cli.manual import help_tables
 from pic.cli.verbs import SUMMARIES
 from pic.core.version import installed_version
 from tests.support.deploying import Capture

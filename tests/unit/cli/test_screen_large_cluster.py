@@ -9,7 +9,7 @@ import pytest
 
 from pic.engine.outcome.events import Outcome
 from pic.model.notices import Notice, Reason, Ref
-from pic.report.text import notice_text
+from pic.report.plans.text import notice_text
 from tests.support.api import Api, fill_cluster, ingress, live_object
 from tests.support.command_line import lines_with
 from tests.support.deploying import Capture, UseEngine

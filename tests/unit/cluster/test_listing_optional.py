@@ -9,7 +9,7 @@ from pic.run import stack_config
 from pic.settings.kinds import BY_NAME
 from pic.settings.parse import parse
 from pic.watch.evaluation import Evaluator
-from pic.watch.store import ObjectStore
+from pic.watch.inputs.store import ObjectStore
 from tests.support.api import SHORT_TIMEOUTS, Answer, fill_cluster, serving
 from tests.support.evaluators import refill
 from tests.support.proxy_objects import CONTROLLERS, custom

@@ -8,8 +8,8 @@ from pic.cluster import listing
 from pic.cluster.listing import Listing
 from pic.settings.kinds import BY_NAME, GRANT
 from pic.settings.parse import Settings
-from pic.watch.follower import FollowerTimes, following
-from pic.watch.store import ObjectStore
+from pic.watch.inputs.follower import FollowerTimes, following
+from pic.watch.inputs.store import ObjectStore
 from tests.support.api import GATEWAY_API, Answer, serving
 from tests.support.waiting import until
 from tests.support.wording import says

@@ -18,8 +18,9 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan
 from pic.planning.changes import Changes
 from pic.planning.guard.refusals import Refusal
-from pic.report import event_texts, markdown, page, text
-from pic.report.review import StackRef, build
+from pic.report import event_texts, page
+from pic.report.plans import markdown, text
+from pic.report.plans.review import StackRef, build
 from pic.settings import readers
 from pic.targets.pihole.client import lines
 

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from pic.cli import main
 from pic.forge import inert, offer, reviews
-from pic.report import markdown
+from pic.report.plans import markdown
 from tests.support import pull_request
 from tests.support.api import ingress
 from tests.support.comment_effects import effects

@@ -10,7 +10,7 @@ import pytest
 from pic.core.errors import ForgeError, SettingsError
 from pic.forge import offer, reviews
 from pic.model.notices import Held, Verdict
-from pic.report.markdown import HEADER
+from pic.report.plans.markdown import HEADER
 from tests.support.forge import (
     BOT,
     HUB,

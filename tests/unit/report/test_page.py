@@ -14,8 +14,8 @@ from pic.planning.changes import Changes
 from pic.planning.explain.past import Happening, HostHistory, What
 from pic.planning.guard.refusals import Refusal
 from pic.report import page
-from pic.report.exposure import Concern, ExposureReport, HostRow, HostState
-from pic.report.review import StackRef, build
+from pic.report.explain.exposure import Concern, ExposureReport, HostRow, HostState
+from pic.report.plans.review import StackRef, build
 from tests.support.outline import Outline
 from tests.support.wording import says
 

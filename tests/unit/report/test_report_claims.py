@@ -2,14 +2,15 @@
 
 import pytest
 
-from pic.cli.status_view import Shown
+from pic.cli.views.status_view import Shown
 from pic.cluster.status import StatusReport
 from pic.model.access import Access, rule
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import HttpConfig, Plan, Resource, Spec
 from pic.planning.changes import Changes
 from pic.planning.hosts.contests import MoveOffer
-from pic.report import markdown, offers, review, summary, text, wrapping
+from pic.report.layout import wrapping
+from pic.report.plans import markdown, offers, review, summary, text
 from tests.support.wording import says
 
 STACK = review.StackRef("pic", "prod")

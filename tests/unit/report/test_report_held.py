@@ -11,8 +11,9 @@ from pic.model.notices import Held, Verdict, digest_of_all
 from pic.model.plan import LiveRecord, Plan, Record
 from pic.planning.changes import Changes, RecordChanges
 from pic.planning.guard.refusals import Refusal
-from pic.report import markdown, page, summary, text
-from pic.report.review import Review, StackRef, as_json, build
+from pic.report import page
+from pic.report.plans import markdown, summary, text
+from pic.report.plans.review import Review, StackRef, as_json, build
 from tests.support.outline import without_assets
 from tests.support.wording import says
 

@@ -28,11 +28,13 @@ from pic.planning.changes import (
     Weakening,
 )
 from pic.planning.guard.refusals import Refusal
-from pic.report import groups, markdown, page
-from pic.report import review as reviews
-from pic.report import text as text_report
-from pic.report.review import Review, StackRef, build
-from pic.report.text import View
+from pic.report import page
+from pic.report.layout import groups
+from pic.report.plans import markdown
+from pic.report.plans import review as reviews
+from pic.report.plans import text as text_report
+from pic.report.plans.review import Review, StackRef, build
+from pic.report.plans.text import View
 from tests.support.wording import says
 
 PROD = StackRef("pic", "prod")

@@ -5,9 +5,9 @@ from typing import Any
 
 from pic.model.plan import HttpConfig, LiveResource, OutsideChange, OutsideExposure, Plan, Spec
 from pic.planning.changes import Changes
-from pic.report import comment_lists, review
-from pic.report import text as text_report
-from pic.report.review import Review, StackRef
+from pic.report.plans import comment_lists, review
+from pic.report.plans import text as text_report
+from pic.report.plans.review import Review, StackRef
 from tests.support.wording import says
 
 ADDED, CHANGED, REMOVED = OutsideChange

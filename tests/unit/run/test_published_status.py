@@ -11,7 +11,7 @@ from pic.core.errors import TargetError
 from pic.model.plan import Snapshot
 from pic.model.resource_id import ResourceId
 from pic.planning.depths import Purpose
-from pic.report import explanation
+from pic.report.explain import explanation
 from pic.run import explaining, probing, published_status
 from pic.run.reading import Reading
 from pic.run.situation import gather

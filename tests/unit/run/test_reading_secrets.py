@@ -16,7 +16,7 @@ from pic.run.reading import ClusterReader, DetailReader, Reading
 from pic.run.situation import gather, read_deeper
 from pic.settings.parse import TargetName
 from pic.watch.evaluation import SECRETS_A_CHECK, Evaluator
-from pic.watch.store import ObjectStore
+from pic.watch.inputs.store import ObjectStore
 from tests.support.api import ingress
 from tests.support.evaluators import refill
 from tests.support.publishing import HOST, publishing

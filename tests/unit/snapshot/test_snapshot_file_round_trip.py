@@ -15,7 +15,7 @@ from pic.model.operators import Schema
 from pic.model.plan import Plan
 from pic.planning import changes
 from pic.planning.ownership.memory import Ownership, recall
-from pic.report import text as text_report
+from pic.report.plans import text as text_report
 from pic.settings.parse import Settings, parse
 from pic.snapshot import assemble, snapshot_file
 from pic.snapshot.assemble import RawSnapshot

@@ -14,7 +14,7 @@ from pic.model.resource_id import ResourceId
 from pic.planning.hosts import resources
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.trail import FullTrail, Problem
-from pic.report.text import render_review
+from pic.report.plans.text import render_review
 from pic.run import reading, stack_config
 from pic.run.comparison import Comparison
 from pic.run.situation import gather

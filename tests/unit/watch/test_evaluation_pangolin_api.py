@@ -15,7 +15,7 @@ from pic.run import fingerprint
 from pic.snapshot import failures
 from pic.targets.base.interface import ReadTimeouts
 from pic.watch.evaluation import Evaluator
-from pic.watch.store import ObjectStore
+from pic.watch.inputs.store import ObjectStore
 from tests.support.api import REGISTER, SHORT_TIMEOUTS, ingress, service
 from tests.support.evaluators import refill
 from tests.support.publishing import HOST, LABEL, LISTS, Publisher, publishing

@@ -6,7 +6,7 @@ from pic.planning.ownership.memory import Ownership
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import parse
 from pic.watch.evaluation import Evaluator
-from pic.watch.store import ObjectStore
+from pic.watch.inputs.store import ObjectStore
 from tests.support.api import Answer, fill_cluster, serving
 from tests.support.deployed import STACK
 

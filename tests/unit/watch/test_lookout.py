@@ -9,8 +9,8 @@ from pic.planning.sources.annotations import PREFIX
 from pic.settings import kinds
 from pic.settings.parse import Settings
 from pic.watch import lookout
+from pic.watch.inputs.store import ObjectStore, pack
 from pic.watch.schedule import EvaluationResult, Intervals, Outlook
-from pic.watch.store import ObjectStore, pack
 from tests.unit.watch.test_loop import DIFFERS, IN_SYNC, SERVICES, Stage, do_nothing
 
 UNKNOWN, LIKELY, SURE = Outlook

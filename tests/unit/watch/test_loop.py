@@ -14,14 +14,14 @@ from pic.model.notices import Held, Notice
 from pic.model.plan import Plan
 from pic.settings import kinds
 from pic.watch.evaluation import Evaluation, Evaluator
-from pic.watch.health import Health
+from pic.watch.inputs.store import ObjectStore
 from pic.watch.leader import Leader
 from pic.watch.loop import Loop, StopReason
 from pic.watch.presence import Presence
-from pic.watch.run_report import RunReport
-from pic.watch.runs import Runs
+from pic.watch.runner.run_report import RunReport
+from pic.watch.runner.runs import Runs
 from pic.watch.schedule import EvaluationResult
-from pic.watch.store import ObjectStore
+from pic.watch.status.health import Health
 from pic.watch.wakeup import Wakeup
 from tests.support.fakes import unchanged_situation
 from tests.support.leases import NO_ANSWER, FakeTime, Leases, failing, two_contenders

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from pic.settings.parse import Settings
 from pic.watch import schedule
-from pic.watch.run_report import RunReport
+from pic.watch.runner.run_report import RunReport
 from pic.watch.schedule import (
     NEVER,
     Decision,

@@ -8,9 +8,9 @@ from pic.model import names
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref, Stop
 from pic.model.plan import Snapshot
-from pic.planning.hosts import through
 from pic.planning.hosts.claims import Claim, Claims, Contest
 from pic.planning.hosts.controllers.ways import Ways
+from pic.planning.hosts.proxies import through
 from pic.planning.hosts.proxies.middlewares import Middlewares
 from pic.planning.hosts.proxies.routes import of_traefik
 from pic.planning.hosts.proxies.software import TRAEFIK, Classes

@@ -6,8 +6,8 @@ from pic.core import wording
 from pic.model.ingress import Service, ServicePort
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
+from pic.planning.hosts.proxies.through import Way
 from pic.planning.hosts.routes import BackendError, Resolver
-from pic.planning.hosts.through import Way
 from pic.planning.sources.files import Absences
 from pic.planning.trail import Problem
 from pic.settings.fields import ControllerEntry

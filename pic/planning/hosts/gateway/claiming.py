@@ -18,7 +18,7 @@ from pic.model.notices import Ignored, Misplaced, Notice, Reason, Stop
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.plan import LiveResource, Snapshot
 from pic.model.proxies import FilterKind
-from pic.planning.hosts import access_merge, through
+from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim, Claims, Contest
 from pic.planning.hosts.gateway import direct
 from pic.planning.hosts.gateway.attachment import (
@@ -30,6 +30,7 @@ from pic.planning.hosts.gateway.attachment import (
     is_pattern,
 )
 from pic.planning.hosts.gateway.through import Through
+from pic.planning.hosts.proxies import through
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, selection

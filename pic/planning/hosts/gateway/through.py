@@ -11,9 +11,9 @@ from pic.core import wording
 from pic.model.ingress import Gateway, Listener, ServiceBackend, ServicePort
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
-from pic.planning.hosts import through
 from pic.planning.hosts.gateway.attachment import Door
 from pic.planning.hosts.gateway.services import GatewayServices
+from pic.planning.hosts.proxies import through
 from pic.planning.sources.selection import Selected
 from pic.planning.trail import Problem
 from pic.settings.fields import GatewayEntry

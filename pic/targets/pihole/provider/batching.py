@@ -163,7 +163,7 @@ class Batcher:
         """Take the requests of the next batch: at most one edit of each record."""
         if self._ended:
             return []
-        # `LocalRecords.apply` drops the first of two edits of one record, so the second one has to wait.
+        # `LocalRecords.apply` drops the first of two edits of a record, so the second has to wait.
         keys: set[object] = set()
         batch: list[_Request] = []
         rest: list[_Request] = []

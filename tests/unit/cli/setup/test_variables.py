@@ -5,8 +5,7 @@ from pathlib import Path
 import pytest
 
 from dev.pihole import PiHole
-from pic.cli import bind
-from pic.cli.setup import variables
+from pic.cli.setup import bind, variables
 from pic.cluster.listing import CORE, PANGOLIN
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.core import wording

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from pic.report.admission import ValidationAction, policies
+from pic.report.policies.admission import ValidationAction, policies
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER

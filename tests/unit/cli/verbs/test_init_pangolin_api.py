@@ -7,7 +7,7 @@ import pytest
 
 from dev.pangolin_api import Pangolin
 from dev.pangolin_api.server import ORG
-from pic.cli import bind
+from pic.cli.setup import bind
 from pic.cluster.listing import PANGOLIN
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.settings.stack_file import StackFile

@@ -1,11 +1,11 @@
 """Tests that a status says each thing once, whole, and no more than it has read."""
 
-from pic.cli.status_view import Shown
+from pic.cli.views.status_view import Shown
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.planning.trail import FullTrail
-from pic.report import accounts
-from pic.report.text import USUAL, View
+from pic.report.plans import accounts
+from pic.report.plans.text import USUAL, View
 from pic.run.reading import Reading
 from pic.run.situation import gather
 from tests.support.api import ingress

@@ -6,7 +6,7 @@ import pytest
 
 from pic.engine.outcome.events import Outcome
 from pic.run import standby
-from pic.watch import run_report
+from pic.watch.runner import run_report
 from tests.support.api import fill_cluster, ingress, live_object
 from tests.support.deployed import urn
 from tests.support.deploying import CREATING, OLD

@@ -5,13 +5,13 @@ import lzma
 
 import pytest
 
-from pic.cli.status_view import Shown
+from pic.cli.views.status_view import Shown
 from pic.cli.watcher import document
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core.remedies import Deploy
 from pic.model.knowledge import Knowledge
 from pic.model.problems import ReadyState, not_in_force
-from pic.report.text import View
+from pic.report.plans.text import View
 from pic.run.status_checks.records import RecordRow
 
 NOW = "2026-01-01T00:00:00Z"

@@ -13,7 +13,7 @@ from pic.run import stack_config
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.watch.presence import Presence
-from pic.watch.publisher import ERROR_VARIABLE
+from pic.watch.status.publisher import ERROR_VARIABLE
 from tests.support import publishing as publishers
 from tests.support.api import CLUSTER, REMEMBERING, ingress
 from tests.support.command_line import complains, prints

@@ -76,7 +76,8 @@ def test_the_command_line_starts_without_any_client() -> None:
 def test_the_watcher_loads_neither_reports_nor_readers_of_files() -> None:
     code = (
         "import sys, pic.cli.verbs.watch, pic.watch.watcher;"
-        " print({'tabulate', 'pic.report.text', 'pic.snapshot.files.manifests'} & set(sys.modules))"
+        " print({'tabulate', 'pic.report.plans.text',"
+        " 'pic.snapshot.files.manifests'} & set(sys.modules))"
     )
 
     assert subprocess.check_output([sys.executable, "-c", code], text=True) == "set()\n"

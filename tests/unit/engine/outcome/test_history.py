@@ -23,7 +23,7 @@ from pic.planning.explain.past import (
     never_made,
     tell,
 )
-from pic.report.history import horizon, row
+from pic.report.explain.history import horizon, row
 from pic.snapshot import register as stored
 from pic.targets.pangolin_api.provider.access_inputs import ROLES
 from tests.support import histories

@@ -14,7 +14,7 @@ from pic.planning.explain.explanation import Explainer, Explanation
 from pic.planning.ownership.memory import recall
 from pic.planning.sources.annotations import LEGACY_CLASS, PREFIX
 from pic.planning.trail import FullTrail
-from pic.report import explanation as report
+from pic.report.explain import explanation as report
 from pic.settings.parse import Settings
 from tests.support.memories import OURS, entry, register
 from tests.support.tenants import PIHOLE, STACK, cluster, ingress, live, plan, settled

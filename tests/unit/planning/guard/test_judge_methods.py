@@ -8,7 +8,7 @@ import pytest
 
 from pic.model.notices import Reason
 from pic.planning.sources.annotations import PREFIX
-from pic.report import notice_blocks
+from pic.report.plans import notice_blocks
 from pic.snapshot import failures
 from pic.targets.pangolin_api.client import private_writing
 from pic.targets.pangolin_api.client.model import LockValue

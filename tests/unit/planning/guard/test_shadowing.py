@@ -9,7 +9,7 @@ from pic.model.plan import LiveRecord
 from pic.model.register import GoneBy, RecordEntry
 from pic.model.servers import Server, key_of
 from pic.planning.dns.requests import REGISTER
-from pic.report.text import render_held
+from pic.report.plans.text import render_held
 from tests.support.memories import entry, register
 from tests.support.tenants import PIHOLE, RECENTLY, cluster, ingress, live, places, plan, settled
 from tests.support.wording import says

@@ -16,7 +16,7 @@ from pic.targets.pangolin_api.client.client import ApiServer, connect
 from pic.targets.pangolin_api.provider import inputs
 from pic.targets.pangolin_api.target import PangolinApi
 from pic.watch.evaluation import Evaluator
-from pic.watch.store import ObjectStore
+from pic.watch.inputs.store import ObjectStore
 from tests.support import loopback_names, memories, tenants
 from tests.support.api import GATEWAY_API, Answer, ingress, serving
 from tests.support.doctor_contexts import FakeCheckout

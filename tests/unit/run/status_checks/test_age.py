@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from pic.cli.status_view import Shown
+from pic.cli.views.status_view import Shown
 from pic.cluster import status
 from pic.model.register import moment, timestamp
 from pic.run import published_status

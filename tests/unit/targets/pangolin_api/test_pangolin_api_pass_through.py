@@ -12,7 +12,7 @@ from pic.model.notices import Reason
 from pic.model.pass_through import OPTIONS, Option
 from pic.model.resource_id import ResourceId
 from pic.planning.sources.keys import PREFIX
-from pic.report import admission
+from pic.report.policies import admission
 from pic.targets.pangolin_api.provider import inputs, operations, resource
 from tests.support.api import ingress
 from tests.support.publishing import HOST, Publisher, publishing

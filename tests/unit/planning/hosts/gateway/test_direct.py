@@ -16,7 +16,7 @@ from dev.gateway_api.objects import (
 from pic.model.plan import Snapshot, TunnelRef
 from pic.model.published import Published
 from pic.planning.hosts.gateway import direct
-from pic.snapshot import http_route
+from pic.snapshot.gateways import http_route
 from pic.snapshot.pangolin import SCHEMA_API
 from tests.support.routes import (
     EXPOSED,

@@ -3,7 +3,7 @@
 import pytest
 
 from dev.gateway_api.objects import gateway, listener, parent, route, rule
-from pic.report import accounts
+from pic.report.plans import accounts
 from tests.support.installed_gateways import (
     CHART,
     MERGED,

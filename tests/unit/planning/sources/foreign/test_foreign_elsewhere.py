@@ -10,7 +10,7 @@ from pic.model.notices import Reason
 from pic.model.plan import Plan
 from pic.planning.explain import moving
 from pic.planning.sources.annotations import PREFIX
-from pic.report import move_report
+from pic.report.explain import move_report
 from pic.snapshot import assemble
 from tests.support.fakes import run_pic
 from tests.support.routes import THROUGH, World, ingress, with_metadata

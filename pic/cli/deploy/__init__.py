@@ -1,0 +1,1 @@
+"""Runs the engine for a verb: asks first, shows progress, and reports the result."""

@@ -1,0 +1,149 @@
+"""Shows what a run would do and asks before it, but only at a terminal.
+
+An answer never bypasses the guard. A yes becomes the digest that `--acknowledge` would pass, and
+the run reads and plans again with it, so it approves nothing that has changed meanwhile.
+"""
+
+import argparse
+import sys
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from pic.cli import screen
+from pic.cli.deploy import deploying
+from pic.core import logs, wording
+from pic.core.errors import InterruptedRunError, RefusedError
+from pic.core.remedies import Deploy
+from pic.core.text import visible
+from pic.engine.prepare.final_plan import FinalPlan
+from pic.model.notices import Held, acknowledging
+from pic.model.plan import Plan
+from pic.planning.changes import Changes
+from pic.planning.guard import refusals as guard
+from pic.report.layout import blocks
+from pic.report.plans import notice_blocks, text
+from pic.report.plans import review as reviews
+from pic.report.plans.text import View
+from pic.run import situation as situations
+from pic.run.situation import RunContext
+from pic.settings.stack_file import PROJECT
+
+_YES = frozenset({"y", "yes"})
+
+
+@dataclass
+class Dialogue:
+    """The questions of one run.
+
+    Attributes:
+        has_shown: Whether the user has seen the held changes, the warnings and the changes.
+    """
+
+    options: argparse.Namespace
+    environment: Mapping[str, str]
+    stack: str
+    has_shown: bool = False
+
+    def approvals(self, final: FinalPlan) -> list[str]:
+        """Show a plan, offer each held change, and return the digests that the user approves."""
+        if final.refused or final.kept_register or not _is_open_question(final):
+            return []
+        self._show(final, final.plan, final.changes)
+        return self._approved(final.changes.held)
+
+    def confirm(self, final: FinalPlan) -> None:
+        """Ask whether to deploy a plan, and show it first if the user has not seen it.
+
+        Raises:
+            InterruptedRunError: The user does not say yes. Nothing was changed.
+            RefusedError: The same, for the closings of a refused run.
+        """
+        if not _is_open_question(final):
+            return
+        if not self.has_shown:
+            self._show(final, final.plan, final.changes)
+        question = (
+            "pic refuses the other changes. Deploy only these?" if final.refused else "Deploy?"
+        )
+        if final.changes and not self._agrees(question):
+            final.raise_refusal()
+            raise InterruptedRunError(
+                "Nothing was deployed. To deploy without this question,"
+                f" {wording.step(Deploy('--yes'))}"
+            )
+
+    def before_destroy(self, situation: RunContext, removal: Changes) -> RunContext:
+        """Ask whether to delete everything, and return a situation that acknowledges a yes.
+
+        Raises:
+            RefusedError: The user does not say yes. Nothing was deleted.
+        """
+        refusals = guard.refusals_of(removal, situation.settings)
+        is_possible = refusals and all(it.acknowledgeable for it in refusals)
+        is_unread = situation.unread_targets.keys() - set(self.options.give_up)
+        if not (self.has_user and is_possible) or is_unread or self.options.acknowledge:
+            return situation
+        self._show(situation, Plan(), removal)
+        if not self._agrees(f"Delete all of this from stack {self.stack}?"):
+            raise RefusedError("Nothing was deleted.", digest=removal.digest)
+        return self._acknowledged(situation, [removal.digest])
+
+    def _approved(self, held: Sequence[Held]) -> list[str]:
+        """Return the digests of the held changes that the user approves."""
+        if len(held) > blocks.MANY:
+            is_approved = self._agrees(f"Approve all {len(held):,} held changes?")
+            return [acknowledging(held)] if is_approved else []
+        return [
+            it.digest
+            for it in held
+            if self._agrees(f"{visible(it.host)} {notice_blocks.would(it)}. Approve?")
+        ]
+
+    def read_again(self, situation: RunContext, digests: Sequence[str] = ()) -> RunContext:
+        """Return a new situation with these approvals, which the user has yet to see."""
+        self.has_shown = False
+        return self._acknowledged(situation, digests)
+
+    def _acknowledged(self, situation: RunContext, digests: Sequence[str]) -> RunContext:
+        """Read and plan as a run does that gets some more digests with `--acknowledge`."""
+        given = ",".join(filter(None, (situation.settings.acknowledge, *digests)))
+        config = replace(situation.config, settings=replace(situation.settings, acknowledge=given))
+        deploying.progress_reporter(self.options)("reading the cluster again")
+        return situations.read_and_plan(
+            config, situation.transport, self.environment, focus=situation.closer.focus
+        )
+
+    def _show(self, situation: RunContext, plan: Plan, changes: Changes) -> None:
+        review = reviews.build(reviews.StackRef(PROJECT, self.stack), plan, changes)
+        review = reviews.of_stack(review, situation.settings)
+        width = screen.width(sys.stderr)
+        view = View(verbose=self.options.verbose, width=width, direct=review.direct)
+        proposal = text.render_proposal(review, view)
+        self._write(f"\n{proposal}\n")
+        self.has_shown = True
+
+    def _agrees(self, question: str) -> bool:
+        self._write(f"{question} [y/N] ")
+        answer = sys.stdin.readline()
+        # At the end of the input, the terminal has echoed no line break.
+        self._write("" if answer else "\n")
+        return answer.strip().lower() in _YES
+
+    def _write(self, lines: str) -> None:
+        logs.end_progress()
+        sys.stderr.write(screen.fitted(lines, sys.stderr, self.environment))
+        sys.stderr.flush()
+
+    @property
+    def has_user(self) -> bool:
+        """Whether a person can answer: at a terminal, in no pipeline, and without `--yes`."""
+        flags = (
+            getattr(self.options, it, None) for it in ("yes", "report", "log_format", "log_only")
+        )
+        is_unattended = any(flags) or self.environment.get("CI")
+        return not is_unattended and all(map(screen.is_terminal, (sys.stdin, sys.stderr)))
+
+
+def _is_open_question(final: FinalPlan) -> bool:
+    """Say whether there is something to decide. What the guard refuses as a whole is not."""
+    return bool(final.changes or final.changes.held) and final.may_deploy

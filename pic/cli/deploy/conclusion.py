@@ -1,0 +1,373 @@
+"""Logs and prints what a deployment or a destroy has done."""
+
+import argparse
+import contextlib
+import sys
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import TextIO
+
+from pic.cli import screen
+from pic.cli.deploy import counting, deploying, run_log
+from pic.cli.deploy.run_log import LogContext
+from pic.cli.exits import LoggedError
+from pic.core import logs, wording
+from pic.core.errors import (
+    FailedError,
+    TargetError,
+)
+from pic.engine.outcome.events import UNREGISTERED, DeployResult, Failure, Outcome, counts_as_text
+from pic.model.notices import Held, Level, Notice, Reason, acknowledging
+from pic.model.plan import LiveResource, Plan, record_id
+from pic.model.policy import AccessLevel
+from pic.planning.changes import Changes
+from pic.planning.trail import FullTrail
+from pic.report.layout import blocks, groups
+from pic.report.plans import accounts, review
+from pic.report.plans import text as text_report
+from pic.report.plans.text import View
+from pic.run import failing, plan_log, planning, published_status, standby
+from pic.run.plan_log import LogLine
+from pic.run.situation import RunContext
+from pic.settings.targets import CAPABILITIES
+
+STILL_SERVED = text_report.STILL_SERVED
+
+_MOST_NAMES = 5  # of what failed for one cause
+
+
+@dataclass
+class Output:
+    """Where the result of a run is printed.
+
+    Attributes:
+        was_shown: Whether the user has seen the plan above a question.
+        log_only: Whether the log is the only output, as in a pod.
+        for_watcher: The lines that a run leaves to its watcher, which logs those that are new.
+    """
+
+    options: argparse.Namespace
+    environment: Mapping[str, str]
+    was_shown: bool = False
+    log_only: bool = False
+    for_watcher: list[LogLine] = field(default_factory=list)
+
+    @property
+    def is_watched(self) -> bool:
+        """Whether a watcher has started this run, and logs its notices."""
+        return self.log_only and bool(self.environment.get(standby.VARIABLE))
+
+    @property
+    def is_on_screen(self) -> bool:
+        """Whether standard output would repeat what the question has shown."""
+        return self.was_shown and screen.is_terminal(sys.stdout)
+
+    def view(self, situation: RunContext) -> View:
+        """Return how much of a report to show."""
+        direct = situation.settings.capabilities.direct
+        return View(verbose=self.options.verbose, width=screen.width(sys.stdout), direct=direct)
+
+    def line(self, text: str, level: int | None = None) -> None:
+        """Print a line of the report. Without a report, the log gets a line that has a level."""
+        if not self.log_only:
+            print(text)
+        elif level is not None:
+            logs.log(level, text)
+
+    def section(self, text: str, stream: TextIO | None = None) -> None:
+        """Print a section of the report and an empty line, unless the section is empty."""
+        stream = stream or sys.stdout
+        if text and not self.log_only:
+            print(
+                screen.fitted(text, stream, self.environment), end="\n\n", file=stream, flush=True
+            )
+
+
+def log_start(situation: RunContext) -> None:
+    """Log the Ingresses that the run changes something for."""
+    context = LogContext(situation.plan, situation.changes, situation.snapshot.ingresses)
+    _log(run_log.start_lines(context))
+
+
+def conclude(
+    output: Output, situation: RunContext, result: DeployResult, *, is_destroy: bool = False
+) -> None:
+    """Log and print what the run did.
+
+    Raises:
+        PicError: A later pass of the engine could not do its work.
+        FailedError: Some resources failed.
+        TargetError: No resource failed, but a target did not answer.
+    """
+    failing.post_events(situation, result.reasons)
+    logs.end_progress()
+    plan = situation.plan
+    if not is_destroy:
+        _begin_with_unread(output, situation, result)
+    if result.outcome is None:
+        _print_held(output, result.changes.held)
+        _raise_unread(result)
+        _log_idle(output, situation)
+        warnings = 0 if is_destroy else len(_warnings(plan, plan.notices))
+        output.line(deploying.idle_line(warnings, len(result.changes.held)), logs.INFO)
+        _print_going(output, situation)
+        return
+    # First, so that a run with an error shows it too.
+    _print_held(output, result.changes.held)
+    _log_outcome(output, situation, result, result.outcome)
+    if result.outcome.is_unregistered:
+        raise FailedError("\n".join([f"{UNREGISTERED}:", *causes(result.outcome.failures)]))
+    if result.unexpected:
+        names = listed(result.unexpected)
+        step = f"set {wording.setting('fullHours')} to 0, and report this as a defect of pic"
+        logs.log(logs.ERROR, f"only a full pass found that {names} differed: {step}")
+    left = _print_changes(output, situation, result)
+    _end(output, situation, result, left, is_destroy=is_destroy)
+
+
+def _begin_with_unread(output: Output, situation: RunContext, result: DeployResult) -> None:
+    """Say first which targets were not read, and end a run that has nothing else to say."""
+    if not situation.unread_targets or output.log_only or output.options.log_format:
+        return
+    if not (result.changes or result.changes.held or result.failures or result.error):
+        _raise_unread(result)
+    logs.log(logs.ERROR, text_report.unread(situation.plan.unread))
+
+
+def _end(
+    output: Output,
+    situation: RunContext,
+    result: DeployResult,
+    left: Sequence[str],
+    *,
+    is_destroy: bool,
+) -> None:
+    """Print the counts of a run, and raise what has failed."""
+    changed, bookkeeping = counting.once_each(result), counting.of_result(result)[1]
+    if is_destroy:
+        # A destroy imports what the state lacks only in order to delete it.
+        changed = {word: count for word, count in changed.items() if word == "delete"}
+    if output.options.verbose and (counts := counts_as_text(bookkeeping)):
+        output.line(f"Of the register, the providers and the stack itself: {counts}.")
+    if result.error:
+        output.line(f"Done before the error: {counts_as_text(changed)}.")
+        raise result.error
+    if result.failures:
+        raise _failure(result)
+    if left:
+        raise FailedError(
+            f"Pangolin still has {listed(left)}, although no Ingress asks for it. Run"
+            f" {wording.command('up')} again, or delete it in the dashboard of Pangolin."
+        )
+    done = counts_as_text(changed) or "nothing changed"
+    plan, verdict = situation.plan, "Done"
+    warnings = 0 if is_destroy else len(_warnings(plan, plan.notices))
+    remaining = deploying.left_open(warnings, len(result.changes.held))
+    if situation.unread_targets and not is_destroy:
+        verdict = f"Incomplete without {' and '.join(situation.unread_targets)}"
+    output.line(f"{verdict}: {', '.join([done, *remaining])}.", logs.INFO)
+    _raise_unread(result)
+
+
+def say_if_none_exposed(situation: RunContext) -> None:
+    """Warn that Ingresses ask for hosts and get none, also in a run that has nothing to do."""
+    if situation.plan.resources or not situation.plan.notices:
+        return
+    # A deployment keeps no full trail, which costs time in a stack with hosts.
+    sources = planning.plan_for(situation.config, situation.snapshot, FullTrail()).sources
+    if line := accounts.none_exposed(sources):
+        logs.log(logs.WARN, f"{line}: {wording.command('status')} says why")
+
+
+def _print_changes(output: Output, situation: RunContext, result: DeployResult) -> Sequence[str]:
+    """Print the changes that the engine has made, and return the removed hosts that are left."""
+    failed = {failure.host for failure in result.failures}
+    taken = result.outcome.taken if result.outcome else frozenset[str]()
+    changes = _without(result.changes, failed | (result.changes.names - taken))
+    # Without a register, only the engine knows what Kubernetes has deleted.
+    deleted = set(result.outcome.hosts("delete") if result.outcome else ()) & taken
+    deleted -= {*result.changes.names, *(it.host for it in changes.collected)}
+    deleted -= {it.host for it in result.failures} | {it.host for it in situation.plan.resources}
+    settings = situation.settings
+    is_direct = settings.capabilities.direct
+    is_left = not is_direct and bool(deleted or changes.collected or changes.removed)
+    is_known = output.is_on_screen and changes.names == situation.changes.names and not deleted
+    if output.log_only:
+        if is_left:
+            logs.log(logs.WARN, f"{STILL_SERVED}. Check the Pangolin dashboard")
+    elif not is_known:
+        output.section(text_report.render_warnings((), still_served=is_left))
+        output.section(text_report.render_changes(changes, view=output.view(situation)))
+    for host in sorted(deleted):
+        why = "Pangolin had no resource for it" if is_direct else "its object was deleted"
+        output.line(f"{host} was already deleted: {why} before this run.")
+    removed = _without(result.changes, failed).removed
+    return _unpublished(output, situation, removed) if is_direct else ()
+
+
+def _without(changes: Changes, failed: Collection[str]) -> Changes:
+    """Return the changes without those of some hosts and records."""
+    records = replace(
+        changes.records,
+        created=tuple(it for it in changes.records.created if record_id(it) not in failed),
+        updated=tuple(it for it in changes.records.updated if record_id(it.record) not in failed),
+        removed=tuple(it for it in changes.records.removed if record_id(it) not in failed),
+    )
+    return replace(
+        changes,
+        created=tuple(it for it in changes.created if it.host not in failed),
+        updated=tuple(it for it in changes.updated if it.resource.host not in failed),
+        removed=tuple(it for it in changes.removed if it.host not in failed),
+        moved=tuple(it for it in changes.moved if it.resource.host not in failed),
+        weakened=tuple(it for it in changes.weakened if it.host not in failed),
+        records=records,
+    )
+
+
+def _unpublished(
+    output: Output, situation: RunContext, lives: Sequence[LiveResource]
+) -> Sequence[str]:
+    """Look whether Pangolin has given resources up, and return the hosts that are left."""
+    if not lives:
+        return ()
+    try:
+        left = published_status.still_published(situation, lives)
+    except TargetError as error:
+        doubt = f"pic could not check whether Pangolin still has the removed hosts: {error}"
+        output.line(doubt, logs.WARN)
+        return ()
+    # Hosts whose removal has failed are not among them.
+    removed = "the removed host" if len(lives) == 1 else f"the {len(lives)} removed hosts"
+    output.line(
+        f"Pangolin still has {', '.join(left)}."
+        if left
+        else f"Pangolin has no resource for {removed} any more."
+    )
+    return left
+
+
+def _print_held(output: Output, held: Sequence[Held]) -> None:
+    if held and output.is_on_screen:
+        command = wording.approval(acknowledging(held))
+        output.section(f"Still held: {blocks.counted(len(held), 'change')}\nTo approve: {command}")
+    else:
+        output.section(text_report.render_held(held))
+
+
+def _print_going(output: Output, situation: RunContext) -> None:
+    """Print what finalizers keep from being deleted, since there may be nothing else to tell."""
+    notices = situation.plan.notices
+    for notice in [it for it in notices if it.reason is Reason.HELD_BY_FINALIZER]:
+        output.line(text_report.notice_text(notice))
+
+
+def _raise_unread(result: DeployResult) -> None:
+    for error in result.unread_targets.values():
+        raise error
+
+
+def _log_outcome(
+    output: Output, situation: RunContext, result: DeployResult, outcome: Outcome
+) -> None:
+    """Log what the run did. Without `--log-format`, the printed changes already show most of it."""
+    notices = [*situation.config.remarks, *situation.plan.notices]
+    _show_notices(output, situation, list(dict.fromkeys(notices)))
+    # The program passes the notices to the engine as warnings, so they come back here.
+    known = {text_report.notice_text(notice) for notice in notices}
+    known.add(text_report.more_notices(len(notices) - text_report.SHOWN_NOTICES))
+    for warning in outcome.warnings:
+        if warning not in known:
+            logs.log(logs.WARN, warning)
+    if output.log_only or output.options.log_format or logs.is_enabled(logs.DEBUG):
+        ingresses = situation.snapshot.ingresses
+        context = LogContext(
+            situation.plan,
+            result.changes,
+            ingresses,
+            has_report=not output.log_only,
+            only_in_state=counting.only_in_state(result),
+            remembered=situation.memory.register.records,
+        )
+        _log(run_log.outcome_lines(outcome, context))
+
+
+def _log_idle(output: Output, situation: RunContext) -> None:
+    """Show the warnings of a run that has nothing to deploy."""
+    plan, settings = situation.plan, situation.settings
+    # Any warning may be why a run takes no host, although its settings ask for that.
+    is_taking = settings.take_over or settings.adopt_from
+    notices = plan.notices if is_taking else deploying.idle_warnings(situation)
+    going = [it for it in plan.notices if it.reason is Reason.HELD_BY_FINALIZER]
+    # `_print_going` prints those.
+    others = [it for it in _warnings(plan, notices) if it not in going]
+    if output.log_only:
+        held = [it for it in plan.notices if it.reason in (Reason.HELD, Reason.LEFT_OUTSIDE)]
+        others += [*going, *held]
+    _show_notices(output, situation, others)
+
+
+def _warnings(plan: Plan, notices: Sequence[Notice]) -> list[Notice]:
+    """Return the warnings among some notices of a plan, without those about held changes."""
+    return [it for it in groups.besides(plan.held, notices) if it.level is Level.WARNING]
+
+
+def _show_notices(output: Output, situation: RunContext, notices: Sequence[Notice]) -> None:
+    """Give a log one line for each notice, and a person the warnings in blocks."""
+    if not (output.log_only or output.options.log_format):
+        _print_warnings(output, situation, _warnings(situation.plan, notices))
+        return
+    held = situation.changes.held if output.log_only else ()
+    values = plan_log.invalid_values(notices, situation.snapshot.ingresses)
+    lines = plan_log.lines(notices, held, values, wording.current())
+    if output.is_watched:
+        output.for_watcher.extend(lines)
+    else:
+        _log(lines)
+
+
+def _print_warnings(output: Output, situation: RunContext, warnings: Sequence[Notice]) -> None:
+    if output.was_shown:
+        # The question has shown those of the plan.
+        warnings = [it for it in warnings if it not in situation.plan.notices]
+    if not (logs.is_enabled(logs.WARN) or screen.is_terminal(sys.stderr)):
+        return
+    openings = review.openings(situation.changes)
+    opened = {it.resource.host for it in openings if it.after is AccessLevel.PUBLIC}
+    view = View(verbose=output.options.verbose)
+    # Like the log, the warnings must not end a run whose standard error is closed.
+    with contextlib.suppress(OSError, ValueError):
+        output.section(text_report.render_notices(warnings, view, opened), sys.stderr)
+
+
+def _log(lines: Iterable[LogLine]) -> None:
+    for line in lines:
+        logs.log(line.level, line.message, **line.fields)
+
+
+def causes(failures: tuple[Failure, ...]) -> list[str]:
+    """Return one line for each cause, with the resources that failed for it."""
+    hosts: dict[str, list[str]] = {}
+    for failure in failures:
+        cause = f"({failure.kind.value}): {failure.message}"
+        hosts.setdefault(cause, []).append(failure.host)
+    return [f"{listed(names)} {cause}" for cause, names in hosts.items()]
+
+
+def _failure(result: DeployResult) -> FailedError:
+    failures = result.failures
+    only_records = all(CAPABILITIES[failure.target].records for failure in failures)
+    noun = "DNS record" if only_records else "resource"
+    noun = noun if len(failures) == 1 else f"{noun}s"
+    summary = f"{len(failures)} {noun} failed"
+    if result.changes.names.difference(it.host for it in failures):
+        summary += "; the others are done"
+    message = "\n".join([f"{summary}:", *causes(failures)])
+    # The engine never got a host that was withheld, so no line of the log names it.
+    return FailedError(message) if result.withheld else LoggedError(message, summary)
+
+
+def listed(names: Sequence[str]) -> str:
+    """Return the names of what failed for one cause, which may be hundreds."""
+    if len(names) <= _MOST_NAMES:
+        return ", ".join(names)
+    return f"{', '.join(names[:_MOST_NAMES])} and {len(names) - _MOST_NAMES} more"

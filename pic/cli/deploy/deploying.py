@@ -1,0 +1,245 @@
+"""Holds what the verbs that start an engine share: the stack, progress, signals and the report."""
+
+import argparse
+import contextlib
+import json
+import signal
+import sys
+import threading
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pic.cli import common
+from pic.cli.deploy import counting
+from pic.cluster import listing
+from pic.core import logs
+from pic.core.errors import (
+    FailedError,
+    InterruptedRunError,
+    PicError,
+    SettingsError,
+)
+from pic.core.remedies import offered
+from pic.engine.outcome.events import DeployResult, Failure
+from pic.model.notices import Level, Notice
+from pic.model.serialise import held_json, present
+from pic.planning.depths import Focus
+from pic.planning.guard import refusals as guard
+from pic.run import fingerprint
+from pic.run import situation as situations
+from pic.run.situation import RunContext
+
+if TYPE_CHECKING:
+    from pic.engine.drive.engine import Engine
+    from pic.run.plan_log import LogLine
+
+NOTHING_TO_DO = "Nothing to do: everything is as it was deployed."
+
+
+@dataclass
+class RunOutcome:
+    """What `--report` says of a run, also of one that ends with an error."""
+
+    situation: RunContext | None = None
+    result: DeployResult | None = None
+    for_watcher: list["LogLine"] = field(default_factory=list)
+
+
+def idle_warnings(situation: RunContext) -> list[Notice]:
+    """Return the warnings that a run shows although it has nothing to deploy.
+
+    A terminal gets all of them. A log is spared those that an earlier deployment has reported.
+    The stack outputs record only warnings that become Events, so any other warning may be new.
+    """
+    warnings = [it for it in situation.plan.notices if it.level is Level.WARNING]
+    if not warnings or sys.stderr.isatty():
+        return warnings
+    recorded = {(it.ingress.about.key, it.reason) for it in situation.warnings}
+    return [it for it in warnings if (it.about.key, it.reason.value) not in recorded]
+
+
+def idle_line(warnings: int, held: int = 0) -> str:
+    """Return the last line of a run that has deployed nothing."""
+    if held:
+        return f"Nothing else to do: {', '.join(left_open(warnings, held))}."
+    remain = "warning remains" if warnings == 1 else "warnings remain"
+    return f"{NOTHING_TO_DO} {warnings:,} {remain}." if warnings else NOTHING_TO_DO
+
+
+def left_open(warnings: int, held: int) -> list[str]:
+    """Return the counts of what still needs the user after a run."""
+    counts = ((held, "change held", "changes held"), (warnings, "warning", "warnings"))
+    return [f"{count:,} {one if count == 1 else many}" for count, one, many in counts if count]
+
+
+class _Digests(argparse.Action):
+    """Joins the values of a flag that is given several times."""
+
+    def __call__(
+        self,
+        _parser: argparse.ArgumentParser,
+        namespace: argparse.Namespace,
+        values: object,
+        _option: str | None = None,
+    ) -> None:
+        earlier = getattr(namespace, self.dest)
+        setattr(namespace, self.dest, f"{earlier},{values}" if earlier else values)
+
+
+def add_acknowledge(verb: argparse.ArgumentParser) -> None:
+    """Add the flag that allows refused changes."""
+    verb.add_argument(
+        "--acknowledge",
+        action=_Digests,
+        metavar="DIGEST",
+        help="approve the held or refused changes that have this digest; separate several digests"
+        " with commas",
+    )
+
+
+def read_and_plan(
+    options: argparse.Namespace,
+    environment: Mapping[str, str],
+    *,
+    focus: Focus | None = None,
+    deploys: bool = True,
+) -> tuple["Engine", RunContext]:
+    """Read the settings, the cluster and the targets, and plan; also return the engine.
+
+    Args:
+        options: The flags.
+        environment: The environment of this process.
+        focus: What to read for, if that is more than a plan.
+        deploys: False for a verb that only reviews, and so needs no right to Secrets.
+
+    Raises:
+        SettingsError: The settings are invalid.
+        ClusterError: pic cannot read the whole cluster.
+        RefusedError: It is not the cluster of the stack.
+        EngineError: There is no Pulumi CLI.
+    """
+    # It needs Unix, and on Windows the verb has to load in order to say so.
+    from pic.engine.drive.engine import engine_for  # noqa: PLC0415
+
+    stack, run_config = common.deployable(options, environment)
+    settings = run_config.settings
+    steal_after = settings.lock_timeout if getattr(options, "steal_locks", False) else None
+    access = listing.resolve(settings, environment)
+    engine = engine_for(stack, environment, access.pinned, steal_after=steal_after)
+    engine.prefetch_outputs()
+    progress_reporter(options)("reading the cluster")
+    transport = listing.connect_to(access)
+    situation = situations.read_and_plan(
+        run_config, transport, environment, focus=focus, deploys=deploys
+    )
+    guard.check_cluster(situation.snapshot.cluster_id, settings, access.pinned.place)
+    engine.hosts = situation.size
+    return engine, situation
+
+
+def progress_reporter(options: argparse.Namespace) -> Callable[[str], None]:
+    """Return a function that says what pic does now: in the progress line, or in the log.
+
+    The next line replaces the progress line, so a problem goes to `common.say` instead.
+    """
+
+    def tell(action: str) -> None:
+        if options.quiet or not logs.progress(action):
+            common.progress(options, action)
+
+    return tell
+
+
+@contextlib.contextmanager
+def stoppable() -> Iterator[None]:
+    """Let SIGINT and SIGTERM end a run cleanly, also between two passes of the engine.
+
+    Raises:
+        InterruptedRunError: A signal arrived between two passes.
+    """
+    # Python allows signal handlers in the main thread only.
+    in_main_thread = threading.current_thread() is threading.main_thread()
+    # SIGTERM has no default action in process 1 of a container, so pic needs a handler.
+    before = signal.signal(signal.SIGTERM, signal.default_int_handler) if in_main_thread else None
+    try:
+        yield
+    except KeyboardInterrupt as error:
+        raise InterruptedRunError(
+            "The run was interrupted between two steps. pic has saved what it did. Run the"
+            " command again to finish"
+        ) from error
+    finally:
+        logs.end_progress()
+        if in_main_thread:
+            signal.signal(signal.SIGTERM, before)
+
+
+def check_report(path: str | None) -> None:
+    """Create the file of the report, before the run does anything.
+
+    Raises:
+        SettingsError: The file cannot be written.
+    """
+    try:
+        if path:
+            Path(path).write_text("")
+    except OSError as error:
+        raise SettingsError([f"--report {path} cannot be written: {error}"]) from error
+
+
+def write_report(
+    path: str | None,
+    record: RunOutcome,
+    error: PicError | None,
+    exit_code: int = 0,
+) -> None:
+    """Write what happened as JSON, for a program that decides whether and when to retry.
+
+    An unexpected error writes nothing: the file stays empty. `version` changes when readers have
+    to change.
+
+    Args:
+        path: The file; None writes nothing.
+        record: What the run was based on, and what the engine did.
+        error: Why the run failed; None if it succeeded.
+        exit_code: The exit code of a run that did not fail.
+    """
+    result, situation = record.result, record.situation
+    if not path or (result is None and error is None):
+        return
+    failures = result.failures if result else ()
+    body: dict[str, object] = {
+        "version": 1,
+        "exitCode": _exit_code(failures, error) or exit_code,
+        "changed": counting.of_result(result)[0] if result else {},
+        "failures": [
+            {
+                "target": failure.target,
+                "host": failure.host,
+                "class": failure.kind.value,
+                "retryAfter": failure.retry_after,
+                "message": failure.message,
+            }
+            for failure in (result.all_failures if result else ())
+        ],
+        "error": str(error) if error else None,
+        "held": [held_json(held) for held in (result.changes.held if result else ())],
+    }
+    if error and (digest := offered(error.remedy)):
+        body["acknowledge"] = digest
+    if result:
+        body |= present({"fullAt": result.full_at or None, "unexpected": [*result.unexpected]})
+        body |= present({"bookkeeping": counting.of_result(result)[1]})
+    if record.for_watcher:
+        body["log"] = [asdict(line) for line in record.for_watcher]
+    if situation and not error:
+        body["deployed"] = fingerprint.deployment(situation)
+    Path(path).write_text(json.dumps(body, indent=2, ensure_ascii=False) + "\n")
+
+
+def _exit_code(failures: tuple[Failure, ...], error: PicError | None) -> int:
+    if error:
+        return error.exit_code
+    return FailedError.exit_code if failures else 0

@@ -1,0 +1,147 @@
+"""Does the second half of `pic up`: makes the plan final, asks, deploys, reports and waits."""
+
+import argparse
+import contextlib
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from functools import partial
+
+from pic.cli import common, exits
+from pic.cli.deploy import asking, conclusion, deploying
+from pic.cli.deploy.deploying import RunOutcome
+from pic.cli.deploy.progress import Progress
+from pic.cluster import status, wait
+from pic.core import logs
+from pic.core.clock import Clock
+from pic.core.errors import HELD, FailedError, TargetError
+from pic.engine.drive import driver
+from pic.engine.drive.engine import Engine
+from pic.engine.drive.passes import import_ahead
+from pic.engine.outcome.events import DeployResult
+from pic.engine.prepare.final_plan import FinalPlan, RunMode, finalize
+from pic.model.problems import ReadyState
+from pic.planning.depths import Purpose
+from pic.run import probing, provenance, published_status, settling
+from pic.run.situation import RunContext
+
+__all__ = ["deploy", "import_ahead", "prepare"]
+
+
+def deploy(
+    engine: Engine,
+    situation: RunContext,
+    options: argparse.Namespace,
+    environment: Mapping[str, str],
+    record: RunOutcome,
+) -> int:
+    """Deploy what a run has planned, and return the exit code."""
+    # If a host needs an object to be gone, wait a moment, and read and plan again.
+    situation = settling.settle(situation, environment, Clock(partial(common.say, options)))
+
+    dialogue = asking.Dialogue(options, environment, engine.stack)
+    with _agreed_plan(engine, situation, dialogue) as final:
+        prepare(engine, final, options, environment)
+        conclusion.log_start(final)
+        tell, warn = deploying.progress_reporter(options), partial(common.say, options)
+        result = driver.up(engine, final, tell, full=options.full, warn=warn)
+
+    # With a target partly unread the other hosts are done, but the run is no success.
+    result = replace(result, unread_targets={**final.partly_unread, **result.unread_targets})
+    record.situation, record.result = final, result
+    output = conclusion.Output(
+        options, environment, dialogue.has_shown, options.log_only, record.for_watcher
+    )
+    _report(output, final, result)
+    if options.wait:
+        _wait(final, options)
+    return HELD if result.changes.held and not options.allow_held else 0
+
+
+@contextlib.contextmanager
+def _agreed_plan(
+    engine: Engine, situation: RunContext, dialogue: asking.Dialogue
+) -> Iterator[FinalPlan]:
+    """Lock the stack, and provide the final plan. A user at a terminal has agreed to it."""
+    if not dialogue.has_user:
+        with engine.exclusive():
+            yield finalize(situation, engine.find_state(), RunMode.PIC)
+        return
+    while True:
+        # The stack is not locked yet, or an open question would keep every other run out.
+        state = engine.find_state()
+        final = finalize(situation, state, RunMode.PIC)
+        if digests := dialogue.approvals(final):
+            final = finalize(dialogue.read_again(situation, digests), state, RunMode.PIC)
+        dialogue.confirm(final)
+        with engine.exclusive():
+            if final.is_based_on(engine.find_state()):
+                yield final
+                return
+        common.say(dialogue.options, "another run has changed the stack, so pic plans again")
+        situation = dialogue.read_again(situation)
+
+
+def _report(output: conclusion.Output, final: FinalPlan, result: DeployResult) -> None:
+    """Print what the run did, and raise what has failed or is refused."""
+    if final.refused:
+        try:
+            conclusion.conclude(output, final, result)
+        except (FailedError, TargetError) as error:
+            # The exit code is that of the refusal.
+            logs.log(logs.ERROR, exits.message_of(error, output.options))
+        done = result.outcome.taken.difference(result.reasons) if result.outcome else ()
+        final.raise_refusal(done)
+    if not output.is_watched:
+        conclusion.say_if_none_exposed(final)
+    conclusion.conclude(output, final, result)
+
+
+def prepare(
+    engine: Engine,
+    situation: RunContext,
+    options: argparse.Namespace,
+    environment: Mapping[str, str],
+) -> None:
+    """Give the engine a progress display, and the message for the history of the stack."""
+    progress = Progress(options, is_brief=getattr(options, "log_only", False))
+    progress.expect(situation.changes)
+    engine.on_progress = progress.step
+    engine.message = provenance.message(
+        provenance.of_environment(environment, situation.settings.acknowledge)
+    )
+
+
+def _show_counts(options: argparse.Namespace, counts: str) -> None:
+    """Show how many hosts are ready: in the progress line, or else in a line of its own."""
+    if options.quiet or not logs.progress(f"waiting for the hosts: {counts}"):
+        common.say(options, counts)
+
+
+def _wait(situation: RunContext, options: argparse.Namespace) -> None:
+    """Wait until the operator, or Pangolin itself, reports every planned host as ready.
+
+    Raises:
+        FailedError: Some hosts are not ready in time.
+    """
+    keys = [resource.key for resource in situation.plan.resources]
+    # A probe is judged by the block and the rules that are in force.
+    purpose = Purpose.REPORT if options.probe else Purpose.PLAN
+    read: probing.Read = published_status.Poller(situation, purpose).read
+    if options.probe:
+        read = partial(probing.probed, read, probing.asking())
+    report = wait.wait_for(
+        read,
+        keys,
+        options.wait,
+        Clock(partial(common.say, options), progress=partial(_show_counts, options)),
+    )
+    logs.end_progress()
+    if report.is_ready:
+        return
+    summary = f"not all hosts are ready after {options.wait:g} s"
+    if options.log_only:
+        hosts = {resource.key: resource.host for resource in situation.plan.resources}
+        for row in report.rows:
+            if row.readiness is not ReadyState.READY:
+                logs.log(logs.ERROR, "host not ready", host=hosts[row.key], text=row.message)
+    raise exits.LoggedError(f"{summary}:\n{status.as_text(report)}", summary)

@@ -1,0 +1,1 @@
+"""Shows parts of the manual at a terminal, for `pic help`."""

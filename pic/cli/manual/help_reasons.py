@@ -1,0 +1,50 @@
+"""Explains the reason of a notice, for `pic help REASON` and `pic help notices`."""
+
+import textwrap
+from collections.abc import Mapping
+
+from pic.cli.manual.help_tables import WIDTH
+from pic.core import wording
+from pic.model.reasons import Fate, Level, Reason
+
+_KINDS: Mapping[Level, str] = {Level.WARNING: "warning", Level.NORMAL: "remark"}
+_FATES: Mapping[Fate, str] = {
+    Fate.DELETED: "If this leaves an exposed host without any usable path, pic deletes the host.",
+    Fate.HELD: "If this leaves an exposed host without any usable path, the host stays as it is.",
+}
+
+
+def named(name: str) -> Reason | None:
+    """Return the reason of that name, in upper or lower case."""
+    for reason in Reason:
+        if reason.value.lower() == name.lower():
+            return reason
+    return None
+
+
+def explained(reason: Reason) -> str:
+    """Return the cause of a notice, what it does to a host, and the remedy."""
+    advice = reason.advice
+    paragraphs = [f"# {reason.value} ({_KINDS[reason.level]})", advice.cause]
+    if advice.fate in _FATES:
+        paragraphs.append(_FATES[advice.fate])
+    paragraphs.append(f"What to do: {advice.remedy}")
+    return "\n\n".join(map(_filled, paragraphs)) + "\n"
+
+
+def listed() -> str:
+    """Return the names of all reasons."""
+    paragraphs = [
+        "# Notices",
+        "A notice is a warning or a remark about one object. Notices appear in the plan and in the"
+        " log of a run. A warning also appears as an Event of the Ingress."
+        f" {wording.command('help')} REASON explains each of these reasons.",
+    ]
+    for level, kind in _KINDS.items():
+        names = sorted(reason.value for reason in Reason if reason.level is level)
+        paragraphs += [f"## {kind.capitalize()}s", ", ".join(names)]
+    return "\n\n".join(map(_filled, paragraphs)) + "\n"
+
+
+def _filled(text: str) -> str:
+    return textwrap.fill(text, WIDTH, break_long_words=False, break_on_hyphens=False)

@@ -1,0 +1,1 @@
+"""Writes the files of a project and its pipelines, for `pic init`."""

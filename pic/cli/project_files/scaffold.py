@@ -1,0 +1,98 @@
+"""Writes the files of a new project for `pic init`. It never overwrites one."""
+
+import os
+from collections.abc import Iterator
+from pathlib import Path
+
+from pic.cli import shipped
+from pic.cli.project_files import environment_folder, requirements, wheel
+from pic.core import wording
+from pic.core.errors import SettingsError
+from pic.core.origin import origin
+
+PROJECT_FILE = "Pulumi.yaml"
+_PROGRAM = "__main__.py"
+_COPIED = (
+    *(_PROGRAM, "stacks/Pulumi.example.yaml", "plugins/start.sh"),
+    *(f"plugins/{name}/pulumi-resource-{name}" for name in ("pangolin", "pihole")),
+    # Last, so that a second `pic init` completes a project that the first could not.
+    PROJECT_FILE,
+)
+
+
+def write(root: Path, *, for_job: bool = False) -> Iterator[str]:
+    """Write a project unless the folder has one; yield a line for each file.
+
+    With `for_job`, new requirements name a pic that a runner can install.
+
+    Raises:
+        SettingsError: A file cannot be written.
+    """
+    choose = requirements.source_for_job if for_job else requirements.source_of
+    try:
+        source = choose(origin())
+        if not (root / PROJECT_FILE).exists():
+            yield from _project(root, source)
+        # A checkout of pic is a project too, and its program imports the folder next to it.
+        elif (root / _PROGRAM).exists() and not (root / "pic" / "__init__.py").exists():
+            yield from _requirements(root, source)
+            yield from _environment(root)
+    except OSError as error:
+        problem = (
+            f"{error.filename}: {error.strerror}. Correct that, and run {wording.for_stack('init')}"
+            " again"
+        )
+        raise SettingsError([problem]) from error
+
+
+def _project(root: Path, source: requirements.PackageSource) -> Iterator[str]:
+    yield _create(root, ".gitignore", b".venv\n.pulumi/\n__pycache__/\n")
+    yield from _requirements(root, source)
+    for name in _COPIED:
+        yield _create(root, name, (shipped.ROOT / name).read_bytes())
+    yield from environment_folder.create(root)
+
+
+def _environment(root: Path) -> Iterator[str]:
+    """Bring the environment of an existing project in line with its requirements."""
+    yield from environment_folder.repair(root)
+    # If they name another pic, then that one belongs into the environment.
+    if _problem(root):
+        return
+    name = environment_folder.NAME
+    if other := environment_folder.other_pic(root / name):
+        yield f"{other}. To update it, remove {name} and run {wording.for_stack('init')} again"
+    yield from environment_folder.create(root)
+
+
+def _problem(root: Path) -> str:
+    installed = origin()
+    written = (root / requirements.FILE).read_text(encoding="utf-8", errors="replace")
+    packed = requirements.source_for_job(installed)
+    if packed.is_wheel and packed.line in written:
+        return requirements.problem(written, packed, "")
+    return requirements.problem(written, requirements.source_of(installed), installed.commit)
+
+
+def _requirements(root: Path, source: requirements.PackageSource) -> Iterator[str]:
+    path = root / requirements.FILE
+    if os.path.lexists(path):
+        if problem := _problem(root):
+            yield problem
+        return
+    if source.is_wheel:
+        yield _create(root, source.line.removeprefix("./"), wheel.packed())
+    text = requirements.text(root, source, requirements.installed_versions())
+    yield _create(root, requirements.FILE, text.encode())
+    if source.caveat:
+        yield source.caveat
+
+
+def _create(root: Path, name: str, content: bytes) -> str:
+    path = root / name
+    if os.path.lexists(path):
+        return f"kept {name}, which exists already"
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.touch(0o777 if content.startswith(b"#!") else 0o666, exist_ok=False)
+    path.write_bytes(content)
+    return f"wrote {name}"

@@ -1,0 +1,192 @@
+"""Writes the one workflow of `pic init --ci FORGE --only PART`. It never overwrites a file."""
+
+import hashlib
+import os
+import re
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+from pic.backend import location, stores
+from pic.cli import shipped
+from pic.cli.project_files import pipeline_files, requirements, wheel
+from pic.core import origin, wording
+from pic.core.errors import SettingsError
+from pic.settings import project_file
+from pic.settings.kinds import register_namespace
+from pic.settings.parse import Settings
+from pic.settings.stack_file import short_name
+from pic.settings.targets import TargetName
+
+REVIEW, SCHEDULE = "review", "schedule"
+# The credentials of a state backend, by the scheme of its URL.
+_CREDENTIALS = {
+    "s3": ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"),
+    "gs": ("GOOGLE_CREDENTIALS",),
+    "azblob": ("AZURE_STORAGE_ACCOUNT", "AZURE_STORAGE_KEY"),
+    "postgres": ("PGPASSWORD",),
+    "https": ("PULUMI_ACCESS_TOKEN",),
+    "http": ("PULUMI_ACCESS_TOKEN",),
+}
+# What needs no escaping, in YAML and between the double quotes of a shell.
+_PLAIN_REQUIREMENT = re.compile(r"[\w-]+ @ [\w+:/@.%~#=\[\]-]+")
+
+
+def review(root: Path, stack: str, forge: str) -> Iterator[str]:
+    """Write the review; yield a line for each file, then what is left to do.
+
+    Raises:
+        SettingsError: A job could not install this pic, or a file cannot be written.
+    """
+    name = short_name(stack)
+    with pipeline_files.explained_errors():
+        values = {}
+        if not os.path.lexists(root / pipeline_files.single_path(forge, REVIEW, name)):
+            values["PIC"], lines = _provide_pic(root)
+            yield from lines
+        yield from _write(root, name, forge, REVIEW, _filled(forge, REVIEW, NAME=name, **values))
+    yield (
+        "The review reads every manifest in this repository, and needs no secret. To name folders,"
+        " a renderer or the chart's values, change the flags of diff in the workflow"
+    )
+    if forge == "gitlab":
+        yield (
+            "A merge request links to its report. Its job posts no comment, because a branch could"
+            " read the token. An optional schedule can post the comments"
+        )
+    yield f"Commit, and open a pull request. See {wording.command('help')} review-a-pull-request"
+
+
+def _provide_pic(root: Path) -> tuple[str, list[str]]:
+    """Return what pip installs in a review, and the lines for the user."""
+    found = origin.origin()
+    is_usable = bool(_PLAIN_REQUIREMENT.fullmatch(found.requirement))
+    installs = f"The job installs commit {found.commit[:12]} of {found.url}, and must reach it"
+    if is_usable and found.url.startswith(("https://", "http://")):
+        return found.requirement, [f"{installs} without a password"]
+    # A runner has neither the folders of this machine nor its key for ssh.
+    source = requirements.source_of(origin.Origin("wheel"))
+    if source.is_wheel:
+        path, content = source.line.removeprefix("./"), wheel.packed()
+        said = pipeline_files.create(root, path, content)
+        # pip checks the hash, so a pull request that replaces the wheel gets no code run.
+        digest = hashlib.sha256((root / path).read_bytes()).hexdigest()
+        return f"{origin.DISTRIBUTION} @ file://$PWD/{path}#sha256={digest}", [said]
+    line = requirements.source_of(found).line
+    if _PLAIN_REQUIREMENT.fullmatch(line):
+        remedy = "If the runner cannot reach that, put git+https://HOST/PATH@COMMIT in its place"
+        return line, [f"The job installs {line}. {remedy}"]
+    problem = "pic cannot tell where it was installed from, so a job could not install it"
+    raise SettingsError([f"{problem}. Install pic from its git URL or from a wheel"])
+
+
+def schedule(
+    root: Path, stack: str, forge: str, settings: Settings, environment: Mapping[str, str]
+) -> Iterator[str]:
+    """Write the schedule; yield a line for each file, then what is left to do.
+
+    Raises:
+        SettingsError: A file cannot be read or written.
+    """
+    name, backend = short_name(stack), _shared_backend(root, environment)
+    flags, namespace = f"--stack={stack}", register_namespace(settings)
+    if not (backend or namespace):
+        yield "pic wrote no schedule, because the stack is not complete. Repeat this command then"
+        return
+    if not backend:
+        # The job names it, so that the state is still found when the register moves.
+        flags += f" --state-namespace={namespace}"
+    secrets = [*_target_secrets(settings, environment), *_state_secrets(root, backend, environment)]
+    with pipeline_files.explained_errors():
+        is_second = _is_second(root, name, forge)
+        scope = f"pic-{name}-write" if is_second else "pic-write"
+        text = _filled(forge, SCHEDULE, NAME=name, FLAGS=flags, ENVIRONMENT=scope)
+        text = _with_backend_packages(text, root, backend)
+        if forge == "github":
+            ending = pipeline_files.ending(name) if is_second else ""
+            text, todo = _with_github_secrets(text, secrets, ending)
+        else:
+            text, todo = _with_gitlab_variables(text, secrets, scope)
+        yield from _write(root, name, forge, SCHEDULE, text)
+        yield pipeline_files.installed_pic(root)
+    if not backend:
+        yield (
+            f"The job keeps its own state in a ConfigMap in the namespace {namespace}. It shares no"
+            " lock with this machine, so deploy only through the job once it runs"
+        )
+    yield (
+        "The job applies no manifests. Something else must do that, such as Flux, Argo CD or"
+        " kubectl"
+    )
+    yield f"{todo}. See {wording.command('help')} run-on-a-schedule"
+
+
+def _shared_backend(root: Path, environment: Mapping[str, str]) -> str:
+    """Return the URL of the state backend; empty if a job cannot reach it."""
+    url = location.backend_url(root, environment)
+    if not url and environment.get("PULUMI_ACCESS_TOKEN"):
+        return "https://api.pulumi.com"
+    return "" if url.startswith(stores.FILE) else url
+
+
+def _target_secrets(settings: Settings, environment: Mapping[str, str]) -> Iterator[str]:
+    if TargetName.PANGOLIN_API in settings.targets:
+        yield "PANGOLIN_API_KEY"
+    if TargetName.PIHOLE in settings.targets:
+        yield "PIHOLE_API_TOKEN" if environment.get("PIHOLE_API_TOKEN") else "PIHOLE_PASSWORD"
+
+
+def _state_secrets(root: Path, backend: str, environment: Mapping[str, str]) -> Iterator[str]:
+    if backend and backend != project_file.backend(root):
+        yield "PULUMI_BACKEND_URL"
+    yield from _CREDENTIALS.get(backend.partition("://")[0], ())
+    passphrase = "PULUMI_CONFIG_PASSPHRASE"  # noqa: S105 - the name of a variable
+    if environment.get(passphrase) or environment.get(f"{passphrase}_FILE"):
+        yield passphrase
+
+
+def _is_second(root: Path, name: str, forge: str) -> bool:
+    """Say whether the secrets need the name of the stack, because another stack came first."""
+    own = root / pipeline_files.single_path(forge, SCHEDULE, name)
+    if own.is_file():
+        text = own.read_text(encoding="utf-8", errors="replace")
+        return f"WRITE{pipeline_files.ending(name)}" in text or f"pic-{name}-write" in text
+    return pipeline_files.is_second(root, name, forge)
+
+
+def _with_backend_packages(text: str, root: Path, backend: str) -> str:
+    """Keep the line for the packages that delete old history only where pic uses them."""
+    if not backend.startswith(("s3://", "postgres://")):
+        return re.sub(r".*__BACKENDS__\n", "", text)
+    is_clone = (root / "pic/__main__.py").exists()
+    folder = "." if is_clone else ".venv/lib/*/site-packages/pic_files"
+    return text.replace("__BACKENDS__", f"{folder}/deploy/backends.txt")
+
+
+def _with_github_secrets(text: str, secrets: list[str], ending: str) -> tuple[str, str]:
+    names = ["KUBECONFIG_WRITE", *secrets]
+    lines = [f"{it}: ${{{{ secrets.{it}{ending} }}}}" for it in names]
+    todo = f"Store the secrets {', '.join(it + ending for it in names)}. Then commit and push"
+    return text.replace("# __SECRETS__", "\n          ".join(lines)), todo
+
+
+def _with_gitlab_variables(text: str, secrets: list[str], scope: str) -> tuple[str, str]:
+    names = ", ".join(["KUBECONFIG (type File)", *secrets])
+    todo = (
+        f"Store the protected variables {names} for the environment {scope}. Then commit, push,"
+        ' and create a pipeline schedule with the description "pic up"'
+    )
+    return text.replace("__SECRETS__", names), todo
+
+
+def _filled(forge: str, part: str, **values: str) -> str:
+    text = (shipped.ROOT / f"deploy/ci/{part}/{forge}.yml").read_text(encoding="utf-8")
+    return re.sub(r"__([A-Z]+)__", lambda it: values.get(it[1], it[0]), text)
+
+
+def _write(root: Path, name: str, forge: str, part: str, text: str) -> Iterator[str]:
+    path = pipeline_files.single_path(forge, part, name)
+    yield pipeline_files.create(root, path, text)
+    if forge == "gitlab":
+        yield from pipeline_files.include(root, path, may_append=True)
+    if not (root / ".git").exists():
+        yield "This folder is not the root of a git repository. The workflow runs only from there"

@@ -1,0 +1,62 @@
+"""Packs the installed pic into a wheel again.
+
+Installers record only the path of a wheel. That file may be gone, or be another build by now.
+"""
+
+import base64
+import hashlib
+import io
+import zipfile
+from importlib import metadata
+from pathlib import Path
+
+from pic.core.origin import DISTRIBUTION
+
+_SITE = Path(__file__).parents[3]
+# The rest is the installer's own, and direct_url.json may hold a credential.
+_METADATA = ("METADATA", "WHEEL", "entry_points.txt", "licenses")
+
+
+def name(site: Path = _SITE) -> str:
+    """Return the file name of the wheel; empty if no installer put pic into this folder."""
+    installed = _installed(site)
+    if not (installed and installed.files):
+        return ""
+    return f"{_stem(installed)}-py3-none-any.whl"
+
+
+def packed(site: Path = _SITE) -> bytes:
+    """Return the wheel that `name` names."""
+    installed = _installed(site)
+    if installed is None:
+        raise metadata.PackageNotFoundError(DISTRIBUTION)
+    info = f"{_stem(installed)}.dist-info"
+    paths = sorted(it.as_posix() for it in installed.files or () if _is_packed(it.parts, info))
+    files = {path: (site / path).read_bytes() for path in paths}
+    rows = [f"{path},sha256={_digest(data)},{len(data)}\n" for path, data in files.items()]
+    files[f"{info}/RECORD"] = f"{''.join(rows)}{info}/RECORD,,\n".encode()
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w") as archive:
+        for path, data in files.items():
+            entry = zipfile.ZipInfo(path)  # with a fixed date: the same files, the same wheel
+            entry.external_attr = (0o100755 if data.startswith(b"#!") else 0o100644) << 16
+            archive.writestr(entry, data, zipfile.ZIP_DEFLATED)
+    return buffer.getvalue()
+
+
+def _installed(site: Path) -> metadata.Distribution | None:
+    return next(iter(metadata.distributions(name=DISTRIBUTION, path=[str(site)])), None)
+
+
+def _stem(installed: metadata.Distribution) -> str:
+    return f"{DISTRIBUTION.replace('-', '_')}-{installed.version}"
+
+
+def _is_packed(parts: tuple[str, ...], info: str) -> bool:
+    if parts[0] == info:
+        return parts[1] in _METADATA
+    return parts[0] in ("pic", "pic_files") and "__pycache__" not in parts
+
+
+def _digest(data: bytes) -> str:
+    return base64.urlsafe_b64encode(hashlib.sha256(data).digest()).rstrip(b"=").decode()

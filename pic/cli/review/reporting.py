@@ -1,0 +1,244 @@
+"""Holds what the verbs for a pull request share: their flags, the comparison, and the report."""
+
+import argparse
+import json
+import sys
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from pic.cli import common, exits, screen
+from pic.cli.review import file_flags, file_summary
+from pic.core import logs, wording
+from pic.core.errors import RefusedError, SettingsError, TargetError
+from pic.core.text import visible
+from pic.model.plan import Gap, require_read
+from pic.model.serialise import Json
+from pic.report.plans import accounts, change_rows, markdown
+from pic.report.plans import review as reviews
+from pic.report.plans import text as text_report
+from pic.report.plans.review import Review
+from pic.report.plans.text import View
+from pic.run import comparison
+from pic.run.comparison import Comparison
+from pic.run.sources import Sources
+from pic.snapshot.files.branch import Branch, check_stdin
+
+# A job of GitHub Actions shows the Markdown in the file that this variable names.
+SUMMARY = "GITHUB_STEP_SUMMARY"
+STDOUT = "-"
+DIFFERENT = 7
+
+FORMATS: Mapping[str, Callable[[Review, View], str]] = {
+    "text": lambda review, view: f"{text_report.render_review(review, view)}\n",
+    "json": lambda review, _: json.dumps(_json(review), indent=2, ensure_ascii=False) + "\n",
+    "markdown": lambda review, _: markdown.render_review(review),
+    "html": lambda review, _: _html(review),
+}
+
+
+def _html(review: Review) -> str:
+    from pic.report import page  # noqa: PLC0415 - it loads a template library
+
+    return page.render_review(review)
+
+
+def _json(review: Review) -> Json:
+    sources = accounts.as_json(review.sources, rows=review.all_sources)
+    return {**reviews.as_json(review), **({"sources": sources} if review.sources else {})}
+
+
+def add_all(verb: argparse.ArgumentParser) -> None:
+    """Add the flag that shows every Ingress."""
+    verb.add_argument(
+        "--all", action="store_true", help="show what became of each Ingress, ignored ones as well"
+    )
+
+
+def view(options: argparse.Namespace) -> View:
+    """Return how much of a report to show on standard output."""
+    return View(options.all, options.verbose, screen.width(sys.stdout))
+
+
+def add(verb: argparse.ArgumentParser) -> None:
+    """Add the flags for the files of a branch, and for the report."""
+    file_flags.add_manifests(verb)
+    verb.add_argument(
+        "--base",
+        nargs="+",
+        action="extend",
+        default=[],
+        metavar="PATH",
+        help="the same files on the target branch: the branch deletes the objects that only these"
+        " contain",
+    )
+    verb.add_argument(
+        "--removed",
+        nargs="+",
+        action="extend",
+        default=[],
+        metavar="FILE",
+        help="files with the objects that the branch deletes",
+    )
+    add_snapshot(verb)
+    verb.add_argument(
+        "--output", choices=tuple(FORMATS), default="text", help="report format (default: text)"
+    )
+    add_out(verb)
+    add_all(verb)
+    verb.add_argument(
+        "--expect-no-changes", action="store_true", help="exit with code 7 if there are changes"
+    )
+
+
+def add_out(verb: argparse.ArgumentParser) -> None:
+    """Add the flag that names the file of a report."""
+    verb.add_argument(
+        "--out",
+        default=STDOUT,
+        metavar="FILE",
+        help="write the report to a file (default: standard output)",
+    )
+
+
+def add_snapshot(verb: argparse.ArgumentParser) -> None:
+    """Add the flag that names a snapshot file."""
+    pic = wording.current().program
+    verb.add_argument(
+        "--snapshot",
+        default="",
+        metavar="FILE",
+        help=f"use a file of {pic} snapshot instead of the cluster: this needs no credentials",
+    )
+
+
+def add_offline(verb: argparse.ArgumentParser) -> None:
+    """Add the flags that plan from files alone."""
+    verb.add_argument(
+        "--offline", action="store_true", help="plan from files only, without a cluster"
+    )
+    verb.add_argument(
+        "--complete",
+        action="store_true",
+        help="with --offline: if the files have objects of a kind, such as Services, assume that"
+        " no other object of that kind exists",
+    )
+
+
+def sources(options: argparse.Namespace, environment: Mapping[str, str]) -> Sources:
+    """Return where to read what is shown, as the flags say, and print that pic reads it."""
+    if not options.offline and not options.snapshot:
+        common.progress(options, "reading the cluster")
+    branch = Branch(options.manifests, options=file_flags.file_options(options))
+    return Sources(environment, branch, options.snapshot, options.offline, options.complete)
+
+
+def check_sources(options: argparse.Namespace) -> None:
+    """Refuse flags that contradict each other about what to read.
+
+    Raises:
+        SettingsError: They do.
+    """
+    if options.offline and not options.manifests:
+        raise SettingsError(["--offline needs --manifests, since it reads nothing else"])
+    if options.complete and not options.offline:
+        raise SettingsError(["--complete needs --offline: a cluster is always read as a whole"])
+    if options.offline and options.snapshot:
+        raise SettingsError(["--offline and --snapshot exclude each other: use one of them"])
+    check_stdin(options.manifests, [options.snapshot])
+
+
+def compare(options: argparse.Namespace, environment: Mapping[str, str]) -> Comparison:
+    """Compare the cluster, or its snapshot file, with the branch that the flags name.
+
+    Raises:
+        SettingsError: Settings, flags or files are wrong.
+        ClusterError: pic cannot read the whole cluster.
+    """
+    check_stdin(options.manifests, options.base, options.removed, [options.snapshot])
+    stack, config = common.load(options, environment)
+    if not (options.snapshot or options.quiet or logs.progress("reading the cluster")):
+        common.progress(options, "reading the cluster")
+    read = file_flags.file_options(options)
+    branch = Branch(options.manifests, options.base, options.removed, read)
+    result = comparison.compare(stack, config, Sources(environment, branch, options.snapshot))
+    logs.end_progress()
+    situation = result.situation
+    common.check_snapshot(options, situation.snapshot.cluster_id)
+    file_summary.say(options, situation.snapshot.files)
+    file_summary.say_unselected(options, situation.snapshot, situation.plan, config.settings)
+    return result
+
+
+def deliver(review: Review, options: argparse.Namespace, environment: Mapping[str, str]) -> int:
+    """Write the whole report and return the exit code: 3 if the guard refuses, 7 for changes.
+
+    Raises:
+        SettingsError: A file cannot be written.
+        TargetError: A target was not read. The report says so as well.
+    """
+    logs.end_progress()
+    review = replace(review, all_sources=options.all)
+    is_shown = options.out == STDOUT
+    shown = view(options) if is_shown else View(options.all, options.verbose)
+    text = FORMATS[options.output](review, replace(shown, direct=review.direct))
+    if is_shown and options.output == "text":
+        text = screen.fitted(text, sys.stdout, environment)
+    write(text, options.out)
+    if not is_shown and screen.is_terminal(sys.stderr):
+        common.say(options, f"wrote the report to {options.out}")
+    if path := environment.get(SUMMARY):
+        _write(markdown.render_review(review), path, "a")
+    end_if_unread(review.changes.unread, is_shown=is_shown and options.output == "text")
+    return _conclude(review, options)
+
+
+def end_if_unread(gaps: Sequence[Gap], *, is_shown: bool) -> None:
+    """End a verb whose report lacks a target.
+
+    Args:
+        gaps: What was not read.
+        is_shown: Whether standard output has just got the reasons, as text.
+
+    Raises:
+        TargetError: There is a gap.
+    """
+    # A log needs the reason on standard error. A terminal has just shown it.
+    if gaps and is_shown and sys.stdout.isatty() and sys.stderr.isatty():
+        names = " and ".join(dict.fromkeys(gap.target for gap in gaps))
+        raise TargetError(f"the report is incomplete: see {names} above", kind=gaps[0].error.kind)
+    require_read(gaps)
+
+
+def write(text: str, out: str) -> None:
+    """Write a report to standard output, or to a file.
+
+    Raises:
+        SettingsError: The file cannot be written.
+    """
+    if out == STDOUT:
+        sys.stdout.write(text)
+    else:
+        _write(text, out, "w")
+
+
+def _write(text: str, path: str, mode: str) -> None:
+    try:
+        with Path(path).open(mode, encoding="utf-8") as file:
+            file.write(text)
+    except OSError as error:
+        raise SettingsError([f"{path} cannot be written: {error.strerror}"]) from error
+
+
+def _conclude(review: Review, options: argparse.Namespace) -> int:
+    if review.refusals:
+        # The report may go to a file, but the log of a job must show why the job fails.
+        reasons = visible(" ".join(refusal.message for refusal in review.refusals))
+        digest = review.changes.digest if review.acknowledgeable else ""
+        code = RefusedError.exit_code
+        exits.fail(options, f"the guard refuses these changes: {reasons}", code, digest)
+        return code
+    if options.expect_no_changes and review.has_changes:
+        exits.fail(options, f"there are changes: {change_rows.verdict(review)}", DIFFERENT)
+        return DIFFERENT
+    return 0

@@ -1,0 +1,1 @@
+"""Shows hosts and DNS records as text or JSON, for `pic status`."""

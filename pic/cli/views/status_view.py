@@ -1,0 +1,299 @@
+"""Holds what `pic status` shows, and prints it as text or JSON."""
+
+import argparse
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import field, replace
+
+from pic.cli.review import reporting
+from pic.cli.views import record_view
+from pic.cluster import status
+from pic.cluster.status import StatusReport
+from pic.core import wording
+from pic.core.errors import RefusedError
+from pic.core.frozen import frozen
+from pic.core.remedies import Deploy
+from pic.core.text import table, visible
+from pic.model.notices import Ending, Held, Level, Notice, Reason, SourceAccount
+from pic.model.plan import Gap, Plan, gaps_json, hosts_unread
+from pic.model.policy import AccessLevel
+from pic.model.problems import ReadyState
+from pic.model.register import RegisterStatus
+from pic.model.serialise import Json, held_json
+from pic.planning.guard import refusals as guard
+from pic.report.plans import accounts, text
+from pic.report.plans.offers import Offer, offers_of
+from pic.report.plans.review import WITHOUT_LOGIN
+from pic.report.plans.text import View
+from pic.run.situation import RunContext
+from pic.run.status_checks import records
+from pic.run.status_checks.backends import NO_BACKEND
+from pic.run.status_checks.records import RecordRow
+
+_UNSEEN = (accounts.PLANNED, accounts.UNKNOWN)
+
+
+@frozen
+class Shown:
+    """What `pic status` prints.
+
+    Attributes:
+        asked: The hosts that Ingresses ask for, and that are not exposed as asked.
+        absent: The planned hosts that are not live, each with the word for it.
+        is_direct: Whether the rows are of Pangolin itself, and not of the operator.
+        warnings: About hosts that may be ready all the same.
+        offers: What a user may approve besides the held changes.
+        dns_only: The hosts that have a planned DNS record, and that pic does not expose.
+        doubts: The warnings about the register, on which all the rest depends.
+    """
+
+    report: StatusReport
+    held: Sequence[Held] = ()
+    sources: Sequence[SourceAccount] = ()
+    asked: Sequence[Json] = ()
+    absent: Mapping[str, str] = field(default_factory=dict)
+    unread: Sequence[Gap] = ()
+    is_direct: bool = False
+    warnings: Sequence[Json] = ()
+    offers: Sequence[Offer] = ()
+    records: Sequence[RecordRow] = ()
+    dns_only: Sequence[str] = ()
+    doubts: Sequence[str] = ()
+
+    @classmethod
+    def of(cls, situation: RunContext, report: StatusReport) -> "Shown":
+        """Return the state of the live hosts together with what a plan says about the others."""
+        plan, changes = situation.plan, situation.changes
+        return cls(
+            report,
+            plan.held,
+            plan.sources,
+            _unexposed(situation),
+            accounts.absent_hosts(plan, changes),
+            plan.unread,
+            situation.settings.capabilities.direct,
+            [_warning(it) for it in plan.notices if _concerns_the_status(it, plan)],
+            offers_of(plan.notices),
+            records.rows(situation),
+            _dns_only(situation),
+            _doubts(situation),
+        )
+
+    @property
+    def none_exposed(self) -> str:
+        """The line that says that hosts are asked for in vain; empty if that is not so."""
+        return "" if self.report.rows else accounts.none_exposed(self.sources, self.absent)
+
+    @property
+    def is_well(self) -> bool:
+        """Whether a pipeline may go on."""
+        has_failed = any(it["state"] in (accounts.FAILED, accounts.SHARED) for it in self.asked)
+        is_down = any(it["reason"] in NO_BACKEND or it.get("lost") for it in self.asked)
+        has_broken_record = any(it.state == ReadyState.ERROR for it in self.records)
+        if has_failed or is_down or has_broken_record or self.none_exposed:
+            return False
+        return self.report.is_ready
+
+    def later(self, seconds: int) -> "Shown":
+        """Return the same for a later reader, to whom each earlier reading is older still."""
+        rows = (replace(it, age=it.age + seconds) if it.age else it for it in self.report.rows)
+        return replace(self, report=StatusReport(tuple(rows)))
+
+    def only(self, namespace: str, access: str) -> "Shown":
+        """Return what a user wants to see; an empty text wants all.
+
+        Args:
+            namespace: Only this namespace.
+            access: Only hosts with this access. Then nothing but the live objects is shown.
+                `login` includes `login-or-rule`, and `public` includes `rules-only`.
+        """
+        kinds = WITHOUT_LOGIN if access == AccessLevel.PUBLIC else (access,)
+        rows = tuple(
+            row for row in self.report.rows if row.is_in(namespace) and row.access.startswith(kinds)
+        )
+        if access:
+            return Shown(
+                StatusReport(rows), unread=self.unread, is_direct=self.is_direct, doubts=self.doubts
+            )
+        hosts = {row.host for row in rows}
+        return Shown(
+            StatusReport(rows),
+            [it for it in self.held if namespace in ("", it.namespace) or it.host in hosts],
+            [it for it in self.sources if namespace in ("", it.about.namespace)],
+            [it for it in self.asked if namespace in ("", it["namespace"])],
+            self.absent,
+            self.unread,
+            self.is_direct,
+            [it for it in self.warnings if namespace in ("", it["namespace"])],
+            [it for it in self.offers if namespace in ("", it.namespace)],
+            [it for it in self.records if namespace in ("", *it.namespaces)],
+            self.dns_only,
+            self.doubts,
+        )
+
+    def as_text(self, none: str, view: View) -> str:
+        """Return all of it as text.
+
+        Args:
+            none: What to say without a live object.
+            view: How much a reader wants to see.
+        """
+        # A hold has its own lines below, with its digest.
+        holds = {(Ending.HELD, it.host, it.verdict) for it in self.held}
+        asked = [it for it in self.asked if (it["state"], it["host"], it["reason"]) not in holds]
+        kept = {fate.host for it in self.sources for fate in it.hosts if fate.is_kept}
+        words = {**dict.fromkeys(self.dns_only, accounts.DNS_ONLY), **self.absent}
+        # The rows of their records say that already.
+        asked = [
+            it for it in asked if it["host"] not in self.dns_only or it["state"] not in _UNSEEN
+        ]
+        parts = (
+            text.unread(self.unread),
+            *(f"Warning: {visible(it)}" for it in self.doubts),
+            status.as_text(
+                self.report,
+                view.width,
+                none="" if self.unread or self.records else none,
+                whole=self.is_direct,
+                kept=kept,
+            ),
+            record_view.as_text(self.records, view.width),
+            _asked(asked, kept, view.width),
+            _offers(self.offers),
+            *(
+                f"Warning about {_source(it)}: {visible(str(it['message']))}"
+                for it in self.warnings
+            ),
+            text.sources(self.sources, view),
+            text.render_held(self.held),
+            self.none_exposed and f"{self.none_exposed}.",
+            accounts.line(self.sources, words),
+        )
+        return "\n\n".join(filter(None, parts))
+
+
+def print_status(
+    options: argparse.Namespace,
+    shown: Shown,
+    more: Mapping[str, object] | None = None,
+) -> None:
+    """Print a status in the format of the flags; `more` has further keys for JSON."""
+    if options.output == "json":
+        sources = accounts.as_json(shown.sources, rows=options.all)
+        if hosts_unread(shown.unread):
+            # Without the hosts of Pangolin, pic cannot say what became of an Ingress.
+            sources = {**sources, "counts": dict.fromkeys(map(str, Ending))}
+        extra: dict[str, object] = {
+            "asked": shown.asked,
+            "sources": sources,
+            **gaps_json(shown.unread),
+            **(more or {}),
+        }
+        if shown.records:
+            extra["records"] = record_view.as_json(shown.records, shown.dns_only)
+        if shown.doubts:
+            extra["registerWarnings"] = shown.doubts
+        if shown.warnings:
+            extra["warnings"] = shown.warnings
+        if shown.unread and not shown.report.rows:
+            extra["counts"] = dict.fromkeys(state.value for state in shown.report.counts)
+        print(status.as_json(shown.report, [held_json(change) for change in shown.held], extra))
+    else:
+        is_part = options.namespace or options.access
+        none = "No live host of this stack matches the filter." if is_part else status.NONE_LIVE
+        print(shown.as_text(none, reporting.view(options)))
+
+
+def refusal_of(situation: RunContext) -> RefusedError | None:
+    """Return why the guard refuses the next run; None if it does not."""
+    if situation.lacks_hosts:
+        return None
+    try:
+        guard.check(situation.changes, situation.settings)
+    except RefusedError as error:
+        return error
+    return None
+
+
+def _unexposed(situation: RunContext) -> list[Json]:
+    """Return the hosts that are not exposed as asked, and mark those whose resource has gone."""
+    entries = situation.memory.stored.hosts.values()
+    deployed = {it.host for it in entries if not it.gone and not it.withheld}
+    lost = deployed & {it.host for it in situation.changes.created}
+    message = f"the register has it, but its resource is missing. {wording.sentence(Deploy())}"
+    hosts = list(accounts.unexposed(situation.plan, situation.changes))
+    for host in hosts:
+        if host["state"] == accounts.PLANNED and host["host"] in lost:
+            host.update(lost=True, message=message)
+    return hosts
+
+
+def _dns_only(situation: RunContext) -> list[str]:
+    if situation.lacks_hosts:
+        return []
+    plan = situation.plan
+    return sorted({it.host for it in plan.records} - {it.host for it in plan.resources})
+
+
+def _doubts(situation: RunContext) -> list[str]:
+    if situation.memory.stored.status is RegisterStatus.UNSET:
+        return []
+    reasons = (Reason.REGISTER_MISSING, Reason.REGISTER_STALE)
+    return [it.message for it in situation.plan.notices if it.reason in reasons]
+
+
+def _concerns_the_status(notice: Notice, plan: Plan) -> bool:
+    if notice.reason in (Reason.ALLOW_LIST_BYPASSED, Reason.UNKNOWN_FILTER, Reason.TUNNEL_FILTERED):
+        # A refused host has a row with its reason already.
+        is_planned = any(it.host == notice.host for it in plan.resources)
+        return is_planned and notice.level is Level.WARNING
+    return notice.reason in (
+        Reason.STACK_REBUILT,
+        Reason.STALE_ADDRESS,
+        Reason.PATH_RULE_EVADABLE,
+        Reason.INVISIBLE_CHARACTER,
+    )
+
+
+def _warning(notice: Notice) -> Json:
+    return {
+        "namespace": notice.about.namespace,
+        "ingress": notice.about.key[1],
+        "reason": str(notice.reason),
+        "message": notice.message,
+    }
+
+
+def _offers(offers: Sequence[Offer]) -> str:
+    """Return the commands that take the offers, each in one line: a table may wrap them."""
+    return "\n".join(
+        visible(f"To approve {it.what}: {wording.approval(it.digest)}") for it in offers
+    )
+
+
+def _asked(hosts: Sequence[Json], kept: Collection[str], width: int) -> str:
+    """Return the hosts that Ingresses ask for and that are not exposed as asked, as a table."""
+    rows = [
+        {
+            "STATE": accounts.KEPT
+            if host["state"] == Ending.HELD and host["host"] in kept
+            else str(host["state"]),
+            "HOST": status.short_line(str(host["host"] or "-")),
+            "SOURCE": _source(host),
+            "REASON": str(host["reason"] or "-"),
+            "MESSAGE": status.one_line(str(host["message"])),
+        }
+        for host in hosts
+    ]
+    if not rows:
+        return ""
+    lines = ["Hosts that are not exposed as their Ingress asks:", table(rows, width)]
+    if any(row["STATE"] == accounts.KEPT for row in rows):
+        lines.append("A kept host stays as it was deployed until you fix its source.")
+    return "\n".join(lines)
+
+
+def _source(host: Json) -> str:
+    """Return what asks for a host, such as `Service apps/game`. Only an Ingress has no kind."""
+    kind, _, name = str(host["ingress"]).rpartition("/")
+    place = f"{host['namespace']}/{name}".removeprefix("/")
+    return f"{kind or 'Ingress'} {place}"

@@ -1,0 +1,1 @@
+"""Guards the hosts that lead to an ingress controller or a Gateway."""

@@ -1,0 +1,317 @@
+"""Guards the hosts that lead to a proxy, which serves every route of a host.
+
+What `consent` finds holds a host before strangers can reach it. Once they can, the proxy serves
+each change at once, and pic mostly warns. It blocks a host only for an address list, or for an
+unknown filter on a new route of the host's owner.
+"""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from pic.core import wording
+from pic.core.frozen import frozen
+from pic.core.remedies import Approve
+from pic.model.notices import Notice, Reason, Ref, Stop, Verdict
+from pic.model.plan import Resource
+from pic.model.policy import OPEN, AccessPolicy, Part
+from pic.model.register import HostEntry, ProxyEntry
+from pic.planning.guard.digests import Digests
+from pic.planning.guard.holding import Draft, Hold
+from pic.planning.guard.proxies import consent, detours
+from pic.planning.guard.subjects import GuardedChange, HostSubject, HostSubjects, ids_of
+from pic.planning.hosts import weakening
+from pic.planning.hosts.proxies import exposure, strangers
+from pic.planning.hosts.proxies.serving import Reach, RouteFilter, Serving, mark_of
+from pic.planning.ownership import moves
+from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.registering import Withheld
+from pic.planning.trail import NoticeLog
+from pic.settings.parse import ForeignProtection
+
+
+@frozen
+class _Questions:
+    """What a host exposes without an approval.
+
+    Attributes:
+        routes: The words for each route that has not agreed, by its token.
+        unknown: The unknown filters that strangers get to.
+        arrivals: Those of them whose route was not public in the last run.
+        owners: The namespaces that own the host.
+    """
+
+    reach: Reach
+    routes: Mapping[str, str]
+    unknown: Sequence[RouteFilter]
+    arrivals: Sequence[RouteFilter]
+    owners: Collection[str]
+
+    @property
+    def tokens(self) -> tuple[str, ...]:
+        return tuple(dict.fromkeys((*self.routes, *(it.token for it in self.unknown))))
+
+    @property
+    def blocks(self) -> bool:
+        # Another namespace must not be able to close the host in this way.
+        return any(it.route.about.namespace in self.owners for it in self.arrivals)
+
+    def in_words(self, exposes: str) -> str:
+        sentences = []
+        if self.unknown:
+            sentences.append(exposure.unknown_in_words(self.reach, self.unknown))
+        if self.routes:
+            routes = " and ".join(self.routes.values())
+            sentences.insert(0, f"the {self.reach.proxy.noun} {exposes} {routes}")
+        return ". ".join(sentences)
+
+
+class Sharing:
+    """Judges the hosts of one plan.
+
+    Attributes:
+        changes: What waits for an approval.
+        offers: What visitors can reach already. An approval only ends the warning.
+    """
+
+    def __init__(self, request: PlanRequest, hosts: HostSubjects, notices: NoticeLog) -> None:
+        self._request, self._hosts, self._notices = request, hosts, notices
+        self._serving = Serving(request.snapshot, request.settings)
+        self._consent = consent.Consent(request)
+        self.changes: list[GuardedChange] = []
+        self.offers: list[GuardedChange] = []
+        for planned in hosts.planned.values():
+            self._judge(planned)
+
+    def routes(self, resource: Resource) -> list[str]:
+        """Return the routes that a visitor of a host reaches at its proxy, with their paths."""
+        reach = self._serving.at(resource)
+        return [it.shown for it in reach.served] if reach else []
+
+    def _judge(self, planned: Resource) -> None:
+        approved, past = self._approved(planned), self._hosts.with_a_past(planned)
+        detour = detours.change(past, planned, self._serving) if past else None
+        if detour and not approved.issuperset(detour.tokens):
+            self.changes.append(detour)
+        if not (reach := self._serving.at(planned)):
+            return
+        host = self._hosts.known.get(planned.host)
+        asked = self._questions(planned, reach, approved)
+        if host and self._leads_there(host, reach) and not moves.changes_hands(host.entry, planned):
+            self._judge_served(host, planned, asked)
+        elif self._request.snapshot.shows_what_is_new:
+            new = HostSubject(planned.host, HostEntry(planned.host, *planned.key), None, planned)
+            if self._request.settings.foreign_protection is ForeignProtection.HOLD:
+                asked = replace(asked, routes={**asked.routes, **self._unlisted(planned)})
+            if asked.tokens:
+                # Digests are made of these words, also where a controller is a Gateway too.
+                noun = "ingress controller" if reach.proxy.classes else "Gateway"
+                stays = f"away from the {noun}"
+                self.changes.append(_change(host or new, stays, asked))
+
+    def _judge_served(self, host: HostSubject, planned: Resource, asked: _Questions) -> None:
+        unlisted = self._unlisted(planned) if self._may_hide_a_list(host, planned) else {}
+        if unlisted or _would_open(host, asked):
+            asked = replace(asked, routes={**asked.routes, **unlisted})
+            change = _change(host, "as closed as it is", asked)
+            self.changes.append(replace(change, parts=frozenset(Part)))
+        elif asked.blocks and self._request.snapshot.schema.protection:
+            self.changes.append(_change(host, "blocked", asked))
+        elif asked.tokens:
+            self.offers.append(_change(host, "", asked))
+
+    def _leads_there(self, host: HostSubject, reach: Reach) -> bool:
+        now = self._serving.at(host.live) if host.live and not host.live.going else None
+        return now is not None and now.proxy.address == reach.proxy.address
+
+    def _may_hide_a_list(self, host: HostSubject, planned: Resource) -> bool:
+        """Say whether a host would open that had a filter, which pic may just no longer see."""
+        if not (host.entry.proxy and host.entry.proxy.filters):
+            return False
+        return strangers.enter(self._policy(planned)) and not strangers.enter(host.approved)
+
+    def _unlisted(self, resource: Resource) -> dict[str, str]:
+        kinds = self._consent.unlisted
+        token = "+".join(("unlisted", *kinds))
+        if not kinds or token in self._approved(resource):
+            return {}
+        return {token: f"whatever pic cannot see while it may not list {', '.join(kinds)}"}
+
+    def _entry(self, resource: Resource) -> HostEntry | None:
+        """Return what the register has of a host, unless that was for other owners."""
+        entry = self._request.memory.entry(resource.host)
+        if entry is None or entry.gone or moves.changes_hands(entry, resource):
+            return None
+        return entry
+
+    def _approved(self, resource: Resource) -> set[str]:
+        entry = self._entry(resource)
+        return set(entry.shared) if entry else set()
+
+    def _policy(self, resource: Resource) -> AccessPolicy:
+        return weakening.after(resource, self._hosts.current(resource))
+
+    def _sources(self, resource: Resource) -> Sequence[Ref]:
+        """Return the routes whose annotations count for a host."""
+        planned = self._hosts.planned.get(resource.host)
+        entry = self._entry(resource)
+        if planned is None or (entry and moves.changes_hands(entry, planned)):
+            return ()
+        return self._notices.trail.behind_proxy.get(resource.host, ())
+
+    def _questions(self, resource: Resource, reach: Reach, approved: Collection[str]) -> _Questions:
+        entry, policy = self._entry(resource), self._policy(resource)
+        before = entry.proxy if entry else None
+        owners = resource.tenants or (entry.owners if entry else ()) or (resource.namespace,)
+        sources = set(self._sources(resource))
+        others = replace(reach, served=[it for it in reach.served if it.about not in sources])
+        missing = self._consent.missing(others, policy, owners, before.sources if before else ())
+        routes = {token: words for token, words in missing if token not in approved}
+        unknown = [it for it in reach.unknown(policy) if it.token not in approved]
+        arrivals = [it for it in unknown if _is_arrival(it, before)]
+        return _Questions(reach, routes, unknown, arrivals, owners)
+
+    def settle(self, draft: Draft, passing: Iterable[GuardedChange]) -> None:
+        """Close what must be closed among the hosts that a run declares, and note the approvals."""
+        tokens: dict[str, set[str]] = defaultdict(set)
+        for change in passing:
+            tokens[change.subject.id].update(change.tokens)
+        judged = ids_of(it for it in self.changes if it.verdict is Verdict.SHARED)
+        for host in list(draft.resources):
+            resource = self._with_its_gateway(draft.resources[host])
+            approved, planned = self._approved(resource), self._hosts.planned.get(host)
+            # What was approved for new owners does not count while their move is held.
+            if planned and self._entry(planned) is self._entry(resource):
+                approved |= tokens[host]
+            if reach := self._serving.at(resource):
+                asked = self._questions(resource, reach, approved)
+                draft.resources[host] = self._noted(resource, asked, approved)
+                self._close(draft, asked, is_judged=host in judged)
+            elif resource.held and (entry := self._entry(resource)):
+                shared = tuple(sorted(approved))
+                draft.resources[host] = replace(resource, shared=shared, proxy=entry.proxy)
+
+    def _with_its_gateway(self, resource: Resource) -> Resource:
+        """Return a held host with the Gateway that it still leads to as its source.
+
+        If the settings no longer name the Gateway's Service, nothing else shows that it is a proxy.
+        """
+        host = self._hosts.known.get(resource.host)
+        if not (resource.held and host and host.live) or self._serving.at(resource):
+            return resource
+        if not self._serving.at(host.live):
+            return resource
+        return replace(resource, owners=host.live.sources, labels=host.live.labels)
+
+    def _noted(self, resource: Resource, asked: _Questions, approved: set[str]) -> Resource:
+        """Return a host with what the register has to remember of its proxy."""
+        reach, entry, policy = asked.reach, self._entry(resource), self._policy(resource)
+        before = entry.proxy if entry else None
+        # A held host may need an approval for the way that it is about to take.
+        if approved and not resource.held:
+            present = self._questions(resource, reach, ()).tokens
+            approved = approved & {*present, *(it.token for it in reach.unknown(OPEN))}
+        waiting = {it.route.about for it in asked.arrivals}
+        public = {it.mark for it in reach.served if it.about not in waiting}
+        public.update(self._consent.unlisted)
+        if before and resource.held:
+            public.update(before.public)  # a route that is detached for a while is not new
+        sources = {mark_of(it) for it in self._sources(resource)}
+        if before:
+            sources.update(it.mark for it in reach.served if it.mark in before.sources)
+        proxy = replace(
+            detours.passed(reach, before if resource.held or self._consent.unlisted else None),
+            public=tuple(sorted(public)) if strangers.enter(policy) else (),
+            sources=tuple(sorted(sources)),
+        )
+        return replace(resource, shared=tuple(sorted(approved)), proxy=proxy)
+
+    def _close(self, draft: Draft, asked: _Questions, *, is_judged: bool) -> None:
+        reach, host = asked.reach, asked.reach.host
+        resource = draft.resources[host]
+        if not self._request.snapshot.schema.protection:
+            return
+        policy, about = self._policy(resource), self._about(resource)
+        if lists := reach.bypassed(policy):
+            self._notices.put(exposure.list_notice(reach, lists, about, "is blocked"))
+            draft.resources[host] = exposure.blocked(resource)
+        elif asked.blocks:
+            # The register keeps the access without the block, so that it ends with its cause.
+            blocked = exposure.blocked(resource)
+            draft.put(host, Hold(blocked, Withheld(blocked, policy)))
+            if not is_judged:
+                message = f"{host} is blocked. {exposure.unknown_in_words(reach, asked.arrivals)}"
+                self._notices.put(Notice(Reason.UNKNOWN_FILTER, about, message, host))
+
+    def _about(self, resource: Resource) -> Ref:
+        named = (*self._sources(resource), *(it.about for it in resource.owners))
+        return named[0] if named else Ref("Host", "", resource.host)
+
+    def warn(self, declared: Mapping[str, Resource], digests: Digests) -> None:
+        """Warn of what visitors can reach, and nobody has approved."""
+        offers = {it.subject.id: it for it in self.offers}
+        for resource, reach in self._unblocked(declared):
+            self._correct_trail(reach)
+            # A host that has to stay at its old proxy has no offer, and still exposes its routes.
+            if resource.host not in offers and not resource.held:
+                continue
+            asked = self._questions(resource, reach, resource.shared)
+            if not asked.tokens:
+                continue
+            reason = Reason.UNKNOWN_FILTER
+            if asked.routes or asked.arrivals:
+                reason = Reason.SHARED_UNAPPROVED
+            message = (
+                f"{asked.in_words('also exposes')}. Visitors of {resource.host} get there already,"
+                " and nobody has approved that"
+            )
+            remedy = None
+            if offer := offers.get(resource.host):
+                remedy = Approve(digests.of(offer))
+                message += f". To accept it, {wording.step(remedy)}"
+            else:
+                message += ". The host stays at this proxy until you approve its held change"
+            about = self._about(resource)
+            self._notices.put(Notice(reason, about, message, resource.host, remedy=remedy))
+
+    def _unblocked(self, declared: Mapping[str, Resource]) -> Iterator[tuple[Resource, Reach]]:
+        for resource in declared.values():
+            if not resource.spec.http.block_access and (reach := self._serving.at(resource)):
+                yield resource, reach
+
+    def _correct_trail(self, reach: Reach) -> None:
+        """Do not let a report say that a route stays local which visitors reach."""
+        ignored = self._notices.trail.ignored
+        for served in reach.served:
+            stop = ignored.get(served.about.key)
+            if stop and stop.reason != Reason.HOST_SHARED:
+                message = (
+                    f"visitors of {reach.host} reach {', '.join(served.paths)} through the"
+                    f" {reach.proxy.noun}, although {stop.message}"
+                )
+                ignored[served.about.key] = Stop(Reason.HOST_SHARED, message)
+
+
+def _change(host: HostSubject, stays: str, asked: _Questions) -> GuardedChange:
+    # Digests are made of the difference, so its words must stay.
+    difference, reason = (stays, ", ".join(asked.tokens)), asked.in_words("would also expose")
+    return GuardedChange(Verdict.SHARED, host, difference, reason, tokens=asked.tokens)
+
+
+def _would_open(host: HostSubject, asked: _Questions) -> bool:
+    """Say whether it is pic's own change that lets strangers get to an unknown filter."""
+    if not asked.unknown:
+        return False
+    return not set(asked.unknown) <= set(asked.reach.unknown(host.approved))
+
+
+def _is_arrival(check: RouteFilter, before: ProxyEntry | None) -> bool:
+    """Say whether pic knows that a filter has come with a route that was not public."""
+    route = check.route
+    # An earlier release has not noted the routes, and neither has a run that could not list them.
+    if check.doubt or before is None or route.about.kind in before.public:
+        return False
+    is_of_gateway = route.door and check.filter in route.door.gateway.head.filters
+    if is_of_gateway and check.filter.name in before.filters and before.public:
+        return False
+    return mark_of(route.about) not in before.public

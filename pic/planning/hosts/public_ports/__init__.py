@@ -1,0 +1,1 @@
+"""Plans the public TCP and UDP ports of Services."""

@@ -1,0 +1,245 @@
+"""Plans the public TCP and UDP ports that Services ask for.
+
+A port is a host with the name `tcp:15432`, so contests, register and guard serve it as any other.
+It has no login. So only `pic:portPolicy` opens one, and no Service that asks for protection gets
+one. It has no paths either, so two Services cannot share it.
+"""
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from pic.core import wording
+from pic.model import names
+from pic.model.access import NO_ACCESS
+from pic.model.backends import Backend
+from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
+from pic.model.notices import MOST_HOSTS, Reason, Ref
+from pic.model.plan import HttpConfig, Resource, Snapshot
+from pic.model.ports import HostOrPort
+from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.hosts.contests import settle
+from pic.planning.hosts.merge import Merger
+from pic.planning.hosts.public_ports import port_lists
+from pic.planning.hosts.public_ports.port_lists import PortEntry
+from pic.planning.hosts.routes import BackendError, Route, Routes
+from pic.planning.hosts.rules import ResolvedTunnel
+from pic.planning.ownership.memory import PlanRequest
+from pic.planning.sources import annotations, paths, selection
+from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
+from pic.planning.sources.foreign import reading
+from pic.planning.sources.selection import Selected
+from pic.planning.trail import MOST_PORTS, Problem
+from pic.settings.parse import ForeignProtection, Settings
+from pic.settings.ports import allows
+
+_READ = ("enabled", "tunnel-name")
+_OPEN = HttpConfig(sso=False, block_access=False)
+_OPERATOR = Problem(
+    Reason.TARGET_CANNOT,
+    "pic cannot open a TCP or UDP port through the Pangolin operator. Use the target pangolin-api",
+)
+
+
+class PortMerger(Merger):
+    """Finds the claims on ports, and builds their resources."""
+
+    def resources(self, request: PlanRequest, services: Sequence[Ingress]) -> Iterator[Resource]:
+        """Yield a resource for each port that some of these Services get, or that is held."""
+        allowed = [it for service in services for it in self._allowed(self._claims(service))]
+        allowed += self._allowed(self._of_unreadable(request.snapshot))
+        for contest in settle(allowed, self.inventory, request.memory, self.notices):
+            if resource := self.resource(self._alone(contest)):
+                yield _bare(resource)
+
+    def _claims(self, service: Ingress) -> Iterator[Claim]:
+        options = options_of(service, self.settings)
+        if options.enabled is Switch.OFF:
+            self.notices.trail.ignored[service.key] = selection.DISABLED
+            closed = ((service.namespace, host) for host in self._owned(service))
+            self.notices.trail.closed_ports.update(closed)
+            return
+        selected = Selected(
+            service, options, self.settings.default_tunnel, "", wording.setting("defaultTunnel")
+        )
+        self.notices.trail.keep(selected.ingress.key, selected)
+        refusal = _protected(service) if self.schema.access else _OPERATOR
+        if refusal:
+            self.notices.add(service, refusal)
+            ports = list(dict.fromkeys((*service.hosts, *self._owned(service))))
+            for host in self._accounted(ports, service) or [""]:
+                self.notices.trail.refuse(service, host, refusal)
+                self.notices.trail.closed_ports.add((service.namespace, host))
+            return
+        entries = port_lists.read(service.annotations)
+        broken = filter(None, (entry.problem for entry in entries))
+        for problem in (*options.problems, *annotations.slips(service), *broken):
+            self.notices.add(service, problem)
+        yield from (self._claim(selected, entry) for entry in entries if entry.host)
+        yield from self._perhaps_meant(service, [it for it in entries if not it.host])
+
+    def _claim(self, selected: Selected, entry: PortEntry) -> Claim:
+        service, options = selected.ingress, selected.options
+        tunnel = self.rules.find(selected.tunnel, service.namespace)
+        if isinstance(tunnel, ResolvedTunnel):
+            tunnel = replace(tunnel, organization=None)  # a port needs none of its domains
+        backend = ServiceBackend(service.name, entry.backend)
+        return Claim(
+            entry.host,
+            service,
+            options,
+            tunnel=tunnel,
+            paths=(IngressPath("/", PathType.PREFIX, backend),),
+            blocked=entry.problem or options.unusable,
+            rule_host=entry.host,
+        )
+
+    def _perhaps_meant(self, service: Ingress, unread: Sequence[PortEntry]) -> Iterator[Claim]:
+        """Hold each live port that the Service does not list, but that a broken entry may mean."""
+        problems = {it.protocol: it.problem for it in reversed(unread) if it.problem}
+        listed = set(service.hosts) if problems else set()
+        unlisted = (it for it in self.inventory.owned_by(service.key) if it.host not in listed)
+        held = {it.host: problems.get(_protocol(it)) for it in unlisted}
+        yield from (Claim(host, service, blocked=why) for host, why in held.items() if why)
+        for problem in () if any(held.values()) else problems.values():
+            self.notices.trail.refuse(service, "", problem)
+
+    def _of_unreadable(self, snapshot: Snapshot) -> Iterator[Claim]:
+        """Hold the live ports of Services that cannot be read."""
+        for it in snapshot.unreadable:
+            if it.kind == names.SERVICE:
+                service = Ingress(it.namespace, it.name, it.uid, it.created, kind=it.kind)
+                problem = Problem(Reason.INVALID_OBJECT, it.problem)
+                yield from (Claim(host, service, blocked=problem) for host in self._owned(service))
+
+    def _owned(self, service: Ingress) -> list[str]:
+        return [live.host for live in self.inventory.owned_by(service.key)]
+
+    def _allowed(self, claims: Iterable[Claim]) -> Iterator[Claim]:
+        """Yield the claims that `pic:portPolicy` allows, and give each Service one notice."""
+        refused: dict[Ref, dict[str, Claim]] = {}
+        for claim in claims:
+            if claim.port and allows(
+                self.settings.port_policy, claim.ingress.namespace, claim.port
+            ):
+                self.notices.trail.keep(claim.ingress.key, claim)
+                yield claim
+            else:
+                refused.setdefault(claim.ingress.about, {})[claim.host] = claim
+        for by_port in refused.values():
+            ports = list(by_port)
+            service = by_port[ports[0]].ingress
+            self.notices.add(service, self._not_allowed(ports, service.namespace))
+            for host in self._accounted(ports, service):
+                self.notices.trail.keep(by_port[host].ingress.key, by_port[host])
+                self.notices.trail.refuse(
+                    service, host, self._not_allowed([host], service.namespace)
+                )
+
+    def _not_allowed(self, ports: Sequence[str], namespace: str) -> Problem:
+        more = f" and {len(ports) - MOST_HOSTS} more" if len(ports) > MOST_HOSTS else ""
+        verb, them = ("is", "it") if len(ports) == 1 else ("are", "them")
+        policy = ", ".join(self.settings.port_policy.get(namespace, ())) or "no ports"
+        message = (
+            f"{', '.join(ports[:MOST_HOSTS])}{more} {verb} not allowed in namespace {namespace},"
+            f" where {wording.setting('portPolicy')} allows {policy}. A port has no login, so the"
+            f" platform team has to list {them}"
+        )
+        return Problem(Reason.PORT_NOT_ALLOWED, message, ports[0])
+
+    def _accounted(self, refused: Sequence[str], service: Ingress) -> list[str]:
+        """Return the refused ports that get a row in reports: the first ones, and live ones."""
+        live = set(self._owned(service))
+        return [it for at, it in enumerate(refused) if at < MOST_PORTS or it in live]
+
+    def _alone(self, contest: Contest) -> Contest:
+        """Leave a port with the Service that has it, or else give it to the oldest."""
+        having = {owner.about for owner in contest.live.sources} if contest.live else set()
+        winner = min(
+            contest.claims,
+            key=lambda it: (it.ingress.going is not None, it.ingress.about not in having),
+        )
+        about, host = winner.ingress.about, contest.host
+        why = "already owns the port" if about in having else f"is {winner.ingress.precedence}"
+        message = f"{host} belongs to {about.title}, which {why}. Use another public port"
+        for claim in contest.claims:
+            if claim is not winner:
+                problem = Problem(Reason.HOST_CONFLICT, message, host)
+                self.notices.refuse(claim.ingress, host, problem)
+        return replace(contest, claims=(winner,))
+
+    def _routes(self, host: str, claims: Sequence[Claim]) -> Routes:
+        service, backend = claims[0].ingress, claims[0].paths[0].backend
+        resolver = replace(self.resolver, protocol=_protocol(claims[0]).upper())
+        routing = Routes(host, resolver, self.notices)
+        self.notices.trail.keep(routing.host, routing)
+        try:
+            # With a scheme given, `appProtocol` says nothing: a port carries any protocol.
+            target = resolver.resolve(backend, service.namespace, "http").target
+        except BackendError as error:
+            problem = replace(error.problem, message=f"{host}: {error}", host=host)
+            routing.flaws.add(problem.reason)
+            routing.broken.append((service, problem))
+            self.notices.add(service, problem)
+        else:
+            routing.routes.append(Route(Backend(target.ip, target.port), paths.ROOT, service, host))
+        return routing
+
+
+def _protocol(value: HostOrPort) -> str:
+    return value.port.protocol if value.port else ""
+
+
+def options_of(service: Ingress, settings: Settings) -> IngressOptions:
+    """Return what a Service asks for besides its ports, as far as a port can do it."""
+    written = {key: it for key, it in service.annotations.items() if not names.is_port_list(key)}
+    # A port can do `sso: "false"`, which says that everyone may connect.
+    is_public = annotations.switch(written, f"{PREFIX}sso") is Switch.OFF
+    usable = (*_READ, "sso") if is_public else _READ
+    known = (name for name in annotations.NAMES if name not in usable)
+    idle = [name for name in known if f"{PREFIX}{name}" in written]
+    read = {key: it for key, it in written.items() if key.removeprefix(PREFIX) not in idle}
+    options = annotations.read(read, service.labels)
+    if stray := service.slips.stray:
+        options = annotations.with_misplaced(options, stray, "in metadata.annotations")
+    if service.misplaced:
+        options = annotations.with_misplaced(options, service.misplaced, "on the Service")
+    if settings.foreign_protection is not ForeignProtection.IGNORE:
+        others = reading.read(service.annotations)
+        options = replace(options, unguarded=reading.unguarded(service, options, others))
+    if not idle:
+        return options
+    cannot = Problem(
+        Reason.TARGET_CANNOT, f"a port does not support {', '.join(idle)}, so pic leaves that out"
+    )
+    return replace(options, problems=(*options.problems, cannot))
+
+
+def _protected(service: Ingress) -> Problem | None:
+    """Return a problem if a Service asks for protection."""
+    keys = [
+        key[: annotations.MOST_SHOWN]
+        for key, value in sorted({**service.labels, **service.annotations}.items())
+        if annotations.is_guard(key, value) and annotations.LOOK_ALIKES.labelled(key) != "enabled"
+    ]
+    # Without the prefix, only sso and block-access count as misspelt.
+    bare = sorted(annotations.PROTECTING & service.annotations.keys())
+    keys += (it for it in bare if annotations.is_guard(f"{PREFIX}{it}", service.annotations[it]))
+    if not keys:
+        return None
+    message = (
+        f"a port has no login, so {', '.join(keys[: annotations.MOST_KEYS])} cannot protect it. pic"
+        " opens no port of this Service. Remove the annotation if everyone may connect"
+    )
+    return Problem(Reason.PROTECTION_UNSUPPORTED, message)
+
+
+def _bare(resource: Resource) -> Resource:
+    """Return a port without what settings give each host, such as a login or a health check."""
+    spec = replace(
+        resource.spec,
+        protocol=_protocol(resource),
+        http=_OPEN,
+        targets=tuple(Backend(it.ip, it.port) for it in resource.spec.targets),
+        access=NO_ACCESS,
+    )
+    return replace(resource, spec=spec)

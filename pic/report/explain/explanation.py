@@ -1,0 +1,440 @@
+"""Prints the explanation of a host, the whole way from its Ingress to the operator."""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+from pic.core import wording
+from pic.core.text import visible
+from pic.model import serialise
+from pic.model.backends import Backend
+from pic.model.knowledge import Basis
+from pic.model.names import DNS_REGISTER, SERVICE
+from pic.model.notices import Ending, Notice, Reason, SourceAccount
+from pic.model.plan import LiveResource, Resource
+from pic.model.policy import UNKNOWN
+from pic.model.problems import Link
+from pic.model.proxies import FilterKind
+from pic.model.register import HostEntry
+from pic.model.serialise import Json, held_json, notice, spec
+from pic.planning.explain import readings
+from pic.planning.explain.chain import is_told
+from pic.planning.explain.explanation import (
+    CREATED,
+    DEFAULT,
+    Claimant,
+    Explanation,
+    Fact,
+    PathFact,
+    PlannedAction,
+    RecordFact,
+)
+from pic.planning.explain.past import REASONS
+from pic.planning.explain.steps import State, Step, is_down
+from pic.planning.sources import paths
+from pic.report.advice.reasons import advice_on
+from pic.report.explain import chain
+from pic.report.explain.access_summary import AccessMethods
+from pic.report.explain.chain import Entry
+from pic.report.layout import groups
+from pic.report.plans import accounts, ingress_words
+from pic.report.plans.text import notice_line
+
+VERSION = 1
+_WIDTH = 12
+WHO = "who gets in"
+# The text names these only where someone has set them. JSON has all.
+_RARE = frozenset({"block-access", "path-regex"})
+
+
+def remedy(explained: Explanation | SourceAccount) -> str:
+    """Return what would change what stopped something; empty if pic does not know."""
+    return advice_on(explained.stop.reason).remedy if explained.stop.reason else ""
+
+
+def render_source(source: SourceAccount, absent: Mapping[str, str] = accounts.ALL_LIVE) -> str:
+    """Return what became of an Ingress, in a few lines; `absent` is as in `accounts.line`."""
+    headline = f"{source.about.title} is {accounts.state_of(source, absent)}"
+    return visible_lines([headline, *_lines(_of_source(source, absent))])
+
+
+def render(explained: Explanation, steps: Sequence[Step] = ()) -> str:
+    """Return the explanation of a host as text, with the steps of a request to it."""
+    return visible_lines([_headline(explained, steps), *_lines(entries(explained, steps))])
+
+
+def visible_lines(lines: Sequence[str]) -> str:
+    """Return lines without characters that could control a terminal or start another line."""
+    return "\n".join(visible(line).rstrip() for line in lines)
+
+
+def entries(explained: Explanation, steps: Sequence[Step] = ()) -> Iterator[Entry]:
+    """Yield the explanation of a host: what each entry is about, and what it says."""
+    yield from chain.lead(steps)
+    if ways := AccessMethods.of(explained):
+        yield WHO, ways.sentence
+    yield from _plan(explained, steps)
+    yield from chain.links(steps)
+    yield from _paths(explained, steps)
+    yield from (("record", _record(record)) for record in explained.records)
+    if explained.in_vain:
+        yield "record", _in_vain(explained)
+    for claimant in explained.claimants:
+        yield "source", _source(claimant, explained)
+        yield from map(_fact, claimant.facts)
+    for fact in explained.facts:
+        if fact.origin != DEFAULT or fact.name not in _RARE:
+            yield _fact(fact)
+    if not explained.is_direct and (shown := explained.live or explained.resource):
+        yield "object", f"PangolinResource {'/'.join(shown.key)}"
+    if explained.entry:
+        yield "since", _since(explained.entry)
+    yield from (("notice", notice_line(it)) for it in _other_notices(explained, steps))
+
+
+def _other_notices(explained: Explanation, steps: Sequence[Step]) -> Iterator[Notice]:
+    """Yield the notices that no other entry repeats."""
+    has_logins = explained.reach and explained.reach.logins and AccessMethods.of(explained)
+    for told in groups.besides(explained.held, explained.notices):
+        if told.message == explained.stop.message or is_told(told, steps):
+            continue
+        if told.reason is Reason.UNKNOWN_FILTER and steps and _only_lacks_filters(explained):
+            continue  # an approval would not bring the Middleware back
+        if not (told.reason is Reason.CONTROLLER_LOGIN and has_logins):
+            yield told
+
+
+def _only_lacks_filters(explained: Explanation) -> bool:
+    """Say whether each filter that pic does not know is a Middleware that does not exist."""
+    reach = explained.reach
+    if reach is None or not reach.lacking:
+        return False
+    unknown = (*reach.of_kind(FilterKind.UNKNOWN), *reach.of_kind(FilterKind.UNLISTED))
+    return all(it.filter.name in reach.lacking.values() for it in unknown)
+
+
+def _lines(parts: Iterable[Entry]) -> Iterator[str]:
+    for name, text in parts:
+        yield f"  {name:<{_WIDTH}} {text}"
+
+
+def _of_source(source: SourceAccount, absent: Mapping[str, str]) -> Iterator[Entry]:
+    if source.origin:
+        yield "file", source.origin
+    if source.ending is Ending.IGNORED:
+        yield from _stop(source)
+    for at, fate in enumerate(source.hosts):
+        yield "" if at else "host", f"{fate.host or '(no host)'} {accounts.state(fate, absent)}"
+
+
+def _headline(explained: Explanation, steps: Sequence[Step]) -> str:
+    """Say what is live. What a deployment would make of it follows as an entry."""
+    host, ending, resource = explained.host, explained.ending, explained.resource
+    if explained.is_silent:
+        return f"{host} may or may not be exposed"
+    if not explained.observed and ending is Ending.EXPOSED:
+        return f"{host} would be exposed{f': {resource.policy.label}' if resource else ''}"
+    if fault := _fault(explained, steps):
+        return f"{host} is {fault}"
+    word = accounts.KEPT if explained.is_kept else ending
+    if now := _live_access(explained):
+        return f"{host} is {word if ending is Ending.HELD else Ending.EXPOSED}: {now}"
+    if ending is Ending.EXPOSED:
+        return f"{host} {_without_object(explained)}"
+    return f"{host} is {word or _unasked(explained)}"
+
+
+def _fault(explained: Explanation, steps: Sequence[Step]) -> str:
+    """Return the state of a live host with a broken link; empty for any other host."""
+    live = explained.live
+    # A host whose protection is not in force still answers.
+    is_broken = any(it.state is State.BROKEN and it.link is not Link.PROTECTION for it in steps)
+    if live is None or explained.change == CREATED or not is_broken:
+        return ""
+    if live.is_bare or not live.policy.enabled:
+        return "down"
+    word = "down" if is_down(steps) else "broken"
+    return f"{word} (access: {_live_access(explained)})"
+
+
+def _unasked(explained: Explanation) -> str:
+    """Say that no Ingress asks for a host, as far as this stack reads the cluster."""
+    if explained.in_vain:
+        return "requested only as a DNS record"
+    if not explained.namespaces:
+        return "not requested by any Ingress"
+    entry = explained.entry
+    if entry and entry.namespace not in explained.namespaces:
+        return (
+            f"not part of this stack, because {wording.setting('namespaces')} does not list"
+            f" {entry.namespace}"
+        )
+    return f"not requested by any Ingress in {wording.setting('namespaces')}"
+
+
+def _without_object(explained: Explanation) -> str:
+    if explained.is_unknown:
+        return "may or may not have a DNS record, because pic has not read Pi-hole"
+    if not explained.resource and any(it.change != CREATED for it in explained.records):
+        return "has a local DNS record"
+    if not explained.resource and any(it.error for it in explained.records):
+        return "has no DNS record"
+    if not explained.failure:
+        was_deployed = explained.entry and not explained.entry.gone
+        return "is not exposed" if was_deployed else "is not exposed yet"
+    return (
+        "is not exposed, because its deployment failed"
+        if explained.resource
+        else "has no DNS record"
+    )
+
+
+def _live_access(explained: Explanation) -> str:
+    """Return who can open a host now; empty without a live object."""
+    live = explained.live
+    if live is None or live.is_bare or explained.change == CREATED:
+        return ""
+    return UNKNOWN if live.unread else live.policy.label
+
+
+def access_after(explained: Explanation, resource: Resource) -> str:
+    """Return who can open a host after a deployment, which leaves what others have set."""
+    live = explained.live
+    is_unchanged = live and live.published and not explained.change.word
+    return (live if live and is_unchanged else resource).policy.label
+
+
+def _plan(explained: Explanation, steps: Sequence[Step]) -> Iterator[Entry]:
+    """Yield what stands between the host and what its sources ask for, unless a step says it."""
+    if explained.failure and not steps and not any(it.error for it in explained.records):
+        yield "failed", " ".join(explained.failure.split())
+    if text := _next_deployment(explained, steps):
+        yield "plan", text
+    if explained.is_kept and explained.live:
+        yield "kept", "pic leaves its paths and backends as they are until the problem is solved"
+    shown, stop = {it.message for it in steps}, explained.stop
+    for held in explained.held:
+        if held.reason not in shown:
+            yield "held", f"{held.reason} ({held.verdict}). {explained.approval(held)}"
+    shown.update(it.reason for it in explained.held)
+    is_step = bool(stop.reason) and any(it.reason == stop.reason for it in steps)
+    if not (is_step or stop.message in shown or is_told(stop, steps)):
+        yield from _stop(explained)
+
+
+def _next_deployment(explained: Explanation, steps: Sequence[Step]) -> str:
+    now, resource = _live_access(explained), explained.resource
+    if resource is None:
+        return explained.change.text or ("pic does not expose this host" if now else "")
+    if not (explained.observed and explained.change.word):
+        return ""
+    run = "a full deployment" if any(it.needs_full_run for it in steps) else "the next deployment"
+    text, after = _change(explained.change, run), access_after(explained, resource)
+    return text if after == now else f"{text}, and sets the access to {after}"
+
+
+def _stop(explained: Explanation | SourceAccount) -> Iterator[Entry]:
+    stop = explained.stop
+    if stop.message:
+        reason = f"{stop.reason}: " if stop.reason else ""
+        yield "stopped by", f"{reason}{stop.message}"
+    if text := remedy(explained):
+        yield "fix", text
+
+
+def _source(claimant: Claimant, explained: Explanation) -> str:
+    source, fate = claimant.source, claimant.fate
+    origin = f" ({source.origin})" if source.origin else ""
+    word = accounts.state(fate, accounts.ALL_LIVE)
+    outcome = "" if fate.ending is explained.ending else f": {word}, {fate.stop.message}"
+    noun = "port" if source.about.kind == SERVICE else "rule"
+    return f"{source.about.title}{origin}, {noun} {claimant.rule}{outcome}"
+
+
+def _fact(fact: Fact) -> Entry:
+    return fact.name, f"{fact.value} ({fact.origin})"
+
+
+def _paths(explained: Explanation, steps: Sequence[Step]) -> Iterator[Entry]:
+    """Yield the paths that are in force, and those of the sources where they differ."""
+    name = "port" if explained.port else "path"
+    asked = [it.target for it in explained.paths if it.target]
+    in_force = [_route(it, explained) for it in _in_force(explained.live) or ()]
+    # For Pangolin itself, pic respells some paths.
+    forms = [{_route(it, explained) for it in form} for form in (asked, paths.served(asked))]
+    if explained.live and set(in_force) not in forms:
+        yield from ((name, f"{it} (in force)") for it in dict.fromkeys(in_force))
+        name = f"{name} wanted"
+    for path in explained.paths:
+        if path.target is None:
+            # A host with steps has this problem among them, or as a notice.
+            if not steps:
+                yield name, f"{path.problem} ({path.ingress.title})"
+        elif path.scheme_origin in ("", DEFAULT):
+            yield name, _route(path.target, explained)
+        else:
+            yield name, f"{_route(path.target, explained)} (scheme: {path.scheme_origin})"
+
+
+def _in_force(live: LiveResource | None) -> Sequence[Backend] | None:
+    """Return the targets of a live host; None if pic has not read them."""
+    return live.spec.targets if live and live.routing.basis is Basis.READ else None
+
+
+def _route(target: Backend, explained: Explanation) -> str:
+    return f"{explained.host if explained.port else ingress_words.path(target)} → {_url(target)}"
+
+
+def _url(target: Backend) -> str:
+    address = f"{target.ip}:{target.port}"
+    return f"{target.method}://{address}" if target.method else address
+
+
+def _change(change: PlannedAction, run: str) -> str:
+    """Return what a deployment does to a host, in the words of its Ingress."""
+    names = dict.fromkeys(map(ingress_words.name_of, change.fields))
+    return f"{run} changes {', '.join(names)}" if names else change.text
+
+
+def _record(record: RecordFact) -> str:
+    state = "stays as it is" if record.held else record.change.text or "as planned"
+    return f"{record.family} {record.ip}, {record.error or state}"
+
+
+def _in_vain(explained: Explanation) -> str:
+    sources = groups.listed([it.title for it in explained.in_vain])
+    return (
+        f"{DNS_REGISTER} of {sources} asks for a DNS record, but this stack does not manage"
+        f" Pi-hole. Unless another stack does, add pihole to {wording.setting('targets')}"
+    )
+
+
+def _since(entry: HostEntry) -> str:
+    if entry.gone:
+        why = f", because {REASONS[entry.gone_by]}" if entry.gone_by else ""
+        return f"removed at {entry.gone}{why}. The host belonged to namespace {entry.namespace}"
+    return f"{entry.since or 'an unknown time'}, according to the register"
+
+
+def as_json(
+    explained: Explanation, operator: Mapping[str, object] | None = None, steps: Sequence[Step] = ()
+) -> Json:
+    """Return the explanation of a host as JSON."""
+    live, resource, entry = explained.live, explained.resource, explained.entry
+    planned = resource.policy.label if resource else None
+    ways = AccessMethods.of(explained)
+    return {
+        "host": explained.host,
+        "ending": explained.ending,
+        "stoppedBy": _json_stop(explained),
+        **chain.as_json(steps),
+        "access": (_live_access(explained) or None) if explained.observed else planned,
+        "plannedAccess": planned,
+        **({"whoGetsIn": ways.as_json()} if ways else {}),
+        "failure": explained.failure or None,
+        "sources": [
+            {
+                **serialise.source(claimant.source.about),
+                "file": claimant.source.origin or None,
+                "rule": claimant.rule,
+                "ending": claimant.fate.ending,
+                "reason": claimant.fate.stop.reason or None,
+                "message": claimant.fate.stop.message or None,
+                "settings": list(map(_json_fact, claimant.facts)),
+            }
+            for claimant in explained.claimants
+        ],
+        "settings": list(map(_json_fact, explained.facts)),
+        "paths": list(map(_json_path, explained.paths)),
+        "pathsInForce": _json_in_force(live),
+        "knowledge": _json_knowledge(live, explained.now) if live and live.published else None,
+        "records": list(map(_json_record, explained.records)),
+        "recordProblem": _in_vain(explained) if explained.in_vain else None,
+        "held": [held_json(held) for held in explained.held],
+        "planned": {**_key(resource.key), "spec": spec(resource.spec)} if resource else None,
+        "live": {**_key(live.key), "change": explained.change.text or None} if live else None,
+        "operator": operator,
+        "register": {
+            "namespace": entry.namespace,
+            "since": entry.since or None,
+            "gone": entry.gone or None,
+            "goneBy": entry.gone_by,
+        }
+        if entry
+        else None,
+        "notices": [notice(told) for told in explained.notices],
+    }
+
+
+def _json_stop(explained: Explanation | SourceAccount) -> Json | None:
+    stop = explained.stop
+    if not (stop.reason or stop.message):
+        return None
+    return {
+        "reason": stop.reason or None,
+        "message": stop.message,
+        "remedy": remedy(explained) or None,
+    }
+
+
+def _json_fact(fact: Fact) -> Json:
+    return {"name": fact.name, "value": fact.value, "origin": fact.origin}
+
+
+def _json_path(path: PathFact) -> Json:
+    return {
+        "path": path.written or None,
+        "ingress": path.ingress.short,
+        "backend": path.backend or None,
+        "schemeOrigin": path.scheme_origin or None,
+        "problem": path.problem or None,
+    }
+
+
+def _json_in_force(live: LiveResource | None) -> list[Json] | None:
+    targets = _in_force(live)
+    if live is None or targets is None:
+        return None
+    return [
+        {"path": None if live.port else ingress_words.path(it), "backend": _url(it)}
+        for it in targets
+    ]
+
+
+def _json_knowledge(live: LiveResource, now: str) -> list[Json]:
+    """Return how pic knows the parts of a host. Parts that it knows alike share one entry."""
+    alike = {live.routing: ["paths"]}
+    for part, knowledge in readings.of_access(live).items():
+        alike.setdefault(knowledge, []).append(part.value)
+    entries: list[Json] = []
+    for it, parts in alike.items():
+        at = it.at or (now if it.basis is Basis.READ else "")
+        entries.append(
+            {"parts": parts, "basis": it.basis.value, "at": at or None, "why": it.why or None}
+        )
+    return entries
+
+
+def _json_record(record: RecordFact) -> Json:
+    return {
+        "type": record.family.value,
+        "ip": record.ip,
+        "held": record.held,
+        "error": record.error or None,
+        "change": record.change.text or None,
+    }
+
+
+def _key(key: tuple[str, str]) -> Json:
+    return dict(zip(("namespace", "name"), key, strict=True))
+
+
+def document(hosts: Sequence[Json], source: SourceAccount | None) -> Json:
+    """Return the JSON of all hosts that a user asks about, with the Ingress if it is about one."""
+    about = None
+    if source:
+        about = {
+            **serialise.source(source.about),
+            "file": source.origin or None,
+            "ending": source.ending,
+            "stoppedBy": _json_stop(source),
+        }
+    return {"version": VERSION, "ingress": about, "hosts": list(hosts)}

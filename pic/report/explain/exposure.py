@@ -1,0 +1,435 @@
+"""Makes what the exposure page shows of each host, from its explanation, and decides nothing again.
+
+The page shows texts that anyone who can write an Ingress chooses. Every text is clipped here, and
+`pic.report.page` escapes it.
+"""
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import field, replace
+from datetime import timedelta
+from enum import StrEnum
+
+from pic.core.frozen import frozen
+from pic.core.remedies import offered
+from pic.core.text import visible
+from pic.model.notices import Ending, Level, Notice, SourceAccount
+from pic.model.plan import Gap, LiveResource, Resource, hosts_unread
+from pic.model.policy import AccessLevel
+from pic.model.register import moment
+from pic.planning.explain.explanation import CREATED, UNREAD, Claimant, Explainer, Explanation
+from pic.planning.explain.past import HostHistory, What
+from pic.planning.explain.steps import Step
+from pic.report.explain import chain, explanation
+from pic.report.explain.access_summary import AccessMethods
+from pic.report.explain.chain import Entry
+from pic.report.explain.explanation import access_after
+from pic.report.layout import blocks, groups
+from pic.report.plans import ingress_words, notice_blocks, summary, tables
+
+# A host name has at most 253 characters; what is refused may be longer.
+LONGEST_CELL, LONGEST_ENTRY, LONGEST_SENTENCE = 253, 1000, 4000
+MOST_IN_CELL = 3
+LATELY = timedelta(days=7)
+DNS_ONLY = "dns"
+
+
+class HostState(StrEnum):
+    """What a host is, in the order of a report: first what needs a look.
+
+    FAILED: Its last change failed.
+    UNKNOWN: Its target was not read.
+    ERROR, PENDING, READY: What the operator or Pangolin says of its object.
+    LIVE: It has an object, and nothing says how far the operator has come.
+    PLANNED: It is not deployed yet.
+    LEAVING: A deployment removes it.
+    GONE: pic only remembers it.
+    """
+
+    FAILED = "failed"
+    UNKNOWN = "unknown"
+    REFUSED = "refused"
+    ERROR = "error"
+    HELD = "held"
+    KEPT = "kept"
+    PENDING = "pending"
+    LEAVING = "leaving"
+    PLANNED = "planned"
+    LIVE = "live"
+    READY = "ready"
+    IGNORED = "ignored"
+    GONE = "gone"
+
+
+_STATES = {
+    Ending.REFUSED: HostState.REFUSED,
+    Ending.HELD: HostState.HELD,
+    Ending.IGNORED: HostState.IGNORED,
+}
+_CHANGES = ("held", "removed", "moved", "changed", "new", "")
+# pic does not look after these, so a page shows them only if it is asked for everything.
+ASIDE = frozenset({HostState.IGNORED, HostState.GONE})
+
+
+@frozen
+class Concern:
+    """A reason why a host needs attention.
+
+    Attributes:
+        digest: Approves the change, if the concern is a held change.
+    """
+
+    text: str
+    digest: str = ""
+
+
+@frozen
+class HostRow:
+    """One host of the page; an empty text stands for nothing.
+
+    Attributes:
+        access: Who can open it: an `AccessLevel`, or `dns` for a host that has DNS records only.
+        before: Who could open it before, where a deployment changes that.
+        change: What a deployment does to it, in one word.
+        sources: The Ingresses with a rule for it, with their namespace if it is another one.
+        since: Since when it is exposed, in RFC 3339.
+        notices: The reasons of the notices about it, each of them once.
+        warns: Whether one of them is a warning.
+        story: Its explanation.
+        is_new: Whether it has no object yet.
+        after: Who can open it after a deployment, where `access` is what is live and differs.
+        who: Who gets in, as a sentence; empty unless it is in Pangolin itself.
+        concerns: Why the host needs attention.
+    """
+
+    host: str
+    state: HostState
+    access: str = ""
+    before: str = ""
+    change: str = ""
+    tunnel: str = ""
+    backends: tuple[str, ...] = ()
+    sources: tuple[str, ...] = ()
+    namespace: str = ""
+    since: str = ""
+    notices: tuple[str, ...] = ()
+    warns: bool = False
+    story: tuple[Entry, ...] = ()
+    is_new: bool = field(default=False, compare=False)
+    after: str = ""
+    who: str = ""
+    concerns: tuple[Concern, ...] = ()
+
+
+@frozen
+class ExposureReport:
+    """What a page shows.
+
+    Attributes:
+        title: Its heading.
+        rows: The hosts.
+        notices: The notices that no row shows.
+        sources: What became of each Ingress.
+        past: What happened to the hosts; None for files alone.
+        now: The time of the reading, in RFC 3339; empty if it is unknown.
+        footer: What stands at the end.
+        cut: Whether an older deployment of this week may be missing from the past.
+        unread: The targets that were not read.
+        absent: The planned hosts that are not live, each with the word for it.
+        stack: The stack to name in a command; empty for files alone.
+    """
+
+    title: str
+    rows: tuple[HostRow, ...]
+    notices: tuple[Notice, ...] = ()
+    sources: tuple[SourceAccount, ...] = ()
+    past: HostHistory | None = None
+    now: str = ""
+    footer: str = ""
+    cut: bool = False
+    unread: tuple[Gap, ...] = ()
+    absent: Mapping[str, str] = field(default_factory=dict)
+    stack: str = ""
+
+
+# Returns the state of a host in `pic status`, and the steps of a request to it.
+Says = Callable[[Explanation], tuple[str, Sequence[Step]]]
+SILENT: tuple[str, Sequence[Step]] = ("", ())
+
+
+def rows(
+    explainer: Explainer, says: Says = lambda _: SILENT, *, everything: bool = False
+) -> tuple[HostRow, ...]:
+    """Return a row for each host, by its name.
+
+    Args:
+        explainer: Explains the hosts.
+        says: What is said about the object of a host.
+        everything: Whether to show also hosts of ignored Ingresses, and those that are gone.
+    """
+    made = (row(explainer.explain(host), says) for host in sorted(explainer.hosts))
+    return tuple(it for it in made if everything or it.state not in ASIDE)
+
+
+def live_first(shown: Iterable[HostRow]) -> tuple[HostRow, ...]:
+    """Return the rows of a page of what is: their access is the live one, and the plan follows."""
+    return tuple(
+        replace(it, access=it.before, before="", after=it.access) if it.before or it.is_new else it
+        for it in shown
+    )
+
+
+def changed_first(shown: Iterable[HostRow]) -> tuple[HostRow, ...]:
+    """Return the rows of a review: what is held and what goes, other changes, then the rest."""
+    return tuple(sorted(shown, key=lambda it: _CHANGES.index(it.change)))
+
+
+def unplaced(notices: Iterable[Notice], shown: Iterable[HostRow]) -> tuple[Notice, ...]:
+    """Return the notices that no row shows."""
+    hosts = {it.host for it in shown}
+    return tuple(it for it in notices if hosts.isdisjoint((it.host or "", *it.hosts)))
+
+
+def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
+    """Return the row of a host."""
+    readiness, steps = says(explained)
+    errors = list(chain.troubles(steps)) if readiness == HostState.ERROR else []
+    shown = explained.resource or explained.live
+    namespace = _namespace(explained, shown)
+    # The state says that a change is held.
+    notices = groups.besides(explained.held, explained.notices)
+    reasons = dict.fromkeys(notice.reason.value for notice in notices)
+    return HostRow(
+        _clipped(explained.host),
+        _state(explained, readiness),
+        _access(explained, shown),
+        _before(explained),
+        _change(explained),
+        _clipped(_tunnel(explained, shown)),
+        _some(_backends(shown)),
+        _some(_source(claimant, namespace) for claimant in explained.claimants),
+        namespace,
+        _since(explained),
+        tuple(reasons),
+        any(notice.level is Level.WARNING for notice in explained.notices),
+        tuple(_story(explained, steps)),
+        explained.change == CREATED,
+        who=_clipped(ways.sentence, LONGEST_SENTENCE)
+        if (ways := AccessMethods.of(explained))
+        else "",
+        concerns=tuple(_concerns(explained, errors)),
+    )
+
+
+def _concerns(explained: Explanation, errors: Sequence[str]) -> Iterator[Concern]:
+    for held in explained.held:
+        [block] = notice_blocks.of_held([held])
+        text = " ".join(
+            (f"This {'DNS record' if '/' in held.host else 'host'} {block.label}.", *block.details)
+        )
+        digest = "" if held.digest in explained.unoffered else held.digest
+        yield Concern(_clipped(text, LONGEST_SENTENCE), digest)
+    texts = [f"The last deployment failed. {explained.failure}"] if explained.failure else []
+    texts += errors
+    if explained.ending is Ending.REFUSED:
+        texts.append(explained.stop.message)
+    texts += (
+        notice.message
+        for notice in groups.besides(explained.held, explained.notices)
+        if notice.level is Level.WARNING
+    )
+    # A reader copies the command at the end of these, so no full stop may follow it.
+    offers = {it.message for it in explained.notices if offered(it.remedy)}
+    for text in dict.fromkeys(filter(None, texts)):
+        line = " ".join(text.split())
+        yield Concern(_clipped(line if text in offers else blocks.sentence(line), LONGEST_SENTENCE))
+
+
+@frozen
+class Attention:
+    """A host at the top of the page.
+
+    Attributes:
+        label: Its state, or `public` if it is there because it becomes public.
+    """
+
+    host: str
+    label: str
+    concerns: tuple[Concern, ...]
+
+
+_TROUBLED = (HostState.HELD, HostState.FAILED, HostState.ERROR, HostState.REFUSED, HostState.KEPT)
+_URGENCY = (HostState.HELD, AccessLevel.PUBLIC, *_TROUBLED[1:], "warning")
+
+
+def attention(shown: Iterable[HostRow]) -> list[Attention]:
+    """Return the hosts that need attention: held ones, those that become public, then the rest."""
+    found = filter(None, (_attention(it) for it in shown if it.state not in ASIDE))
+    return sorted(found, key=lambda it: _URGENCY.index(it.label))
+
+
+def _attention(shown: HostRow) -> Attention | None:
+    concerns = shown.concerns
+    label = shown.state.value if shown.state in _TROUBLED else "warning" if concerns else ""
+    if shown.after == AccessLevel.PUBLIC:
+        concerns = (Concern("The next deployment makes this host public."), *concerns)
+        label = AccessLevel.PUBLIC
+    if any(it.digest for it in concerns):
+        label = HostState.HELD
+    return Attention(shown.host, label, concerns) if label else None
+
+
+def _state(explained: Explanation, readiness: str) -> HostState:
+    if explained.failure:
+        return HostState.FAILED
+    if explained.ending is None:
+        return HostState.LEAVING if _leaves(explained) else HostState.GONE
+    if explained.is_kept:
+        return HostState.KEPT
+    is_exposed = explained.ending is Ending.EXPOSED
+    return _exposed(explained, readiness) if is_exposed else _STATES[explained.ending]
+
+
+def _exposed(explained: Explanation, readiness: str) -> HostState:
+    if readiness:
+        return HostState(readiness)
+    if explained.is_unknown:
+        return HostState.UNKNOWN
+    resolves = any(it.change not in (CREATED, UNREAD) for it in explained.records)
+    is_live = explained.live or (resolves and not explained.resource)
+    return HostState.LIVE if is_live else HostState.PLANNED
+
+
+def _leaves(explained: Explanation) -> bool:
+    return "removed" in (explained.change.word, _record_change(explained))
+
+
+def _record_change(explained: Explanation) -> str:
+    """Return what a deployment does to the first DNS record of a host that it changes."""
+    return next((it.change.word for it in explained.records if it.change.word), "")
+
+
+def _access(explained: Explanation, shown: Resource | LiveResource | None) -> str:
+    if isinstance(shown, Resource):
+        return access_after(explained, shown)
+    if shown:
+        return shown.policy.label
+    return DNS_ONLY if explained.records else ""
+
+
+def _before(explained: Explanation) -> str:
+    """Return who could open a host, where a deployment changes that."""
+    live, resource = explained.live, explained.resource
+    if not (live and resource and explained.change.word):
+        return ""
+    before = live.policy.label
+    return "" if before == access_after(explained, resource) else before
+
+
+def _change(explained: Explanation) -> str:
+    held = "held" if explained.held else ""
+    return explained.change.word or held or _record_change(explained)
+
+
+def _backends(shown: Resource | LiveResource | None) -> Sequence[str]:
+    if isinstance(shown, Resource):
+        return ingress_words.routes(shown)
+    return tables.backends(shown) if shown else ()
+
+
+def _tunnel(explained: Explanation, shown: Resource | LiveResource | None) -> str:
+    if shown:
+        return tables.tunnel(shown)
+    named = next((fact.value for fact in explained.facts if fact.name == "tunnel"), "")
+    # As for a host with an object, so that the filter has each tunnel once.
+    return named.removeprefix(f"{_namespace(explained, shown)}/")
+
+
+def _namespace(explained: Explanation, shown: Resource | LiveResource | None) -> str:
+    if shown:
+        return shown.namespace
+    if explained.claimants:
+        return explained.claimants[0].source.about.namespace
+    return explained.entry.namespace if explained.entry else ""
+
+
+def _source(claimant: Claimant, namespace: str) -> str:
+    about = claimant.source.about
+    return about.key[1] if about.namespace == namespace else about.short
+
+
+def _since(explained: Explanation) -> str:
+    entry = explained.entry
+    return (entry.gone or entry.since) if entry else ""
+
+
+def _story(explained: Explanation, steps: Sequence[Step]) -> Iterable[Entry]:
+    for name, text in explanation.entries(explained, steps):
+        # The row shows that already.
+        if name != explanation.WHO:
+            yield name, _clipped(text, LONGEST_ENTRY)
+
+
+def _some(texts: Iterable[str]) -> tuple[str, ...]:
+    """Return the first texts, and how many more there are."""
+    every = list(texts)
+    more = len(every) - MOST_IN_CELL
+    rest = (f"and {more:,} more",) if more > 0 else ()
+    return (*map(_clipped, every[:MOST_IN_CELL]), *rest)
+
+
+def _clipped(text: str, longest: int = LONGEST_CELL) -> str:
+    shown = visible(text[: longest + 1])
+    return shown if len(shown) <= longest else f"{shown[: longest - 1]}…"
+
+
+def counts(exposure: ExposureReport) -> str:
+    """Return the page in one line: the hosts, those that are public, and what changed lately."""
+    rows = [it for it in exposure.rows if it.state not in ASIDE]
+    states = Counter(it.state for it in rows)
+    parts = [*summary.incomplete(exposure.unread), *_sizes(rows, exposure.unread)]
+    told = (
+        HostState.FAILED,
+        HostState.UNKNOWN,
+        HostState.HELD,
+        HostState.KEPT,
+        HostState.REFUSED,
+        HostState.ERROR,
+    )
+    parts += [f"{states[it]:,} {_WORDS.get(it, it)}" for it in told if states[it]]
+    aside = len(exposure.rows) - len(rows)
+    others = "1 other host is" if aside == 1 else f"{aside:,} other hosts are"
+    more = [f"{others} ignored or no longer exposed"] if aside else []
+    return ". ".join([", ".join(parts), *more, *_lately(exposure, {it.host for it in rows})])
+
+
+_WORDS = {HostState.ERROR: "in error"}
+
+
+def _sizes(shown: Sequence[HostRow], gaps: Sequence[Gap]) -> Iterator[str]:
+    """Yield how many hosts there are, and how many of them have no login, as far as it is known."""
+    hosts = f"{len(shown):,} {'host' if len(shown) == 1 else 'hosts'}"
+    if shown or not gaps:
+        yield f"at least {hosts}" if gaps else hosts
+    kinds = Counter(it.access for it in shown)
+    if hosts_unread(gaps):
+        yield "access unknown"
+    elif kinds[AccessLevel.PUBLIC] or not gaps:
+        yield f"{kinds[AccessLevel.PUBLIC]:,} public"
+    if kinds[AccessLevel.RULES_ONLY]:
+        yield f"{kinds[AccessLevel.RULES_ONLY]:,} {AccessLevel.RULES_ONLY}"
+
+
+def _lately(exposure: ExposureReport, hosts: set[str]) -> Iterator[str]:
+    """Yield how many of the hosts changed within a week, and how many others were removed."""
+    past, now = exposure.past, exposure.now
+    if past is None or not now or not (past.deployments or past.happenings):
+        return
+    first = moment(now) - LATELY
+    recent = [it for it in past.happenings if it.time and moment(it.time) >= first]
+    changed = len({it.host for it in recent} & hosts)
+    removed = len({it.host for it in recent if it.what is What.REMOVED} - hosts)
+    at_least = "at least " if exposure.cut and moment(past.since) > first else ""
+    others = "1 other host was" if removed == 1 else f"{removed:,} other hosts were"
+    end = f", and {at_least}{others} removed" if removed else ""
+    yield f"In the last week, {at_least}{changed:,} of the listed hosts changed{end}"

@@ -1,0 +1,192 @@
+"""Prints what became of hosts over time as text, JSON or CSV."""
+
+import csv
+import io
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import groupby
+
+from pic.core.text import table, visible
+from pic.model.register import GoneBy
+from pic.model.serialise import Json
+from pic.planning.changes import FieldChange
+from pic.planning.explain.past import AFTER_GAP, REASONS, Deployment, Happening, HostHistory, What
+from pic.report.plans import ingress_words, text
+
+VERSION = 1
+ABSENT = "-"
+COMMIT_LENGTH = 12
+COLUMNS = (
+    *("time", "host", "record", "what", "place", "access", "fields", "actor", "commit"),
+    *("pipeline", "acknowledged", "result", "remark", "inferred"),
+)
+# A spreadsheet takes a cell that begins with one of these for a formula.
+_FORMULA = ("=", "+", "-", "@", "\t", "\r")
+
+
+def render(past: HostHistory, width: int = 0) -> str:
+    """Return the past as a table, the latest line first, and how far back it goes."""
+    parts = [table(list(rows(past.happenings)), width), *past.remarks, horizon(past)]
+    return "\n\n".join(visible_lines(part) for part in parts if part)
+
+
+def without_object(happening: Happening) -> Happening:
+    """Return a happening of the Integration API, where a host has a namespace but no object."""
+    place = " → ".join(f"namespace {it}" for it in happening.namespaces if it)
+    return replace(happening, place=place or happening.place)
+
+
+def visible_lines(block: str) -> str:
+    """Return a text of several lines without other control characters."""
+    return "\n".join(map(visible, block.split("\n")))
+
+
+def horizon(past: HostHistory) -> str:
+    """Say how far back the past goes."""
+    if not past.deployments and past.older:
+        return (
+            f"The state backend has {past.older} deployments, but pic has read none of them. This"
+            " history comes from the register alone."
+        )
+    if not past.deployments:
+        return "pic found no deployment. This history comes from the register alone."
+    made = past.deployments - past.failed
+    runs = f"{made} {'deployment' if made == 1 else 'deployments'}"
+    if past.failed:
+        runs += f" and {past.failed} failed {'run' if past.failed == 1 else 'runs'}"
+    since = f" since {past.since}" if past.since else ""
+    older = f"{past.older} more, which pic has not read" if past.older else "no older ones"
+    return (
+        f"This history covers {runs}{since}. The state backend has {older}. Earlier entries come"
+        " from the register."
+    )
+
+
+def rows(happenings: Sequence[Happening]) -> Iterator[dict[str, str]]:
+    """Yield a line for each happening, and one for each run that was given a digest.
+
+    Nothing records which host a digest approved, so the line of a host never shows one.
+    """
+    for made, did in groupby(happenings, key=lambda it: it.deployment):
+        yield from map(row, did)
+        if made and made.acknowledged:
+            yield {
+                "TIME": made.time or "earlier",
+                "HOST": ABSENT,
+                "WHAT": "digest given",
+                "BY": _run(made) or ABSENT,
+                "DETAILS": f"the run had --acknowledge {made.acknowledged}",
+            }
+
+
+def row(happening: Happening) -> dict[str, str]:
+    """Return the cells of one line, by the titles of their columns."""
+    what = f"{happening.what} ({happening.access})" if happening.access else happening.what.value
+    return {
+        "TIME": happening.time or "earlier",
+        "HOST": f"{happening.host} (DNS)" if happening.is_record else happening.host,
+        "WHAT": what,
+        "BY": _by(happening) or ABSENT,
+        "DETAILS": "; ".join(_details(happening)) or ABSENT,
+    }
+
+
+def _by(happening: Happening) -> str:
+    run = _run(happening.deployment) if happening.deployment else ""
+    if happening.remark == REASONS[GoneBy.KUBERNETES]:
+        return f"Kubernetes; noticed by {run}" if run else "Kubernetes"
+    # This remark doubts the actor. The others are details.
+    return "; ".join(filter(None, (run, AFTER_GAP if happening.remark == AFTER_GAP else "")))
+
+
+def _run(made: Deployment) -> str:
+    commit = f"commit {made.commit[:COMMIT_LENGTH]}" if made.commit else ""
+    failed = f"the run {made.result}" if made.has_failed else ""
+    actor = f"perhaps {made.actor} (the last committer)" if made.inferred else made.actor
+    return ", ".join(filter(None, (actor, commit, made.pipeline, failed)))
+
+
+def _details(happening: Happening) -> list[str]:
+    changes = happening.fields if happening.shown is None else happening.shown
+    fields = [ingress_words.named(_plain(it)) for it in changes[: text.MAX_FIELDS]]
+    if more := len(changes) - len(fields):
+        fields.append(f"and {more} more")
+    if happening.what is What.CHANGED and happening.shown == ():
+        fields.append("same access and backends")
+    remark = "" if happening.remark == AFTER_GAP else happening.remark
+    return list(filter(None, (happening.place, *fields, remark)))
+
+
+def _plain(change: FieldChange) -> FieldChange:
+    """Return a change whose lists of names are separated by commas, and not written as JSON."""
+    old, new = (
+        ", ".join(it) if it and isinstance(it, list) and all(isinstance(x, str) for x in it) else it
+        for it in (change.old, change.new)
+    )
+    return FieldChange(change.path, old, new)
+
+
+def as_json(past: HostHistory) -> Json:
+    """Return the past as JSON; `version` changes when readers have to change."""
+    return {
+        "version": VERSION,
+        "deployments": past.deployments - past.failed,
+        **({"failed": past.failed} if past.failed else {}),
+        "since": past.since or None,
+        "remarks": list(past.remarks),
+        "history": list(map(_json, past.happenings)),
+    }
+
+
+def _json(happening: Happening) -> Json:
+    return {
+        "time": happening.time or None,
+        "host": happening.host,
+        "record": happening.is_record,
+        "what": happening.what.value,
+        "place": happening.place or None,
+        "access": happening.access or None,
+        "fields": [{"path": it.path, "old": it.old, "new": it.new} for it in happening.fields],
+        "deployment": _deployment(happening.deployment) if happening.deployment else None,
+        "remark": happening.remark or None,
+    }
+
+
+def _deployment(made: Deployment) -> Json:
+    return {
+        "number": made.number,
+        "time": made.time or None,
+        "result": made.result or None,
+        "actor": made.actor or None,
+        "inferred": made.inferred,
+        "commit": made.commit or None,
+        "pipeline": made.pipeline or None,
+        "acknowledged": made.acknowledged or None,
+    }
+
+
+def as_csv(past: HostHistory) -> str:
+    """Return the past as CSV in which no cell is a formula."""
+    out = io.StringIO()
+    writer = csv.writer(out, lineterminator="\n")
+    writer.writerow(COLUMNS)
+    writer.writerows(map(_cells, past.happenings))
+    return out.getvalue()
+
+
+def _cells(happening: Happening) -> Sequence[str]:
+    made = happening.deployment or Deployment(0)
+    cells = (
+        *(happening.time, happening.host, "true" if happening.is_record else "false"),
+        *(happening.what.value, happening.place, happening.access),
+        "; ".join(map(text.field, happening.fields)),
+        *(made.actor, made.commit, made.pipeline, made.acknowledged, made.result),
+        happening.remark,
+        "true" if made.inferred else "false",
+    )
+    return [_harmless(cell) for cell in cells]
+
+
+def _harmless(cell: str) -> str:
+    shown = visible(cell)
+    return f"'{shown}" if shown.startswith(_FORMULA) else shown

@@ -1,0 +1,1 @@
+"""Lays out blocks, tables and lines, whatever they are about."""

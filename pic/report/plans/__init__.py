@@ -1,0 +1,1 @@
+"""Shows plans and their changes, at a terminal and in a pull request."""

@@ -1,0 +1,254 @@
+"""Says what became of every Ingress that was read: the counts in one line, and the rows."""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from types import MappingProxyType
+
+from pic.core import wording
+from pic.core.remedies import Deploy
+from pic.core.text import visible
+from pic.model import serialise
+from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
+from pic.model.notices import Ending, HostFate, Ignored, Reason, SourceAccount, Stop, counts
+from pic.model.plan import Plan, hosts_unread
+from pic.model.serialise import Json
+from pic.planning.changes import Changes
+from pic.report.layout import groups
+from pic.report.layout.sections import Column, Section
+
+MOST_NEAR = 3
+_LONGEST_KIND = 63
+ABSENT = "-"
+# What a host is called that the plan exposes, but that pic has not seen live.
+FAILED, PLANNED, UNKNOWN = "failed", "planned", "unknown"
+ALL_LIVE: Mapping[str, str] = MappingProxyType({})
+# For a reader, "held" only means that something waits for an acknowledgement. JSON has one word.
+KEPT = "kept"
+# A live host that exposes more than its Ingress asks for.
+SHARED = "shared"
+# A host that has a DNS record, and that pic does not expose.
+DNS_ONLY = "DNS only"
+_STATES = (
+    FAILED,
+    Ending.REFUSED,
+    Ending.HELD,
+    KEPT,
+    UNKNOWN,
+    PLANNED,
+    DNS_ONLY,
+    Ending.EXPOSED,
+    Ending.IGNORED,
+)
+_PLURALS = {INGRESS: "Ingresses", HTTP_ROUTE: "HTTPRoutes", SERVICE: "Services"}
+
+
+def state(fate: HostFate, absent: Mapping[str, str]) -> str:
+    """Return the ending of a host, or its word if it is exposed only in the plan."""
+    word = KEPT if fate.is_kept else fate.ending.value
+    return absent.get(fate.host, word) if fate.ending is Ending.EXPOSED else word
+
+
+def state_of(source: SourceAccount, absent: Mapping[str, str]) -> str:
+    """Return the same for an Ingress, which is as its best host is."""
+    words = [state(fate, absent) for fate in source.hosts if fate.ending is Ending.EXPOSED]
+    held = [fate.is_kept for fate in source.hosts if fate.ending is Ending.HELD]
+    ending = KEPT if held and all(held) else source.ending.value
+    return max(words, key=_STATES.index, default=ending)
+
+
+def _tally(words: Iterable[str]) -> str:
+    tally = Counter(words)
+    return ", ".join(f"{tally[word]:,} {word}" for word in _STATES if tally[word])
+
+
+def line(sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_LIVE) -> str:
+    """Return the counts in one line; empty if no Ingress was accounted for.
+
+    Args:
+        sources: What became of each Ingress.
+        absent: What `absent_hosts` returns, for a report of what is and not of a plan.
+    """
+    if not sources:
+        return ""
+    parts = _tally(state_of(source, absent) for source in sources)
+    near = _near(sources)
+    shown = [*near[:MOST_NEAR], *(["…"] if len(near) > MOST_NEAR else [])]
+    note = f" ({'; '.join(shown)})" if shown else ""
+    return f"{_kinds(sources)}: {parts}{note}{_hosts(sources, absent)}"
+
+
+def _kinds(sources: Sequence[SourceAccount]) -> str:
+    tally = Counter(source.about.kind for source in sources)
+    parts = [
+        f"{tally[kind]:,} {kind if tally[kind] == 1 else plural}"
+        for kind, plural in _PLURALS.items()
+        if tally[kind]
+    ]
+    # The names of other kinds come from files, and may be any text.
+    if others := sum(count for kind, count in tally.items() if kind not in _PLURALS):
+        kinds = groups.listed(sorted(it[:_LONGEST_KIND] for it in tally.keys() - _PLURALS.keys()))
+        parts.append(visible(f"{others:,} of other kinds ({kinds})"))
+    return " and ".join(parts)
+
+
+def _hosts(sources: Sequence[SourceAccount], absent: Mapping[str, str]) -> str:
+    """Return the counts of the hosts that the Ingresses ask for; empty for none."""
+    by_host: dict[object, str] = {}
+    for source in sources:
+        for fate in source.hosts:
+            key = fate.host or source.about
+            # A host that several sources ask for counts once, as that of a source which gets it.
+            if by_host.get(key) in (None, Ending.IGNORED, Ending.REFUSED):
+                by_host[key] = state(fate, absent)
+    words = by_host.values()
+    noun = "host" if len(words) == 1 else "hosts"
+    return f"; {len(words):,} {noun}: {_tally(words)}" if words else ""
+
+
+def _near(sources: Sequence[SourceAccount]) -> list[str]:
+    """Return what to say about each class that seems to mean one of ours, each of them once."""
+    messages = (it.stop.message for it in sources if it.stop.reason == Ignored.MISSPELT_CLASS)
+    return [visible(message) for message in dict.fromkeys(messages)]
+
+
+def section(sources: Sequence[SourceAccount]) -> Section:
+    """Return a row for each Ingress, those first that a user should look at."""
+    columns = (
+        Column("Ingress"),
+        Column("Ending", literal=False),
+        Column("Hosts"),
+        Column("Reason", literal=False),
+        Column("Why"),
+    )
+    ordered = sorted(sources, key=_order)
+    return Section(
+        "Ingresses",
+        columns,
+        tuple(map(_row, ordered)),
+        tuple(source.about.namespace for source in ordered),
+    )
+
+
+def _order(source: SourceAccount) -> tuple[int, bool, tuple[str, str]]:
+    misspelt = source.stop.reason == Ignored.MISSPELT_CLASS
+    about = source.about
+    return list(Ending).index(source.ending), not misspelt, (about.namespace, about.name)
+
+
+def _row(source: SourceAccount) -> tuple[str | None, ...]:
+    hosts = ", ".join(fate.host for fate in source.hosts if fate.host)
+    name = f"{source.about.short} ({source.origin})" if source.origin else source.about.short
+    stop = source.stop
+    return (
+        name,
+        state_of(source, ALL_LIVE),
+        hosts or None,
+        stop.reason or None,
+        stop.message or None,
+    )
+
+
+def table(rows: Section) -> list[dict[str, str]]:
+    """Return a section as rows of a plain table, in which no character moves the cursor."""
+    titles = [column.title.upper() for column in rows.columns]
+    return [
+        dict(zip(titles, (visible(cell) if cell else ABSENT for cell in row), strict=True))
+        for row in rows.rows
+    ]
+
+
+def unexposed(plan: Plan, changes: Changes) -> Iterator[Json]:
+    """Yield the hosts that Ingresses ask for, and that failed, are held, refused or not live."""
+    failures = {name.partition("/")[0]: why for name, why in changes.failed.items()}
+    words = {**absent_hosts(plan, changes), **dict.fromkeys(failures, FAILED)}
+    fates = [
+        (fate.ending.value if fate.is_kept else state(fate, words), source, fate)
+        for source in plan.sources
+        for fate in source.hosts
+    ]
+    for word, source, fate in sorted(fates, key=lambda it: _STATES.index(it[0])):
+        if word not in (Ending.EXPOSED, Ending.IGNORED):
+            stop = _stops().get(word, fate.stop)
+            if word == FAILED:
+                stop = Stop(Reason.HOST_FAILED, failures[fate.host])
+            yield {
+                "state": word,
+                "host": fate.host or None,
+                "namespace": source.about.namespace,
+                "ingress": source.about.key[1],
+                "reason": stop.reason or None,
+                "message": stop.message,
+            }
+    for notice in (it for it in plan.notices if it.reason is Reason.SHARED_UNAPPROVED):
+        yield {
+            "state": SHARED,
+            "host": notice.host,
+            "namespace": notice.about.namespace,
+            "ingress": notice.about.key[1],
+            "reason": notice.reason,
+            "message": notice.message,
+        }
+
+
+def dns_only(plan: Plan) -> dict[str, str]:
+    """Return the names that have a DNS record and that pic does not expose, each with its word."""
+    names = {it.host for it in plan.records} - {it.host for it in plan.resources}
+    return dict.fromkeys(names, UNKNOWN if hosts_unread(plan.unread) else DNS_ONLY)
+
+
+def absent_hosts(plan: Plan, changes: Changes) -> dict[str, str]:
+    """Return the hosts that a plan exposes and that pic has not seen live, each with a word."""
+    new = {it.key for it in changes.records.created}
+    # A host with an object is exposed by that, and one record is enough for a name to resolve.
+    named = {it.host for it in plan.records} - {it.host for it in plan.resources}
+    missing = named - {it.host for it in plan.records if it.key not in new}
+    missing |= {it.host for it in changes.created}
+    missing |= {it.resource.host for it in changes.updated if it.live.is_bare}
+    failed = {name.partition("/")[0] for name in changes.failed}
+    unknown = {} if changes.records.compared else dict.fromkeys(named, UNKNOWN)
+    return {**{host: FAILED if host in failed else PLANNED for host in missing}, **unknown}
+
+
+def none_exposed(sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_LIVE) -> str:
+    """Return the line for a stack in which hosts are asked for and none is exposed; else empty."""
+    tally = Counter(state(fate, absent) for it in sources for fate in it.hosts if fate.host)
+    count = tally[Ending.REFUSED] + tally[PLANNED] + tally[FAILED]
+    if not count or tally[Ending.EXPOSED] or tally[Ending.HELD] or tally[KEPT] or tally[UNKNOWN]:
+        return ""
+    return f"No host is exposed, although {count:,} {'is' if count == 1 else 'are'} asked for"
+
+
+def as_json(sources: Sequence[SourceAccount], *, rows: bool) -> Json:
+    """Return the counts as JSON, and the rows if they are asked for."""
+    listed = [_json_row(source) for source in sorted(sources, key=_order)]
+    return {
+        "counts": {ending.value: count for ending, count in counts(sources).items()},
+        "near": _near(sources),
+        **({"rows": listed} if rows else {}),
+    }
+
+
+def _json_row(source: SourceAccount) -> Json:
+    return {
+        **serialise.source(source.about),
+        "file": source.origin or None,
+        "ending": source.ending.value,
+        "reason": source.stop.reason or None,
+        "message": source.stop.message or None,
+        "hosts": [
+            {
+                "host": fate.host or None,
+                "ending": fate.ending.value,
+                "reason": fate.stop.reason or None,
+                "message": fate.stop.message or None,
+            }
+            for fate in source.hosts
+        ],
+    }
+
+
+def _stops() -> dict[str, Stop]:
+    return {
+        PLANNED: Stop("", f"it is not deployed yet: {wording.step(Deploy())}"),
+        UNKNOWN: Stop(Reason.PIHOLE_UNREADABLE, "Pi-hole was not read"),
+    }

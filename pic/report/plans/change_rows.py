@@ -1,0 +1,265 @@
+"""Makes one row for each host and DNS record of a review, the worst first, and its verdict."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from enum import Enum
+
+from pic.core.frozen import frozen
+from pic.model.notices import Held, Verdict
+from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Resource, record_id
+from pic.model.policy import AccessLevel
+from pic.planning.changes import Move, Update
+from pic.report.layout.blocks import counted, sentence
+from pic.report.plans import ingress_words, notice_blocks, summary, tables
+from pic.report.plans.review import Loss, Opening, Review
+
+HOST, PORT, RECORD = "host", "port", "DNS record"
+_MOST_CLAUSES = 2
+_MOST_DIFFERENCES = 2
+
+
+class Effect(Enum):
+    """What happens to a host, the worst first, in the words of a row and of a verdict."""
+
+    PUBLIC = "becomes public", "would become public"
+    RULES_ONLY = "becomes rules-only", "would be protected only by rules"
+    WEAKENED = "lets more visitors in", notice_blocks.WOULD[Verdict.WEAKENED]
+    SHARED = "may expose more", notice_blocks.WOULD[Verdict.SHARED]
+    SHADOWING = "takes a server's name", notice_blocks.WOULD[Verdict.SHADOWING]
+    PAST_PIC = "changed outside pic", "would change outside pic"
+    VACATED = "removed", "would be removed while a move is held"
+    MOVED = "moved", notice_blocks.WOULD[Verdict.MOVED]
+    RETARGETED = "leads elsewhere", notice_blocks.WOULD[Verdict.RETARGETED]
+    REMOVED = "removed", notice_blocks.WOULD[Verdict.REMOVED]
+    OUTSIDE = "leaves this stack", notice_blocks.WOULD[Verdict.OUTSIDE]
+    DELETED = "already deleted", "already deleted"
+    TAKEN_OVER = "taken over", "would be taken over"
+    ADDED = "added", "would be added"
+    CHANGED = "changed", "would change"
+
+    def __init__(self, label: str, would: str) -> None:
+        self.label, self.would = label, would
+
+    @property
+    def opens(self) -> bool:
+        """Whether more visitors get in."""
+        return self in (Effect.PUBLIC, Effect.RULES_ONLY, Effect.WEAKENED)
+
+
+_RANKS = {effect: rank for rank, effect in enumerate(Effect)}
+_OPENINGS = {AccessLevel.PUBLIC: Effect.PUBLIC, AccessLevel.RULES_ONLY: Effect.RULES_ONLY}
+
+
+@frozen
+class Row:
+    """One change.
+
+    Attributes:
+        name: The host, or the id of a DNS record.
+        before: The access of a host, the address of a record, or what a held change would replace.
+            It is empty if the host does not exist, like `after`.
+        why: Sentences that name the source and the cause.
+        details: Paths and fields, for which a table has no room.
+    """
+
+    name: str
+    namespace: str
+    effect: Effect
+    before: str = ""
+    after: str = ""
+    why: tuple[str, ...] = ()
+    details: tuple[str, ...] = ()
+    noun: str = HOST
+    is_held: bool = False
+    digest: str = ""
+
+
+def verdict(review: Review) -> str:
+    """Return the worst that a review has found, such as `1 host would become public`."""
+    clauses = _worst(_every_change(review))
+    if clauses:
+        if review.partial and not summary.unknowns(review):
+            clauses.append("but not everything was read")
+        clauses += summary.unknowns(review)
+    else:
+        clauses = summary.counts(review)
+    if summary.uncompared(review) and not review.changes.unread:
+        clauses.append(f"but {summary.uncompared(review)}")
+    if still_open := {it.host for it in review.notices if it.is_still_open}:
+        clauses.insert(0, f"{counted(len(still_open), HOST)} would stay public")
+    text = sentence(", ".join(clauses)).removesuffix(".")
+    if not review.refusals:
+        return text
+    return f"Refused. {text}" if review.has_changes or review.changes.held else "Refused"
+
+
+def _worst(changes: Sequence[Row]) -> list[str]:
+    """Return a clause for all that opens, or else for the worst other effects."""
+    names: dict[Effect, dict[str, set[str]]] = {}
+    vacated = {it.name for it in changes if it.effect is Effect.VACATED}
+    for row in changes:
+        if row.effect is Effect.MOVED and row.name in vacated:
+            continue  # a second clause would read like a second host
+        names.setdefault(row.effect, {}).setdefault(row.noun, set()).add(row.name)
+    opening = [effect for effect in names if effect.opens]
+    clauses = []
+    for effect in opening or list(names)[:_MOST_CLAUSES]:
+        subjects = (counted(len(found), noun) for noun, found in names[effect].items())
+        clauses.append(f"{' and '.join(subjects)} {effect.would}")
+    return clauses
+
+
+def rows(review: Review) -> list[Row]:
+    """Return the rows. That of a held change also says what happens to its host meanwhile."""
+    changes = _every_change(review)
+    held = {it.name for it in changes if it.is_held}
+    minor = (Effect.CHANGED, Effect.REMOVED, Effect.VACATED, Effect.DELETED)
+    meanwhile = {
+        it.name: it for it in changes if it.name in held and not it.is_held and it.effect in minor
+    }
+    found = []
+    for row in changes:
+        other = meanwhile.get(row.name)
+        if other and row.is_held:
+            why = (*row.why, f"even without approval, the {other.noun} is {other.effect.label}")
+            access = [f"access: {other.before} → {other.after}"] if _is_altered(other) else []
+            details = (*row.details, *access, *other.why, *other.details)
+            found.append(
+                replace(row, why=why, details=tuple(it for it in details if it not in why))
+            )
+        elif other is not row:
+            found.append(row)
+    return found
+
+
+def _is_altered(row: Row) -> bool:
+    return row.noun != RECORD and row.after not in ("", row.before)
+
+
+def _every_change(review: Review) -> list[Row]:
+    held = list(map(of_held, review.changes.held))
+    if review.offline:
+        held = [replace(it, digest="") for it in held]
+    found = [*held, *_hosts(review), *map(_past_pic, review.outside), *_records(review)]
+    # Nothing can protect a port, so it comes before a host.
+    return sorted(found, key=lambda it: (_RANKS[it.effect], it.noun != PORT))
+
+
+def of_held(held: Held) -> Row:
+    """Return the row of a held change. A deployment computes it again, to check an approval."""
+    effect = Effect.PUBLIC if notice_blocks.opens(held) else Effect[held.verdict.name]
+    noun = _noun(held.host)
+    meanwhile = () if held.is_withheld else (f"Until approval, the {noun} {held.outcome}.",)
+    row = Row(held.host, held.namespace, effect, held.old, held.new, (held.reason,), meanwhile)
+    return replace(row, noun=noun, is_held=True, digest=held.digest)
+
+
+def _noun(name: str) -> str:
+    if "/" in name:
+        return RECORD
+    return PORT if ":" in name else HOST
+
+
+def _hosts(review: Review) -> Iterator[Row]:
+    changes = review.changes
+    openings = {it.resource.host: it for it in review.openings}
+    losses = {it.host: it for it in review.losses}
+    for row in (
+        *map(_updated, changes.updated),
+        *map(_moved, changes.moved),
+        *map(_created, changes.created),
+    ):
+        yield _with_risks(row, openings.get(row.name), losses.pop(row.name, None))
+    # A host can also lose protection when it replaces an object that is being deleted.
+    for loss in losses.values():
+        row = Row(loss.host, loss.namespace, Effect.WEAKENED, "unknown", loss.after)
+        yield _with_risks(row, None, loss)
+    for live in changes.removed:
+        why = changes.departures.get(live.key) or ingress_words.source(live)
+        name, before = live.host or tables.place(live), live.policy.label
+        effect = Effect.VACATED if ingress_words.awaits_move(changes, live) else Effect.REMOVED
+        yield Row(name, live.namespace, effect, before, why=(why,), noun=_noun(live.host))
+    for entry in changes.collected:
+        yield Row(entry.host, entry.namespace, Effect.DELETED, why=(tables.collected(entry),))
+
+
+def _with_risks(row: Row, opening: Opening | None, loss: Loss | None) -> Row:
+    if loss:
+        lost = [f"it loses its {it}" if it in ("login", "block") else it for it in loss.lost]
+        row = replace(row, effect=Effect.WEAKENED, why=(*lost, loss.why, *row.why))
+    if opening:
+        row = replace(row, effect=_OPENINGS[opening.after], why=(*row.why, opening.remark))
+    return row
+
+
+def _of_host(host: Resource, effect: Effect, before: str, *why: str) -> Row:
+    after = host.policy.label
+    return Row(host.host, host.namespace, effect, before, after, why, noun=_noun(host.host))
+
+
+def _created(host: Resource) -> Row:
+    why = f"new in {ingress_words.source(host)}"
+    details = [*ingress_words.routes(host), *ingress_words.ways_in(host)]
+    if host.held:
+        details.append(f"access: {tables.access_of(host)}")
+    return replace(_of_host(host, Effect.ADDED, "", why), details=tuple(details))
+
+
+def _updated(update: Update) -> Row:
+    host, live = update.resource, update.live
+    source, differences = ingress_words.source(host), ingress_words.differences(update)
+    why = [source]
+    if live.offered:
+        why = [f"{source} asks for the host, which has the id {live.published} in Pangolin"]
+    if len(differences) <= _MOST_DIFFERENCES:
+        why, differences = [", ".join((*why, *differences))], []
+    else:
+        why.append(f"the details list {len(differences):,} differences")
+    effect = Effect.TAKEN_OVER if live.offered else Effect.CHANGED
+    return replace(_of_host(host, effect, live.policy.label, *why), details=tuple(differences))
+
+
+def _moved(move: Move) -> Row:
+    host, live = move.resource, move.live
+    source = ingress_words.source(host)
+    why = f"it moves from namespace {live.namespace} to {source}"
+    if live.namespace == host.namespace:
+        why = f"it is deleted, and created again for {source}"
+    row = _of_host(host, Effect.MOVED, live.policy.label, why)
+    return replace(row, details=tuple(ingress_words.routes(host)))
+
+
+def _past_pic(exposure: OutsideExposure) -> Row:
+    """Return the row of a PangolinResource that the branch itself writes."""
+    resource, effect = exposure.resource, Effect.PAST_PIC
+    before, after = _level(exposure.before), _level(resource)
+    if exposure.change is OutsideChange.ADDED:
+        before = ""
+    is_renamed = exposure.before is not None and exposure.before.host != exposure.host
+    if exposure.change is OutsideChange.REMOVED:
+        before, after, effect = after, "", Effect.REMOVED
+    elif resource and (is_renamed or before not in (AccessLevel.PUBLIC, after)):
+        effect = _OPENINGS.get(resource.policy.level, effect)
+    place = f"{exposure.namespace}/{exposure.name}"
+    why = (f"PangolinResource {place} is {exposure.change} outside pic", exposure.remark)
+    return Row(exposure.host or place, exposure.namespace, effect, before, after, why)
+
+
+def _level(resource: LiveResource | None) -> str:
+    return resource.policy.level if resource else "unknown"
+
+
+def _records(review: Review) -> Iterator[Row]:
+    records = review.changes.records
+    for live in records.removed:
+        why = review.changes.departures.get(live.key, "")
+        yield Row(record_id(live), "", Effect.REMOVED, live.ip, why=(why,), noun=RECORD)
+    written = [(it, "") for it in records.created]
+    written += [(it.record, it.live.ip) for it in records.updated]
+    for record, before in written:
+        effect = Effect.CHANGED if before else Effect.ADDED
+        namespace, why = "", ""
+        if record.owners:
+            namespace = record.owners[0].namespace
+            why = f"requested by {ingress_words.sources(record.owners)}"
+        yield Row(record_id(record), namespace, effect, before, record.ip, (why,), noun=RECORD)

@@ -1,0 +1,110 @@
+"""Arranges the blocks of a review as the lists of a comment or a page, as at a terminal."""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+
+from pic.core.frozen import frozen
+from pic.model.notices import Level, Notice, Reason
+from pic.model.plan import LiveResource, Resource
+from pic.model.policy import AccessLevel
+from pic.report.layout import groups
+from pic.report.layout.blocks import Block
+from pic.report.plans import change_blocks, notice_blocks, text
+from pic.report.plans.review import Review
+
+# A block with its namespace, which is empty if it has none.
+Item = tuple[str, Block]
+VERBS = {"+": "Add", "~": "Change", "-": "Remove", "!": "Risk"}
+_STILL_SERVED = Block(
+    "!", text.STILL_SERVED, details=("Check the Pangolin dashboard, and see docs/operator.md.",)
+)
+
+
+@frozen
+class BlockList:
+    """Blocks below a title.
+
+    Attributes:
+        signed: Whether the sign of a block says what a deployment does.
+        folded: Whether a reader opens the list, because it is long.
+    """
+
+    title: str
+    items: Sequence[Item]
+    signed: bool = False
+    folded: bool = False
+
+
+def lists(review: Review) -> list[BlockList]:
+    """Return the warnings, the changes, what is kept, and the notes; none of them is empty."""
+    warnings = [it for it in review.notices if it.level is Level.WARNING]
+    found = (
+        *notices(review, Level.WARNING),
+        *_changes(review, warnings if len(warnings) <= groups.FEW else ()),
+        kept(review),
+        *notices(review, Level.NORMAL),
+    )
+    return [it for it in found if it.items]
+
+
+def kept(review: Review) -> BlockList:
+    """Return the DNS records that stay, because their source cannot be understood."""
+    items = [("", Block("=", it.host, change_blocks.DNS, it.ip)) for it in review.held_records]
+    return BlockList("Kept as they are", items)
+
+
+def notices(review: Review, level: Level) -> list[BlockList]:
+    """Return the notices of a level as one list. Many are listed by reason, and then one by one."""
+    chosen = [it for it in review.notices if it.level is level]
+    opened = {it.resource.host for it in review.openings if it.after is AccessLevel.PUBLIC}
+    if level is not Level.WARNING:
+        return list(_notices(text.NOTES, chosen, opened, ()))
+    served = [("", _STILL_SERVED)] if review.is_still_served else []
+    return list(_notices(text.WARNINGS, chosen, opened, served))
+
+
+def _notices(
+    title: str, notices: Sequence[Notice], opened: Collection[str], more: Sequence[Item]
+) -> Iterator[BlockList]:
+    blocks = notice_blocks.of_notices(notices, opened, each=True)
+    each = [(it.about.namespace, block) for it, block in zip(notices, blocks, strict=True)]
+    if len(notices) <= groups.FEW:
+        yield BlockList(title, [*each, *more])
+        return
+    reasons = [("", it) for it in notice_blocks.of_notices(notices, opened, each=False)]
+    yield BlockList(f"{title} by reason", [*reasons, *more])
+    yield BlockList(f"All {title.lower()}", each, folded=True)
+
+
+def _changes(review: Review, shown: Sequence[Notice]) -> Iterator[BlockList]:
+    """Yield the changes. Many harmless ones are folded, and a risk or a removal never is."""
+    warned = {it.host for it in shown if it.reason is Reason.FOREIGN_PROTECTION}
+    remarks = {
+        it.resource.host: it.remark for it in review.openings if it.resource.host not in warned
+    }
+    namespaces = _namespaces(review)
+    blocks = change_blocks.ChangeBlocks(review.changes, remarks, review.outside).blocks()
+    items = [(namespaces.get(it.name, ""), it) for it in blocks]
+    routine = [it for it in items if it[1].routine]
+    if len(routine) <= groups.FEW:
+        yield BlockList(text.CHANGES, items, signed=True)
+        return
+    yield BlockList(text.CHANGES, [it for it in items if not it[1].routine], signed=True)
+    yield BlockList("Changes that make nothing public", routine, signed=True, folded=True)
+
+
+def _namespaces(review: Review) -> Mapping[str, str]:
+    """Return the namespace of each host and DNS record that changes, as far as it is known."""
+    changes = review.changes
+    records = (*changes.records.created, *(it.record for it in changes.records.updated))
+    hosts: tuple[Resource | LiveResource, ...] = (
+        *changes.created,
+        *changes.removed,
+        *(it.resource for it in changes.updated),
+        *(it.live for it in changes.moved),
+    )
+    return {
+        **{it.host: it.owners[0].namespace for it in records if it.owners},
+        **{it.host: it.namespace for it in review.outside},
+        **{it.host: it.namespace for it in changes.collected},
+        **{it.host: it.namespace for it in hosts},
+    }

@@ -1,0 +1,53 @@
+"""Prints the changes of a review for Pulumi's log, whose own lines show no host's access."""
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from pic.core import wording
+from pic.report.layout import blocks
+from pic.report.layout.blocks import Block
+from pic.report.plans import change_blocks, summary, text
+from pic.report.plans.review import Review
+
+PLANNED = "Planned changes"
+REFUSED = "Refused changes, which pic does not deploy"
+OF_WHOLE_RUN = "This plan is for a pulumi up without --target or --exclude."
+
+
+def render(review: Review, title: str, *, may_skip: bool = False, details: bool = True) -> str:
+    """Return a block for each host and DNS record that changes, and the counts; empty without any.
+
+    Args:
+        review: What would change.
+        title: The heading.
+        may_skip: Whether the engine may leave out some of the changes.
+        details: Whether to show paths, backends and other values of the sources.
+    """
+    listed = change_blocks.ChangeBlocks(review.changes).blocks()
+    if not listed:
+        return ""
+    shown = list(_first_of_each_kind(listed))
+    if not details:
+        shown = [replace(it, details=()) for it in shown]
+    parts = [blocks.section(title, shown)]
+    if len(shown) < len(listed):
+        # The verbs know a component only as it was last deployed.
+        command = "pulumi preview --diff" if wording.is_component() else wording.command("diff")
+        parts.append(f"  and {len(listed) - len(shown):,} more ({command} shows them)")
+    if review.is_still_served:
+        parts.append(text.render_warnings((), still_served=True))
+    parts.append(summary.totals(review))
+    if may_skip:
+        parts.append(OF_WHOLE_RUN)
+    return "\n\n".join(parts)
+
+
+def _first_of_each_kind(listed: Sequence[Block]) -> Iterator[Block]:
+    """Yield a few blocks of each kind, so that many new hosts hide no lost login and no removal."""
+    seen = Counter[tuple[str, bool, bool]]()
+    for block in listed:
+        kind = block.sign, block.routine, block.label == change_blocks.DNS
+        seen[kind] += 1
+        if seen[kind] <= blocks.MANY:
+            yield block

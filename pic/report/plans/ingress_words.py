@@ -1,0 +1,231 @@
+"""Describes a host and its changes in the words of its Ingress, not in those of Pangolin."""
+
+import re
+from collections.abc import Iterator, Sequence
+
+from pic.core.text import visible
+from pic.model.access import LOCKS, NAMES
+from pic.model.backends import UNKNOWN_PORT, Backend
+from pic.model.ingress import Owner, services_at
+from pic.model.notices import Verdict
+from pic.model.pass_through import OPTIONS
+from pic.model.plan import LiveResource, Resource
+from pic.model.policy import AccessLevel
+from pic.planning.changes import Changes, FieldChange, Update
+from pic.report.layout import groups
+from pic.report.plans import tables
+
+ABSENT = "(absent)"
+
+# The expressions into which `pic.planning.sources.paths` translates a Prefix.
+_PREFIX = re.compile(r"\^((?:\\\W|[^\\.+*?()|\[\]{}^$])+)(?:\(/\|\$\)|\(/\.\*\)\?\$)")
+_TARGET = re.compile(r"spec\.targets?(?:\[(\d+)\])?(?:\.(.+))?")
+_ROUTING = frozenset({"ip", "port", "method", "path", "pathMatchType", "priority"})
+_SSO, _BLOCK = "spec.httpConfig.sso", "spec.httpConfig.blockAccess"
+_NAMES = {
+    _BLOCK: "block-access",
+    "spec.httpConfig.domainName": "domain",
+    "spec.tunnelRef.name": "tunnel",
+    "spec.tunnelRef.namespace": "namespace of the tunnel",
+    "spec.access.emails": "whitelist",
+    "spec.access.responseHeaders": "response headers",
+    "spec.access.healthChecks": "health checks",
+    "madeBy": "managed by",
+    **{f"spec.access.{NAMES[lock]}": word for lock, word in LOCKS.items()},
+    **{f"spec.access.{it.key}": it.annotation for it in OPTIONS},
+}
+_OF_BACKEND = {
+    "ip": "backend address",
+    "port": "backend port",
+    "method": "backend-scheme",
+    "pathMatchType": "path type",
+    "priority": "path priority",
+    "siteId": "site id",
+    "rewritePath": "rewrite",
+    "rewritePathType": "kind of rewrite",
+}
+
+
+def source(host: Resource | LiveResource) -> str:
+    """Return what a host comes from, such as `Ingress apps/shop`; else its namespace."""
+    owners = host.owners or Owner.of_labels(host.namespace, host.labels)
+    return sources(owners) or (host.namespace and f"namespace {host.namespace}")
+
+
+def sources(owners: Sequence[Owner]) -> str:
+    """Return the first owners, and how many more there are."""
+    return groups.listed([it.about.title for it in owners])
+
+
+def path(backend: Backend) -> str:
+    """Return the path of a backend as an Ingress writes it, with its type unless it is a Prefix."""
+    if backend.path is None:
+        return "/"
+    if backend.match == "regex" and (prefix := _PREFIX.fullmatch(backend.path)):
+        return re.sub(r"\\(.)", r"\1", prefix[1])
+    return (
+        backend.path if backend.match in (None, "prefix") else f"{backend.path} ({backend.match})"
+    )
+
+
+def address(backend: Backend, namespace: str) -> str:
+    """Return the Service and the port of a backend, as seen from a namespace."""
+    name = backend.ip
+    for it in services_at([name]):
+        name = it.service if it.namespace == namespace else f"{it.service}.{it.namespace}"
+    scheme = "" if backend.method == "http" else tables.scheme(backend)
+    port = "?" if backend.port == UNKNOWN_PORT else backend.port
+    return f"{scheme}{name}:{port}"
+
+
+def routes(host: Resource) -> list[str]:
+    """Return each path of a host with its backend, such as `/ → shop:80`."""
+    return [_route(it, host) for it in host.spec.targets]
+
+
+def _route(backend: Backend, host: Resource) -> str:
+    line = f"{'' if host.port else f'{path(backend)} '}→ {address(backend, host.namespace)}"
+    if backend.rewrite or backend.rewrite_type:
+        line += f", rewritten to {(backend.rewrite or '/').removesuffix('$1') or '/'}"
+    if (check := backend.health) and check.enabled:
+        line += f", health check {check.path if check.mode == 'http' else check.mode}"
+    return line
+
+
+def ways_in(host: Resource) -> Iterator[str]:
+    """Yield how visitors log in at a host, and who may, where its access alone does not say it."""
+    access = host.spec.access
+    if host.port:
+        yield "A port has no login."
+    if access.locks:
+        # Any one method lets a visitor in, so a password must not look like the only one.
+        methods = [*(["sso"] if host.spec.http.sso else []), *(LOCKS[it] for it in access.locks)]
+        yield f"login with: {' or '.join(methods)}"
+    for title, values in (
+        ("roles", access.roles),
+        ("users", access.users),
+        ("whitelist", access.emails),
+    ):
+        if values:
+            yield f"{title}: {groups.listed(values)}"
+    if access.rules:
+        yield f"rules: {groups.listed([str(it) for it in access.rules])}"
+
+
+def name_of(path: str) -> str:
+    """Return the path of a field as the author of an Ingress knows it, such as `block-access`."""
+    if found := _TARGET.fullmatch(path):
+        if found[2] is None:
+            return "backends"
+        index = int(found[1] or 0)
+        return _of_backend(found[2]) + (f" (backend {index + 1})" if index else "")
+    return _NAMES.get(path) or re.sub(r"^spec\.(httpConfig\.|access\.)?", "", path)
+
+
+def _of_backend(key: str) -> str:
+    return _OF_BACKEND.get(key) or key.replace("healthCheck", "health check").replace(".", " ")
+
+
+def _implied(update: Update) -> Iterator[str]:
+    """Yield the fields whose change follows from the old and the new access of a host."""
+    sides = (update.live.policy, update.resource.policy)
+    levels = {it.level for it in sides}
+    has_other_login = any(it.locks or it.emails for it in sides)
+    if levels == {AccessLevel.PUBLIC, AccessLevel.LOGIN} and not has_other_login:
+        yield _SSO
+    if AccessLevel.BLOCKED in levels and levels - {AccessLevel.BLOCKED, AccessLevel.OFF}:
+        yield _BLOCK
+
+
+def differences(update: Update) -> list[str]:
+    """Return a line for each thing that changes about a host, besides its access."""
+    implied = set(_implied(update))
+    fields = [it for it in tables.all_fields(update) if it.path not in implied]
+    of_backends = [it for it in fields if _TARGET.fullmatch(it.path)]
+    of_object = [it for it in fields if it.path.startswith("metadata.")]
+    others = [it for it in fields if it not in of_backends and it not in of_object]
+    return [
+        *([_new_source(update)] if of_object or update.source_move else []),
+        *map(named, others),
+        # A difference that the short form hides, such as a priority, is shown as it is.
+        *(list(_backends(update, of_backends)) or map(field, of_backends)),
+    ]
+
+
+def _new_source(update: Update) -> str:
+    old, new = source(update.live), source(update.resource)
+    if update.source_move or old != new:
+        return f"source: {update.source_move or f'{old} → {new}'}"
+    return "The labels or owner references of this host are updated."
+
+
+def named(change: FieldChange) -> str:
+    """Return a field that changed, by the name that the author of an Ingress knows."""
+    return field(change, name_of(change.path))
+
+
+def _backends(update: Update, fields: Sequence[FieldChange]) -> Iterator[str]:
+    host, old, new = update.resource, update.live.spec.targets, update.resource.spec.targets
+    parts = [(found, it) for it in fields if (found := _TARGET.fullmatch(it.path))]
+    if not parts:
+        return
+    if update.live.shallow:
+        # The list of Pangolin shows only addresses, so the old paths are unknown.
+        before, after = (", ".join(_bare(it, host) for it in side) or ABSENT for side in (old, new))
+        yield f"backend: {before} → {after}"
+    elif len(old) != len(new) or any(found[2] is None for found, _ in parts):
+        yield from _replaced(host, old, new)
+    else:
+        for index in dict.fromkeys(int(found[1] or 0) for found, _ in parts):
+            yield from _rerouted(host, old[index], new[index])
+        for found, change in parts:
+            if found[2] not in _ROUTING:
+                name = _of_backend(found[2]) + _of(host, new[int(found[1] or 0)])
+                yield field(FieldChange(name, change.old, change.new))
+
+
+def _bare(backend: Backend, host: Resource) -> str:
+    return address(Backend(backend.ip, backend.port), host.namespace)
+
+
+def _of(host: Resource, backend: Backend) -> str:
+    return f" of {path(backend)}" if len(host.spec.targets) > 1 and not host.port else ""
+
+
+def _replaced(host: Resource, old: Sequence[Backend], new: Sequence[Backend]) -> Iterator[str]:
+    before, after = ([_route(it, host) for it in side] for side in (old, new))
+    yield from (f"removed: {it}" for it in before if it not in after)
+    yield from (f"added: {it}" for it in after if it not in before)
+
+
+def _rerouted(host: Resource, old: Backend, new: Backend) -> Iterator[str]:
+    before, after = address(old, host.namespace), address(new, host.namespace)
+    if path(old) != path(new) and before != after:
+        yield from _replaced(host, [old], [new])
+    elif path(old) != path(new):
+        yield f"path: {path(old)} → {path(new)}"
+    elif before != after:
+        yield f"backend{_of(host, new)}: {before} → {after}"
+    elif old.ip != new.ip:
+        yield f"backend{_of(host, new)}: {old.ip} → {new.ip}"
+
+
+def field(field: FieldChange, title: str = "") -> str:
+    """Return a field that changed with both of its values. A title stands for its path."""
+    if field == tables.UNREAD:
+        return "pic could not read who may open this host, so it cannot tell whether that changes"
+    name, old, new = tables.worded(field)
+    if title and name == field.path:
+        name = title
+    return f"{name}: {shown_value(old)} → {shown_value(new)}"
+
+
+def shown_value(field: object) -> str:
+    """Return the value of a field as one safe line."""
+    value = tables.value(field)
+    return ABSENT if value is None else visible(value)
+
+
+def awaits_move(changes: Changes, live: LiveResource) -> bool:
+    """Say whether a host is removed only because its move to another namespace is held."""
+    return any(it.host == live.host and it.verdict is Verdict.MOVED for it in changes.held)

@@ -1,0 +1,342 @@
+"""Prints reviews and plans as Markdown, for a comment on a pull request.
+
+A review has its verdict, one table, at most one way to approve, and then lists that a reader opens.
+"""
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from itertools import accumulate, groupby
+from operator import attrgetter, itemgetter
+
+from pic.core import wording
+from pic.core.frozen import frozen
+from pic.model.notices import Level, SourceAccount
+from pic.model.plan import Gap, Plan
+from pic.report.layout import markup, shares
+from pic.report.layout.blocks import Block, counted, sentence
+from pic.report.layout.markup import ABSENT, MAX_TEXT, prose
+from pic.report.layout.markup import code as code  # noqa: PLC0414 - part of the Markdown form
+from pic.report.layout.sections import Section
+from pic.report.plans import accounts, change_rows, comment_lists, summary, tables
+from pic.report.plans import text as text_report
+from pic.report.plans.change_rows import Effect, Row
+from pic.report.plans.comment_lists import BlockList
+from pic.report.plans.review import Review
+from pic.settings.stack_file import short_name
+
+# GitHub accepts 65,536 characters. The rest is room for lines that a pipeline adds.
+LIMIT = 62_000
+# A refusal names up to ten hosts.
+MAX_REFUSAL = 4_000
+MAX_WHY = 1_000
+# One host with very many paths must not fill the comment.
+MAX_DETAILS = 4_000
+# The table has up to so many held changes, and as many others.
+MOST_ROWS = 50
+HEADER = markup.header(("Host", "Change", "Before", "After", "Why"))
+# The box that says how to approve held changes. `pic.forge.offer` puts its own in its place.
+APPROVAL = "> [!WARNING]"
+
+
+def render_review(review: Review) -> str:
+    """Return a review. A pipeline finds the comment to replace by the first line."""
+    rows = change_rows.rows(review)
+    about = f"Stack {code(review.stack)}"
+    if rows:
+        about += ": " + ", ".join([*summary.work(review), *summary.concerns(review)])
+    head = [
+        f"<!-- pic:review:{review.project}.{short_name(review.stack)} -->",
+        f"### {prose(change_rows.verdict(review))}",
+        "",
+        f"{about}.",
+        *_unread(review.changes.unread),
+        *_refusals(review),
+    ]
+    shown, further = _divided(rows)
+    parts = [_changes(review, shown, len(further)), *_lists(review, shown, further)]
+    return _document(head, parts)
+
+
+def render_plan(plan: Plan, *, everything: bool = False) -> str:
+    """Return a plan.
+
+    Args:
+        plan: The plan.
+        everything: Whether to show what became of each Ingress.
+    """
+    head = ["### Plan", "", f"**{text_report.counts(plan)}**", *_unread(plan.unread)]
+    if plan.sources:
+        head += ["", prose(accounts.line(plan.sources, accounts.dns_only(plan)))]
+    sections = [*tables.plan_sections(plan), *_sources(plan.sources, everything)]
+    return _document(head, list(map(_table, sections)))
+
+
+def _unread(gaps: Sequence[Gap]) -> list[str]:
+    lines = [f"> - {prose(str(gap), MAX_REFUSAL)}" for gap in gaps]
+    return ["", "> [!CAUTION]", "> This report is incomplete:", ">", *lines] if gaps else []
+
+
+def _sources(sources: Sequence[SourceAccount], everything: bool) -> list[Section]:  # noqa: FBT001 - one use
+    return [tables.folding(accounts.section(sources))] if everything and sources else []
+
+
+def _refusals(review: Review) -> list[str]:
+    lines = [f"> - {prose(it.message, MAX_REFUSAL)}" for it in review.refusals]
+    return ["", "> [!CAUTION]", "> A deployment would be refused:", ">", *lines] if lines else []
+
+
+def _approval(review: Review) -> list[str]:
+    """Return the one way to approve. A refusal comes first, since it stops the whole deployment."""
+    if not review.refusals and not review.changes.held:
+        return []
+    if not review.acknowledgeable:
+        return ["", "No approval lifts this refusal."]
+    if review.offline:
+        return ["", APPROVAL, f"> {summary.later_approval(review)}"]
+    if not review.refusals:
+        lead = "> A deployment leaves out what is held, and makes all other changes. To approve:"
+        return ["", APPROVAL, lead, *_command(review.held_command)]
+    lead = "To lift the refusal:"
+    if step := wording.current().passing_check(review.changes.digest, code):
+        lead = f"To lift the refusal, {step}, and deploy with:"
+    if review.stale_acknowledgement:
+        lead = f"The digest {code(review.stale_acknowledgement)} approves other changes. {lead}"
+    lines = ["", f"> {lead}", *_command(review.command)]
+    if review.changes.held:
+        lines += [">", f"> {summary.STAYS_HELD}"]
+    return lines
+
+
+def _command(command: str) -> list[str]:
+    # The command needs no escaping: a stack name has only letters, digits, "-", "_" and ".".
+    return [">", "> ```sh", f"> {command}", "> ```"]
+
+
+def _length(text: str) -> int:
+    """Return a length in UTF-16 units; no Git host counts more characters than that."""
+    # Two bytes are one unit. The name of the codec has the byte order, so it writes no mark.
+    return len(text.encode("utf-16-le")) // 2
+
+
+@frozen
+class _Part:
+    """A section as lines of Markdown.
+
+    Attributes:
+        title: How many lines of the head stay without rows.
+        tail: What ends it.
+        folded: Whether a reader opens it. Its rows are the first to be left out.
+    """
+
+    head: tuple[str, ...]
+    rows: tuple[str, ...]
+    namespaces: tuple[str, ...]
+    title: int = 2
+    tail: tuple[str, ...] = ()
+    folded: bool = False
+
+    def lines(self, shown: Collection[int]) -> Iterator[str]:
+        """Yield the lines of the section with only these rows, which are given by their index."""
+        # Without rows the title stays, and the header of the table goes.
+        yield from self.head[: None if shown else self.title]
+        yield from (row for index, row in enumerate(self.rows) if index in shown)
+        if len(shown) < len(self.rows):
+            yield ""
+            yield f"_{len(self.rows) - len(shown):,} of {len(self.rows):,} rows are not shown._"
+        yield from self.tail
+
+
+def _document(head: Sequence[str], parts: Sequence[_Part]) -> str:
+    """Return the whole text. If it is too long, leave out the last rows and say so."""
+    whole = _text(head, parts, [range(len(part.rows)) for part in parts])
+    if _length(whole) < LIMIT:
+        return whole
+    total = sum(len(part.rows) for part in parts)
+    # The longest possible text around the rows: each section says that rows are left out.
+    trimmed_head = [*head, "", _trimmed(total, total)]
+    around = _length(_text(trimmed_head, parts, [()] * len(parts)))
+    around += sum(_length("\n".join(part.head)) for part in parts)
+    shown = _fitting(parts, LIMIT - 1 - around)
+    hidden = total - sum(map(len, shown))
+    return _text([*head, "", _trimmed(hidden, total)], parts, shown)
+
+
+def _trimmed(hidden: int, total: int) -> str:
+    return (
+        f"**Trimmed: {hidden:,} of {total:,} rows are not shown, the least important ones of each"
+        " namespace.** `--output html` and `--output json` show all rows."
+    )
+
+
+def _fitting(parts: Sequence[_Part], room: int) -> list[set[int]]:
+    """Return which rows of each part fit, up to the first that does not.
+
+    The namespaces take turns, so that the rows of one do not push out those of another.
+    """
+    turns: list[tuple[str, int, int]] = []
+    for folded in (False, True):
+        rows = [
+            (namespace, number, index)
+            for number, part in enumerate(parts)
+            if part.folded is folded
+            for index, namespace in enumerate(part.namespaces)
+        ]
+        turns += shares.in_turns(rows, itemgetter(0))
+    # Every row also takes a line break.
+    sizes = accumulate(_length(parts[number].rows[index]) + 1 for _, number, index in turns)
+    fitting = turns[: sum(size <= room for size in sizes)]
+    shown: list[set[int]] = [set() for _ in parts]
+    for _, number, index in fitting:
+        shown[number].add(index)
+    return shown
+
+
+def _text(head: Sequence[str], parts: Sequence[_Part], shown: Sequence[Collection[int]]) -> str:
+    lines = list(head)
+    for part, rows in zip(parts, shown, strict=True):
+        lines += part.lines(rows)
+    return "\n".join([*lines, ""])
+
+
+def _part(
+    title: str,
+    header: Sequence[str],
+    rows: Iterable[tuple[str, str]],
+    *,
+    folded: bool = False,
+    has_count: bool = True,
+) -> _Part:
+    """Return a section of rows, each of which is given with its namespace."""
+    pairs = list(rows)
+    if has_count:
+        title = f"{title} ({len(pairs):,})"
+    # Between the tags, Markdown begins after an empty line.
+    head = ("", "<details>", f"<summary>{title}</summary>") if folded else ("", f"#### {title}")
+    return _Part(
+        (*head, "", *header),
+        tuple(row for _, row in pairs),
+        tuple(namespace for namespace, _ in pairs),
+        len(head),
+        ("", "</details>") if folded else (),
+        folded,
+    )
+
+
+def _table(section: Section) -> _Part:
+    rows = (
+        markup.row(
+            [
+                ABSENT if cell is None else code(cell) if column.literal else cell
+                for cell, column in zip(row, section.columns, strict=True)
+            ]
+        )
+        for row in section.rows
+    )
+    header = [markup.header([column.title for column in section.columns])]
+    placed = zip(section.namespaces, rows, strict=True)
+    return _part(section.title, header, placed, folded=section.folded)
+
+
+def _divided(rows: Sequence[Row]) -> tuple[list[Row], list[Row]]:
+    """Return the rows of the table, and the rest. Among equally bad rows, namespaces take turns."""
+    turns: list[Row] = []
+    for _, alike in groupby(rows, attrgetter("effect")):
+        turns += shares.in_turns(alike, attrgetter("namespace"))
+    held = [it for it in turns if it.is_held]
+    others = [it for it in turns if not it.is_held]
+    chosen = {*held[:MOST_ROWS], *others[:MOST_ROWS]}
+    return [it for it in rows if it in chosen], [it for it in rows if it not in chosen]
+
+
+def _changes(review: Review, rows: Sequence[Row], further: int) -> _Part:
+    """Return the table, and what a reader must see below it."""
+    tail = []
+    if further:
+        tail += ["", f"_The table leaves out {counted(further, 'change')}, listed below._"]
+    tail += _approval(review)
+    if review.perhaps_removed:
+        tail += ["", prose(summary.perhaps_removed(review), MAX_WHY)]
+    if review.caveat:
+        tail += ["", prose(sentence(review.caveat), MAX_WHY)]
+    lines = tuple(markup.row([*facts(it), _why(it)]) for it in rows)
+    return _Part(("", HEADER), lines, tuple(it.namespace for it in rows), 0, tuple(tail))
+
+
+def facts(row: Row) -> list[str]:
+    """Return the cells of a row without the last one. An approval is about these.
+
+    A deployment compares them with a posted comment, so new words would void open approvals.
+    """
+    change = row.effect.label
+    if row.effect is Effect.PUBLIC and not row.before:
+        change = "added as public"
+    if row.noun != change_rows.HOST:
+        change = f"{row.noun} {change}"
+    if row.effect.opens:
+        change = f"**{change}**"
+    if row.is_held:
+        change = f"{change} (held)"
+    if row.digest:
+        change += f" {code(row.digest)}"
+    return [code(row.name), change, prose(row.before), prose(row.after)]
+
+
+def _why(row: Row) -> str:
+    sentences = [sentence(it) for it in row.why if it]
+    return prose(" ".join(sentences), MAX_WHY)
+
+
+def _lists(review: Review, shown: Sequence[Row], further: Sequence[Row]) -> list[_Part]:
+    """Return what follows the table. The last lists are the first to be trimmed."""
+    warnings = comment_lists.notices(review, Level.WARNING)
+    # Warnings stay open if the verdict is about them.
+    is_open = not shown or review.partial or any(it.is_still_open for it in review.notices)
+    # The paths of very many new hosts would only fill the comment.
+    detailed = [*shown, *(it for it in further if it.before)]
+    details = [(it.namespace, _item(code(it.name), it.details)) for it in detailed if it.details]
+    others = [comment_lists.kept(review), *comment_lists.notices(review, Level.NORMAL)]
+    parts = [
+        _list(warnings[0], folded=not is_open),
+        _part("More changes", (), ((it.namespace, _brief(it)) for it in further), folded=True),
+        _part("Details", (), details, folded=True),
+        *map(_list, (*warnings[1:], *others)),
+        _read(review),
+    ]
+    return [it for it in parts if it.rows]
+
+
+def _brief(row: Row) -> str:
+    name, change, before, after = facts(row)
+    values = " → ".join(it for it in (before, after) if it != ABSENT)
+    line = f"- {name} {change}" + (f" ({values})" if values else "")
+    # Without their reasons, a thousand new hosts fit into a comment.
+    return f"{line}. {_why(row)}" if row.before and row.after else line
+
+
+def _read(review: Review) -> _Part:
+    lines = filter(None, (summary.sources(review), *summary.circumstances(review)))
+    rows = [("", f"- {prose(sentence(it))}") for it in lines]
+    if review.all_sources:
+        section = accounts.section(review.sources)
+        for namespace, cells in zip(section.namespaces, section.rows, strict=True):
+            rows.append((namespace, f"- {' — '.join(prose(it) for it in cells if it)}"))
+    return _part("What was read", (), rows, folded=True, has_count=False)
+
+
+def _list(listed: BlockList, *, folded: bool = True) -> _Part:
+    rows = ((namespace, _block(it)) for namespace, it in listed.items)
+    return _part(listed.title, (), rows, folded=folded)
+
+
+def _block(block: Block) -> str:
+    title = " — ".join(prose(it) for it in (block.name, block.label, block.source) if it)
+    # A reader must see all that a digest would approve.
+    return _item(title, block.details, MAX_DETAILS if block.remedy else MAX_TEXT)
+
+
+def _item(title: str, lines: Sequence[str], limit: int = MAX_TEXT) -> str:
+    """Return an item of a list, with its details as a list below it."""
+    details = [f"  - {prose(it, limit)}" for it in lines]
+    shown = max(1, sum(size <= MAX_DETAILS for size in accumulate(map(len, details))))
+    if details[shown:]:
+        details[shown:] = [f"  - and {len(details) - shown:,} more, which `--output json` shows"]
+    return "\n".join([f"- {title}", *details])

@@ -1,0 +1,123 @@
+"""Makes the blocks of held changes and of notices."""
+
+from collections.abc import Callable, Collection, Iterator, Sequence
+
+from pic.model.notices import Held, Level, Notice, Reason, Verdict
+from pic.model.policy import AccessLevel
+from pic.report.layout import blocks, groups
+from pic.report.layout.blocks import Block, sentence
+
+WOULD = {
+    Verdict.WEAKENED: "would let more visitors in",
+    Verdict.MOVED: "would move",
+    Verdict.REMOVED: "would be removed",
+    Verdict.OUTSIDE: "would leave this stack",
+    Verdict.RETARGETED: "would lead elsewhere",
+    Verdict.SHADOWING: "would take a server's name",
+    Verdict.SHARED: "may expose more than intended",
+}
+# The reason of these says what would come instead.
+_UNNAMED = (Verdict.WEAKENED, Verdict.SHARED)
+OPENS = "would become PUBLIC"
+# Another first word may be a name, such as an annotation or a host, which keeps its case.
+_ENGLISH = frozenset(
+    {
+        *("a", "an", "another", "class", "host", "it", "its", "namespace", "no", "only"),
+        *("organisation", "path", "port", "several", "shared", "site", "sites", "stack", "the"),
+        *("these", "this", "tunnel", "variable"),
+    }
+)
+
+
+def would(held: Held) -> str:
+    """Return what an approval would let happen, as the end of a sentence about the host."""
+    return OPENS if opens(held) else WOULD[held.verdict]
+
+
+def opens(held: Held) -> bool:
+    """Say whether an approval would let anyone open a host that is not public now."""
+    if held.verdict is Verdict.WEAKENED:
+        return held.opens or held.new == AccessLevel.PUBLIC
+    if held.verdict in (Verdict.MOVED, Verdict.SHADOWING):
+        # The approval of a place includes the access that it names.
+        public = f"({AccessLevel.PUBLIC})"
+        return held.new.endswith(public) and not held.old.endswith(public)
+    return False
+
+
+def of_held(changes: Sequence[Held], approval: Callable[[str], str] | None = None) -> list[Block]:
+    """Return the held changes, each with its command; of many, each with its digest alone.
+
+    Args:
+        changes: What waits.
+        approval: Returns the command that approves a digest; None shows no command.
+    """
+    if approval and len(changes) > blocks.MANY:
+        return [Block("!", it.host, would(it), it.digest, (sentence(it.reason),)) for it in changes]
+    return [
+        Block("!", it.host, would(it), details=tuple(_held_details(it, approval))) for it in changes
+    ]
+
+
+def _held_details(held: Held, approval: Callable[[str], str] | None) -> Iterator[str]:
+    yield sentence(held.reason)
+    noun = "DNS record" if "/" in held.host else "host"
+    # A host that loses its login may keep its block, so what comes instead says too little.
+    instead = f", not {held.new}" if held.new and held.verdict not in _UNNAMED else ""
+    if held.verdict is Verdict.SHADOWING:
+        instead = f", not in {held.new}"
+    if not held.is_withheld:
+        yield f"For now, the {noun} {held.outcome}{instead}."
+    if approval:
+        yield f"To approve: {approval(held.digest)}"
+
+
+def of_notices(notices: Sequence[Notice], opened: Collection[str], *, each: bool) -> list[Block]:
+    """Return a block for each notice, or else for each reason with its first notice.
+
+    Args:
+        notices: The notices, in their order.
+        opened: The hosts that become public.
+        each: Whether each notice gets a block.
+    """
+    # A host that lacks the protection it asks for comes first, and never hides in a group.
+    risks = [_notice(it, opened) for it in notices if it.is_still_open]
+    others = [it for it in notices if not it.is_still_open]
+    if each:
+        return [*risks, *(_notice(it, opened) for it in others)]
+    return [
+        *risks,
+        *(
+            _notice(it.notices[0], opened) if len(it.notices) == 1 else _group(it)
+            for it in groups.grouped(others)
+        ),
+    ]
+
+
+def _sign(level: Level) -> str:
+    return "!" if level is Level.WARNING else "*"
+
+
+def _notice(notice: Notice, opened: Collection[str]) -> Block:
+    sign, subject, reason = _sign(notice.level), groups.subject(notice), notice.reason.value
+    if not notice.host:
+        return Block(sign, subject, reason, details=(_capitalised(notice.text),))
+    if notice.reason is Reason.FOREIGN_PROTECTION and notice.host in opened:
+        reason, subject = "will be PUBLIC", f"{subject} ({reason})"
+    if notice.is_still_open:
+        reason, subject = "is still PUBLIC", f"{subject} ({reason})"
+    return Block(
+        sign, notice.host, reason, subject, (_capitalised(notice.message),), remedy=notice.remedy
+    )
+
+
+def _group(group: groups.Group) -> Block:
+    first = _capitalised(group.notices[0].text)
+    details = (group.objects, f"The first one says: {first}")
+    return Block(
+        _sign(group.level), f"{len(group.notices):,} notices", group.reason.value, "", details
+    )
+
+
+def _capitalised(text: str) -> str:
+    return text[0].upper() + text[1:] if text.partition(" ")[0] in _ENGLISH else text

@@ -1,0 +1,495 @@
+"""Collects what a reviewer of a change must know, the most important first.
+
+A review is a value. `text`, `markdown` and `page` print it as blocks.
+The docstring of `as_json` describes the JSON report, which is a public format.
+"""
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import field, replace
+from typing import TYPE_CHECKING
+
+from pic.core import wording
+from pic.core.frozen import frozen
+from pic.model import serialise
+from pic.model.files import Unrendered
+from pic.model.notices import Level, Notice, Reason, Ref, SourceAccount
+from pic.model.plan import (
+    LiveRecord,
+    LiveResource,
+    OutsideExposure,
+    Plan,
+    Record,
+    Resource,
+    gaps_json,
+    hosts_unread,
+    record_id,
+)
+from pic.model.policy import AccessLevel
+from pic.model.serialise import Json, held_json
+from pic.planning.changes import Changes, Move, RecordChanges, Update
+from pic.planning.guard.refusals import Refusal
+from pic.report.layout import groups
+from pic.report.plans import accounts
+from pic.settings.parse import Settings
+
+if TYPE_CHECKING:
+    from pic.planning.explain.explanation import Explainer
+
+VERSION = 1
+
+_PROTECTION = {"sso": "login", "blockAccess": "block"}
+_PARTIAL = frozenset({Reason.NOT_RENDERED, Reason.FILE_SKIPPED, Reason.FILES_EXCLUDED})
+
+
+WITHOUT_LOGIN = (AccessLevel.PUBLIC, AccessLevel.RULES_ONLY)
+
+
+@frozen
+class Opening:
+    """A host that becomes public, or that only its rules protect from now on.
+
+    Attributes:
+        before: Who could open it before; None if the host is new.
+        remark: Why its author may not expect it, such as a login of another controller.
+    """
+
+    resource: Resource
+    before: AccessLevel | None
+    remark: str = ""
+
+    @property
+    def after(self) -> AccessLevel:
+        """Who can open it afterwards."""
+        return self.resource.policy.level
+
+    @property
+    def is_port(self) -> bool:
+        """Whether it is a TCP or UDP port, which nothing can protect."""
+        return self.resource.port is not None
+
+
+@frozen
+class Loss:
+    """A host that loses protection, or lets more visitors pass.
+
+    Attributes:
+        lost: `login`, `block`, and what lets more visitors pass, such as `role Devs added`.
+        after: Its new access.
+        why: What its Ingresses say; empty if pic does not know.
+    """
+
+    host: str
+    lost: tuple[str, ...]
+    after: AccessLevel
+    namespace: str = ""
+    why: str = ""
+
+
+@frozen
+class Review:
+    """Everything that a report shows.
+
+    Attributes:
+        project: Names the report, together with `stack`, so that a later report can replace it.
+        openings: Ports and then hosts that become public, sorted by host.
+        losses: Hosts that lose login or block, sorted by host.
+        notices: The notices to show, warnings first.
+        hidden_notices: How many notices are not shown because they exist without the branch too;
+            None without a branch, because then all are shown.
+        refusals: Why the guard refuses the changes; empty if it allows them.
+        stale_acknowledgement: An acknowledgement that was given for other changes.
+        held_records: DNS records that stay unchanged because their Ingress cannot be understood.
+        outside: PangolinResources that the branch itself adds, changes or removes, sorted by host.
+        sources: What became of each Ingress.
+        all_sources: Whether to show them all, and not only their counts.
+        dns_only: The names that only have a DNS record, each with the word for it.
+        explainer: Explains every host, for the page; None if it is not known.
+        partial: Whether files were left out, or not rendered, so that they may change more.
+        unrendered: What the branch changes, or may change, and whose output is not among the files.
+        direct: Whether the stack uses the Integration API, where hosts have no objects.
+        offline: Whether two sets of files were compared. A digest depends on the cluster, so such
+            a review has none, and offers no approval.
+        caveat: What the review cannot know, in one line.
+        changes_settings: Whether the branch changes settings whose effect it cannot show.
+        perhaps_removed: The hosts that the base refuses, and that the branch no longer asks for.
+            Files do not show whether the stack still has them from an earlier commit.
+    """
+
+    project: str
+    stack: str
+    changes: Changes
+    openings: tuple[Opening, ...] = ()
+    losses: tuple[Loss, ...] = ()
+    notices: tuple[Notice, ...] = ()
+    hidden_notices: int | None = None
+    refusals: tuple[Refusal, ...] = ()
+    stale_acknowledgement: str = ""
+    held_records: tuple[Record, ...] = ()
+    outside: tuple[OutsideExposure, ...] = ()
+    sources: tuple[SourceAccount, ...] = ()
+    all_sources: bool = False
+    dns_only: Mapping[str, str] = field(default_factory=dict)
+    explainer: "Explainer | None" = field(default=None, repr=False, compare=False)
+    partial: bool = False
+    unrendered: tuple[Unrendered, ...] = ()
+    direct: bool = False
+    offline: bool = False
+    caveat: str = ""
+    changes_settings: bool = False
+    perhaps_removed: tuple[str, ...] = ()
+
+    @property
+    def is_still_served(self) -> bool:
+        """Whether Pangolin may keep serving a host that is removed."""
+        # Also with `pic:unpublish`, since only the operator says that its block has arrived.
+        return not self.direct and bool(self.changes.collected or self.changes.removed)
+
+    @property
+    def has_changes(self) -> bool:
+        """Whether a deployment, or the branch itself, would or may change what is exposed."""
+        # On a cluster, a held change may be older than the branch. Between two commits it is not.
+        if self.offline and (self.changes.held or self.changes_settings):
+            return True
+        return bool(self.changes or self.outside or self.unrendered or self.perhaps_removed)
+
+    @property
+    def has_records(self) -> bool:
+        """Whether the stack has DNS records; without Pi-hole a report does not mention them."""
+        return self.changes.records != RecordChanges()
+
+    def approval(self, digest: str) -> str:
+        """Return the command that approves a digest. It names the stack, since others read it."""
+        return wording.current().for_stack(self.stack).approval(digest)
+
+    @property
+    def held_command(self) -> str:
+        """The command that lets everything through that is held."""
+        return self.approval(self.changes.acknowledge_all)
+
+    @property
+    def acknowledgeable(self) -> bool:
+        """Whether an acknowledgement lets the changes through."""
+        return all(refusal.acknowledgeable for refusal in self.refusals)
+
+    @property
+    def command(self) -> str:
+        """The command that lets exactly these changes through."""
+        return self.approval(self.changes.digest)
+
+    @property
+    def variable(self) -> str:
+        """The environment variable that lets a check of exactly these changes pass."""
+        return f"PIC_ACKNOWLEDGE={self.changes.digest}"
+
+
+@frozen
+class StackRef:
+    """Names a stack of a project."""
+
+    project: str
+    stack: str
+
+
+def build(
+    ref: StackRef,
+    plan: Plan,
+    changes: Changes,
+    *,
+    refusals: Sequence[Refusal] = (),
+    acknowledgement: str = "",
+) -> Review:
+    """Return the review of changes, with all notices of the plan.
+
+    Args:
+        ref: The stack whose changes are reviewed.
+        plan: What should exist.
+        changes: The difference between what is live and that plan.
+        refusals: Why the guard refuses the changes.
+        acknowledgement: The value of `pic:acknowledge`.
+    """
+    return Review(
+        ref.project,
+        ref.stack,
+        changes,
+        openings=tuple(_remarked(openings(changes), plan.notices)),
+        losses=tuple(_losses(plan, changes)),
+        notices=tuple(sorted(groups.besides(changes.held, plan.notices), key=_warnings_first)),
+        refusals=tuple(refusals),
+        stale_acknowledgement=_stale(acknowledgement, changes, refusals),
+        held_records=tuple(_unresolved(plan)),
+        sources=plan.sources,
+        dns_only=accounts.dns_only(plan),
+        partial=any(notice.reason in _PARTIAL for notice in plan.notices),
+    )
+
+
+def of_stack(review: Review, settings: Settings) -> Review:
+    """Return a review that knows how the stack reaches Pangolin."""
+    return replace(review, direct=settings.capabilities.direct)
+
+
+def _unresolved(plan: Plan) -> Iterator[Record]:
+    """Yield the held records, without those that wait for an acknowledgement."""
+    waiting = {held.host for held in plan.held}
+    return (it for it in plan.records if it.held and record_id(it) not in waiting)
+
+
+def hide_notices(review: Review, base_notices: Collection[Notice]) -> Review:
+    """Return the review without the notices that exist without the branch too."""
+    # Only its notice says what a host keeps that is taken over.
+    taken = {it.resource.host for it in review.changes.updated if it.live.offered}
+    notices = tuple(it for it in review.notices if it not in base_notices or it.host in taken)
+    hidden = len(review.notices) - len(notices)
+    return replace(review, notices=notices, hidden_notices=hidden)
+
+
+def _warnings_first(notice: Notice) -> tuple[bool, tuple[Ref, str, str, str]]:
+    return notice.level is not Level.WARNING, notice.order
+
+
+def _stale(acknowledgement: str, changes: Changes, refusals: Sequence[Refusal]) -> str:
+    """Return the acknowledgement if it is for other changes and a new one would help."""
+    # No digest lets a refusal such as a wrong cluster through, so a new one would not help there.
+    helps = bool(refusals) and all(refusal.acknowledgeable for refusal in refusals)
+    return acknowledgement if helps and acknowledgement != changes.digest else ""
+
+
+def openings(changes: Changes) -> list[Opening]:
+    """Return what visitors can newly open without a login, be it by a rule; ports first."""
+    return sorted(_openings(changes), key=lambda it: not it.is_port)
+
+
+def _openings(changes: Changes) -> Iterator[Opening]:
+    for resource in changes.created:
+        if resource.policy.level in WITHOUT_LOGIN:
+            yield Opening(resource, None)
+    existing: list[Update | Move] = [*changes.updated, *changes.moved]
+    # A host that loses its block but keeps its login is no opening, only a loss.
+    for change in existing:
+        before, after = change.live.policy.level, change.resource.policy.level
+        if before not in (AccessLevel.PUBLIC, after) and after in WITHOUT_LOGIN:
+            yield Opening(change.resource, before)
+
+
+def _remarked(hosts: Iterable[Opening], notices: Iterable[Notice]) -> Iterator[Opening]:
+    """Yield the openings by host, each with what notices say about its protection."""
+    remarks = {it.host: it.message for it in notices if it.reason is Reason.FOREIGN_PROTECTION}
+    for opening in sorted(hosts, key=lambda it: (not it.is_port, it.resource.host)):
+        yield replace(opening, remark=remarks.get(opening.resource.host, ""))
+
+
+def _losses(plan: Plan, changes: Changes) -> Iterator[Loss]:
+    resources = {resource.host: resource for resource in plan.resources}
+    lost: dict[str, list[str]] = {}
+    for weakening in changes.weakened:
+        field = weakening.field
+        lost.setdefault(weakening.host, []).append(_PROTECTION.get(field, field))
+    for host in sorted(lost):
+        resource = resources[host]
+        why = changes.weakenings.get(host, "")
+        yield Loss(host, tuple(lost[host]), resource.policy.level, resource.namespace, why)
+
+
+def as_json(review: Review) -> Json:
+    """Return the review as JSON; `version` changes when readers have to change.
+
+    This is the public format of `pic diff --output json` and `pic preview --output json`. The keys
+    that do not explain themselves:
+
+    - `offline`, `caveat`: Present with --offline, where each digest is empty.
+    - `unread`: The targets that pic could not read, if any. A count that depends on one is null.
+    - `counts.register`: How many ConfigMaps of the register pic would write.
+    - `held`: One entry for each held change.
+        - `host`: The host, or a DNS record such as `app.example.com/A`.
+        - `namespace`: The namespace that owns the host.
+        - `verdict`, `reason`: Why the change is held.
+        - `stays`: What stays in force.
+        - `insteadOf`: What would replace it; null for a removal.
+        - `digest`: Approves exactly this change.
+    - `heldCommand`: The command that approves all held changes.
+    - `public`: The new ports, and the hosts that become public or `rules-only`.
+    - `outside`: The PangolinResources that the files themselves add, change or remove.
+        - `change`: `added`, `changed` or `removed`.
+        - `access`, `accessBefore`: `public`, `login`, `blocked` or `off`; null if unknown.
+        - `login`, `block`: True or false; null if unknown.
+        - `remark`: What pic has noticed about the object.
+    - `unrendered`: The changes whose output is not among the files, if any.
+        - `change`: `added`, `changed` or `removed`; `unknown` without --base.
+        - `kind`, `namespace`, `name`: The object, or a file if the kind is `File`.
+        - `inputs`: Those inputs of the object that the branch changes.
+    - `perhapsRemoved`: The refused hosts that the branch of an offline review drops, if any.
+    - `updated`: The changed hosts, including those that pic takes over. Such an entry has the id
+      of the resource in `takenOver`.
+    """
+    changes = review.changes
+    gone = [{"host": entry.host, **_json_place(entry.key)} for entry in changes.collected]
+    unrendered = list(map(_json_unrendered, review.unrendered))
+    return {
+        "version": VERSION,
+        "project": review.project,
+        "stack": review.stack,
+        "cluster": changes.cluster_id,
+        "digest": "" if review.offline else changes.digest,
+        **({"offline": True, "caveat": review.caveat} if review.offline else {}),
+        **gaps_json(changes.unread),
+        "counts": _json_counts(review),
+        "refusal": _json_refusal(review),
+        "held": [held_json(held) for held in changes.held],
+        "heldCommand": review.held_command if changes.acknowledge_all else None,
+        "public": [
+            {
+                "host": opening.resource.host,
+                "before": opening.before or "new",
+                **({} if opening.after is AccessLevel.PUBLIC else {"after": opening.after}),
+                "remark": opening.remark or None,
+            }
+            for opening in review.openings
+        ],
+        "weakened": [
+            {
+                "host": loss.host,
+                "loses": list(loss.lost),
+                "after": loss.after,
+                **({"why": loss.why} if loss.why else {}),
+            }
+            for loss in review.losses
+        ],
+        "outside": list(map(_json_outside, review.outside)),
+        **({"unrendered": unrendered} if unrendered else {}),
+        "removed": [_json_removal(live, changes) for live in changes.removed],
+        **({"perhapsRemoved": list(review.perhaps_removed)} if review.perhaps_removed else {}),
+        **({"gone": gone} if gone else {}),
+        "moved": [
+            {
+                "host": move.resource.host,
+                "from": _json_place(move.live.key),
+                "to": _json_place(move.resource.key),
+            }
+            for move in changes.moved
+        ],
+        "created": [serialise.resource(resource) for resource in changes.created],
+        "updated": [_json_update(update) for update in changes.updated],
+        **({"records": _json_records(review)} if review.has_records else {}),
+        "noticeReasons": groups.as_json(review.notices),
+        "notices": [serialise.notice(notice) for notice in review.notices],
+    }
+
+
+def _json_outside(exposure: OutsideExposure) -> Json:
+    """Return an object past pic; what cannot be read is null."""
+    resource, before = exposure.resource, exposure.before
+    return {
+        "change": exposure.change,
+        "host": exposure.host or None,
+        "namespace": exposure.namespace,
+        "name": exposure.name,
+        "access": resource.policy.level if resource else None,
+        "login": resource.policy.has_login if resource else None,
+        "block": bool(resource.spec.http.block_access) if resource else None,
+        "accessBefore": before.policy.level if before else None,
+        "remark": exposure.remark or None,
+    }
+
+
+def _json_unrendered(it: Unrendered) -> Json:
+    place = _json_place((it.about.namespace, it.about.name))
+    return {"change": it.change, "kind": it.about.kind, **place, "inputs": list(it.through)}
+
+
+def _json_records(review: Review) -> Json:
+    """Return the DNS records; `compared` is false if Pi-hole was not read."""
+    changes = review.changes.records
+    return {
+        "live": changes.live_count if changes.compared else None,
+        "planned": changes.planned_count,
+        "compared": changes.compared,
+        "removed": [_json_removed_record(record, review.changes) for record in changes.removed],
+        "updated": [
+            {"host": update.record.host, "old": update.live.ip, "new": update.record.ip}
+            for update in changes.updated
+        ],
+        "created": [
+            {**_json_record(record), "owners": serialise.owners(record.owners)}
+            for record in changes.created
+        ],
+        "held": [_json_record(record) for record in review.held_records],
+    }
+
+
+def _json_counts(review: Review) -> Mapping[str, int | None]:
+    changes, levels = review.changes, Counter(notice.level for notice in review.notices)
+    counts: dict[str, int | None] = {
+        "live": changes.live_count,
+        "planned": changes.planned_count,
+        "public": len(review.openings),
+        "weakened": len(review.losses),
+        "outside": len(review.outside),
+        **({"unrendered": len(review.unrendered)} if review.unrendered else {}),
+        "removed": len(changes.removed),
+        "moved": len(changes.moved),
+        "created": len(changes.created),
+        "updated": len(changes.updated),
+        "held": len(changes.held),
+        "register": len(changes.register),
+        "warnings": levels[Level.WARNING],
+        "remarks": levels[Level.NORMAL],
+        "knownNotices": review.hidden_notices,
+    }
+    return counts | _unknown_counts(changes)
+
+
+def _json_refusal(review: Review) -> Json | None:
+    if not review.refusals:
+        return None
+    return {
+        "reasons": [refusal.message for refusal in review.refusals],
+        "staleAcknowledgement": review.stale_acknowledgement or None,
+        "command": review.command if review.acknowledgeable else None,
+        "variable": review.variable if review.acknowledgeable else None,
+    }
+
+
+def _json_removal(live: LiveResource, changes: Changes) -> Json:
+    """Return a host that is removed."""
+    why = changes.departures.get(live.key)
+    return {"host": live.host or None, **_json_place(live.key), **({"why": why} if why else {})}
+
+
+def _json_removed_record(record: LiveRecord, changes: Changes) -> Json:
+    """Return a DNS record that is removed."""
+    why = changes.departures.get(record.key)
+    return {**_json_record(record), **({"why": why} if why else {})}
+
+
+def _json_record(record: Record | LiveRecord) -> Json:
+    """Return a DNS record."""
+    return {"host": record.host, "ip": record.ip}
+
+
+def _json_update(update: Update) -> Json:
+    """Return the fields of a host that change."""
+    return {
+        "host": update.resource.host,
+        **_json_place(update.resource.key),
+        **({"sourceMoves": update.source_move} if update.source_move else {}),
+        **({"takenOver": update.live.published} if update.live.offered else {}),
+        "fields": [
+            {"path": field.path, "old": field.old, "new": field.new} for field in update.fields
+        ],
+    }
+
+
+def _json_place(key: tuple[str, str]) -> Json:
+    """Return namespace and name."""
+    return dict(zip(("namespace", "name"), key, strict=True))
+
+
+def _unknown_counts(changes: Changes) -> dict[str, int | None]:
+    """Return null for each count that would make an unread target look empty."""
+    is_blank = bool(changes.unread) and not (changes.live_count or changes.planned_count)
+    counts = ("live", "planned", "public", "weakened", "removed", "moved", "created", "updated")
+    unknown = [*counts] if is_blank or hosts_unread(changes.unread) else []
+    if not changes.held and not all(gap.partly for gap in changes.unread):
+        unknown.append("held")
+    return dict.fromkeys(unknown)

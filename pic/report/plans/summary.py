@@ -1,0 +1,170 @@
+"""Says a review in one line, and what stands below it.
+
+Text, Markdown and HTML take these lines from here, so that they agree.
+"""
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+
+from pic.model.files import ProducerChange
+from pic.model.notices import Level
+from pic.model.plan import Gap
+from pic.model.policy import AccessLevel
+from pic.report.layout import groups
+from pic.report.layout.blocks import sentence
+from pic.report.plans import accounts
+from pic.report.plans.notice_blocks import OPENS, would
+from pic.report.plans.review import Review
+
+_RECORDS_UNREAD = "the DNS records were not compared"
+STAYS_HELD = "What is held stays held. Once the refusal is lifted, pic says how to approve it."
+
+
+def totals(review: Review) -> str:
+    """Return the last line of a review, such as `1 to add, 1 held`, and what opens."""
+    sentences = [", ".join(counts(review)), *_risks(review), uncompared(review)]
+    return " ".join(map(sentence, filter(None, sentences)))
+
+
+def counts(review: Review) -> list[str]:
+    """Return how much a review has of each kind, such as `1 to add` and `1 held`."""
+    found = [*unknowns(review), *work(review)] or [no_changes(review)]
+    return [*found, *concerns(review)]
+
+
+def work(review: Review) -> list[str]:
+    """Return how many hosts and DNS records would change, for each kind of change."""
+    changes, records = review.changes, review.changes.records
+    parts = [
+        _many(len(changes.created), "to add"),
+        _many(len(changes.updated), "to change"),
+        _many(len(changes.moved), "to move"),
+        _many(len(changes.removed), "to remove"),
+        _many(len(changes.collected), "already deleted"),
+        _many(len(records.created), "DNS record to add", "DNS records to add"),
+        _many(len(records.updated), "DNS record to change", "DNS records to change"),
+        _many(len(records.removed), "DNS record to remove", "DNS records to remove"),
+        _many(len(review.outside), "change outside pic", "changes outside pic"),
+    ]
+    return list(filter(None, parts))
+
+
+def concerns(review: Review) -> list[str]:
+    """Return how many changes are held, and how many warnings there are."""
+    # The warnings about what was not read are shown even if the target branch has them too.
+    new = "" if review.hidden_notices is None or review.partial else "new "
+    warnings = sum(it.level is Level.WARNING for it in review.notices) + review.is_still_served
+    parts = [
+        _many(len(review.changes.held), "held"),
+        _many(warnings, f"{new}warning", f"{new}warnings"),
+    ]
+    return list(filter(None, parts))
+
+
+def unknowns(review: Review) -> list[str]:
+    """Return what a review cannot judge: unread targets, unrendered objects, and settings."""
+    found = [*incomplete(review.changes.unread), *_unrendered(review)]
+    found.append(_many(len(review.perhaps_removed), "host may be removed", "hosts may be removed"))
+    if review.changes_settings:
+        found.append("settings change with an unknown effect")
+    return list(filter(None, found))
+
+
+def uncompared(review: Review) -> str:
+    """Return the words for DNS records whose changes are unknown; else nothing."""
+    return _RECORDS_UNREAD if review.has_records and not review.changes.records.compared else ""
+
+
+def perhaps_removed(review: Review) -> str:
+    """Return the line that names the hosts that a deployment may remove; empty for none."""
+    hosts = review.perhaps_removed
+    if not hosts:
+        return ""
+    it = "it" if len(hosts) == 1 else "them"
+    return (
+        f"The branch no longer asks for {groups.listed(hosts)}, which pic refuses on the base."
+        f" If an earlier commit has published {it}, a deployment removes {it}."
+    )
+
+
+def later_approval(review: Review) -> str:
+    """Return what an offline review says in place of a way to approve."""
+    changes = _many(len(review.changes.held), "change", "changes")
+    return f"The deployment will hold {changes}, and ask for approval."
+
+
+def _risks(review: Review) -> Iterator[str]:
+    """Yield the counts that a reader must see, even if the blocks have left the screen."""
+    opened = Counter(it.after for it in review.openings if not it.is_port)
+    weakened = {it.host for it in review.losses} - {it.resource.host for it in review.openings}
+    yield _many(len(review.openings) - opened.total(), "port becomes PUBLIC", "ports become PUBLIC")
+    yield _many(opened[AccessLevel.PUBLIC], "host becomes PUBLIC", "hosts become PUBLIC")
+    yield _many(
+        opened[AccessLevel.RULES_ONLY], "host becomes RULES-ONLY", "hosts become RULES-ONLY"
+    )
+    yield _many(len(weakened), "host loses protection", "hosts lose protection")
+    waiting = {it.host for it in review.changes.held if would(it) == OPENS}
+    yield _many(len(waiting), f"held host {OPENS}", f"held hosts {OPENS}")
+
+
+def no_changes(review: Review) -> str:
+    """Return the words for a review without changes, which claim no more than was read."""
+    if review.unrendered:
+        return "the effect of what is not rendered is unknown"
+    nothing = "no changes to deploy" if review.changes.held else "no changes"
+    return f"{nothing} in what was read" if review.partial else nothing
+
+
+def _unrendered(review: Review) -> Iterator[str]:
+    unknown = sum(it.change is ProducerChange.UNKNOWN for it in review.unrendered)
+    unselected = sum(bool(it.setting) for it in review.unrendered)
+    yield _many(
+        unselected,
+        "change not reviewed for lack of settings",
+        "changes not reviewed for lack of settings",
+    )
+    yield _many(
+        len(review.unrendered) - unknown - unselected, "change not rendered", "changes not rendered"
+    )
+    yield _many(unknown, "object not rendered", "objects not rendered")
+
+
+def incomplete(gaps: Sequence[Gap]) -> list[str]:
+    """Return what a line of counts begins with if targets were not read; else nothing."""
+    return [f"incomplete without {' and '.join(gap.target for gap in gaps)}"] if gaps else []
+
+
+def sources(review: Review) -> str:
+    """Return what becomes of the Ingresses. A host that is still to be created is not exposed."""
+    planned = {it.host: accounts.PLANNED for it in review.changes.created}
+    return accounts.line(review.sources, {**review.dns_only, **planned})
+
+
+def footer(review: Review) -> str:
+    """Return the digest and the cluster of a review, and how many notices it hides."""
+    # It names only removals, moves and weakenings, so without them it is the same for all reviews.
+    changes = review.changes
+    is_telling = changes.removed or changes.moved or changes.weakened or changes.records.removed
+    has_digest = (is_telling or review.refusals) and not review.offline
+    parts = [f"digest {changes.digest}"] if has_digest else []
+    return " · ".join((*parts, *circumstances(review)))
+
+
+def circumstances(review: Review) -> list[str]:
+    """Return the cluster of a review and how many notices it hides, as far as it has them."""
+    cluster = "" if review.offline else review.changes.cluster_id
+    return list(filter(None, (cluster and f"planned for cluster {cluster}", hidden(review))))
+
+
+def hidden(review: Review) -> str:
+    """Return how many notices a review of a branch leaves out; empty for none."""
+    return _many(
+        review.hidden_notices or 0,
+        "notice is not shown, because it exists without the branch too",
+        "notices are not shown, because they exist without the branch too",
+    )
+
+
+def _many(count: int, one: str, many: str = "") -> str:
+    """Return the count with its words; empty if it is zero."""
+    return f"{count:,} {one if count == 1 else many or one}" if count else ""

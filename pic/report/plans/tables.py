@@ -1,0 +1,247 @@
+"""Makes the tables of plans and of notices, and words the values in them.
+
+Text, Markdown and the page take their words from here, so that they agree on the same plan.
+"""
+
+import json
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from pic.model.access import LOCKS, NAMES
+from pic.model.backends import Backend
+from pic.model.notices import Notice
+from pic.model.plan import (
+    LiveResource,
+    Plan,
+    Record,
+    Resource,
+    record_id,
+)
+from pic.model.register import HostEntry
+from pic.model.secrets import Stamp
+from pic.planning.changes import FieldChange, Update
+from pic.planning.ownership import confirming
+from pic.report.layout import groups
+from pic.report.layout.sections import Column, Row, Section
+
+BY_HAND = "(not set by pic)"
+UNREAD = FieldChange("spec.access", "unknown", "as asked")
+_LOCK_FIELDS = {f"spec.access.{NAMES[lock]}": word for lock, word in LOCKS.items()}
+
+
+def waiting(plan: Plan) -> frozenset[str]:
+    """Return the hosts, and the ids of the DNS records, that wait for an acknowledgement."""
+    return frozenset(held.host for held in plan.held)
+
+
+def stays(item: Resource | Record, waits: Collection[str]) -> str:
+    """Return the word for what stays as it is: held if it is among `waits`, else kept."""
+    name = record_id(item) if isinstance(item, Record) else item.host
+    return "held" if name in waits else "kept"
+
+
+def access_of(resource: Resource, waits: Collection[str] = ()) -> str:
+    """Return who can open a host, and whether the host is held or kept."""
+    level, extra = resource.policy.label, ", ".join(_limits(resource))
+    shown = f"{level} ({extra})" if extra else level
+    return f"{shown} ({stays(resource, waits)})" if resource.held else shown
+
+
+def _limits(resource: Resource) -> Iterator[str]:
+    """Yield how many values of access as code a host has, as what it needs few words."""
+    parts = resource.spec.access
+    if resource.port:
+        yield "a port has no login"
+    # Any one method lets a visitor in, so a lock must not look like the only one.
+    if parts.locks and resource.spec.http.sso:
+        yield "sso"
+    yield from map(LOCKS.__getitem__, parts.locks)
+    counts = {
+        "role": parts.roles,
+        "user": parts.users,
+        "email": parts.emails,
+        "rule": parts.rules,
+    }
+    for noun, values in counts.items():
+        if values:
+            yield f"{len(values)} {noun}{'' if len(values) == 1 else 's'}"
+
+
+def backends(resource: Resource | LiveResource) -> list[str]:
+    """Return each path of a host with the backend that serves it."""
+    if resource.port:
+        return [f"{target.ip}:{target.port}" for target in resource.spec.targets]
+    return [
+        f"{target.path or '/'} → {scheme(target)}{target.ip}:{target.port}"
+        for target in resource.spec.targets
+    ]
+
+
+def scheme(target: Backend) -> str:
+    """Return the scheme of a backend with its separator; empty if a live object does not say it."""
+    return f"{target.method}://" if target.method else ""
+
+
+def tunnel(resource: Resource | LiveResource) -> str:
+    """Return the tunnel of a host; empty if the host has none."""
+    ref = resource.spec.tunnel
+    if ref is None:
+        return ""
+    return f"{ref.namespace}/{ref.name}" if ref.namespace else ", ".join(ref.sites)
+
+
+def _section(title: str, columns: tuple[Column, ...], rows: Iterable[tuple[str, Row]]) -> Section:
+    """Return a section.
+
+    Args:
+        title: Its title.
+        columns: Its columns.
+        rows: The rows, each with its namespace.
+    """
+    pairs = list(rows)
+    return Section(
+        title, columns, tuple(row for _, row in pairs), tuple(namespace for namespace, _ in pairs)
+    )
+
+
+_HOST, _ADDRESS, _ACCESS = Column("Host"), Column("Address"), Column("Access", literal=False)
+_LEVEL_AND_REASON = (Column("Level", literal=False), Column("Reason", literal=False))
+_OBJECT, _TUNNEL, _BACKENDS = Column("Object"), Column("Tunnel"), Column("Backends")
+
+
+def collected(entry: HostEntry) -> str:
+    """Say how a host went that Kubernetes has deleted."""
+    kind, _, name = entry.source.partition("/")
+    source = f"{kind} {entry.namespace}/{name}" if name else "its Ingress"
+    return f"Kubernetes deleted its object together with {source}"
+
+
+def plan_sections(plan: Plan) -> list[Section]:
+    """Return the tables of a plan that have rows."""
+    waits = waiting(plan)
+    sections = (
+        folding(_resources("Hosts", plan.resources, waits)),
+        folding(_addresses("DNS records", [(it, address(it, waits)) for it in plan.records])),
+        *_notices("Notices", plan.notices),
+    )
+    return [section for section in sections if section.rows]
+
+
+def folding(section: Section) -> Section:
+    """Return a section that is folded if it is long. What takes something away never is."""
+    return replace(section, folded=len(section.rows) > groups.FEW)
+
+
+def notice_sections(title: str, notices: Sequence[Notice]) -> list[Section]:
+    """Return the tables of notices that have rows."""
+    return [section for section in _notices(title, notices) if section.rows]
+
+
+def all_fields(update: Update) -> Sequence[FieldChange]:
+    """Return the fields of an update, in which a lock that others have set is not absent."""
+    had = {f"spec.access.{NAMES[lock]}" for lock in update.live.policy.locks}
+    return [
+        replace(it, old=BY_HAND) if it.path in had and not it.old else it for it in update.fields
+    ]
+
+
+def _addresses(title: str, rows: Sequence[tuple[Record, str]]) -> Section:
+    return _section(
+        title,
+        (_HOST, _ADDRESS),
+        ((_record_namespace(record), (record.host, address)) for record, address in rows),
+    )
+
+
+def _record_namespace(record: Record) -> str:
+    """Return the namespace of a record; empty if pic does not know its Ingress any more."""
+    return record.owners[0].namespace if record.owners else ""
+
+
+def address(record: Record, waits: Collection[str] = ()) -> str:
+    """Return the address of a record, and whether the record is held or kept."""
+    return f"{record.ip} ({stays(record, waits)})" if record.held else record.ip
+
+
+def _resources(title: str, resources: Sequence[Resource], waits: Collection[str] = ()) -> Section:
+    return _section(
+        title,
+        (_HOST, Column("Source"), _TUNNEL, _ACCESS, _BACKENDS),
+        (
+            (
+                resource.namespace,
+                (
+                    resource.host,
+                    groups.listed([it.about.title for it in resource.owners]) or None,
+                    tunnel(resource) or None,
+                    access_of(resource, waits),
+                    ", ".join(backends(resource)) or None,
+                ),
+            )
+            for resource in resources
+        ),
+    )
+
+
+def _notices(title: str, notices: Sequence[Notice]) -> Iterator[Section]:
+    """Yield the notices; of many, first how many each reason has."""
+    if len(notices) > groups.FEW:
+        columns = (*_LEVEL_AND_REASON, Column("Notices", literal=False), Column("Objects"))
+        rows = (
+            (it.level.value, it.reason.value, f"{len(it.notices):,}", it.objects)
+            for it in groups.grouped(notices)
+        )
+        yield _section(f"{title} by reason", columns, (("", row) for row in rows))
+    yield folding(_each_notice(title, notices))
+
+
+def _each_notice(title: str, notices: Sequence[Notice]) -> Section:
+    columns = (*_LEVEL_AND_REASON, _OBJECT, Column("Message"))
+    return _section(
+        title,
+        columns,
+        (
+            (
+                notice.about.namespace,
+                (
+                    notice.level.value,
+                    notice.reason.value,
+                    groups.subject(notice),
+                    notice.text,
+                ),
+            )
+            for notice in notices
+        ),
+    )
+
+
+def place(resource: Resource | LiveResource) -> str:
+    """Return the namespace and the name of an object."""
+    return "/".join(resource.key)
+
+
+def worded(field: FieldChange) -> tuple[str, str | None, str | None]:
+    """Return the name of a field and both of its values; a lock is shown by its Secret."""
+    if field == UNREAD:
+        return field.path, "(not read)", "as asked; no difference is known"
+    if (word := _LOCK_FIELDS.get(field.path)) is None:
+        return field.path, value(field.old), value(field.new)
+    old, new = (Stamp.of(str(it)).title if it else None for it in (field.old, field.new))
+    if field.old == BY_HAND:
+        old = BY_HAND
+    if field.old in (confirming.BY_OTHERS, confirming.UNCONFIRMED):
+        old = f"({field.old})"
+    if old and new:
+        # A basic login is sent with each request, and has no session.
+        is_basic = word == LOCKS["basic_auth"]
+        ends = "the old one stops working" if is_basic else "visitors must log in again"
+        new = f"{new} ({ends})"
+    return word, old, new
+
+
+def value(field: object) -> str | None:
+    """Return the value of a field as text; None if the field is absent."""
+    # JSON shows an empty string as "", so that it differs from an absent value.
+    if field is None or (isinstance(field, str) and field):
+        return field
+    return json.dumps(field, ensure_ascii=False)

@@ -1,0 +1,335 @@
+"""Prints plans, changes and reviews as plain text for a terminal."""
+
+from collections import Counter
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from pic.core import wording
+from pic.core.frozen import frozen
+from pic.core.text import table, visible
+from pic.model.notices import Held, Level, Notice, Reason, SourceAccount, acknowledging
+from pic.model.plan import Gap, OutsideExposure, Plan, Record, Resource, hosts_unread
+from pic.model.policy import AccessLevel
+from pic.planning.changes import Changes
+from pic.report.advice import pages
+from pic.report.layout import blocks, groups
+from pic.report.layout.blocks import Block
+from pic.report.plans import accounts, change_blocks, ingress_words, notice_blocks, summary, tables
+from pic.report.plans.ingress_words import field as field  # noqa: PLC0414 - part of the text form
+from pic.report.plans.ingress_words import shown_value as shown_value  # noqa: PLC0414 - as `field`
+from pic.report.plans.review import Review
+
+# How many fields of an update fit into one line of the history.
+MAX_FIELDS = 6
+# The engine shows each notice as a warning of its own, so its log has so many of them at most.
+SHOWN_NOTICES = 50
+STILL_SERVED = "Pangolin may still serve the removed hosts"
+HELD, REFUSED = "Held: needs your approval", "Refused: this plan cannot be deployed"
+HELD_LATER = "Held: the deployment will ask for an approval"
+WARNINGS, CHANGES, NOTES = "Warnings", "Changes", "Notes"
+
+_STILL_SERVED = Block(
+    "!",
+    STILL_SERVED,
+    details=(
+        "Some operators leave a host in Pangolin when its PangolinResource is deleted.",
+        "Check the Pangolin dashboard, and see docs/operator.md.",
+    ),
+)
+
+
+@frozen
+class View:
+    """How much a reader wants to see.
+
+    Attributes:
+        sources: Whether to show what became of each Ingress.
+        verbose: Whether to show object names, raw fields, each of many notices, and their pages.
+        width: How many columns the screen has; 0 if the text goes elsewhere.
+        direct: Whether the stack uses the Integration API, where hosts have no objects to name.
+    """
+
+    sources: bool = False
+    verbose: bool = False
+    width: int = 0
+    direct: bool = False
+
+    @property
+    def objects(self) -> bool:
+        """Whether to name the PangolinResource of each host."""
+        return self.verbose and not self.direct
+
+
+USUAL = View()
+
+
+def render_plan(plan: Plan, view: View = USUAL) -> str:
+    """Return a plan as tables, then its notices, then its counts."""
+    # A terminal shows the end of a long text, so what needs attention comes last.
+    parts = [
+        _hosts(plan, view),
+        table(list(_records(plan)), view.width),
+        sources(plan.sources, view),
+        render_notices(_besides_gaps(plan.notices, plan.unread), view),
+        unread(plan.unread),
+        "\n".join(
+            filter(None, (accounts.line(plan.sources, accounts.dns_only(plan)), counts(plan)))
+        ),
+    ]
+    return "\n\n".join(filter(None, parts))
+
+
+def unread(gaps: Sequence[Gap]) -> str:
+    """Return a line for each target that was not read; empty if all were."""
+    return "\n".join(visible(str(gap)) for gap in gaps)
+
+
+def _besides_gaps(notices: Sequence[Notice], gaps: Sequence[Gap]) -> tuple[Notice, ...]:
+    """Return the notices for a report that says itself why Pi-hole was not read."""
+    brief = "pic neither compares nor changes the DNS records"
+    return tuple(
+        Notice(it.reason, it.about, brief) if gaps and it.reason is Reason.PIHOLE_UNREADABLE else it
+        for it in notices
+    )
+
+
+def sources(rows: Sequence[SourceAccount], view: View) -> str:
+    """Return what became of each Ingress as a table; empty unless a reader wants to see it."""
+    if not view.sources:
+        return ""
+    return table(accounts.table(accounts.section(rows)), view.width)
+
+
+def counts(plan: Plan) -> str:
+    """Return the counts of a plan in one line."""
+    levels = Counter(notice.level for notice in plan.notices)
+    resources = blocks.counted(len(plan.resources), "resource")
+    if hosts_unread(plan.unread):
+        resources = "resources unknown"
+    parts = [*summary.incomplete(plan.unread), resources]
+    parts += _held_count(plan.resources, plan)
+    if plan.records:
+        parts += [blocks.counted(len(plan.records), "DNS record"), *_held_count(plan.records, plan)]
+    parts.append(blocks.counted(levels[Level.WARNING], "warning"))
+    parts.append(blocks.counted(levels[Level.NORMAL], "remark"))
+    return ", ".join(parts)
+
+
+def _held_count(items: Sequence[Resource | Record], plan: Plan) -> list[str]:
+    waits = tables.waiting(plan)
+    tally = Counter(tables.stays(item, waits) for item in items if item.held)
+    return [f"{count} of them {word}" for word, count in sorted(tally.items())]
+
+
+def _hosts(plan: Plan, view: View) -> str:
+    """Return the hosts of a plan as a table, or as blocks if a table would break its words."""
+    waits = tables.waiting(plan)
+    rows = [
+        {
+            "HOST": resource.host,
+            "SOURCE": ingress_words.source(resource),
+            **({"OBJECT": tables.place(resource)} if view.objects else {}),
+            "TUNNEL": tables.tunnel(resource),
+            "ACCESS": tables.access_of(resource, waits),
+            "BACKENDS": "\n".join(ingress_words.routes(resource)),
+        }
+        for resource in plan.resources
+    ]
+    text = table(rows)
+    if not view.width or all(len(line) <= view.width for line in text.splitlines()):
+        return text
+    return blocks.section("Hosts", list(map(_row_as_block, rows)), whole=True)
+
+
+def _row_as_block(row: Mapping[str, str]) -> Block:
+    others = (f"{it.lower()}: {row[it]}" for it in ("TUNNEL", "OBJECT") if row.get(it))
+    details = (*row["BACKENDS"].splitlines(), *others)
+    return Block("*", row["HOST"], row["ACCESS"], row["SOURCE"], details)
+
+
+def _records(plan: Plan) -> Iterator[dict[str, str]]:
+    waits = tables.waiting(plan)
+    for record in plan.records:
+        yield {"HOST": record.host, "ADDRESS": tables.address(record, waits)}
+
+
+def render_notices(notices: Sequence[Notice], view: View, opened: Collection[str] = ()) -> str:
+    """Return the sections of warnings and of notes; empty without notices."""
+    warnings = render_warnings(notices, view, opened)
+    return _joined(warnings, _notes(notices, view), _further(notices, view))
+
+
+def more_notices(count: int) -> str:
+    """Return the line for notices that a log leaves out."""
+    return f"and {count} more notices: see {wording.command('plan')}"
+
+
+def notice_line(notice: Notice) -> str:
+    """Return a notice in one line, with its level."""
+    return f"{notice.level.value}: {notice_text(notice)}"
+
+
+def notice_text(notice: Notice) -> str:
+    """Return a notice in one line without its level, for a log that has levels of its own."""
+    # A message quotes texts from the cluster, whose control characters could move the cursor.
+    about = groups.subject(notice)
+    return visible(f"{notice.reason.value}: {about}: {notice.text}")
+
+
+def _joined(*parts: str) -> str:
+    return "\n\n".join(filter(None, parts))
+
+
+def _is_each_shown(notices: Sequence[Notice], view: View) -> bool:
+    return view.verbose or len(notices) <= groups.FEW
+
+
+def _of_level(
+    level: Level, notices: Sequence[Notice], view: View, opened: Collection[str] = ()
+) -> list[Block]:
+    chosen = [it for it in notices if it.level is level]
+    return notice_blocks.of_notices(chosen, opened, each=_is_each_shown(chosen, view))
+
+
+def render_warnings(
+    notices: Sequence[Notice],
+    view: View = USUAL,
+    opened: Collection[str] = (),
+    *,
+    still_served: bool = False,
+) -> str:
+    """Return the section of warnings; empty without any.
+
+    Args:
+        notices: The notices, of any level.
+        view: How much to show.
+        opened: The hosts that become public.
+        still_served: Whether Pangolin may keep serving hosts that are removed.
+    """
+    found = _of_level(Level.WARNING, notices, view, opened)
+    return blocks.section(WARNINGS, found + [_STILL_SERVED] * still_served, whole=True)
+
+
+def _notes(notices: Sequence[Notice], view: View) -> str:
+    return blocks.section(NOTES, _of_level(Level.NORMAL, notices, view), whole=True)
+
+
+def _further(notices: Sequence[Notice], view: View) -> str:
+    """Return where to read more: the page of each reason, or the flag that shows each notice."""
+    if view.verbose:
+        return "\n".join(pages.lines(it.reason.value for it in notices))
+    is_grouped = any(count > groups.FEW for count in Counter(it.level for it in notices).values())
+    return f"--verbose shows each of the {len(notices):,} notices." if is_grouped else ""
+
+
+def render_changes(
+    changes: Changes,
+    remarks: Mapping[str, str] | None = None,
+    outside: Sequence[OutsideExposure] = (),
+    view: View = USUAL,
+) -> str:
+    """Return the section of changes, one block for each host and DNS record; empty without any.
+
+    Args:
+        changes: What would change.
+        remarks: What to say about hosts that become public.
+        outside: What the branch exposes past pic.
+        view: How much to show. Only a screen gets a count in place of many harmless changes.
+    """
+    listing = change_blocks.ChangeBlocks(
+        changes, remarks or {}, outside, view.verbose, view.objects
+    )
+    most = groups.FEW if view.width and not view.verbose else 0
+    return blocks.section(CHANGES, listing.blocks(), most=most, whole=view.verbose)
+
+
+def render_review(review: Review, view: View = USUAL) -> str:
+    """Return a review: a refusal, what is held, warnings, changes, notes, and the counts."""
+    notices = _besides_gaps(review.notices, review.changes.unread)
+    return _joined(
+        unread(review.changes.unread),
+        _refusal(review) if review.refusals else "",
+        _held(review),
+        _warnings_and_changes(replace(review, notices=notices), view),
+        _kept(review.held_records),
+        _notes(review.notices, view),
+        _further(review.notices, view),
+        sources(review.sources, view),
+        "\n".join(
+            filter(
+                None,
+                (
+                    summary.sources(review),
+                    summary.footer(review) if view.verbose else summary.hidden(review),
+                    visible(review.caveat),
+                    visible(summary.perhaps_removed(review)),
+                    summary.totals(review),
+                ),
+            )
+        ),
+    )
+
+
+def _held(review: Review) -> str:
+    held = review.changes.held
+    if review.offline:
+        return blocks.section(HELD_LATER, notice_blocks.of_held(held))
+    return render_held(held, wording.current().for_stack(review.stack).how_to_approve)
+
+
+def render_proposal(review: Review, view: View) -> str:
+    """Return what a user reads before a question: held changes, warnings, changes and counts."""
+    return _joined(
+        render_held(review.changes.held),
+        _warnings_and_changes(review, view),
+        summary.totals(review),
+    )
+
+
+def _warnings_and_changes(review: Review, view: View) -> str:
+    warnings = [it for it in review.notices if it.level is Level.WARNING]
+    shown = warnings if _is_each_shown(warnings, view) else ()
+    warned = {it.host for it in shown if it.reason is Reason.FOREIGN_PROTECTION}
+    opened = {it.resource.host for it in review.openings if it.after is AccessLevel.PUBLIC}
+    remarks = {
+        it.resource.host: it.remark for it in review.openings if it.resource.host not in warned
+    }
+    return _joined(
+        render_warnings(warnings, view, opened, still_served=review.is_still_served),
+        render_changes(review.changes, remarks, review.outside, view),
+    )
+
+
+def render_held(held: Sequence[Held], approval: Callable[[str], str] = wording.approval) -> str:
+    """Return the section of held changes, with the commands that approve them.
+
+    Args:
+        held: What waits; the text is empty for nothing.
+        approval: Returns the command that approves a digest.
+    """
+    text = blocks.section(HELD, notice_blocks.of_held(held, approval))
+    if len(held) <= 1:
+        return text
+    text += f"\n\n  To approve all {len(held):,}: {approval(acknowledging(held))}"
+    if len(held) > blocks.MANY:
+        text += "\n  To approve one change, use the digest in its line instead."
+    return text
+
+
+def _refusal(review: Review) -> str:
+    lines = [REFUSED, "", *(f"  ! {visible(refusal.message)}" for refusal in review.refusals)]
+    if review.stale_acknowledgement:
+        stale = visible(review.stale_acknowledgement)
+        lines.append(f"      The digest {stale} approves other changes.")
+    if review.acknowledgeable:
+        if step := wording.current().passing_check(review.changes.digest):
+            lines.append(f"      If this is intended, {step}.")
+            lines.append(f"      Then deploy with: {review.command}")
+        else:
+            lines.append(f"      To approve: {review.command}")
+    return "\n".join(lines)
+
+
+def _kept(records: Sequence[Record]) -> str:
+    kept = [Block("=", it.host, change_blocks.DNS, it.ip) for it in records]
+    return blocks.section("Kept as they are", kept)

@@ -1,0 +1,1 @@
+"""Writes the admission policies of a stack."""

@@ -1,0 +1,471 @@
+"""Makes the admission policies of a stack: the API server refuses at the source what pic would.
+
+A policy judges an Ingress by `pic:hostPolicy` and by the grammar of the annotations. It does not
+judge an Ingress that pic ignores, and not a change that leaves everything as it was that pic reads:
+a controller that adds a finalizer must not fail because of an old mistake. The help of the verb
+lists what only pic itself can judge.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from enum import StrEnum
+from typing import NamedTuple
+
+from pic.core import wording
+from pic.model import names
+from pic.model.pass_through import BOOLEAN, HOST_PATTERN, OPTIONS
+from pic.model.ports import TCP, UDP
+from pic.planning.dns import requests as dns_requests
+from pic.planning.hosts.proxies import through
+from pic.planning.sources import annotations, selection
+from pic.planning.sources.access_values import REWRITES
+from pic.planning.sources.keys import SECRET_REFS
+from pic.report.policies import cel
+from pic.settings.parse import Settings
+
+PREFIX = annotations.PREFIX
+VERSION = "admissionregistration.k8s.io/v1"
+Object = dict[str, object]
+
+_TRUE, _FALSE = annotations.TRUE, annotations.FALSE
+_LONGEST = 253
+_BELOW = len(".example")  # pic judges a subdomain as part of a host
+
+
+class ValidationAction(StrEnum):
+    """What the API server does with an Ingress that a policy refuses."""
+
+    DENY = "deny"
+    WARN = "warn"
+    AUDIT = "audit"
+
+
+class Validation(NamedTuple):
+    """One thing that an Ingress has to fulfil.
+
+    Attributes:
+        expression: The condition, in CEL.
+        message: What the API server says if it is false.
+        message_expression: The same in CEL, if it has to name something; else empty.
+    """
+
+    expression: str
+    message: str
+    message_expression: str = ""
+
+
+def policies(settings: Settings, stack: str, action: ValidationAction) -> list[Object]:
+    """Return the policies and bindings for what a stack deploys.
+
+    Args:
+        settings: They say which Ingresses count, and which hosts each namespace may use.
+        stack: The name of the stack, which is a part of the names of the objects.
+        action: What the API server does with what a policy refuses.
+    """
+    made: list[Object] = []
+    for wanted, part, variables, rules in (
+        (settings.capabilities.hosts, "hosts", _host_variables, _host_rules),
+        (settings.capabilities.records, "records", _record_variables, _record_rules),
+    ):
+        if wanted:
+            name = names.name_of_stack(stack, part)
+            made.append(_policy(name, variables(settings), rules(settings)))
+            made.append(_binding(name, settings, action))
+    if settings.capabilities.ports and settings.port_policy:
+        name = names.name_of_stack(stack, "ports")
+        made.append(_policy(name, _port_variables(settings), [_port_rule()], "services"))
+        made.append(_binding(name, settings, action))
+    return made
+
+
+def _policy(
+    name: str, variables: Mapping[str, str], rules: Sequence[Validation], plural: str = "ingresses"
+) -> Object:
+    return {
+        "apiVersion": VERSION,
+        "kind": "ValidatingAdmissionPolicy",
+        "metadata": {"name": name},
+        "spec": {
+            "failurePolicy": "Fail",
+            "matchConstraints": {
+                "resourceRules": [
+                    {
+                        "apiGroups": ["networking.k8s.io" if plural == "ingresses" else ""],
+                        "apiVersions": ["v1"],
+                        "operations": ["CREATE", "UPDATE"],
+                        "resources": [plural],
+                    }
+                ]
+            },
+            "variables": [
+                {"name": key, "expression": expression} for key, expression in variables.items()
+            ],
+            "validations": [_validation(rule) for rule in rules],
+        },
+    }
+
+
+def _validation(rule: Validation) -> Object:
+    said = {"messageExpression": rule.message_expression} if rule.message_expression else {}
+    return {
+        "expression": f"!variables.judged || {rule.expression}",
+        "message": rule.message,
+        **said,
+        "reason": "Invalid",
+    }
+
+
+def _binding(name: str, settings: Settings, action: ValidationAction) -> Object:
+    spec: Object = {"policyName": name, "validationActions": [action.capitalize()]}
+    if settings.namespaces:
+        label = {
+            "key": "kubernetes.io/metadata.name",
+            "operator": "In",
+            "values": list(settings.namespaces),
+        }
+        spec["matchResources"] = {"namespaceSelector": {"matchExpressions": [label]}}
+    return {
+        "apiVersion": VERSION,
+        "kind": "ValidatingAdmissionPolicyBinding",
+        "metadata": {"name": name},
+        "spec": spec,
+    }
+
+
+# Variables
+
+
+def _common() -> Iterator[tuple[str, str]]:
+    """Yield what both policies know of an Ingress."""
+    yield "annotations", _map_of("object", "annotations")
+    yield "labels", _map_of("object", "labels")
+    yield "before", f"oldObject == null ? {{}} : {_map_of('oldObject', 'annotations')}"
+    keys = cel.texts(_read_keys())
+    yield (
+        "unchanged",
+        "oldObject != null && object.spec == oldObject.spec"
+        f" && object.?metadata.?labels == oldObject.?metadata.?labels && {keys}.all(key,"
+        " variables.annotations[?key] == variables.before[?key])",
+    )
+    yield "rules", "has(object.spec.rules) ? object.spec.rules : []"
+    yield (
+        "paths",
+        "variables.rules.map(rule, has(rule.http) ? rule.http.paths.map(path, path) : [])",
+    )
+    yield "ignored", f"{_solver_label()} || {_solver_paths()} || {_is(annotations.CANARY, _TRUE)}"
+
+
+def _host_variables(settings: Settings) -> dict[str, str]:
+    domain, subdomain = (PREFIX + it for it in ("domain-name", "subdomain"))
+    legacy = cel.text(annotations.LEGACY_CLASS)
+    suffixless = cel.text(f"{selection.OWN_CLASS}-")
+    ours = cel.matching(filter(None, settings.ingress_classes))
+    is_ours = f"variables.class.matches({ours})"
+    if settings.controllers:
+        opts_in = f"{cel.text(f'{PREFIX}enabled')} in variables.annotations"
+        is_ours = f"({is_ours} || {_of_controller(settings)} && {opts_in})"
+    return {
+        **dict(_common()),
+        "class": "has(object.spec.ingressClassName) && object.spec.ingressClassName != ''"
+        f" ? object.spec.ingressClassName : variables.annotations[?{legacy}].orValue('')",
+        "judged": "!has(object.metadata.deletionTimestamp) && !variables.unchanged"
+        f" && !variables.ignored && variables.class != {suffixless} && variables.class != ''"
+        f" && {is_ours} && !({_is(f'{PREFIX}enabled', _FALSE)})",
+        "domain": _name_in(domain, cel.DOMAIN),
+        "subdomain": _name_in(subdomain, cel.LABELS),
+        "names": _rule_hosts(),
+        "moved": f"{cel.text(domain)} in variables.annotations",
+        "renamed": f"{cel.text(subdomain)} in variables.annotations",
+        "hosts": _public_hosts(),
+        **_refused(settings),
+    }
+
+
+def _of_controller(settings: Settings) -> str:
+    return f"variables.class in {cel.texts(it.class_name for it in settings.controllers)}"
+
+
+def _public_hosts() -> str:
+    """Return the public hosts of an Ingress, without those that only pic can know.
+
+    An annotation may move a host below another domain. Which part of the host stays then depends on
+    the verified domains of the organisation, unless the annotations give both parts.
+    """
+    below = "name == variables.domain || name.endsWith('.' + variables.domain)"
+    both = "variables.subdomain + '.' + variables.domain"
+    return (
+        "!variables.moved && !variables.renamed ? variables.names"
+        " : variables.domain == '' ? []"
+        f" : !variables.renamed ? variables.names.filter(name, {below})"
+        f" : variables.subdomain == '' ? [] : variables.names.map(name, {both})"
+    )
+
+
+def _record_variables(settings: Settings) -> dict[str, str]:
+    listed, written = cel.text(dns_requests.HOSTS), cel.whole(rf"{cel.LABELS}\.?")
+    usable = (
+        f"name.matches({cel.whole(cel.LABELS)}) && !name.matches({cel.text(cel.LIKE_ADDRESS)})"
+        f" && size(name) <= {_LONGEST} && !name.matches({cel.text(cel.BEYOND_ASCII)})"
+    )
+    return {
+        **dict(_common()),
+        "judged": "!has(object.metadata.deletionTimestamp) && !variables.unchanged",
+        "requested": f"!variables.ignored && {_is(dns_requests.REGISTER, _TRUE)}",
+        "names": f"{listed} in variables.annotations"
+        f" ? variables.annotations[{listed}].split(',').map(name, name.trim().matches({written})"
+        f" ? name.find({cel.text(cel.NAME)}).lowerAscii() : '')"
+        " : variables.rules.map(rule, has(rule.host) ? rule.host : '')",
+        "hosts": f"!variables.requested ? [] : variables.names.filter(name, {usable})",
+        **_refused(settings),
+    }
+
+
+def _port_variables(settings: Settings) -> dict[str, str]:
+    """Return the ports that `pic:portPolicy` refuses, of a list with nothing but commas."""
+    keys = {protocol: f"{PREFIX}{protocol}-ports" for protocol in (TCP, UDP)}
+    spans = {
+        cel.text(namespace): "[" + ", ".join(map(_span, texts)) + "]"
+        for namespace, texts in sorted(settings.port_policy.items())
+    }
+    plain = cel.whole("[-a-z0-9:, ]*")
+    entry = cel.whole("[0-9]{1,5}(?:-[0-9]{1,5})?(?::[-a-z0-9]+)?")
+    # A range is refused if one of its ends is outside the policy.
+    refused = (
+        f"(!{_value(key)}.matches({plain}) ? [] : {_value(key)}.split(',').map(it, it.trim())"
+        f".filter(it, it.matches({entry})).map(it, it.split(':')[0])"
+        ".filter(ports, ports.split('-').exists(port,"
+        " !variables.spans[?request.namespace].orValue([]).exists(span,"
+        f" span[0] == {kind} && span[1] <= int(port) && int(port) <= span[2])))"
+        f".map(ports, '{protocol}:' + ports))"
+        for kind, (protocol, key) in enumerate(keys.items())
+    )
+    read = cel.texts([*keys.values(), f"{PREFIX}enabled"])
+    return {
+        "annotations": _map_of("object", "annotations"),
+        "before": f"oldObject == null ? {{}} : {_map_of('oldObject', 'annotations')}",
+        "judged": f"{read}.exists(key, variables.annotations[?key] != variables.before[?key])"
+        f" && !({_is(f'{PREFIX}enabled', _FALSE)})",
+        "spans": _cel_map(spans),
+        "refused": " + ".join(refused),
+    }
+
+
+def _span(text: str) -> str:
+    """Return a range of `pic:portPolicy` as numbers: 0 for TCP or 1 for UDP, first and last."""
+    protocol, _, ports = text.partition(":")
+    first, _, last = ports.partition("-")
+    return f"[{int(protocol == UDP)}, {first}, {last or first}]"
+
+
+def _refused(settings: Settings) -> dict[str, str]:
+    """Return the hosts that `pic:hostPolicy` refuses; no variable without the setting."""
+    if settings.host_policy is None:
+        return {}
+    allowed = {
+        cel.text(namespace): cel.matching(patterns)
+        for namespace, patterns in sorted(settings.host_policy.items())
+        if patterns
+    }
+    shown = {
+        cel.text(namespace): cel.text(", ".join(patterns))
+        for namespace, patterns in sorted(settings.host_policy.items())
+        if patterns
+    }
+    return {
+        "allowed": _cel_map(allowed),
+        "shown": _cel_map(shown),
+        "refused": "variables.hosts.filter(host, !(request.namespace in variables.allowed)"
+        " || !host.matches(variables.allowed[request.namespace]))",
+    }
+
+
+# Rules
+
+
+def _host_rules(settings: Settings) -> list[Validation]:
+    grammar = (_annotation(PREFIX + name, *row) for name, *row in _GRAMMAR)
+    subdomain = f"{PREFIX}subdomain"
+    one_host = Validation(
+        f"{_is_absent(subdomain)} || variables.names.all(name, name == variables.names[0])",
+        f"{subdomain} needs an Ingress with one host",
+    )
+    reserved = (
+        Validation(
+            f"!({_of_controller(settings)}) || !({cel.text(key)} in variables.annotations)",
+            f"{key} could reach another host at the ingress controller",
+        )
+        for key in (sorted(through.RESERVED) if settings.controllers else ())
+    )
+    return [*_policy_rules(settings), *grammar, one_host, *reserved]
+
+
+def _record_rules(settings: Settings) -> list[Validation]:
+    # A list may begin with a dash, a bracket, a quote or a comment.
+    address = cel.whole(rf"""(?:[-\["',\s]|#.*\n)*{cel.IPV4}(?:[^0-9A-Za-z.](?s:.*))?""")
+    key = dns_requests.TARGET_IP
+    return [
+        *_policy_rules(settings),
+        _annotation(dns_requests.REGISTER, _IS_SWITCH, "true or false"),
+        Validation(
+            f"!variables.requested || {_is_absent(key)} || {_value(key)}.matches({address})",
+            f"{key} must be an IPv4 address, optionally a comma and an IPv6 address",
+        ),
+    ]
+
+
+def _policy_rules(settings: Settings) -> Iterator[Validation]:
+    if settings.host_policy is None:
+        return
+    yield Validation(
+        "size(variables.refused) == 0",
+        f"{wording.setting('hostPolicy')} does not allow a host in this namespace",
+        "variables.refused[0] + ' is not allowed in namespace ' + request.namespace + ':"
+        f" {wording.setting('hostPolicy')} allows ' +"
+        " variables.shown[?request.namespace].orValue('no hosts') + ' there'",
+    )
+
+
+def _annotation(key: str, condition: str, allowed: str) -> Validation:
+    """Return the rule that an annotation, if there is one, fulfils a condition on `{}`."""
+    fulfilled = condition.replace("{}", _value(key))
+    return Validation(f"{_is_absent(key)} || {fulfilled}", f"{key} must be {allowed}")
+
+
+def _is_absent(key: str) -> str:
+    return f"!({cel.text(key)} in variables.annotations)"
+
+
+def _named(pattern: str, longest: int, also: str = "true") -> str:
+    """Return the condition that a value is a name, unless only IDNA can judge it."""
+    return (
+        f"({{}}.matches({cel.text(cel.BEYOND_ASCII)}) || {{}}.matches({cel.whole(pattern)})"
+        f" && size({{}}.find({cel.text(cel.NAME)})) <= {longest} && {also})"
+    )
+
+
+def _matching(pattern: str) -> str:
+    # A brace of the pattern is none of the place of the value, which is `{}`.
+    return f"{{}}.matches({cel.whole(pattern)})"
+
+
+_SOME_NAME = "{}.matches('[^,[:space:]]')"
+_OWN_SECRET = (
+    f"({_matching(f'(?:[-a-z0-9.]+/)?{HOST_PATTERN}'.replace('A-Z', ''))}"
+    " && (!{}.contains('/') || {}.startsWith(request.namespace + '/')))"
+)
+_IS_SWITCH = f"{{}}.lowerAscii() in {cel.texts(sorted(_TRUE | _FALSE))}"
+_NO_ADDRESS = f"!{{}}.matches({cel.text(cel.LIKE_ADDRESS)})"
+
+# The grammar of `pic.planning.sources.annotations`: name, condition on the value, and what is
+# allowed.
+_GRAMMAR = (
+    ("enabled", _IS_SWITCH, "true or false"),
+    ("tunnel-name", "{} != ''", "the name of a tunnel"),
+    ("domain-name", _named(cel.DOMAIN, _LONGEST, _NO_ADDRESS), "a domain"),
+    ("subdomain", _named(cel.LABELS, _LONGEST - _BELOW), "one or more DNS labels"),
+    ("sso", _IS_SWITCH, "true or false"),
+    ("block-access", _IS_SWITCH, "true or false"),
+    ("path-regex", _IS_SWITCH, "true or false"),
+    ("backend-scheme", "{}.lowerAscii() in ['http', 'https']", "http or https"),
+    # Of access as code, it judges what a regular expression can.
+    ("sso-roles", _SOME_NAME, "names, separated by commas"),
+    ("sso-users", _SOME_NAME, "names, separated by commas"),
+    ("whitelist-emails", "{}.contains('@')", "email addresses, separated by commas"),
+    ("rules", "{} != ''", "a list of rules"),
+    *(
+        (name, _OWN_SECRET, "the name of a Secret in the same namespace")
+        for name in SECRET_REFS.values()
+    ),
+    ("visibility", "{}.lowerAscii() in ['public', 'private']", "public or private"),
+    *(
+        (
+            it.annotation,
+            _IS_SWITCH if it.type is BOOLEAN else _matching(it.type.pattern),
+            it.type.allowed,
+        )
+        for it in OPTIONS
+    ),
+    ("health-check-path", _matching("/[!-_a-~]*"), "a path that begins with /"),
+    ("health-check-interval", _matching("[0-9]{1,5}s?"), "a number of seconds"),
+    ("health-check-port", _matching("[0-9]{1,5}"), "a port"),
+    ("health-check-mode", "{}.lowerAscii() in ['http', 'tcp']", "http or tcp"),
+    ("health-check-status", _matching("[1-5][0-9][0-9]"), "one HTTP status"),
+    ("rewrite-path", _matching("[!-_a-~]+"), "a path without spaces and backticks"),
+    (
+        "rewrite-type",
+        f"{{}}.lowerAscii().replace('-', '') in {cel.texts([it.lower() for it in REWRITES])}",
+        f"one of {', '.join(REWRITES)}",
+    ),
+)
+
+
+# Parts of expressions
+
+
+def _read_keys() -> list[str]:
+    ours = [PREFIX + name for name in annotations.NAMES]
+    records = [dns_requests.REGISTER, dns_requests.HOSTS, dns_requests.TARGET_IP]
+    return [*ours, *records, annotations.LEGACY_CLASS, annotations.CANARY]
+
+
+def _map_of(thing: str, field: str) -> str:
+    return f"has({thing}.metadata.{field}) ? {thing}.metadata.{field} : {{}}"
+
+
+def _value(key: str) -> str:
+    """Return the value of an annotation without the spaces around it; empty if it is absent."""
+    return f"variables.annotations[?{cel.text(key)}].orValue('').trim()"
+
+
+def _is(key: str, words: Iterable[str]) -> str:
+    return f"{_value(key)}.lowerAscii() in {cel.texts(sorted(words))}"
+
+
+def _name_in(key: str, pattern: str) -> str:
+    """Return the normal form of the name in an annotation; empty if only pic can read it."""
+    plain = f"!{_value(key)}.matches({cel.text(cel.BEYOND_ASCII)})"
+    readable = f"{_value(key)}.matches({cel.whole(pattern)}) && {plain}"
+    return f"{readable} ? {_value(key)}.find({cel.text(cel.NAME)}).lowerAscii() : ''"
+
+
+def _solver_label() -> str:
+    return f"variables.labels[?{cel.text(selection.SOLVER_LABEL)}].orValue('') == 'true'"
+
+
+def _is_solver_path(path: str) -> str:
+    service = cel.text(selection.SOLVER_SERVICE)
+    return f"(has({path}.backend.service) && {path}.backend.service.name.startsWith({service}))"
+
+
+def _solver_paths() -> str:
+    """Return whether an Ingress has only paths of a challenge of cert-manager."""
+    challenge = cel.text(selection.CHALLENGE)
+    each = f"{_is_solver_path('path')} || has(path.path) && path.path.startsWith({challenge})"
+    return (
+        "(!has(object.spec.defaultBackend) && variables.paths.exists(paths, size(paths) > 0)"
+        f" && variables.paths.all(paths, paths.all(path, {each})))"
+    )
+
+
+def _rule_hosts() -> str:
+    """Return the hosts of the rules that can be public, without those of challenges alone."""
+    solving = (
+        "has(rule.http) && size(rule.http.paths) > 0 &&"
+        f" rule.http.paths.all(path, {_is_solver_path('path')})"
+    )
+    return (
+        "variables.rules.filter(rule, has(rule.host) && rule.host.contains('.')"
+        f" && !rule.host.contains('*') && !({solving})).map(rule, rule.host)"
+    )
+
+
+def _cel_map(entries: Mapping[str, str]) -> str:
+    return "{" + ", ".join(f"{key}: {value}" for key, value in entries.items()) + "}"
+
+
+def _port_rule() -> Validation:
+    return Validation(
+        "size(variables.refused) == 0",
+        f"{wording.setting('portPolicy')} does not allow a port in this namespace",
+        "variables.refused[0] + ' is not allowed in namespace ' + request.namespace + ': a port"
+        f" has no login, so {wording.setting('portPolicy')} has to list it'",
+    )

@@ -1,0 +1,1 @@
+"""Parses the objects of the Gateway API."""

@@ -1,0 +1,80 @@
+"""Parses the objects of the Gateway API together: routes, their parents, grants and policies."""
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
+from functools import partial
+
+from pic.core.json_values import Raw
+from pic.model.ingress import Gateway, Ingress, Installation
+from pic.model.plan import Snapshot
+from pic.model.proxies import Filter
+from pic.settings.kinds import GATEWAY, GATEWAY_CLASS, GRANT, HTTP_ROUTE, LISTENER_SET
+from pic.snapshot.assemble import Assembly
+from pic.snapshot.gateways import gateway, http_route
+from pic.snapshot.loose import part, word
+from pic.snapshot.parse import PROXY_LABELS, identity
+from pic.snapshot.projection import projected
+from pic.snapshot.proxies import backend_tls, listeners
+from pic.snapshot.proxies.policies import Policies
+
+
+def added_to(snapshot: Snapshot, assembly: Assembly) -> Snapshot:
+    """Return a snapshot with the routes, the Gateways and all that belongs to them."""
+    policies = Policies(assembly)
+    read = assembly.read(GATEWAY_CLASS, _gateway_class) or ()
+    classes = {name: controller for name, controller, _ in read}
+    installations = {name: installation for name, _, installation in read}
+    routes = (_marked(it, policies.of(it)) for it in assembly.sources(HTTP_ROUTE, http_route.route))
+    tls_policies = backend_tls.TlsPolicies(snapshot.services or (), assembly)
+    return replace(
+        snapshot,
+        ingresses=(*snapshot.ingresses, *map(tls_policies.marked, routes)),
+        gateways=tuple(
+            it._replace(installation=installations.get(it.head.class_name, it.installation))
+            for it in _parents(assembly, policies, classes)
+        ),
+        gateway_classes=classes,
+        grants=assembly.read(GRANT, gateway.grant) or (),
+    )
+
+
+def _gateway_class(body: Raw) -> tuple[str, str, Installation]:
+    namespaces = (
+        word(body, "metadata", "annotations", "meta.helm.sh/release-namespace"),
+        word(body, "spec", "parametersRef", "namespace"),
+    )
+    written = part(body, "metadata", "labels")
+    labels = tuple((key, word(written, key)) for key in PROXY_LABELS if key in written)
+    installation = Installation(tuple(filter(None, namespaces)), labels)
+    return identity(body, namespaced=False)[1], word(body, "spec", "controllerName"), installation
+
+
+def _parents(
+    assembly: Assembly, policies: Policies, classes: Mapping[str, str]
+) -> Iterator[Gateway]:
+    """Yield the Gateways and the ListenerSets, with what stands in front of their listeners."""
+    gateways = assembly.read(GATEWAY, partial(_with_spec, GATEWAY)) or ()
+    sets = assembly.read(LISTENER_SET, partial(_with_spec, LISTENER_SET)) or ()
+    by_key = {(GATEWAY, it.head.namespace, it.head.name): (it.head, spec) for it, spec in gateways}
+    for parent, spec in (*gateways, *sets):
+        head, gateway_spec = parent.head, spec
+        if parent.parent and parent.parent.key in by_key:
+            head, gateway_spec = by_key[parent.parent.key]
+        controller = classes.get(head.class_name) or head.class_name
+        found = (
+            *policies.of_parent(parent, head, controller),
+            *listeners.filters(spec, parent.head.about.title, gateway_spec, head.about.title),
+        )
+        yield parent._replace(head=_marked(parent.head, found))
+
+
+def _with_spec(kind: str, body: Raw) -> tuple[Gateway, Raw]:
+    parsed = gateway.gateway(body) if kind == GATEWAY else gateway.listener_set(body)
+    spec = part(projected(kind, body), "spec")
+    head = replace(parsed.head, class_name=word(spec, "gatewayClassName"))
+    return parsed._replace(head=head), spec
+
+
+def _marked(head: Ingress, filters: Iterable[Filter]) -> Ingress:
+    found = sorted(set(filters), key=lambda it: (it.name, it.section, it.kind, it.detail))
+    return replace(head, filters=tuple(found)) if found else head

@@ -1,0 +1,239 @@
+"""Parses an HTTPRoute into paths like those of an Ingress, and lists what does not fit. No I/O.
+
+A field of a rule that this module does not know counts as unsupported: a later version of the
+Gateway API may protect a path with it.
+"""
+
+import re
+from collections import Counter
+from collections.abc import Collection, Iterator, Sequence
+
+from pic.core.json_values import Raw, integer, mapping, maps, sequence, text
+from pic.core.text import not_filled_in
+from pic.model import access, names
+from pic.model.access import Rewrite
+from pic.model.ingress import (
+    Acceptance,
+    HttpRoute,
+    Ingress,
+    IngressPath,
+    PathType,
+    RouteRule,
+    Rule,
+    ServiceBackend,
+)
+from pic.model.notices import Reason
+from pic.settings.kinds import SERVICE
+from pic.snapshot import parse
+from pic.snapshot.gateways.gateway import condition, parent_ref
+from pic.snapshot.loose import kind_of, maps_at
+from pic.snapshot.proxies.route_rules import proxy_rule
+
+_PATH_TYPES = {
+    "PathPrefix": PathType.PREFIX,
+    "Exact": PathType.EXACT,
+    "RegularExpression": PathType.IMPLEMENTATION_SPECIFIC,
+}
+_REWRITES = {
+    "ReplacePrefixMatch": ("replacePrefixMatch", "prefix"),
+    "ReplaceFullPath": ("replaceFullPath", "exact"),
+}
+_IGNORED = ("timeouts", "retry", "sessionPersistence")
+_OF_RULE = frozenset({"name", "matches", "filters", "backendRefs", *_IGNORED})
+_OF_BACKEND = frozenset({"group", "kind", "namespace", "name", "port", "weight"})
+# Without `$`, which the proxy would take for a group of the expression.
+_NEW_PATH = re.compile(r"/[-A-Za-z0-9/._~!&'()*+,;=:@%]{0,1023}")
+# What Pangolin takes: a token, and printable ASCII that is no template.
+_NAME = r"(?!(?i:host)(:|$))[-A-Za-z0-9!#$%&'*+.^_|~]+"
+_HEADER = re.compile(_NAME + r": (?!.*\{\{)[ -~]+")
+_OF_REQUEST, _OF_RESPONSE = "requestHeaderModifier", "responseHeaderModifier"
+_MODIFIERS = {"RequestHeaderModifier": _OF_REQUEST, "ResponseHeaderModifier": _OF_RESPONSE}
+
+
+def route(body: Raw) -> Ingress:
+    """Parse an HTTPRoute.
+
+    Raises:
+        MalformedError: A field has the wrong type, or a name is not legal.
+    """
+    head, spec = parse.source(body, names.HTTP_ROUTE), mapping(body.get("spec"), "spec")
+    namespace = head.keywords["namespace"]
+    hostnames = [text(it) for it in sequence(spec.get("hostnames"), "spec.hostnames")]
+    parents = [parent_ref(it, namespace) for it in maps(spec.get("parentRefs"), "spec.parentRefs")]
+    written = maps(spec.get("rules"), "spec.rules") or [{}]
+    rules = [
+        _RuleReader(f"spec.rules[{at}]", namespace).read(rule)
+        for at, rule in enumerate(written)
+        if not _redirects_to_https(rule, hostnames)
+    ]
+    title = f"{names.HTTP_ROUTE} {namespace}/{head.keywords['name']}"
+    served = (
+        proxy_rule(it, namespace, title, redirects=_has_redirect(it, hostnames)) for it in written
+    )
+    parsed = HttpRoute(tuple(parents), tuple(rules), _status(body, namespace), tuple(served))
+    return head(rules=tuple(map(Rule, hostnames)), route=parsed)
+
+
+def _status(body: Raw, namespace: str) -> tuple[Acceptance, ...] | None:
+    status = mapping(body.get("status"), "status")
+    if parse.PROPOSED in status:
+        return None
+    generation = integer(mapping(body.get("metadata"), "metadata").get("generation")) or 0
+    return tuple(
+        Acceptance(
+            parent_ref(mapping(entry.get("parentRef"), "parentRef"), namespace),
+            "" if text(it.get("status")).lower() == "true" else condition(it),
+            # Some controllers do not say which generation they have seen.
+            stale=(integer(it.get("observedGeneration")) or generation) < generation,
+        )
+        for entry in maps(status.get("parents"), "status.parents")
+        for it in maps(entry.get("conditions"), "conditions")
+        if it.get("type") == "Accepted"
+    )
+
+
+def _has_redirect(rule: Raw, hostnames: Sequence[str]) -> bool:
+    """Say whether a rule redirects to HTTPS, whatever its other filters do."""
+    return any(_redirects_to_https({"filters": [it]}, hostnames) for it in maps_at(rule, "filters"))
+
+
+def _redirects_to_https(rule: Raw, hostnames: Sequence[str]) -> bool:
+    match rule.get("filters"):
+        case [{"type": "RequestRedirect", "requestRedirect": {"scheme": "https", **rest}}]:
+            is_same_host = not rest.get("hostname") or hostnames == [rest["hostname"]]
+            return is_same_host and rest.get("port") in (None, 443) and not rest.get("path")
+        case _:
+            return False
+
+
+class _RuleReader:
+    """Collects what is unsupported while it reads one rule."""
+
+    def __init__(self, where: str, namespace: str) -> None:
+        self.where, self.namespace = where, namespace
+        self.unsupported: list[str] = []
+        self.mistakes: list[tuple[Reason, str]] = []
+        self.filters: list[str] = []
+        self.rewrite: Rewrite | None = None
+        self.host_header: str | None = None
+        self.headers: dict[str, tuple[str, ...]] = {}
+
+    def read(self, body: Raw) -> RouteRule:
+        self.only(body, _OF_RULE, self.where)
+        for where, item in self.items(body, "filters"):
+            self.filter(item, where)
+        backends = self.backends(body)
+        matches = self.items(body, "matches") or [(self.where, {})]
+        return RouteRule(
+            self.where,
+            tuple(self.path(item, where, backends) for where, item in matches),
+            tuple(self.unsupported),
+            tuple(self.filters),
+            tuple(f"{self.where}.{name}" for name in _IGNORED if body.get(name)),
+            self.host_header,
+            self.headers.get(_OF_REQUEST) or None,
+            tuple(self.mistakes),
+            self.headers.get(_OF_RESPONSE) or None,
+        )
+
+    def items(self, body: Raw, name: str) -> list[tuple[str, Raw]]:
+        if name not in body:
+            return []
+        where = f"{self.where}.{name}"
+        return [(f"{where}[{at}]", item) for at, item in enumerate(maps(body[name], where))]
+
+    def only(self, body: Raw, known: Collection[str], where: str) -> None:
+        if others := body.keys() - known:
+            self.unsupported += sorted(f"{where}.{key}" for key in others if body[key])
+
+    def mistake(self, reason: Reason, where: str, value: object, allowed: str) -> None:
+        shown = text(value)[:80]
+        variable = not_filled_in(shown)
+        message = f"{where} is {shown!r}{variable and f' ({variable})'}, but must be {allowed}"
+        self.mistakes.append((reason, message))
+
+    def path(self, match: Raw, where: str, backends: Sequence[ServiceBackend]) -> IngressPath:
+        self.only(match, ("path",), where)
+        path = mapping(match.get("path"), f"{where}.path")
+        kind = _PATH_TYPES.get(text(path.get("type")) or "PathPrefix")
+        needs_prefix = self.rewrite is not None and self.rewrite.kind == "prefix"
+        if kind is None:
+            allowed = f"one of {', '.join(_PATH_TYPES)}"
+            self.mistake(Reason.ROUTE_UNSUPPORTED, f"{where}.path.type", path["type"], allowed)
+        if kind is None or (needs_prefix and kind is not PathType.PREFIX):
+            self.unsupported.append(f"{where}.path.type")
+        first, others = next(iter(backends), None), tuple(backends[1:])
+        value = text(path.get("value")) or "/"
+        return IngressPath(value, kind or PathType.EXACT, first, where, others, self.rewrite)
+
+    def backends(self, body: Raw) -> list[ServiceBackend]:
+        weights: dict[ServiceBackend, int] = {}
+        for where, item in self.items(body, "backendRefs"):
+            weight = 1 if item.get("weight") is None else integer(item["weight"])
+            if weight is None or weight < 0:
+                self.unsupported.append(f"{where}.weight")
+            elif weight:
+                backend = self.backend(item, where)
+                weights[backend] = weights.get(backend, 0) + weight
+        if len(set(weights.values())) > 1:
+            self.unsupported.append(f"{self.where}.backendRefs (unequal weights)")
+        if not weights and not self.unsupported:
+            self.unsupported.append(f"{self.where}.backendRefs (no backend gets the requests)")
+        return list(weights)
+
+    def backend(self, body: Raw, where: str) -> ServiceBackend:
+        self.only(body, _OF_BACKEND, where)
+        if (kind := kind_of(body, SERVICE, group="")) != SERVICE:
+            self.unsupported.append(f"{where}.kind ({kind[:80]})")
+        if body.get("port") is not None and integer(body["port"]) is None:
+            allowed = "a number without quotes, because a route cannot refer to a port by name"
+            self.mistake(Reason.BACKEND_INVALID, f"{where}.port", body["port"], allowed)
+        namespace = text(body.get("namespace")) or self.namespace
+        return ServiceBackend(text(body.get("name")), integer(body.get("port")), namespace)
+
+    def filter(self, body: Raw, where: str) -> None:
+        kind = text(body.get("type"))[:80]
+        if kind == "URLRewrite":
+            self.url(mapping(body.get("urlRewrite"), where), f"{where}.urlRewrite")
+        # Snapshot files of earlier releases have only the type of a ResponseHeaderModifier.
+        elif (name := _MODIFIERS.get(kind)) and (name in body or name == _OF_REQUEST):
+            lines = self.modifier(mapping(body.get(name), where), f"{where}.{name}")
+            # The API server refuses a second filter of a type, and it would replace the first.
+            if self.headers.setdefault(name, lines) != lines:
+                self.unsupported.append(f"{where} (a second {kind})")
+        else:
+            self.unsupported.append(f"{where} ({kind})")
+            return
+        self.filters.append(f"{where} ({kind})")
+
+    def url(self, body: Raw, where: str) -> None:
+        self.host_header = text(body.get("hostname")) or None
+        if self.host_header and not names.is_object_name(self.host_header):
+            self.unsupported.append(f"{where}.hostname")
+        if path := mapping(body.get("path"), f"{where}.path"):
+            name, kind = _REWRITES.get(text(path.get("type")), ("", ""))
+            self.rewrite = Rewrite(text(path.get(name)) or "/", kind)
+            if not kind or not _NEW_PATH.fullmatch(self.rewrite.path):
+                self.unsupported.append(f"{where}.path")
+
+    def modifier(self, body: Raw, where: str) -> tuple[str, ...]:
+        # And of `remove`, they have only whether it lists anything.
+        listed = None if isinstance(body.get("remove"), bool) else body.get("remove")
+        self.only(body, ("set", "add", "remove") if listed else ("set", "add"), where)
+        rows = [*maps(body.get("set"), f"{where}.set"), *maps(body.get("add"), f"{where}.add")]
+        removed = {text(it).lower(): text(it) for it in sequence(listed, f"{where}.remove")}
+        problems = _header_problems(lines := access.header_lines(rows), removed.values())
+        self.unsupported += (f"{where} ({problem})" for problem in problems)
+        # The proxy removes a header that has no value.
+        return tuple(sorted((*lines, *(f"{name}: " for name in removed.values()))))
+
+
+def _header_problems(lines: Sequence[str], removed: Collection[str]) -> Iterator[str]:
+    counts = Counter(line.partition(": ")[0].lower() for line in (*lines, *removed))
+    yield from (f"header {name[:80]}" for name in removed if not re.fullmatch(_NAME, name))
+    for line in lines:
+        name = line.partition(": ")[0]
+        if access.is_secret_header(name):
+            yield f"header {name[:80]} may be a credential, which reviews and the state would show"
+        elif counts[name.lower()] > 1 or not _HEADER.fullmatch(line):
+            yield f"header {name[:80]}"

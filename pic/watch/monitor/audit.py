@@ -1,0 +1,187 @@
+"""Reads the hosts in Pangolin whole and in turn, with a fixed budget of requests for each resync.
+
+Only this finds what someone has changed in the dashboard, or what a restored backup has brought
+back. It reads a few hosts at a time, so that the loop can renew the Lease and deploy in between.
+"""
+
+from collections.abc import Callable, Collection, Iterable
+from dataclasses import dataclass, field
+
+from pic.core.errors import TargetError
+from pic.model.published import Depth, HostReading, Published, Question
+from pic.model.resource_id import ResourceId
+from pic.planning.depths import Focus, Purpose, what_to_read
+from pic.run.audited import Audited
+from pic.run.situation import RunContext
+from pic.targets.base.interface import HostReader
+from pic.watch.monitor.rotation import Rotation
+from pic.watch.status.handover import Handover
+
+BUDGET = 300
+
+
+@dataclass
+class Audit:
+    """What the watcher has read of single resources, and how long each reading counts.
+
+    Attributes:
+        connect: Returns a new reader for an organisation.
+        published: What the last plan was made from; None if Pangolin did not answer.
+        readings: The best reading of each resource, however old.
+        recent: The readings that the next plan need not repeat.
+        doubted: What the next run has to read although the list shows no difference.
+        is_late: Whether a resync has come before the turn of the last one had ended.
+    """
+
+    connect: Callable[[Published], HostReader]
+    budget: int = BUDGET
+    published: Published | None = field(default=None, init=False)
+    readings: dict[ResourceId, HostReading] = field(default_factory=dict, init=False)
+    recent: dict[ResourceId, HostReading] = field(default_factory=dict, init=False)
+    doubted: frozenset[ResourceId] = field(default=frozenset(), init=False)
+    is_late: bool = field(default=False, init=False)
+    _questions: dict[ResourceId, Question] = field(default_factory=dict, init=False)
+    _faulty: Collection[str] = field(default=(), init=False)
+    _changing: Collection[str] = field(default=(), init=False)
+    _unsettled: Collection[str] = field(default=(), init=False)
+    _given: frozenset[ResourceId] = field(default=frozenset(), init=False)
+    _rotation: Rotation = field(default_factory=Rotation, init=False)
+    _reader: HostReader | None = field(default=None, init=False)
+    _requests_left: int = field(default=0, init=False)
+    _was_deployed: bool = field(default=False, init=False)
+
+    @property
+    def is_busy(self) -> bool:
+        """Whether `step` has hosts to read."""
+        return bool(self._rotation.queue)
+
+    def resync(self) -> None:
+        """Begin a turn with a new budget, unless the last one goes on."""
+        self.recent = {}
+        self.is_late = self.is_busy
+        if not self.is_late:
+            self._requests_left = self.budget
+            rows = [it.row for it in self._questions.values()]
+            urgent = {it.id for it in rows if it.host in self._faulty or not self._is_whole(it.id)}
+            self._rotation.begin(rows, urgent)
+
+    def step(self, now: str) -> None:
+        """Read the next few hosts.
+
+        Raises:
+            TargetError: Pangolin does not answer. That ends the turn.
+        """
+        try:
+            self._read_batch(now)
+        except TargetError:
+            self._requests_left = 0
+            self._end_turn()
+            raise
+        if not self.is_busy:
+            self._end_turn()
+
+    def planned(
+        self, audited: Audited, faulty: Collection[str], closings: RunContext | None
+    ) -> None:
+        """Take in a new plan, the hosts that it shows in error, and the plan of a refused run."""
+        planned, observed = audited.planned, audited.observed.snapshot.published
+        self.published = planned.snapshot.published
+        if self.published is None or observed is None:
+            # What was read stays: a Pangolin that is down has not mended any host.
+            self._questions, self.recent = {}, {}
+            self._end_turn()
+            return
+        to_run = closings if closings and not closings.lacks_hosts else planned
+        whole = what_to_read(to_run.snapshot, to_run.plan, to_run.memory, Focus(Purpose.REPORT))
+        self._questions = {it.row.id: it for it in whole}
+        self._rotation.follow(self._questions)
+        self.readings, self.doubted = dict(observed.readings), audited.doubted
+        self._faulty, self._changing = faulty, planned.changes.names
+        self._unsettled = _unsettled(planned, (it.row.host for it in whole))
+
+        self._keep_recent(to_run.snapshot.published or self.published)
+        if not self.is_busy:
+            self._end_turn()
+            self._spend_the_rest()
+
+    def run_started(self) -> frozenset[ResourceId]:
+        """Return the resources that this run has to read."""
+        self._given = self.doubted
+        return self.doubted
+
+    def run_ended(self, *, has_deployed: bool) -> None:
+        """Forget what the run has outdated. A doubt stays until a run has dealt with it."""
+        self._was_deployed = has_deployed
+        # An evaluation beside the run may have raised doubts that the run has never heard of.
+        untold = self.doubted - self._given
+        for resource, question in self._questions.items():
+            if question.row.host in self._unsettled:
+                self.recent.pop(resource, None)
+            if has_deployed and question.row.host in self._changing and resource not in untold:
+                self.readings.pop(resource, None)
+
+    def leader_changed(self) -> None:
+        """End the turn, and let no plan rely on a reading from before another watcher's runs."""
+        self._end_turn()
+        self.recent = {}
+
+    def reconnect(self) -> None:
+        """Go on with a new reader, which takes the key as it is now."""
+        self._reader = None
+
+    def handover(self, *, is_current: bool) -> Handover:
+        """Return what the status is made from; the lists only if they have just been read."""
+        return Handover(self.readings, self.published if is_current else None)
+
+    def _keep_recent(self, published: Published) -> None:
+        """Keep the readings of a plan, and the deeper ones of a turn that goes on."""
+        self.recent = dict(self.recent) if self.is_busy else {}
+        for resource, reading in published.readings.items():
+            of_turn = self.recent.get(resource)
+            if of_turn is None or not of_turn.answers(reading.question):
+                self.recent[resource] = reading
+
+    def _spend_the_rest(self) -> None:
+        """Read new and changed hosts at once, as far as the budget of this resync lasts."""
+        if self._was_deployed and self._requests_left > 0:
+            rows = (it.row for it in self._questions.values())
+            self._rotation.begin(it for it in rows if not self._is_whole(it.id))
+        self._was_deployed = False
+
+    def _read_batch(self, now: str) -> None:
+        if self._reader is None:
+            self._reader = self.connect(self.published or Published())
+        size = self._reader.batch_size(self._requests_left)
+        if size == 0:
+            self._requests_left = 0
+            self._end_turn()
+            return
+        batch = self._rotation.take(size)
+        sent = self._reader.requests
+        answers = self._reader.read([self._questions[it] for it in batch], now)
+        self._requests_left -= self._reader.requests - sent
+        self._rotation.answered(batch)
+        for resource, answer in answers.items():
+            earlier = self.readings.get(resource)
+            if answer.problem and not (earlier and earlier.problem):
+                # The cause may pass, and the host is in error until it is read again.
+                self._rotation.ask_again(resource)
+        self.readings.update(answers)
+        self.recent.update(answers)
+
+    def _end_turn(self) -> None:
+        self._rotation.queue.clear()
+        self._reader, self.is_late = None, False
+
+    def _is_whole(self, resource: ResourceId) -> bool:
+        reading = self.readings.get(resource)
+        return reading is not None and reading.question.depth is Depth.WHOLE
+
+
+def _unsettled(planned: RunContext, hosts: Iterable[str]) -> set[str]:
+    """Return the hosts that the next run may write to."""
+    plan, memory = planned.plan, planned.memory
+    unsettled = {*planned.changes.names, *(it.host for it in plan.held)}
+    unsettled.update(it.host for it in plan.resources if it.held)
+    unsettled.update(it for it in hosts if not memory.is_confirmed(it))
+    return unsettled

@@ -1,0 +1,1 @@
+"""Starts `pic up` as a child process, and reads how it ended."""

@@ -1,0 +1,174 @@
+"""Decides from the last reports whether a watcher is healthy, and counts hosts by state. No I/O."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
+from datetime import timedelta
+
+from pic.core.frozen import frozen
+from pic.model.notices import Level, Notice
+from pic.model.plan import Plan
+from pic.targets import registry as all_targets
+from pic.watch.runner.faults import RUN, Fault
+
+# The longest wait after a failed run, in seconds, as in `schedule.Intervals`.
+LONGEST_BACKOFF = 300.0
+
+
+@frozen
+class MaxAges:
+    """How old the last sign of life may be, in seconds.
+
+    Attributes:
+        beat: Of the loop.
+        contact: Of the API server.
+        run: Of the last evaluation or run.
+    """
+
+    beat: float = 60.0
+    contact: float = 90.0
+    run: float = 1500.0
+
+    @classmethod
+    def for_resync(cls, period: timedelta, longest_run: float) -> "MaxAges":
+        """Return the ages for a resync period, and for the longest run in seconds.
+
+        A watcher may miss one resync, or wait once after a failed run.
+        """
+        return cls(run=2 * max(period.total_seconds(), LONGEST_BACKOFF) + longest_run)
+
+
+DEFAULT_MAX_AGES = MaxAges()
+
+
+@frozen
+class HealthCheck:
+    """One line of an answer."""
+
+    name: str
+    ok: bool
+    reason: str = ""
+
+    def __str__(self) -> str:
+        # The form in which the API server answers /readyz?verbose.
+        suffix = f": {self.reason}" if self.reason else ""
+        return f"[{'+' if self.ok else '-'}]{self.name}{suffix}"
+
+
+@dataclass(slots=True)
+class HealthState:
+    """What the watcher last reported about itself. Times are seconds of one clock.
+
+    Attributes:
+        beat_at: When the loop last went round.
+        contact_at: When the API server last answered.
+        leading: None before the first election.
+        obstacle: Why the watcher cannot get its Lease, unless another one holds it.
+        has_live_leader: Whether this standby has lately seen another watcher renew the Lease.
+        synced: For each kind, whether the store has all its objects.
+        checked_at: When a run or an evaluation last found out whether there is work.
+        run_started_at: When the current run started.
+        oldest_change_at: When the oldest change came that waits for a run.
+        failing: The faults of the last run; None until a run of this leader has ended.
+        is_refused: Whether the guard has refused that run, which then says nothing of its targets.
+        unread: The targets that the last evaluation could not read.
+        silent: The targets that did not answer the last ping.
+    """
+
+    beat_at: float
+    contact_at: float | None = None
+    leading: bool | None = None
+    obstacle: str = ""
+    has_live_leader: bool = False
+    synced: dict[str, bool] = field(default_factory=dict)
+    checked_at: float | None = None
+    run_started_at: float | None = None
+    oldest_change_at: float | None = None
+    failing: dict[str, Fault] | None = None
+    is_refused: bool = False
+    unread: dict[str, Fault] = field(default_factory=dict)
+    silent: dict[str, Fault] = field(default_factory=dict)
+
+    @property
+    def faults(self) -> dict[str, Fault]:
+        """All that keeps a leader from working, by target or under `RUN`."""
+        # Otherwise a run decides, since it waits longer for an answer than an evaluation does.
+        unread = self.unread if self.is_refused else {}
+        return {**unread, **(self.failing or {}), **self.silent}
+
+
+def ready(
+    state: HealthState, now: float, max_ages: MaxAges, targets: Sequence[str]
+) -> Iterator[HealthCheck]:
+    """Yield the checks of readiness."""
+    if state.obstacle:
+        reason = f"cannot get the Lease: {state.obstacle}; see the log"
+        yield HealthCheck("leader", ok=False, reason=reason)
+        return
+    if not state.leading:
+        yield _standby(state)
+        return
+    yield HealthCheck("leader", ok=True)
+    yield check_age("api", state.contact_at, now, max_ages.contact)
+    if not state.synced:
+        yield HealthCheck("caches", ok=False, reason="none yet")
+    for kind, ok in sorted(state.synced.items()):
+        yield HealthCheck(f"cache {kind}", ok, "" if ok else "not synced")
+    faults = state.faults
+    if RUN in faults:
+        yield HealthCheck("run", ok=False, reason=faults[RUN].reason)
+    elif state.failing is None:
+        yield HealthCheck("run", ok=False, reason="none has ended yet")
+    else:
+        yield check_age("run", state.checked_at, now, max_ages.run)
+    for target in targets:
+        yield _target(target, faults.get(target), is_tried=state.failing is not None)
+
+
+def _standby(state: HealthState) -> HealthCheck:
+    if state.leading is None:
+        return HealthCheck("leader", ok=False, reason="not known yet")
+    # A standby does nothing that could be checked, so it is ready only behind a watcher that lives.
+    if state.has_live_leader:
+        return HealthCheck("leader", ok=True, reason="standby")
+    return HealthCheck(
+        "leader", ok=False, reason="waiting for the Lease to be renewed or to expire"
+    )
+
+
+def _target(name: str, fault: Fault | None, *, is_tried: bool) -> HealthCheck:
+    if fault:
+        return HealthCheck(f"target {name}", ok=False, reason=fault.reason)
+    return HealthCheck(f"target {name}", is_tried, "" if is_tried else "not tried yet")
+
+
+def check_age(name: str, last: float | None, now: float, max_age: float) -> HealthCheck:
+    """Check that something happened, and not too long ago."""
+    if last is None:
+        return HealthCheck(name, ok=False, reason="none yet")
+    age = max(0.0, now - last)
+    if age <= max_age:
+        return HealthCheck(name, ok=True)
+    return HealthCheck(
+        name, ok=False, reason=f"the last one was {age:.0f} s ago, and the limit is {max_age:.0f} s"
+    )
+
+
+def host_counts(
+    plan: Plan, notices: Iterable[Notice], targets: Iterable[str]
+) -> dict[tuple[str, str], int]:
+    """Count hosts by target and state.
+
+    A host is refused if a warning names it and no target has it. A notice does not say which target
+    it is about, so a refused host counts for each target.
+    """
+    states = {str(target.name): target.hosts(plan) for target in map(all_targets.load, targets)}
+    # The notice of a held DNS record names it with its family, as in `a.example.com/A`.
+    warned = {it.host.partition("/")[0] for it in notices if it.level is Level.WARNING and it.host}
+    refused = warned.difference(*states.values())
+    counts: dict[tuple[str, str], int] = {}
+    for target in targets:
+        held = sum(states[target].values())
+        counts[target, "declared"] = len(states[target]) - held
+        counts[target, "held"] = held
+        counts[target, "refused"] = len(refused)
+    return counts

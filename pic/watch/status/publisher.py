@@ -1,0 +1,89 @@
+"""Decides when the watcher publishes its status, and starts the process that does it.
+
+That process reads the cluster itself and makes the reports, so the watcher stays small. It gets
+what the watcher has read of Pangolin, and repeats none of those requests.
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from pic.core.logs import Log
+from pic.model.plan import Plan
+from pic.watch.runner.child_process import ChildProcess
+from pic.watch.schedule import NEVER, EvaluationResult
+from pic.watch.status.handover import HANDOVER_VARIABLE, Handover, as_file
+
+# Gives the process the error of the last run, which no object in the cluster shows.
+ERROR_VARIABLE = "PIC_LAST_ERROR"
+# Gives it the digests that approve that run, if the guard has refused it.
+DIGEST_VARIABLE = "PIC_LAST_DIGEST"
+_LONGEST_ERROR = 4_000
+# A pending host gets ready without any change in the cluster, for example once newt has connected.
+FIRST_RETRY = 10.0
+
+
+@dataclass
+class Publisher:
+    """Publishes after each run, at each resync, and when an evaluation finds something new.
+
+    Attributes:
+        command: Publishes the status, and exits with code 0 if all hosts are well.
+        wake: Called once the process has ended.
+    """
+
+    command: Sequence[str]
+    environment: Mapping[str, str]
+    log: Log
+    wake: Callable[[], None]
+    handover: Handover = field(default_factory=Handover, init=False)
+    _child: ChildProcess | None = field(default=None, init=False)
+    _due_at: float = field(default=NEVER, init=False)
+    _retry: float = field(default=FIRST_RETRY, init=False)
+    _seen: int = field(default=0, init=False)
+    _error: str = field(default="", init=False)
+    _digest: str = field(default="", init=False)
+
+    def evaluated(self, verdict: EvaluationResult, plan: Plan | None, *, is_resync: bool) -> None:
+        """Take in an evaluation, and its plan if it has made one."""
+        seen = hash((verdict, plan.held, plan.sources)) if plan else self._seen
+        if verdict.in_sync and self._error:
+            self.run_ended("")
+        if seen != self._seen:
+            self._seen, self._retry, self._due_at = seen, FIRST_RETRY, -NEVER
+        elif is_resync:
+            self._due_at = -NEVER
+
+    def run_ended(self, error: str, digest: str = "") -> None:
+        """Take in the end of a run, with its error and the digest that would approve it."""
+        self._digest = digest
+        self._error, self._retry, self._due_at = error[:_LONGEST_ERROR], FIRST_RETRY, -NEVER
+
+    def check(self, now: float) -> float:
+        """Start the process if that is due, and return when to check again."""
+        if self._child and self._child.exit_code is not None:
+            if self._child.wait():
+                # The resync bounds the wait.
+                self._due_at, self._retry = min(self._due_at, now + self._retry), 2 * self._retry
+            self._child = None
+        if self._child is None and now >= self._due_at:
+            environment = {
+                **self.environment,
+                ERROR_VARIABLE: self._error,
+                DIGEST_VARIABLE: self._digest,
+                HANDOVER_VARIABLE: "1",
+            }
+            with as_file(self.handover) as file:
+                self._child = ChildProcess(
+                    self.command, environment, self.log, self.wake, stdin=file
+                )
+            self._due_at = NEVER
+        if self._due_at > now:
+            # A retry is to see whether a site has come online, so it needs new lists.
+            self.handover = Handover(self.handover.readings)
+        return NEVER if self._child else self._due_at
+
+    def stop(self) -> None:
+        """End the process, if there is one. The status is then still due."""
+        if self._child:
+            self._child.terminate()
+            self._child, self._due_at = None, -NEVER

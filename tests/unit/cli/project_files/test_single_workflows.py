@@ -1,0 +1,219 @@
+"""Tests the files of `pic init --ci FORGE --only PART`."""
+
+import hashlib
+import re
+from argparse import Namespace
+from pathlib import Path
+
+import pytest
+import yaml
+
+from pic.cli import renderers
+from pic.cli.main import main
+from pic.cli.project_files import pipeline_files, scaffold, single_workflows, wheel
+from pic.core import origin, wording
+from pic.core.origin import Origin
+from pic.settings.parse import parse
+from tests.support.api import Answer
+from tests.support.fakes import ENVIRONMENT
+from tests.support.forge import KINDS
+from tests.support.wording import says
+
+COMMIT = "c" * 40
+REVIEW = Path(".github/workflows/pic-review-prod.yml")
+
+
+@pytest.fixture(autouse=True)
+def installed(request, tmp_path, monkeypatch):
+    found = getattr(request, "param", Origin("git", "https://git.example/pic", COMMIT))
+    monkeypatch.setattr(origin, "origin", lambda: found)
+    monkeypatch.chdir(tmp_path)
+
+
+def review(forge="github", *flags):
+    return main(["init", f"--ci={forge}", "--only=review", *flags], {})
+
+
+def schedule(forge="github", stack="prod", given=(), **variables):
+    settings, _ = parse({"targets": "pangolin-api", "registerNamespace": "pic", **dict(given)}, {})
+    environment = {"HOME": str(Path.cwd()), **variables}
+    return "\n".join(single_workflows.schedule(Path.cwd(), stack, forge, settings, environment))
+
+
+def files():
+    return {str(it): it.read_text() for it in Path().rglob("*") if it.is_file()}
+
+
+def test_the_review_is_one_file_whose_token_reaches_only_the_comment(capsys):
+    assert (review(), list(files())) == (0, [str(REVIEW)])
+
+    workflow = yaml.safe_load(REVIEW.read_text())
+    checkout, install, diff, comment = workflow["jobs"]["review"]["steps"]
+    assert workflow[True] == "pull_request"
+    assert checkout["with"] == {"fetch-depth": 0, "persist-credentials": False}
+    assert f"git+https://git.example/pic@{COMMIT}" in install["run"]
+    assert re.findall(r"python\S* (\S+)", str([install, diff, comment])) == ["-I"]
+    assert re.findall(r"\$\{\{.*?\}\}", str(workflow)) == [comment["env"]["PIC_COMMENT_TOKEN"]]
+    assert says(capsys.readouterr().out, str(REVIEW))
+
+
+@pytest.mark.parametrize(
+    "installed",
+    [
+        Origin("wheel"),
+        *(Origin("git", it, COMMIT) for it in ("file:///p", "ssh://h/p", "https://h/$p")),
+    ],
+    indirect=True,
+)
+def test_a_pic_that_no_runner_could_fetch_comes_as_a_wheel_with_its_hash(monkeypatch):
+    monkeypatch.setattr(wheel, "name", lambda: "pic.whl")
+    monkeypatch.setattr(wheel, "packed", lambda: b"wheel")
+
+    assert review() == 0
+
+    (path,) = files().keys() - {str(REVIEW)}
+    assert f"{path}#sha256={hashlib.sha256(b'wheel').hexdigest()}" in REVIEW.read_text()
+
+
+@pytest.mark.parametrize(
+    ("installed", "code"),
+    [(Origin("unknown"), 2), (Origin("checkout", "ssh://h/p", COMMIT), 0)],
+    indirect=["installed"],
+)
+def test_a_pic_that_cannot_be_packed_says_what_the_job_needs(code, monkeypatch, capsys):
+    monkeypatch.setattr(wheel, "name", lambda: "")
+
+    assert (review(), REVIEW.exists()) == (code, code == 0)
+    assert says("".join(capsys.readouterr()), "git")
+
+
+@pytest.mark.parametrize(
+    "flags", ["", "--ci=github --stack=$(id)", "--ci=github --site=a", "--ci=github --plugins"]
+)
+def test_wrong_flags_write_nothing(flags, capsys):
+    assert (main(["init", "--only=review", *flags.split()], {}), files()) == (2, {})
+    assert says(capsys.readouterr().err)
+
+
+@pytest.mark.parametrize("forge", KINDS)
+def test_both_can_be_added_and_an_edited_file_is_kept(forge):
+    review(forge)
+    assert says(schedule(forge), "applies no manifests", "PANGOLIN_API_KEY")
+    own = sorted(files().keys() - {".gitlab-ci.yml"})
+    assert (len(own), "__" in str(files())) == (2, False)
+    if forge == "gitlab":
+        assert [it["local"] for it in yaml.safe_load(files()[".gitlab-ci.yml"])["include"]] == own
+    for name in files():
+        Path(name).write_text("mine")
+
+    review(forge)
+    schedule(forge)
+
+    assert set(files().values()) == {"mine"}
+
+
+@pytest.mark.parametrize(
+    ("variables", "more", "is_in_cluster"),
+    [
+        ({}, set(), True),
+        ({"PULUMI_BACKEND_URL": "file:///srv"}, set(), True),
+        ({"PULUMI_CONFIG_PASSPHRASE": "hidden"}, {"PULUMI_CONFIG_PASSPHRASE"}, True),
+        ({"PULUMI_BACKEND_URL": "postgres://hidden"}, {"PULUMI_BACKEND_URL", "PGPASSWORD"}, False),
+        ({"PULUMI_ACCESS_TOKEN": "hidden"}, {"PULUMI_BACKEND_URL", "PULUMI_ACCESS_TOKEN"}, False),
+    ],
+)
+def test_the_schedule_names_only_the_secrets_that_the_stack_needs(variables, more, is_in_cluster):
+    said = schedule(**variables)
+
+    (text,) = files().values()
+    names = set(re.findall(r"secrets\.(\w+)", text))
+    assert names == {"KUBECONFIG_WRITE", "PANGOLIN_API_KEY", *more}
+    assert ("--state-namespace=pic" in text) == is_in_cluster
+    assert "hidden" not in text + said
+
+
+def test_a_second_stack_has_its_own_secrets_also_when_init_is_repeated():
+    pihole = {"targets": "pihole", "piholeUrl": "https://dns.example"}
+    for _ in range(2):
+        assert "PANGOLIN_API_KEY." in schedule()
+        assert "KUBECONFIG_WRITE_LAB, PIHOLE_PASSWORD_LAB." in schedule(stack="lab", given=pihole)
+
+
+@pytest.mark.parametrize("forge", KINDS)
+@pytest.mark.parametrize("only", ["review", "schedule"])
+def test_no_job_is_added_beside_the_full_pipeline(forge, only, capsys):
+    list(pipeline_files.write(Path.cwd(), "prod", forge))
+    before = files()
+
+    assert (main(["init", f"--ci={forge}", f"--only={only}"], {}), files()) == (2, before)
+    assert says(capsys.readouterr().err, "prod")
+
+
+def test_the_full_pipeline_is_not_added_beside_a_single_job(capsys):
+    review()
+
+    assert main(["init", "--ci=github"], {}) == 2
+    assert says(capsys.readouterr().err, str(REVIEW))
+
+
+@pytest.mark.usefixtures("root")
+def test_init_writes_the_schedule_with_the_namespace_of_the_register(api):
+    allowed = Answer({"status": {"allowed": True}})
+    api.set_answers("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", allowed)
+
+    main(["init", "--ci=github", "--only=schedule"], {**ENVIRONMENT, "HOME": str(Path.cwd())})
+
+    (file,) = Path(".github").rglob("*.yml")
+    assert "--stack=prod --state-namespace=pic\n" in file.read_text()
+
+
+@pytest.mark.usefixtures("root")
+@pytest.mark.parametrize("url", ["file:///p", "ssh://h/p", "https://h/p"])
+def test_a_new_project_gives_its_schedule_a_pic_and_one_advice(url, api, monkeypatch, capsys):
+    allowed = Answer({"status": {"allowed": True}})
+    api.set_answers("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", allowed)
+    monkeypatch.setattr(scaffold, "origin", lambda: Origin("git", url, COMMIT))
+    monkeypatch.setattr(wheel, "name", lambda: "pangolin_ingress_controller.whl")
+    monkeypatch.setattr(wheel, "packed", lambda: b"wheel")
+    Path("Pulumi.yaml").unlink(missing_ok=True)
+    words = ["init", "--ci=github", "--only=schedule", "--backend=file://state"]
+
+    main(words, {**ENVIRONMENT, "HOME": str(Path.cwd())})
+
+    out = capsys.readouterr().out
+    assert "The jobs install the pic" in out
+    assert re.findall("A team needs|Only this machine", out) == []
+    assert Path("vendor").exists() != url.startswith("https")
+    assert "requirements.txt" not in str(list(scaffold.write(Path.cwd())))
+
+
+@pytest.mark.parametrize(
+    ("forge", "verb", "stack", "backend", "advice"),
+    [
+        ("github", "diff", "prod", "", "input acknowledge"),
+        ("gitlab", "status", None, "", "variable PIC_ACKNOWLEDGE"),
+        ("github", "diff", "lab", "", "pic up"),
+        ("github", "diff", "prod", "s3://shared", "pic up"),
+        ("github", "up", "prod", "", "pic up"),
+    ],
+)
+def test_a_job_with_its_own_state_is_the_way_to_approve(forge, verb, stack, backend, advice):
+    Path("stacks").mkdir()
+    Path("stacks/Pulumi.prod.yaml").touch()
+    schedule(forge, PULUMI_BACKEND_URL=backend)
+
+    renderers.choose(Namespace(verb=verb, stack=stack), {})
+
+    assert advice in wording.approval("12")
+
+
+@pytest.mark.usefixtures("root")
+def test_init_says_how_to_run_pic_in_a_clone(api, capsys):
+    allowed = Answer({"status": {"allowed": True}})
+    api.set_answers("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", allowed)
+    Path("pic").mkdir()
+    Path("pic/__main__.py").touch()
+
+    main(["init"], {**ENVIRONMENT, "HOME": str(Path.cwd()), "PATH": ""})
+
+    assert ".venv/bin/python -m pic" in capsys.readouterr().out

@@ -1,0 +1,32 @@
+"""Tests that a host counts as exposed only if pic has seen it live."""
+
+import pytest
+
+from pic.model.notices import Ending, HostFate, Ref, SourceAccount
+from pic.model.plan import Plan, Record
+from pic.planning.changes import Changes, RecordChanges
+from pic.report.plans import accounts
+
+RECORD = Record("web.lan", "192.0.2.1", ())
+FATE = HostFate("web.lan", Ending.EXPOSED)
+PLAN = Plan(
+    records=(RECORD,),
+    sources=(SourceAccount(Ref("Ingress", "lab", "web"), FATE.ending, hosts=(FATE,)),),
+)
+
+
+@pytest.mark.parametrize(
+    ("records", "failed", "states", "is_empty"),
+    [
+        (RecordChanges(compared=True), {}, [], False),
+        (RecordChanges(compared=False), {}, ["unknown"], False),
+        (RecordChanges(compared=True, created=(RECORD,)), {}, ["planned"], True),
+        (RecordChanges(compared=True, created=(RECORD,)), {"web.lan/A": "403"}, ["failed"], True),
+    ],
+)
+def test_a_dns_record_is_as_pihole_has_it(records, failed, states, is_empty):
+    changes = Changes("pic.prod", "cluster-1", records=records, failed=failed)
+    absent = accounts.absent_hosts(PLAN, changes)
+
+    assert [it["state"] for it in accounts.unexposed(PLAN, changes)] == states
+    assert bool(accounts.none_exposed(PLAN.sources, absent)) is is_empty

@@ -1,0 +1,88 @@
+"""Tests that the verdict of a review names the worst, and claims no more than was read."""
+
+from dataclasses import replace
+
+import pytest
+
+from pic.core.errors import TargetError
+from pic.model.files import ProducerChange, Unrendered
+from pic.model.notices import Ending, Held, HostFate, Notice, Reason, Ref, SourceAccount, Verdict
+from pic.model.plan import Gap, OutsideChange, OutsideExposure, Plan, Record
+from pic.planning.changes import Changes, Move, RecordChanges, Update
+from pic.planning.guard.refusals import Refusal
+from pic.report import page
+from pic.report.plans import change_rows, markdown, text
+from pic.report.plans.review import StackRef, build
+from tests.support.deployed import make_live, wanted
+from tests.support.wording import says
+
+PROD, WEB = StackRef("pic", "prod"), Ref("Ingress", "apps", "web")
+PUBLIC, CLOSED = wanted("a.example.com"), wanted("a.example.com", sso=True)
+RECORD = Record("nas.lan", "192.0.2.1", ())
+MOVE = Held(PUBLIC.host, Verdict.MOVED, "a", "a (login)", "b (public)", "b asks", "1" * 16)
+SKIPPED = Notice(Reason.FILE_SKIPPED, WEB, "broken")
+UNREAD = (Gap("pihole", TargetError("no answer")),)
+
+
+def reviewed(*notices, **changes):
+    return build(PROD, Plan(notices=notices), Changes("pic.prod", "", **changes))
+
+
+def past_pic(change, resource, before=None):
+    exposure = OutsideExposure(change, "apps", "raw", resource, before)
+    return replace(reviewed(), outside=(exposure,))
+
+
+OPEN, SHUT = make_live(PUBLIC), make_live(CLOSED)
+CASES = {
+    "nothing": (reviewed(), "No changes"),
+    "a warning": (reviewed(Notice(Reason.NO_RULES, WEB, "none")), "1 warning"),
+    "protection without effect": (
+        reviewed(Notice(Reason.NO_RULES, WEB, "none", PUBLIC.host, is_still_open=True)),
+        "public",
+    ),
+    "a skipped file": (reviewed(SKIPPED), "read"),
+    "a skipped file and a host": (reviewed(SKIPPED, created=(CLOSED,)), "read"),
+    "an unread target": (reviewed(unread=UNREAD), "pihole"),
+    "an unread target and a host": (reviewed(unread=UNREAD, created=(CLOSED,)), "pihole"),
+    "unrendered": (
+        replace(reviewed(), unrendered=(Unrendered(WEB, ProducerChange.CHANGED),)),
+        "rendered",
+    ),
+    "settings": (replace(reviewed(), changes_settings=True), "unknown"),
+    "refused": (replace(reviewed(), refusals=(Refusal("No."),)), "Refused"),
+    "a port and a host": (reviewed(created=(PUBLIC, wanted("tcp:22"))), "1 port and 1 host"),
+    "a record": (reviewed(records=RecordChanges(created=(RECORD,), compared=True)), "1 DNS record"),
+    "records not compared": (reviewed(records=RecordChanges(planned_count=1)), "DNS"),
+    "a held move that drops the login": (reviewed(held=(MOVE,)), "public"),
+    "a held move of a public host": (reviewed(held=(replace(MOVE, old="a (public)"),)), "move"),
+    "a new object for a host": (reviewed(moved=(Move(CLOSED, SHUT),)), "move"),
+    "opened past pic": (past_pic(OutsideChange.CHANGED, OPEN, SHUT), "public"),
+    "closed past pic": (past_pic(OutsideChange.CHANGED, SHUT, OPEN), "outside"),
+    "removed past pic": (past_pic(OutsideChange.REMOVED, OPEN), "removed"),
+    "unreadable past pic": (past_pic(OutsideChange.ADDED, None), "outside"),
+}
+
+
+@pytest.mark.parametrize("case", CASES)
+def test_the_verdict(case):
+    review, fact = CASES[case]
+
+    assert says(change_rows.verdict(review), fact)
+
+
+def test_a_host_that_changes_while_it_is_held_has_one_row():
+    [row] = change_rows.rows(reviewed(held=(MOVE,), updated=(Update(CLOSED, OPEN, ()),)))
+
+    assert says([*row.why, *row.details], "changed", "public → login")
+
+
+def test_a_name_with_only_a_dns_record_is_not_exposed():
+    source = SourceAccount(WEB, Ending.EXPOSED, hosts=(HostFate(RECORD.host, Ending.EXPOSED),))
+    plan = Plan(records=(RECORD,), sources=(source,))
+    review = build(PROD, plan, Changes("pic.prod", ""))
+
+    for form in (text, markdown, page):
+        assert "1 host: 1 DNS only" in form.render_review(review)
+    for form in (text, markdown):
+        assert "1 host: 1 DNS only" in form.render_plan(plan)

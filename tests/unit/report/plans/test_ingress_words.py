@@ -1,0 +1,144 @@
+"""Tests that hosts and their changes are shown as an Ingress writes them."""
+
+from dataclasses import replace
+
+import pytest
+
+from pic.model.access import Access
+from pic.model.backends import Backend, HealthCheck
+from pic.model.ingress import Owner, PathType
+from pic.model.plan import HttpConfig, LiveResource, Resource, Spec
+from pic.planning.changes import FieldChange, Update, differences
+from pic.planning.sources.paths import translate
+from pic.report.plans import ingress_words
+
+OWNERS = (Owner("apps", "wiki", "uid-1"),)
+STAMP = "apps/door 1 1"
+
+
+def backend(path: str = "/", service: str = "wiki", kind: PathType = PathType.PREFIX) -> Backend:
+    match = translate(path, kind, regex=False)
+    address = f"{service}.apps.svc.cluster.local"
+    return Backend(address, 80, "http", match.path, match.match, match.priority)
+
+
+def host(*backends: Backend, sso: bool = False) -> Resource:
+    spec = Spec(http=HttpConfig(sso=sso), targets=backends)
+    return Resource("wiki.org", "apps", "pic-wiki", OWNERS, {}, spec)
+
+
+def changed(old: Resource, new: Resource) -> list[str]:
+    live = LiveResource("apps", "pic-wiki", "uid", "wiki.org", owners=old.owners, spec=old.spec)
+    return ingress_words.differences(Update(new, live, tuple(differences(new, live))))
+
+
+@pytest.mark.parametrize(
+    ("target", "line"),
+    [
+        (backend(), "/ → wiki:80"),
+        (backend("/v1.0/a-b"), "/v1.0/a-b → wiki:80"),
+        (backend("/a", kind=PathType.EXACT), "/a (exact) → wiki:80"),
+        (replace(backend(), path="^/a.*(/|$)", match="regex"), "^/a.*(/|$) (regex) → wiki:80"),
+        (Backend("db.other.svc.cluster.local", 443, "https"), "/ → https://db.other:443"),
+        (Backend("192.0.2.1", 80, "http"), "/ → 192.0.2.1:80"),
+        (replace(backend("/a"), rewrite="/b$1"), "/a → wiki:80, rewritten to /b"),
+        (replace(backend(), health=HealthCheck("/up")), "/ → wiki:80, health check /up"),
+    ],
+)
+def test_a_route_has_the_path_and_the_service_of_its_ingress(target: Backend, line: str) -> None:
+    assert ingress_words.routes(host(target)) == [line]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "lines"),
+    [
+        ([backend("/w")], [backend("/docs")], ["path: /w → /docs"]),
+        ([backend()], [backend(service="new")], ["backend: wiki:80 → new:80"]),
+        (
+            [backend("/a"), backend()],
+            [backend("/a", "new"), backend()],
+            ["backend of /a: wiki:80 → new:80"],
+        ),
+        ([backend()], [backend("/a", "api"), backend()], ["added: /a → api:80"]),
+        ([backend("/a")], [backend("/b", "api")], ["removed: /a → wiki:80", "added: /b → api:80"]),
+        ([backend()], [replace(backend(), rewrite="/b")], ["rewrite: (absent) → /b"]),
+        (
+            [backend()],
+            [replace(backend(), ip="wiki.apps.svc.lan")],
+            ["backend: wiki.apps.svc.cluster.local → wiki.apps.svc.lan"],
+        ),
+    ],
+)
+def test_a_changed_route_shows_no_expression_and_no_priority(
+    old: list[Backend], new: list[Backend], lines: list[str]
+) -> None:
+    assert changed(host(*old), host(*new)) == lines
+
+
+def test_a_difference_that_has_no_short_form_is_still_shown() -> None:
+    old = host(replace(backend("/a"), priority=1))
+
+    assert changed(old, host(backend("/a"))) == ["spec.targets[0].priority: 1 → 106"]
+
+
+def having(access: Access, *, sso: bool = False) -> Resource:
+    plain = host(backend(), sso=sso)
+    return replace(plain, spec=replace(plain.spec, access=access))
+
+
+def test_what_the_access_says_is_not_said_again() -> None:
+    public = host(backend())
+    http = HttpConfig(sso=False, block_access=True)
+    blocked = replace(public, spec=replace(public.spec, http=http))
+
+    assert changed(public, host(backend(), sso=True)) == []
+    assert changed(public, blocked) == []
+
+
+def test_sso_is_named_beside_another_method() -> None:
+    both = having(Access(password=STAMP), sso=True)
+
+    assert "sso: false → true" in changed(host(backend()), both)
+    assert "sso: true → false" in changed(both, having(both.spec.access))
+
+
+def test_a_new_host_names_its_methods_and_its_roles() -> None:
+    access = Access(roles=("Devs", "Ops"), password=STAMP)
+
+    assert list(ingress_words.ways_in(having(access, sso=True))) == [
+        "login with: sso or password",
+        "roles: Devs, Ops",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("path", "name"),
+    [
+        ("spec.httpConfig.blockAccess", "block-access"),
+        ("spec.httpConfig.sso", "sso"),
+        ("spec.access.passwordSecret", "password"),
+        ("spec.targets", "backends"),
+        ("spec.targets[0].port", "backend port"),
+        ("spec.targets[1].path", "path (backend 2)"),
+    ],
+)
+def test_a_field_has_the_name_that_its_ingress_has_for_it(path: str, name: str) -> None:
+    assert ingress_words.name_of(path) == name
+
+
+def test_another_ingress_is_a_new_source_and_shows_no_uid() -> None:
+    new = host(backend())
+
+    renamed = changed(replace(new, owners=(Owner("apps", "old", "uid-0"),)), new)
+    [recreated] = changed(replace(new, owners=(Owner("apps", "wiki", "uid-0"),)), new)
+
+    assert renamed == ["source: Ingress apps/old → Ingress apps/wiki"]
+    assert "uid-" not in recreated
+
+
+def test_of_a_listed_resource_only_the_addresses_are_compared() -> None:
+    spec = Spec(targets=(Backend("old.apps.svc.cluster.local", 80),))
+    live = LiveResource("apps", "pic-wiki", "uid", "wiki.org", spec=spec, shallow=True)
+    update = Update(host(backend("/a")), live, (FieldChange("spec.targets[0].ip", "old", "new"),))
+
+    assert ingress_words.differences(update) == ["backend: old:80 → wiki:80"]

@@ -1,0 +1,133 @@
+"""Tests the tables, the counts and the footer of a review."""
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from pic.model.access import Access
+from pic.model.backends import Backend
+from pic.model.ingress import Owner
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import LiveResource, Plan, Record, Resource, Spec, TunnelRef
+from pic.model.policy import AccessPolicy
+from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening
+from pic.report.layout.sections import Section
+from pic.report.plans import comment_lists, summary, tables, text
+from pic.report.plans.review import Review, StackRef, build, hide_notices
+from tests.support.wording import says
+
+PROD = StackRef("pic", "prod")
+NONE = Changes("pic.prod", "cluster-1")
+WEB = Ref("Ingress", "prod", "web")
+WARNING, REMARK = Notice(Reason.NO_RULES, WEB, "no rules"), Notice(Reason.BLOCK_ACCESS, WEB, "shut")
+
+
+def wanted(host: str, namespace: str = "prod") -> Resource:
+    targets = (Backend("web", 80, "http"), Backend("api", 8443, "https", "/api", "prefix"))
+    spec = Spec(tunnel=TunnelRef("home"), targets=targets)
+    return Resource(host, namespace, f"pic-{host}", (), {}, spec)
+
+
+def live(host: str) -> LiveResource:
+    return LiveResource("prod", f"pic-{host}", "uid", host)
+
+
+def titles(sections: Iterable[Section]) -> list[str]:
+    return [section.title for section in sections]
+
+
+def reviewed(changes: Changes, *notices: Notice) -> Review:
+    return build(PROD, Plan((wanted("w"),), notices=notices), changes)
+
+
+def counts(changes: Changes, *notices: Notice) -> str:
+    return summary.totals(replace(reviewed(changes, *notices), direct=True))
+
+
+def test_counts_leave_out_what_is_zero() -> None:
+    assert says(counts(replace(NONE, removed=(live("r"),) * 3)), 3)
+
+
+def test_counts_are_in_the_singular_and_in_the_plural() -> None:
+    one = replace(
+        NONE,
+        created=(wanted("a"),),
+        removed=(live("r"),),
+        moved=(Move(wanted("m", "team"), live("m")),),
+        updated=(Update(wanted("u"), live("u"), ()),),
+        weakened=(Weakening("w", "sso"),),
+    )
+    more = replace(one, created=(wanted("a"), wanted("b")))
+
+    assert says(counts(one, WARNING, REMARK), 1)
+    branch = hide_notices(reviewed(more, WARNING, replace(WARNING, message="x")), ())
+    assert says(summary.totals(branch), 2, 1)
+
+
+def test_the_riskiest_change_comes_first_and_empty_lists_are_left_out() -> None:
+    fields = (FieldChange("x", None, ["y"]), FieldChange("z", "", "w"))
+    changes = replace(
+        NONE,
+        created=(wanted("a"),),
+        removed=(live(""),),
+        moved=(Move(wanted("m", "team"), live("m")),),
+        updated=(Update(wanted("u"), live("u"), fields),),
+    )
+
+    review = replace(build(PROD, Plan(notices=(WARNING,)), changes), direct=True)
+
+    warned, changed = comment_lists.lists(review)
+
+    assert [it.label for _, it in warned.items] == ["NoRules"]
+    blocks = [it for _, it in changed.items]
+    assert [it.sign + it.name for it in blocks] == ["+a", "-prod/pic-", "~m", "~u"]
+    assert blocks[-1].details == ('x: (absent) → ["y"]', 'z: "" → w')
+
+
+def test_a_plan_has_resources_records_and_notices() -> None:
+    owner = Owner("prod", "web", "uid")
+    bare = replace(wanted("b"), held=True, spec=Spec(), owners=(owner,))
+    plan = Plan((bare,), (Record("a", "10.0.0.1", (owner,)),), (REMARK,))
+
+    sections = list(tables.plan_sections(plan))
+
+    assert says([*titles(sections), tables.access_of(bare)], "public")
+    assert [section.rows for section in sections] == [
+        (("b", "Ingress prod/web", None, tables.access_of(bare), None),),
+        (("a", "10.0.0.1"),),
+        (("Normal", "BlockAccess", "Ingress prod/web", "shut"),),
+    ]
+
+
+def test_the_footer_counts_the_notices_that_are_not_shown() -> None:
+    plan = Plan(notices=(WARNING, REMARK))
+    nameless = replace(NONE, cluster_id="")
+
+    assert says(summary.footer(build(PROD, Plan(), NONE)), "cluster-1")
+    assert says(summary.footer(hide_notices(build(PROD, plan, NONE), {REMARK})), "cluster-1", 1)
+    assert says(summary.footer(hide_notices(build(PROD, plan, nameless), {WARNING, REMARK})), 2)
+
+
+def test_a_tunnel_has_a_namespace_if_the_spec_has_one() -> None:
+    remote = replace(wanted("a"), spec=Spec(tunnel=TunnelRef("home", "net")))
+
+    assert tables.tunnel(remote) == "net/home"
+    assert tables.tunnel(wanted("a")) == "home"
+    assert tables.tunnel(replace(remote, spec=Spec())) == ""
+
+
+def test_the_access_of_a_host_has_the_numbers_of_what_limits_and_widens_it() -> None:
+    plain = wanted("u")
+    access = Access(roles=("A", "B"), emails=("a@example.com",), rules=())
+    limited = replace(plain, spec=replace(plain.spec, access=access), held=True)
+
+    assert says(tables.access_of(limited), "login", 2, 1)
+
+
+def test_a_lock_of_others_is_not_absent_and_unread_access_is_no_change() -> None:
+    live = LiveResource("apps", "web", "7", "web.example.com", found=AccessPolicy(password=""))
+    fields = (FieldChange("spec.access.passwordSecret", None, "apps/door 1 1"), tables.UNREAD)
+
+    lock, unread = map(text.field, tables.all_fields(Update(None, live, fields)))
+
+    assert says(lock, tables.BY_HAND, "apps/door", 1)
+    assert says(unread)
