@@ -23,7 +23,7 @@ from bench.guard_round import STACK
 from pic.model.plan import FIELD_MANAGER, Plan, Resource
 from pic.model.published import BaseDomain, PublicResource, PublicTarget, Published, Site
 from pic.model.resource_id import ResourceId
-from pic.run import planning, stack_config
+from pic.run import plan_steps, stack_config
 from pic.run.stack_config import StackConfig
 from pic.settings import kinds
 from pic.settings.parse import TargetName
@@ -130,8 +130,8 @@ def write_deployed(file: Path, hosts: int, pairs: Sequence[str]) -> None:
     StackFile(file.parent, STACK).merge({"clusterId": "bench"})
     config = stack_config.load(file.parent, STACK, pairs, {})
     raw = _undeployed(hosts, config)
-    snapshot = planning.decided(config, assemble.snapshot(raw))
-    plan = planning.plan_for(config, snapshot)
+    snapshot = plan_steps.with_ownership(config, assemble.snapshot(raw))
+    plan = plan_steps.plan_for(config, snapshot)
     buckets = register.declarations(plan, snapshot, config.settings, config.label)
     objects = {**raw.objects, kinds.CONFIG_MAP: [it.inputs for it in buckets.resources]}
     if raw.published:

@@ -12,7 +12,7 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-from pic.run import fingerprint, planning, stack_config
+from pic.run import fingerprint, plan_steps, stack_config
 from pic.snapshot import assemble, snapshot_file
 
 STACK = "bench"
@@ -25,10 +25,10 @@ def measure(file: str, pairs: Sequence[str]) -> dict[str, float]:
     start = time.process_time()
     snapshot = assemble.snapshot(raw)
     parsed = time.process_time()
-    snapshot = planning.decided(config, snapshot)
-    plan = planning.plan_for(config, snapshot)
+    snapshot = plan_steps.with_ownership(config, snapshot)
+    plan = plan_steps.plan_for(config, snapshot)
     planned = time.process_time()
-    changes = planning.changes_for(config, snapshot, plan)
+    changes = plan_steps.changes_for(config, snapshot, plan)
     compared = time.process_time()
     fingerprint.digest(plan, config.settings)
     end = time.process_time()

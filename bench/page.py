@@ -22,9 +22,9 @@ from pic.planning.trail import FullTrail
 from pic.report import page
 from pic.report.explain import exposure
 from pic.report.explain.exposure import ExposureReport
-from pic.run import explaining
-from pic.run.reading import Reading
-from pic.run.situation import gather
+from pic.run import explanation_inputs
+from pic.run.readers import Reading
+from pic.run.run_context import gather
 from pic.run.stack_config import StackConfig
 from pic.settings.fields import OWN_NAMESPACE
 from pic.settings.parse import Settings
@@ -65,7 +65,7 @@ def make(hosts: int) -> tuple[str, float]:
     settings = Settings(tunnel_namespaces=(OWN_NAMESPACE,))
     config = StackConfig(settings, LABEL, Ownership(LABEL), ())
     read = Reading(make_snapshot(hosts // HOSTS_PER_INGRESS))
-    explainer = explaining.explainer(gather(config, read, FullTrail))
+    explainer = explanation_inputs.explainer(gather(config, read, FullTrail))
     start = time.perf_counter()
     text = page.render(ExposureReport("What stack bench exposes", exposure.rows(explainer)))
     return text, time.perf_counter() - start

@@ -19,7 +19,7 @@ from pic.model.published import BaseDomain, PublicResource, PublicTarget, Publis
 from pic.model.resource_id import ResourceId
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources import annotations
-from pic.run import planning
+from pic.run import plan_steps
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import TargetName, parse
 from pic.snapshot import assemble, pangolin
@@ -169,7 +169,7 @@ def _plan(feature: Feature, column: Column) -> Plan:
         published = Published(
             sites=_SITES, domains=(BaseDomain("1", "example.com"),), resources=(_BY_HAND,)
         )
-        snapshot = planning.decided(
+        snapshot = plan_steps.with_ownership(
             StackConfig(settings, STACK, ownership, ()),
             replace(snapshot, published=published, registers={}),
         )

@@ -305,7 +305,7 @@ def _reviewed(job: Job) -> dict[str, str]:
     try:
         compared = reporting.compare(main.parser(words).parse_args(words), job.environment)
         # A pull request may have been approved before pic was upgraded.
-        held = (*compared.situation.plan.held, *compared.situation.plan.held_earlier)
+        held = (*compared.context.plan.held, *compared.context.plan.held_earlier)
         if not held:
             return {}
         forge = reviews.forge_of(job.environment)

@@ -24,8 +24,8 @@ from pic.engine.prepare import kept_resources
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.plan import READS_SECRETS
 from pic.report import hosts_output
-from pic.run import situation as situations
-from pic.run.situation import RunContext
+from pic.run import run_context
+from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
 from pic.targets.base import kubernetes
 from pic.targets.base.interface import Declarations
@@ -82,30 +82,30 @@ class Children:
         """
         past = request.past
         self._check_moved(past, ())
-        situation, record = await asyncio.to_thread(self.reader.plan, request)
-        plan = situation.plan
+        context, record = await asyncio.to_thread(self.reader.plan, request)
+        plan = context.plan
         asked = {it.host for it in plan.resources} | {it.host for it in plan.records}
         asked |= {it.host for it in plan.notices if it.host}
         self._check_moved(past, asked)
-        outputs = await self._register(situation, request)
+        outputs = await self._register(context, request)
         hosts = outputs.pop(hosts_output.NAME)
         # A preview would print all of the record for each changed host.
         stored = past.record if request.is_preview else replace(record, outputs=outputs)
         return {hosts_output.NAME: hosts, components.OUTPUT: stored.stored if stored else None}
 
-    async def _register(self, situation: FinalPlan, request: ComponentRequest) -> dict[str, object]:
+    async def _register(self, context: FinalPlan, request: ComponentRequest) -> dict[str, object]:
         outside, hooks = self._program.outside, self._program.hooks
-        writes_hosts = bool(stack_outputs.written(situation.changes))
+        writes_hosts = bool(stack_outputs.written(context.changes))
         # A run that writes nothing keeps its outputs, also if it targets other resources.
         may_skip = (
             not request.is_preview
-            and (writes_hosts or bool(situation.changes.register))
+            and (writes_hosts or bool(context.changes.register))
             and selection.may_skip(outside.command_line(), outside.environment)
         )
         if not request.is_preview:
-            situation = await asyncio.to_thread(stack_resources.begun, situation, self.warn)
-        declared = repairing.counted(scope.declarations(situation), situation, request.past)
-        outputs = {**stack_outputs.of(situation), **stack_outputs.hosts(situation, ())}
+            context = await asyncio.to_thread(stack_resources.begun, context, self.warn)
+        declared = repairing.counted(scope.declarations(context), context, request.past)
+        outputs = {**stack_outputs.of(context), **stack_outputs.hosts(context, ())}
         view = PlanView(
             may_skip=selection.may_skip(outside.command_line(), outside.environment),
             details=not any(it.has_secret for it in (*request.objects, *request.awaited)),
@@ -120,13 +120,13 @@ class Children:
             info=self.info,
             fail=self.errors.append,
         )
-        stack_resources.bind(situation, hooks)
-        batches = stack_resources.guarded(situation, declared, hooks, checks)
-        await stack_resources.register(situation, batches, hooks, checks)
+        stack_resources.bind(context, hooks)
+        batches = stack_resources.guarded(context, declared, hooks, checks)
+        await stack_resources.register(context, batches, hooks, checks)
         await self._guard(request.past, declared, request.objects)
         if may_skip and writes_hosts:
-            outputs |= await asyncio.to_thread(_observed, situation, outside.environment)
-        for failure in kept_resources.failures(situation.withheld):
+            outputs |= await asyncio.to_thread(_observed, context, outside.environment)
+        for failure in kept_resources.failures(context.withheld):
             self.warn(f"{failure.host}: {failure.message}")
         return outputs
 
@@ -160,10 +160,10 @@ class Children:
         return ResourcePlace(self._component, prefix, reaching, version)
 
 
-def _observed(situation: RunContext, environment: Mapping[str, str]) -> Mapping[str, object]:
+def _observed(context: RunContext, environment: Mapping[str, str]) -> Mapping[str, object]:
     """Return the output `hosts` by a second reading: the engine may have skipped any step."""
-    after = situations.read_and_plan(situation.config, situation.transport, environment)
-    return stack_outputs.hosts(situation if after.unread_targets else after, None)
+    after = run_context.read_and_plan(context.config, context.transport, environment)
+    return stack_outputs.hosts(context if after.unread_targets else after, None)
 
 
 def _input(value: str) -> object:

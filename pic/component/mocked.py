@@ -14,9 +14,8 @@ from pic.core.json_values import Raw, mapping
 from pic.model.notices import Level
 from pic.report import hosts_output
 from pic.report.plans import text as text_report
-from pic.run import situation as situations
-from pic.run import stack_config
-from pic.run.reading import Reading
+from pic.run import run_context, stack_config
+from pic.run.readers import Reading
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files import branch
 
@@ -67,15 +66,15 @@ def hosts(
     for it in {it.urn: it for it in (*objects, *awaited.objects) if it.body}.values():
         bodies.setdefault(it.ref.kind, []).append(it.body)
     raw = RawSnapshot(bodies, schema=branch.offline_schema(config.settings))
-    situation = situations.gather(config, Reading(branch.as_cluster(raw, config.settings)))
-    notices = (it for it in situation.plan.notices if it.level is Level.WARNING)
+    context = run_context.gather(config, Reading(branch.as_cluster(raw, config.settings)))
+    notices = (it for it in context.plan.notices if it.level is Level.WARNING)
     for message in (
         *_unseen(listed, awaited),
         *map(text_report.notice_text, notices),
-        *planning.unused(objects, situation),
+        *planning.unused(objects, context),
     ):
         warn(message)
-    return hosts_output.of(situation.plan.resources)
+    return hosts_output.of(context.plan.resources)
 
 
 def _unseen(listed: Given | None, awaited: Given) -> Iterator[str]:

@@ -23,15 +23,14 @@ from pic.engine.prepare import repair, unread, unread_register
 from pic.engine.prepare.final_plan import FinalPlan, RunMode, finalize
 from pic.model.names import DNS_REGISTER, HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ref
-from pic.planning.depths import Focus, Purpose
+from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.planning.sources import selection
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.unused import way_to_expose
-from pic.run import reading, settling, stack_config
-from pic.run import situation as situations
-from pic.run.reading import DetailReader
-from pic.run.situation import RunContext
+from pic.run import pending_deletions, readers, run_context, stack_config
+from pic.run.readers import DetailReader
+from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings, parse
 from pic.snapshot.loose import part
@@ -130,14 +129,14 @@ class ComponentReader:
         self, config: StackConfig, transport: Transport, request: ComponentRequest
     ) -> RunContext:
         past = request.past
-        purpose = Purpose.REFRESH if request.may_refresh else Purpose.PLAN
-        closer = DetailReader(self.environment, focus=Focus(purpose), deploys=True)
+        mode = ReadMode.REFRESH if request.may_refresh else ReadMode.PLAN
+        detail_reader = DetailReader(self.environment, read_options=ReadOptions(mode), deploys=True)
         if request.is_preview:
             objects = previewing.changing([*request.objects, *request.awaited], past.entries)
-            preview = previewing.PreviewReader(transport, closer, objects, self.info)
-            situation = situations.gather(config, preview)
+            preview = previewing.PreviewReader(transport, detail_reader, objects, self.info)
+            context = run_context.gather(config, preview)
             for name in map(
-                "/".join, sorted(situation.closer.coming - {*situation.snapshot.secrets})
+                "/".join, sorted(context.detail_reader.future_secrets - {*context.snapshot.secrets})
             ):
                 self.info(
                     f"pic cannot use the Secret {name} yet, and this preview assumes that it will."
@@ -145,9 +144,9 @@ class ComponentReader:
                     f" {component_wording.argument('dependsOn')}"
                 )
         else:
-            situation = situations.gather(config, reading.ClusterReader(transport, closer))
-            situation = settling.settle(situation, self.environment, Clock(self.info))
-        return situation
+            context = run_context.gather(config, readers.ClusterReader(transport, detail_reader))
+            context = pending_deletions.wait_and_replan(context, self.environment, Clock(self.info))
+        return context
 
     def _connected(self, cluster: ProviderCluster, settings: Settings) -> Transport:
         with contextlib.ExitStack() as stack:
@@ -206,10 +205,10 @@ def _refuse_unread(errors: Mapping[str, TargetError]) -> None:
         raise TargetError(f"{causes}No host was changed.", kind=next(iter(errors.values())).kind)
 
 
-def unused(objects: Sequence[Object], situation: RunContext) -> Iterator[str]:
+def unused(objects: Sequence[Object], context: RunContext) -> Iterator[str]:
     """Yield why a source that the program names has no host, where the plan does not say it."""
-    plan, settings = situation.plan, situation.settings
-    read = {it.about: it for it in situation.snapshot.ingresses}
+    plan, settings = context.plan, context.settings
+    read = {it.about: it for it in context.snapshot.ingresses}
     accounted = {it.about for it in plan.notices}
     accounted |= {owner.about for it in plan.resources for owner in it.owners}
     accounted |= {owner.about for it in plan.records for owner in it.owners}

@@ -10,8 +10,8 @@ from pic.core.json_values import Raw, mapping
 from pic.model.ingress import Ingress, Service, ServiceBackend, ServicePort
 from pic.model.plan import Snapshot
 from pic.planning.sources import locks
-from pic.run import reading
-from pic.run.reading import DetailReader, Reading
+from pic.run import readers
+from pic.run.readers import DetailReader, Reading
 from pic.settings.kinds import INGRESS, NAMESPACE
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
@@ -41,7 +41,7 @@ class PreviewReader:
     """The cluster with objects of the program laid over it, as a `Source`."""
 
     transport: Transport
-    closer: DetailReader
+    detail_reader: DetailReader
     objects: Sequence[Object]
     tell: Callable[[str], None]
 
@@ -49,16 +49,18 @@ class PreviewReader:
         """Read the cluster and the targets; raises as `reading.read` does."""
         coming = {it.ref.name for it in self.objects if it.ref.kind == NAMESPACE}
         transport = _WithNamespaces(self.transport, {*coming, *settings.namespaces})
-        raw = reading.read(transport, settings, self.closer.environment or {})
+        raw = readers.read(transport, settings, self.detail_reader.environment or {})
         bodies: dict[str, list[Raw]] = {}
         for it in self.objects:
             bodies.setdefault(it.ref.kind, []).append(it.body)
         if INGRESS in bodies:
-            raw = reading.with_classes(raw, transport)
+            raw = readers.with_classes(raw, transport)
         files = branch.as_read(RawSnapshot(bodies), settings)
-        snapshot = reading.assembled(overlay.lay_over(raw, files))
-        closer = replace(self.closer, coming=self._secrets(snapshot, settings))
-        return Reading(self._with_services(snapshot), self.transport, closer)
+        snapshot = readers.assembled(overlay.lay_over(raw, files))
+        detail_reader = replace(
+            self.detail_reader, future_secrets=self._secrets(snapshot, settings)
+        )
+        return Reading(self._with_services(snapshot), self.transport, detail_reader)
 
     def _secrets(self, snapshot: Snapshot, settings: Settings) -> frozenset[tuple[str, str]]:
         """Return the Secrets that new or changed sources name: the program may make them too."""

@@ -15,7 +15,7 @@ from pic.core.json_values import Raw, mapping, text
 from pic.engine.prepare.forced_updates import next_count
 from pic.model.names import BUCKET_TYPE, REPAIRS_ANNOTATION
 from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE, REPAIRS, record_id
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.targets.base.interface import Declaration, Declarations, Provider
 
 _PROVIDER = "pulumi:providers:"
@@ -26,20 +26,20 @@ _REPAIR_SECONDS = 60
 
 
 def counted(
-    declared: Sequence[Declarations], situation: RunContext, past: ComponentState
+    declared: Sequence[Declarations], context: RunContext, past: ComponentState
 ) -> list[Declarations]:
     """Return declarations that differ from the state wherever what is live differs from both."""
     stored = {(it.get("type"), components.name_of(it)): it for it in past.children}
-    live = {it.identity for it in situation.snapshot.live}
+    live = {it.identity for it in context.snapshot.live}
     missing_hosts = {host for host, it in past.state.resources.items() if it.identity not in live}
     # What a run keeps as the state has it, it has not read. That is not gone.
-    missing_hosts -= {it.name for kept in situation.kept.values() for it in kept}
-    changes = situation.changes
+    missing_hosts -= {it.name for kept in context.kept.values() for it in kept}
+    changes = context.changes
     edited = {
         *(it.resource.host for it in changes.updated),
         *(record_id(it.record) for it in changes.records.updated),
     }
-    planned = {*map(record_id, situation.plan.records)}
+    planned = {*map(record_id, context.plan.records)}
 
     def repaired(token: str, new: Declaration) -> Declaration:
         entry = stored.get((token, new.name))

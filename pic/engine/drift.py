@@ -20,7 +20,7 @@ from pic.planning.changes import FieldChange, differences
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.report.plans.ingress_words import name_of, shown_value
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.targets.registry import active
 
 NOTHING_PUBLISHED = Published()
@@ -92,10 +92,10 @@ class Drift:
         return any(field.path == IN_FORCE for it in self.objects for field in it.fields)
 
 
-def find(state: StackState, situation: RunContext) -> Drift:
+def find(state: StackState, context: RunContext) -> Drift:
     """Compare the objects and the records of the last deployment with what is live."""
-    snapshot = situation.snapshot
-    silent, is_blind = situation.unread_targets, bool(unread.private_hosts(situation))
+    snapshot = context.snapshot
+    silent, is_blind = context.unread_targets, bool(unread.private_hosts(context))
     compared = {
         name: it
         for name, it in state.resources.items()
@@ -104,14 +104,14 @@ def find(state: StackState, situation: RunContext) -> Drift:
     objects = [it for it in snapshot.live if not (is_blind and it.spec.access.private)]
     records = None
     if snapshot.records is not None:
-        settings = situation.settings
+        settings = context.settings
         own = (it.own_records(state, snapshot.records, settings) for it in active(settings))
         records = [record for each in own for record in each]
     return Drift(
         find_objects(
             replace(state, resources=compared),
             objects,
-            situation.memory,
+            context.memory,
             snapshot.published or NOTHING_PUBLISHED,
         ),
         find_records(state, records),

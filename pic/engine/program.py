@@ -34,12 +34,11 @@ from pic.engine.prepare import kept_resources, unread, unread_register
 from pic.engine.prepare.final_plan import FinalPlan, RunMode, finalize
 from pic.model.names import BUCKET_TYPE
 from pic.model.register import Register
-from pic.planning.depths import Focus, Purpose
+from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership import twins
-from pic.run import reading, settling, stack_config
-from pic.run import situation as situations
-from pic.run.situation import RunContext
+from pic.run import pending_deletions, readers, run_context, stack_config
+from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.settings.parse import Settings
@@ -94,13 +93,15 @@ def run(
         if environment.get(RELEASE) == "1" or operation == "destroy":
             _destroy(config, transport, hooks, environment, new_engine)
         else:
-            situation = _planned(config, transport, environment)
+            context = _planned(config, transport, environment)
             if operation == "up" and pulumi.runtime.is_dry_run():
                 # After its preview, the update would refresh here first, and empty the state.
-                guard.check_cluster(situation.snapshot.cluster_id, config.settings)
+                guard.check_cluster(context.snapshot.cluster_id, config.settings)
             if not pulumi.runtime.is_dry_run():
-                situation = settling.settle(situation, environment, Clock(pulumi.log.info))
-            final = finalize(situation, _find_state(new_engine), RunMode.PULUMI)
+                context = pending_deletions.wait_and_replan(
+                    context, environment, Clock(pulumi.log.info)
+                )
+            final = finalize(context, _find_state(new_engine), RunMode.PULUMI)
             bind(final, hooks)
             checks = _checks(lambda: cluster.check_unchanged(resolve()), words, environment)
             final, shown = _for_operation(final, checks)
@@ -148,8 +149,10 @@ def _planned(
     config: StackConfig, transport: Transport, environment: Mapping[str, str]
 ) -> RunContext:
     # The guard must see each block that the refresh finds, or the engine would lift it.
-    closer = reading.DetailReader(environment, focus=Focus(Purpose.REFRESH), deploys=True)
-    return situations.gather(config, reading.ClusterReader(transport, closer))
+    detail_reader = readers.DetailReader(
+        environment, read_options=ReadOptions(ReadMode.REFRESH), deploys=True
+    )
+    return run_context.gather(config, readers.ClusterReader(transport, detail_reader))
 
 
 def _find_state(new_engine: NewEngine) -> StackState | None:

@@ -84,7 +84,7 @@ class Unanswered:
 
 
 @frozen
-class Gap:
+class ReadFailure:
     """A target that a run was meant to read, and has not read, or not all of it.
 
     Attributes:
@@ -102,24 +102,28 @@ class Gap:
         )
 
 
-def hosts_unread(gaps: Sequence[Gap]) -> bool:
+def hosts_unread(read_failures: Sequence[ReadFailure]) -> bool:
     """Say whether the target of the hosts has not said which it has."""
-    return any(gap.target != PIHOLE and not gap.partly for gap in gaps)
+    return any(
+        read_failure.target != PIHOLE and not read_failure.partly for read_failure in read_failures
+    )
 
 
-def require_read(gaps: Sequence[Gap]) -> None:
+def require_read(read_failures: Sequence[ReadFailure]) -> None:
     """End a verb that has shown what it could read.
 
     Raises:
-        TargetError: There is a gap.
+        TargetError: A target was not read.
     """
-    if gaps:
-        raise TargetError("\n".join(map(str, gaps)), kind=gaps[0].error.kind)
+    if read_failures:
+        raise TargetError("\n".join(map(str, read_failures)), kind=read_failures[0].error.kind)
 
 
-def gaps_json(gaps: Sequence[Gap]) -> dict[str, object]:
+def read_failures_json(read_failures: Sequence[ReadFailure]) -> dict[str, object]:
     """Return the key `unread` of a JSON document, which is absent if all was read."""
-    rows = [{"target": it.target, "partly": it.partly, "message": str(it.error)} for it in gaps]
+    rows = [
+        {"target": it.target, "partly": it.partly, "message": str(it.error)} for it in read_failures
+    ]
     return {"unread": rows} if rows else {}
 
 
@@ -628,7 +632,7 @@ class Plan:
     sources: tuple[SourceAccount, ...] = field(default=(), compare=False)
     departures: Mapping[tuple[str, str], str] = field(default_factory=dict, compare=False)
     weakenings: Mapping[str, str] = field(default_factory=dict, compare=False)
-    unread: tuple[Gap, ...] = field(default=(), compare=False)
+    unread: tuple[ReadFailure, ...] = field(default=(), compare=False)
     asked: Mapping[str, Access] = field(default_factory=dict, compare=False)
     held_earlier: tuple[Held, ...] = field(default=(), compare=False)
 

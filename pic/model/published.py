@@ -193,8 +193,8 @@ class Detail:
     forwarding: Mapping[str, str] = field(default_factory=dict)
 
 
-class Depth(IntEnum):
-    """How much pic reads of one resource. Each depth includes those before it.
+class DetailLevel(IntEnum):
+    """How much pic reads of one resource. Each level includes those before it.
 
     LIST: Its row in the list of resources.
     RULES: Its block and its rules.
@@ -215,11 +215,11 @@ class Question:
     """What to read of one resource.
 
     Attributes:
-        managed: The parts of access as code that pic sets. From `Depth.SETTINGS` on, they are read.
+        managed: The parts of access as code that pic sets. They are read from level SETTINGS on.
     """
 
     row: PublicResource
-    depth: Depth
+    level: DetailLevel
     managed: Access = NO_ACCESS
 
 
@@ -230,7 +230,7 @@ class HostReading:
     Attributes:
         at: When it was read, in RFC 3339.
         policy: Who gets in; None if Pangolin has rejected the question.
-        detail: None in that case too, and below `Depth.SETTINGS`.
+        detail: None in that case too, and below `DetailLevel.SETTINGS`.
         problem: Why pic does not know who passes; empty if it does.
     """
 
@@ -243,11 +243,11 @@ class HostReading:
     def answers(self, question: Question) -> bool:
         """Say whether it has all that a question asks for."""
         own = self.question
-        if own.depth < question.depth or own.row != question.row:
+        if own.level < question.level or own.row != question.row:
             return False
-        if question.depth >= Depth.SETTINGS and own.managed != question.managed:
+        if question.level >= DetailLevel.SETTINGS and own.managed != question.managed:
             return False
-        if self.problem and self.policy and question.depth is Depth.RULES:
+        if self.problem and self.policy and question.level is DetailLevel.RULES:
             return self.policy.is_read(Part.BLOCKED) and self.policy.is_read(Part.RULES)
         return not self.problem
 
@@ -286,10 +286,10 @@ class Published:
     private_unread: str = ""
     response_headers: bool | None = None
 
-    def depth(self, resource: ResourceId) -> Depth:
+    def level(self, resource: ResourceId) -> DetailLevel:
         """Return how much pic has asked about a resource."""
         reading = self.readings.get(resource)
-        return reading.question.depth if reading else Depth.LIST
+        return reading.question.level if reading else DetailLevel.LIST
 
     def detail(self, resource: ResourceId) -> Detail | None:
         """Return the settings of a resource, if they were read."""

@@ -21,11 +21,11 @@ from pic.model.ingress import Owner
 from pic.model.notices import Held, acknowledging, digest_of
 from pic.model.plan import (
     Family,
-    Gap,
     HttpConfig,
     LiveRecord,
     LiveResource,
     Plan,
+    ReadFailure,
     Record,
     Resource,
     Snapshot,
@@ -366,7 +366,7 @@ class Changes:
     weakenings: Mapping[str, str] = field(default_factory=dict, compare=False)
     namesake: str = ""
     missing_namespace: str = ""
-    unread: tuple[Gap, ...] = field(default=(), compare=False)
+    unread: tuple[ReadFailure, ...] = field(default=(), compare=False)
     collected: tuple[HostEntry, ...] = field(default=(), compare=False)
     failed: Mapping[str, str] = field(default_factory=dict, compare=False)
     record_versions: Mapping[str, str] = field(default_factory=dict, compare=False)

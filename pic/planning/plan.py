@@ -10,7 +10,7 @@ from dataclasses import replace
 from pic.core import wording
 from pic.model.notices import Notice, Reason, Ref, SourceAccount
 from pic.model.plan import Plan
-from pic.planning import gaps
+from pic.planning import read_failures
 from pic.planning.explain import accounting
 from pic.planning.guard import judge, register_room
 from pic.planning.hosts import abilities, api_host
@@ -68,7 +68,7 @@ def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None
         plan,
         notices=told,
         held=tuple(abilities.with_skipped_logins(plan.held, skipped)),
-        unread=gaps.of(request.snapshot, told),
+        unread=read_failures.of(request.snapshot, told),
         sources=_sources(request, plan, kept),
         departures={key: str(why) for key, why in kept.departures.items()},
         weakenings={host: str(why) for host, why in kept.weakenings.items()},

@@ -11,8 +11,8 @@ from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
 from pic.report.plans import review as reviews
 from pic.report.plans.review import Review, StackRef
-from pic.run import explaining, reading, stack_config
-from pic.run.situation import RunContext, gather
+from pic.run import explanation_inputs, readers, stack_config
+from pic.run.run_context import RunContext, gather
 from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
 from pic.settings.stack_file import PROJECT
@@ -29,37 +29,37 @@ class Comparison:
     """
 
     stack: str
-    situation: RunContext
+    context: RunContext
     notices_before: frozenset[Notice] | None = None
     outside: tuple[OutsideExposure, ...] = ()
 
-    def replanned(self, situation: RunContext) -> "Comparison":
+    def replanned(self, context: RunContext) -> "Comparison":
         """Return the comparison with the plan that the state of the stack has completed."""
-        before, changes = self.situation.changes, situation.changes
-        if self.notices_before is not None and _empties(situation.snapshot, changes):
+        before, changes = self.context.changes, context.changes
+        if self.notices_before is not None and _empties(context.snapshot, changes):
             changes = replace(changes, no_host_survives=True)
         if changes == before:
             return self
-        remarks = [it for it in situation.config.remarks if it not in situation.plan.notices]
-        plan = stack_config.with_remarks(situation.plan, tuple(remarks))
-        return replace(self, situation=replace(situation, plan=plan, changes=changes))
+        remarks = [it for it in context.config.remarks if it not in context.plan.notices]
+        plan = stack_config.with_remarks(context.plan, tuple(remarks))
+        return replace(self, context=replace(context, plan=plan, changes=changes))
 
     @property
     def review(self) -> Review:
         """The review, with what the guard refuses."""
-        changes, settings = self.situation.changes, self.situation.settings
+        changes, settings = self.context.changes, self.context.settings
         review = reviews.build(
             StackRef(PROJECT, self.stack),
-            self.situation.plan,
+            self.context.plan,
             changes,
             refusals=guard.refusals_of(changes, settings),
             acknowledgement=settings.acknowledge,
         )
         review = reviews.of_stack(review, settings)
-        review = replace(review, explainer=explaining.explainer(self.situation))
+        review = replace(review, explainer=explanation_inputs.explainer(self.context))
         if self.notices_before is None:
             return review
-        files = self.situation.snapshot.files or FilesRead()
+        files = self.context.snapshot.files or FilesRead()
         unrendered = tuple(
             it for it in files.unrendered if it.change is not ProducerChange.UNCHANGED
         )
@@ -75,16 +75,16 @@ def compare(stack: str, config: StackConfig, sources: Sources) -> Comparison:
         ClusterError: The cluster could not be read completely.
     """
     after, proposal, _ = sources.proposed(config.settings)
-    situation = gather(config, after, FullTrail)
-    situation = replace(situation, plan=stack_config.with_remarks(situation.plan, config.remarks))
+    context = gather(config, after, FullTrail)
+    context = replace(context, plan=stack_config.with_remarks(context.plan, config.remarks))
     if not proposal.before:
-        return Comparison(stack, situation)
+        return Comparison(stack, context)
     notices = set(config.remarks)
     for raw in proposal.before:
-        notices.update(gather(config, replace(after, snapshot=reading.assembled(raw))).plan.notices)
-    if _empties(situation.snapshot, situation.changes):
-        situation = replace(situation, changes=replace(situation.changes, no_host_survives=True))
-    return Comparison(stack, situation, frozenset(notices), proposal.outside)
+        notices.update(gather(config, replace(after, snapshot=readers.assembled(raw))).plan.notices)
+    if _empties(context.snapshot, context.changes):
+        context = replace(context, changes=replace(context.changes, no_host_survives=True))
+    return Comparison(stack, context, frozenset(notices), proposal.outside)
 
 
 def _empties(snapshot: Snapshot, changes: Changes) -> bool:

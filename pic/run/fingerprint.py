@@ -12,7 +12,7 @@ from pic.core.version import installed_version
 from pic.model import serialise
 from pic.model.plan import LiveResource, Plan, Resource
 from pic.report import event_texts
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
 from pic.targets import registry as targets
 from pic.targets.base import kubernetes
@@ -20,25 +20,25 @@ from pic.targets.base import kubernetes
 DEEP_READ = "deepRead"
 
 
-def deployment(situation: RunContext) -> dict[str, object]:
-    """Return the stack outputs that identify a deployment of this situation."""
+def deployment(context: RunContext) -> dict[str, object]:
+    """Return the stack outputs that identify a deployment of this context."""
     return {
-        "digest": digest(situation.plan, situation.settings, situation.changes.going),
-        "deployed": conditions(situation),
-        "told": event_texts.digests(situation.warnings),
+        "digest": digest(context.plan, context.settings, context.changes.going),
+        "deployed": conditions(context),
+        "told": event_texts.digests(context.warnings),
     }
 
 
-def conditions(situation: RunContext) -> dict[str, object]:
+def conditions(context: RunContext) -> dict[str, object]:
     """Return the versions and settings that decide what the engine makes of the same plan.
 
     If one of them differs from the last deployment, the next run asks the engine for a preview.
     """
-    settings = situation.settings
+    settings = context.settings
     result: dict[str, object] = {
         "pic": installed_version(),
         "plugin": kubernetes.plugin_version(),
-        "cluster": situation.snapshot.cluster_id,
+        "cluster": context.snapshot.cluster_id,
         "namespaces": ", ".join(sorted(settings.namespaces)) or "all",
         "targets": ", ".join(sorted(settings.targets)),
         "ingressClasses": ", ".join(sorted(settings.ingress_classes)),

@@ -6,8 +6,8 @@ from dataclasses import field, replace
 
 from pic.cluster import listing
 from pic.core.frozen import frozen
-from pic.run import reading, servers
-from pic.run.reading import DetailReader, Reading
+from pic.run import readers, servers
+from pic.run.readers import DetailReader, Reading
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files.branch import Branch, Proposal, offline_snapshot, propose
@@ -48,7 +48,7 @@ class Sources:
         if self.snapshot:
             from pic.snapshot import snapshot_file  # noqa: PLC0415 - it knows every target and kind
 
-            transport, closer = reading.NO_CLUSTER, reading.BLIND
+            transport, detail_reader = readers.NO_CLUSTER, readers.NO_DETAIL_READER
             live = snapshot_file.read(self.snapshot, settings, sys.stdin.buffer)
             # The job that wrote the file needs no backend, and so may not have known it.
             live = replace(
@@ -56,10 +56,10 @@ class Sources:
             )
         else:
             transport = listing.connect(settings, self.environment)
-            closer = DetailReader(self.environment)
-            live = reading.read(transport, settings, self.environment)
+            detail_reader = DetailReader(self.environment)
+            live = readers.read(transport, settings, self.environment)
             if self.branch:
-                live = reading.with_classes(live, transport)
+                live = readers.with_classes(live, transport)
         proposal = propose(live, self.branch, settings)
-        closer = replace(closer, coming=proposal.new_secrets)
-        return Reading(reading.assembled(proposal.after), transport, closer), proposal, live
+        detail_reader = replace(detail_reader, future_secrets=proposal.new_secrets)
+        return Reading(readers.assembled(proposal.after), transport, detail_reader), proposal, live

@@ -25,7 +25,7 @@ from pic.settings.permissions import (
     status_permissions,
 )
 from pic.settings.targets import CAPABILITIES, TargetName
-from pic.targets.base.interface import Look, Target
+from pic.targets.base.interface import DetailRequest, Target
 
 
 @frozen
@@ -104,13 +104,15 @@ def observe(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     return snapshot
 
 
-def look_closer(snapshot: Snapshot, plan: Plan, settings: Settings, look: Look) -> Snapshot:
+def read_details(
+    snapshot: Snapshot, plan: Plan, settings: Settings, request: DetailRequest
+) -> Snapshot:
     """Return the snapshot with what the active targets had left open; the same one for nothing."""
     for target in active(settings):
-        closer = target.look_closer(snapshot, plan, settings, look)
+        detailed = target.read_details(snapshot, plan, settings, request)
         # Only this target observes again: another one would forget what the state has told it.
-        if closer is not snapshot:
-            snapshot = target.observe(closer, look.memory, settings)
+        if detailed is not snapshot:
+            snapshot = target.observe(detailed, request.memory, settings)
     return snapshot
 
 

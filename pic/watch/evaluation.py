@@ -23,11 +23,11 @@ from pic.model.published import Published
 from pic.model.register import moment
 from pic.model.secrets import Secret
 from pic.planning.changes import Changes, FieldChange, RecordChanges
-from pic.planning.depths import Focus, Purpose
+from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
-from pic.run import audited, fingerprint, reading
-from pic.run.reading import DetailReader, Reading
-from pic.run.situation import RunContext, gather, only_closings
+from pic.run import audit_comparison, fingerprint, readers
+from pic.run.readers import DetailReader, Reading
+from pic.run.run_context import RunContext, gather, only_closings
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP, NAMESPACE
 from pic.snapshot import neighbours
@@ -233,22 +233,24 @@ class Evaluator:
         objects = {**raw.objects, **self._register, **self._of_operator}
         raw = replace(raw, objects=objects, now=self.transport.now())
         raw = neighbours.marked(raw, self.config.settings)
-        focus, recent = Focus(Purpose.WATCH), self.audit.recent
-        closer = DetailReader(self.environment, self.timeouts, focus, recent, deploys=True)
-        source = Reading(reading.assembled(raw), self.transport, closer)
-        compared = audited.compare(gather(self.config, source), self.audit.readings)
-        situation = compared.planned
+        read_options, recent = ReadOptions(ReadMode.WATCH), self.audit.recent
+        detail_reader = DetailReader(
+            self.environment, self.timeouts, read_options, recent, deploys=True
+        )
+        source = Reading(readers.assembled(raw), self.transport, detail_reader)
+        compared = audit_comparison.compare(gather(self.config, source), self.audit.readings)
+        context = compared.planned
         closings = None
-        if guard.allows_closings(situation.changes, situation.settings):
-            closings = only_closings(situation)
-        self._evaluation, self._version = _evaluation(situation, closings), version
-        self._next_change, self._sites = situation.plan.next_change, sites.used(situation)
+        if guard.allows_closings(context.changes, context.settings):
+            closings = only_closings(context)
+        self._evaluation, self._version = _evaluation(context, closings), version
+        self._next_change, self._sites = context.plan.next_change, sites.used(context)
         self.found = findings.of(compared.observed)
         self.audit.planned(compared, self.found.errors, closings)
-        self._secrets = dict(situation.snapshot.secrets)
-        self._rivals.wait_for(contested(situation), self._register.get(CONFIG_MAP, ()))
+        self._secrets = dict(context.snapshot.secrets)
+        self._rivals.wait_for(contested(context), self._register.get(CONFIG_MAP, ()))
         self.plan_count += 1
-        return self._compare(self._evaluation), situation.plan
+        return self._compare(self._evaluation), context.plan
 
     def _read(self, *, read_targets: bool) -> tuple[RawSnapshot, Version]:
         """Return everything that planning reads, and a version that changes with it."""
@@ -268,7 +270,7 @@ class Evaluator:
         raw = RawSnapshot(known, *(self._cluster or ("", Schema())), now=self.transport.now())
         if read_targets:
             settings = self.config.settings
-            raw = reading.read_targets(raw, settings, self.environment, self.timeouts)
+            raw = readers.read_targets(raw, settings, self.environment, self.timeouts)
             # The audit's readings refer to the rows, so an equal list would be a second copy.
             if (new := TargetReading.of(raw)) != self._reading:
                 self._reading = new
@@ -302,17 +304,17 @@ class Evaluator:
         return replace(evaluation, verdict=replace(evaluation.verdict, in_sync=in_sync))
 
 
-def _evaluation(situation: RunContext, closings: RunContext | None) -> Evaluation:
+def _evaluation(context: RunContext, closings: RunContext | None) -> Evaluation:
     # The copy through JSON turns tuples into lists, as in the report that it is compared with.
-    deployment: dict[str, object] = json.loads(json.dumps(fingerprint.deployment(situation)))
-    removed = situation.changes.removed
-    stale = write_backs.stale(situation.snapshot, situation.plan, situation.settings, removed)
+    deployment: dict[str, object] = json.loads(json.dumps(fingerprint.deployment(context)))
+    removed = context.changes.removed
+    stale = write_backs.stale(context.snapshot, context.plan, context.settings, removed)
     # A target that does not answer is a reason for a run, which waits longer and reports the error.
-    in_sync = not situation.changes.needs_run and not stale and not situation.unread_targets
-    refusals = guard.refusals_of(situation.changes, situation.settings)
-    lines = [situation.changes.digest, *(refusal.message for refusal in refusals)]
-    removals = _removal_count(situation.changes)
-    work = _work(situation, stale, deployment)
+    in_sync = not context.changes.needs_run and not stale and not context.unread_targets
+    refusals = guard.refusals_of(context.changes, context.settings)
+    lines = [context.changes.digest, *(refusal.message for refusal in refusals)]
+    removals = _removal_count(context.changes)
+    work = _work(context, stale, deployment)
     closes = False
     if closings:
         work, closes = _work(closings, (), deployment), bool(closings.changes)
@@ -327,11 +329,9 @@ def _removal_count(changes: Changes) -> int:
     return len(changes.removed) + len(changes.moved) + len(changes.records.removed)
 
 
-def _work(
-    situation: RunContext, stale: Sequence[WriteBack], deployment: Mapping[str, object]
-) -> str:
+def _work(context: RunContext, stale: Sequence[WriteBack], deployment: Mapping[str, object]) -> str:
     """Return a digest of everything that a run would set out to do."""
-    changes = situation.changes
+    changes = context.changes
     parts: list[object] = [
         deployment,
         [resource.key for resource in changes.created],
@@ -343,7 +343,7 @@ def _work(
         _records(changes.records),
         changes.register,
         [[item.ingress.uid, item.what, item.applied] for item in stale],
-        {name: error.kind.value for name, error in situation.unread_targets.items()},
+        {name: error.kind.value for name, error in context.unread_targets.items()},
     ]
     return hashlib.sha256(json.dumps(parts, sort_keys=True).encode()).hexdigest()
 

@@ -435,7 +435,7 @@ class Loop:
         notices = [*plan.notices, *self.evaluator.config.remarks]
         values = self.evaluator.found.invalid_values
         lines = plan_log.lines(notices, plan.held, values, self.renderer)
-        is_whole = all(gap.partly for gap in plan.unread)
+        is_whole = all(read_failure.partly for read_failure in plan.unread)
         self._journal.planned(lines, is_whole=is_whole)
         self._journal.read_targets(plan.unread)
         self.health.evaluated(plan, notices, removals)

@@ -6,7 +6,7 @@ from itertools import product
 import pytest
 
 from pic.cluster import listing
-from pic.run import reading
+from pic.run import readers
 from pic.settings.parse import Settings
 from pic.snapshot import assemble
 from pic.snapshot.files.branch import Branch, propose
@@ -54,7 +54,7 @@ def test_each_creation_and_update_ends_with_the_reviewed_class(plane, namespace,
     transport = listing.connect(settings, environment)
 
     def read():
-        return reading.with_classes(reading.read(transport, settings, environment), transport)
+        return readers.with_classes(readers.read(transport, settings, environment), transport)
 
     def classes(raw):
         ingresses = assemble.snapshot(raw).ingresses

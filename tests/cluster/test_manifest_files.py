@@ -15,7 +15,7 @@ from dev.controlplane.errors import ControlPlaneError
 from pic.cluster import listing
 from pic.core.errors import ManifestError
 from pic.model.plan import OutsideChange
-from pic.run import reading
+from pic.run import readers
 from pic.settings.parse import Settings
 from pic.snapshot.files import manifests
 from pic.snapshot.files.branch import Branch, propose
@@ -180,7 +180,7 @@ def test_a_resource_in_files_is_listed_until_the_cluster_has_it(
 ) -> None:
     def changes() -> list[tuple[OutsideChange, str]]:
         environment = {"KUBECONFIG": str(control_plane.kubeconfig)}
-        live = reading.read(listing.connect(Settings(), environment), Settings(), environment)
+        live = readers.read(listing.connect(Settings(), environment), Settings(), environment)
         branch = Branch([str(tmp_path)], options=FileOptions(namespace))
         outside = propose(live, branch, Settings()).outside
         return [(exposure.change, exposure.host) for exposure in outside]

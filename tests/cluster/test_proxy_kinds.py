@@ -8,7 +8,7 @@ import pytest
 from dev.controlplane import ControlPlane
 from dev.gateway_api.objects import gateway, route
 from pic.cluster import listing
-from pic.run import planning, stack_config
+from pic.run import plan_steps, stack_config
 from pic.settings.parse import parse
 from pic.snapshot import assemble
 from tests.support.facts import mentions
@@ -30,8 +30,8 @@ def plane():
 def read(plane):
     environment = {"KUBECONFIG": str(plane.kubeconfig_for("system:serviceaccount:pic:pic-preview"))}
     raw = listing.read_snapshot(listing.connect(CONFIG.settings, environment), CONFIG.settings)
-    snapshot = planning.decided(CONFIG, assemble.snapshot(raw))
-    notices = planning.plan_for(CONFIG, snapshot).notices
+    snapshot = plan_steps.with_ownership(CONFIG, assemble.snapshot(raw))
+    notices = plan_steps.plan_for(CONFIG, snapshot).notices
     return snapshot, [it.message for it in notices if it.reason == "PoliciesUnread"]
 
 

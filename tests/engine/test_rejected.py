@@ -4,7 +4,7 @@ from dev.pangolin_api import Fault, Pangolin
 from dev.pihole import Fault as PiHoleFault
 from pic.planning.sources.annotations import PREFIX
 from pic.report.plans.text import STILL_SERVED
-from pic.run.failing import unexplained
+from pic.run.write_record import unexplained
 from tests.engine.destroying import destroy, register
 from tests.engine.policies import denied
 from tests.engine.published import public_stage

@@ -13,7 +13,7 @@ import pytest
 from dev.controlplane import ControlPlane
 from dev.gateway_api.objects import gateway, route
 from dev.toolchain import Toolchain
-from pic.run import probing
+from pic.run import https_probe
 from tests.engine.visited_site import ROOT, Paths, Site, needs_proxy, open_site
 from tests.engine.visiting import LOGIN, NO_ROUTE, REFUSED, Member
 
@@ -150,12 +150,12 @@ def test_each_visitor_finds_what_ingresses_and_routes_ask_for(site: Site) -> Non
     assert site.up().is_idle
     assert site.stage.pic("drift", "--expect-no-changes").code == 0
     assert site.stage.pic("status", "--wait", "60").code == 0
-    ask = probing.asking(site.proxy.pool())
+    ask = https_probe.prober(site.proxy.pool())
     kinds = [ask(site.host(word), "/").kind for word in ("public", "login", "blocked")]
     assert kinds == [
-        probing.ProbeOutcome.BACKEND,
-        probing.ProbeOutcome.LOGIN,
-        probing.ProbeOutcome.REFUSED,
+        https_probe.ProbeOutcome.BACKEND,
+        https_probe.ProbeOutcome.LOGIN,
+        https_probe.ProbeOutcome.REFUSED,
     ]
 
     site.stage.cluster.delete("Ingress", site.stage.name, "removed")

@@ -5,9 +5,9 @@ from collections import Counter
 from types import SimpleNamespace
 from unittest.mock import patch
 
-from pic.planning.depths import Focus, Purpose
+from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.run import standby
-from pic.run.situation import read_and_plan
+from pic.run.run_context import read_and_plan
 from pic.watch.inputs.approvals import PendingApprovals
 from pic.watch.monitor import audit
 from pic.watch.runner import run_report
@@ -91,7 +91,7 @@ class Watcher:
         evaluator = self._evaluator
         with adapter.connected(self._site):
             reading = evaluator.config, evaluator.transport, evaluator.environment
-            deep = read_and_plan(*reading, focus=Focus(Purpose.COMPARE))
+            deep = read_and_plan(*reading, read_options=ReadOptions(ReadMode.COMPARE))
         if deep.changes:
             yield "a deep read finds more to do", f"{sorted(deep.changes.names)}"
         for host, case in referee.cases.items():

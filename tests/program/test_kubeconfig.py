@@ -12,8 +12,7 @@ from pic.core.errors import ClusterError
 from pic.engine import program
 from pic.engine.declare import stack_resources
 from pic.engine.declare.hooks import Hooks
-from pic.run import situation as situations
-from pic.run import stack_config
+from pic.run import run_context, stack_config
 from pic.settings.parse import Settings
 from tests.support import driving, engine
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, kubeconfig
@@ -95,7 +94,7 @@ def test_12_a_run_whose_kubeconfig_is_switched_fails_so_that_nothing_is_deleted(
         values = {"clusterId": CLUSTER, "tunnelNamespaces": "."}
         config = stack_config.deployable(values, "prod", environment)
         transport = listing.connect(config.settings, environment)
-        situation = situations.read_and_plan(config, transport, environment)
+        situation = run_context.read_and_plan(config, transport, environment)
         hooks = Hooks()
         stack_resources.bind(situation, hooks)
         stack_resources.declare(driving.final(situation), hooks, stack_resources.Checks(check))

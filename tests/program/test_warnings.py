@@ -11,8 +11,7 @@ from pic.cluster import listing
 from pic.cluster.events import EVENTS_A_RUN
 from pic.engine.declare import stack_resources
 from pic.engine.declare.hooks import Hooks
-from pic.run import situation as situations
-from pic.run import stack_config
+from pic.run import run_context, stack_config
 from tests.support import driving, engine
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
 from tests.support.engine import ProgramRun
@@ -66,7 +65,7 @@ def test_a_warning_of_the_last_run_is_not_posted_again(api: Api, tmp_path: Path)
     transport = listing.connect(config.settings, environment)
 
     def deploy(reported: tuple[str, ...]) -> ProgramRun:
-        situation = situations.read_and_plan(config, transport, environment)
+        situation = run_context.read_and_plan(config, transport, environment)
 
         def declare() -> None:
             hooks = Hooks()

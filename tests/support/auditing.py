@@ -4,10 +4,10 @@ import json
 from dataclasses import replace
 
 from pic.cluster import listing
-from pic.model.published import Depth
-from pic.planning.depths import Focus
+from pic.model.published import DetailLevel
+from pic.planning.detail_levels import ReadOptions
 from pic.run import fingerprint
-from pic.run.situation import read_and_plan
+from pic.run.run_context import read_and_plan
 from pic.watch.evaluation import Evaluator
 from pic.watch.inputs.store import ObjectStore
 from pic.watch.loop import Loop
@@ -43,9 +43,11 @@ class InlineRuns(Runs):
         """Start no process."""
 
     def start(self, _, doubted=()):
-        focus = Focus(resources=dict.fromkeys(doubted, Depth.SETTINGS))
+        read_options = ReadOptions(resources=dict.fromkeys(doubted, DetailLevel.SETTINGS))
         stack = self.stack
-        situation = read_and_plan(stack.config(), self.transport, stack.environment, focus=focus)
+        situation = read_and_plan(
+            stack.config(), self.transport, stack.environment, read_options=read_options
+        )
         plan, names = situation.plan, situation.changes.names
         changing = tuple(it for it in plan.resources if it.host in names)
         if not situation.lacks_hosts:
@@ -111,4 +113,4 @@ class Watching:
 
     def read_whole(self):
         questions = (it.question for it in self.audit.readings.values())
-        return {it.row.host for it in questions if it.depth is Depth.WHOLE}
+        return {it.row.host for it in questions if it.level is DetailLevel.WHOLE}

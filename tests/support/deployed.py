@@ -10,7 +10,7 @@ from pic.model.names import labels
 from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Snapshot, Spec
 from pic.planning import changes as comparing
 from pic.planning.ownership.memory import Ownership, recall
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.targets.operator import declaration

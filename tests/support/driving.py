@@ -10,7 +10,7 @@ from pic.core.errors import ClusterError, RefusedError
 from pic.engine.drive import driver
 from pic.engine.outcome.events import Outcome
 from pic.engine.prepare.final_plan import RunMode, finalize
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from tests.support.deployed import (

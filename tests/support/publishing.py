@@ -10,10 +10,10 @@ from dev.pangolin_api import Pangolin, Version
 from pic.cluster import listing
 from pic.model.names import STACK_LABEL
 from pic.model.register import Register
-from pic.planning.depths import Focus, Purpose
+from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.ownership.memory import Ownership
-from pic.run import situation as situations
-from pic.run.situation import RunContext
+from pic.run import run_context
+from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings, TargetName
 from pic.targets import registry as targets
@@ -95,8 +95,10 @@ class Publisher:
     def situation(self, *, everything: bool = False, **others: Any) -> RunContext:
         config = self.config(**others)
         transport = listing.connect(config.settings, self.environment)
-        focus = Focus(Purpose.COMPARE if everything else Purpose.PLAN)
-        return situations.read_and_plan(config, transport, self.environment, focus=focus)
+        read_options = ReadOptions(ReadMode.COMPARE if everything else ReadMode.PLAN)
+        return run_context.read_and_plan(
+            config, transport, self.environment, read_options=read_options
+        )
 
     def deploy(self, **others: Any) -> RunContext:
         """Do in Pangolin what the engine would have done, and write the register."""

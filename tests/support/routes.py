@@ -9,7 +9,7 @@ from pic.planning.changes import Changes
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.trail import FullTrail
 from pic.report.plans import tables
-from pic.run import planning, stack_config
+from pic.run import plan_steps, stack_config
 from pic.settings.parse import parse
 from pic.snapshot import assemble, pangolin, snapshot_file
 from pic.snapshot.assemble import RawSnapshot
@@ -83,10 +83,10 @@ class World:
         """Plan, also from a snapshot file, and return who can open each host."""
         config, raw = self.config, self.raw(*objects)
         self.snapshot = assemble.snapshot(raw)
-        self.plan = planning.plan_for(config, self.snapshot, FullTrail())
+        self.plan = plan_steps.plan_for(config, self.snapshot, FullTrail())
         file = io.BytesIO(snapshot_file.render(raw, config.settings).encode())
         again = assemble.snapshot(snapshot_file.read("-", config.settings, file))
-        assert planning.plan_for(config, again) == self.plan
+        assert plan_steps.plan_for(config, again) == self.plan
         return {it.host: self._access(it) for it in self.plan.resources}
 
     def _access(self, resource: Resource) -> str:
@@ -112,7 +112,7 @@ class World:
 
     @property
     def changes(self) -> Changes:
-        return planning.changes_for(self.config, self.snapshot, self.plan)
+        return plan_steps.changes_for(self.config, self.snapshot, self.plan)
 
     @property
     def notices(self) -> list[str]:

@@ -24,8 +24,8 @@ from pic.report.layout import blocks
 from pic.report.plans import notice_blocks, text
 from pic.report.plans import review as reviews
 from pic.report.plans.text import View
-from pic.run import situation as situations
-from pic.run.situation import RunContext
+from pic.run import run_context
+from pic.run.run_context import RunContext
 from pic.settings.stack_file import PROJECT
 
 _YES = frozenset({"y", "yes"})
@@ -72,21 +72,21 @@ class Dialogue:
                 f" {wording.step(Deploy('--yes'))}"
             )
 
-    def before_destroy(self, situation: RunContext, removal: Changes) -> RunContext:
-        """Ask whether to delete everything, and return a situation that acknowledges a yes.
+    def before_destroy(self, context: RunContext, removal: Changes) -> RunContext:
+        """Ask whether to delete everything, and return a context that acknowledges a yes.
 
         Raises:
             RefusedError: The user does not say yes. Nothing was deleted.
         """
-        refusals = guard.refusals_of(removal, situation.settings)
+        refusals = guard.refusals_of(removal, context.settings)
         is_possible = refusals and all(it.acknowledgeable for it in refusals)
-        is_unread = situation.unread_targets.keys() - set(self.options.give_up)
+        is_unread = context.unread_targets.keys() - set(self.options.give_up)
         if not (self.has_user and is_possible) or is_unread or self.options.acknowledge:
-            return situation
-        self._show(situation, Plan(), removal)
+            return context
+        self._show(context, Plan(), removal)
         if not self._agrees(f"Delete all of this from stack {self.stack}?"):
             raise RefusedError("Nothing was deleted.", digest=removal.digest)
-        return self._acknowledged(situation, [removal.digest])
+        return self._acknowledged(context, [removal.digest])
 
     def _approved(self, held: Sequence[Held]) -> list[str]:
         """Return the digests of the held changes that the user approves."""
@@ -99,23 +99,26 @@ class Dialogue:
             if self._agrees(f"{visible(it.host)} {notice_blocks.would(it)}. Approve?")
         ]
 
-    def read_again(self, situation: RunContext, digests: Sequence[str] = ()) -> RunContext:
-        """Return a new situation with these approvals, which the user has yet to see."""
+    def read_again(self, context: RunContext, digests: Sequence[str] = ()) -> RunContext:
+        """Return a new context with these approvals, which the user has yet to see."""
         self.has_shown = False
-        return self._acknowledged(situation, digests)
+        return self._acknowledged(context, digests)
 
-    def _acknowledged(self, situation: RunContext, digests: Sequence[str]) -> RunContext:
+    def _acknowledged(self, context: RunContext, digests: Sequence[str]) -> RunContext:
         """Read and plan as a run does that gets some more digests with `--acknowledge`."""
-        given = ",".join(filter(None, (situation.settings.acknowledge, *digests)))
-        config = replace(situation.config, settings=replace(situation.settings, acknowledge=given))
+        given = ",".join(filter(None, (context.settings.acknowledge, *digests)))
+        config = replace(context.config, settings=replace(context.settings, acknowledge=given))
         deploying.progress_reporter(self.options)("reading the cluster again")
-        return situations.read_and_plan(
-            config, situation.transport, self.environment, focus=situation.closer.focus
+        return run_context.read_and_plan(
+            config,
+            context.transport,
+            self.environment,
+            read_options=context.detail_reader.read_options,
         )
 
-    def _show(self, situation: RunContext, plan: Plan, changes: Changes) -> None:
+    def _show(self, context: RunContext, plan: Plan, changes: Changes) -> None:
         review = reviews.build(reviews.StackRef(PROJECT, self.stack), plan, changes)
-        review = reviews.of_stack(review, situation.settings)
+        review = reviews.of_stack(review, context.settings)
         width = screen.width(sys.stderr)
         view = View(verbose=self.options.verbose, width=width, direct=review.direct)
         proposal = text.render_proposal(review, view)

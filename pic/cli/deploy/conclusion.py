@@ -26,9 +26,9 @@ from pic.report.layout import blocks, groups
 from pic.report.plans import accounts, review
 from pic.report.plans import text as text_report
 from pic.report.plans.text import View
-from pic.run import failing, plan_log, planning, published_status, standby
+from pic.run import plan_log, plan_steps, published_status, standby, write_record
 from pic.run.plan_log import LogLine
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.settings.targets import CAPABILITIES
 
 STILL_SERVED = text_report.STILL_SERVED
@@ -62,9 +62,9 @@ class Output:
         """Whether standard output would repeat what the question has shown."""
         return self.was_shown and screen.is_terminal(sys.stdout)
 
-    def view(self, situation: RunContext) -> View:
+    def view(self, context: RunContext) -> View:
         """Return how much of a report to show."""
-        direct = situation.settings.capabilities.direct
+        direct = context.settings.capabilities.direct
         return View(verbose=self.options.verbose, width=screen.width(sys.stdout), direct=direct)
 
     def line(self, text: str, level: int | None = None) -> None:
@@ -83,14 +83,14 @@ class Output:
             )
 
 
-def log_start(situation: RunContext) -> None:
+def log_start(context: RunContext) -> None:
     """Log the Ingresses that the run changes something for."""
-    context = LogContext(situation.plan, situation.changes, situation.snapshot.ingresses)
-    _log(run_log.start_lines(context))
+    log_context = LogContext(context.plan, context.changes, context.snapshot.ingresses)
+    _log(run_log.start_lines(log_context))
 
 
 def conclude(
-    output: Output, situation: RunContext, result: DeployResult, *, is_destroy: bool = False
+    output: Output, context: RunContext, result: DeployResult, *, is_destroy: bool = False
 ) -> None:
     """Log and print what the run did.
 
@@ -99,44 +99,44 @@ def conclude(
         FailedError: Some resources failed.
         TargetError: No resource failed, but a target did not answer.
     """
-    failing.post_events(situation, result.reasons)
+    write_record.post_events(context, result.reasons)
     logs.end_progress()
-    plan = situation.plan
+    plan = context.plan
     if not is_destroy:
-        _begin_with_unread(output, situation, result)
+        _begin_with_unread(output, context, result)
     if result.outcome is None:
         _print_held(output, result.changes.held)
         _raise_unread(result)
-        _log_idle(output, situation)
+        _log_idle(output, context)
         warnings = 0 if is_destroy else len(_warnings(plan, plan.notices))
         output.line(deploying.idle_line(warnings, len(result.changes.held)), logs.INFO)
-        _print_going(output, situation)
+        _print_going(output, context)
         return
     # First, so that a run with an error shows it too.
     _print_held(output, result.changes.held)
-    _log_outcome(output, situation, result, result.outcome)
+    _log_outcome(output, context, result, result.outcome)
     if result.outcome.is_unregistered:
         raise FailedError("\n".join([f"{UNREGISTERED}:", *causes(result.outcome.failures)]))
     if result.unexpected:
         names = listed(result.unexpected)
         step = f"set {wording.setting('fullHours')} to 0, and report this as a defect of pic"
         logs.log(logs.ERROR, f"only a full pass found that {names} differed: {step}")
-    left = _print_changes(output, situation, result)
-    _end(output, situation, result, left, is_destroy=is_destroy)
+    left = _print_changes(output, context, result)
+    _end(output, context, result, left, is_destroy=is_destroy)
 
 
-def _begin_with_unread(output: Output, situation: RunContext, result: DeployResult) -> None:
+def _begin_with_unread(output: Output, context: RunContext, result: DeployResult) -> None:
     """Say first which targets were not read, and end a run that has nothing else to say."""
-    if not situation.unread_targets or output.log_only or output.options.log_format:
+    if not context.unread_targets or output.log_only or output.options.log_format:
         return
     if not (result.changes or result.changes.held or result.failures or result.error):
         _raise_unread(result)
-    logs.log(logs.ERROR, text_report.unread(situation.plan.unread))
+    logs.log(logs.ERROR, text_report.unread(context.plan.unread))
 
 
 def _end(
     output: Output,
-    situation: RunContext,
+    context: RunContext,
     result: DeployResult,
     left: Sequence[str],
     *,
@@ -160,26 +160,26 @@ def _end(
             f" {wording.command('up')} again, or delete it in the dashboard of Pangolin."
         )
     done = counts_as_text(changed) or "nothing changed"
-    plan, verdict = situation.plan, "Done"
+    plan, verdict = context.plan, "Done"
     warnings = 0 if is_destroy else len(_warnings(plan, plan.notices))
     remaining = deploying.left_open(warnings, len(result.changes.held))
-    if situation.unread_targets and not is_destroy:
-        verdict = f"Incomplete without {' and '.join(situation.unread_targets)}"
+    if context.unread_targets and not is_destroy:
+        verdict = f"Incomplete without {' and '.join(context.unread_targets)}"
     output.line(f"{verdict}: {', '.join([done, *remaining])}.", logs.INFO)
     _raise_unread(result)
 
 
-def say_if_none_exposed(situation: RunContext) -> None:
+def say_if_none_exposed(context: RunContext) -> None:
     """Warn that Ingresses ask for hosts and get none, also in a run that has nothing to do."""
-    if situation.plan.resources or not situation.plan.notices:
+    if context.plan.resources or not context.plan.notices:
         return
     # A deployment keeps no full trail, which costs time in a stack with hosts.
-    sources = planning.plan_for(situation.config, situation.snapshot, FullTrail()).sources
+    sources = plan_steps.plan_for(context.config, context.snapshot, FullTrail()).sources
     if line := accounts.none_exposed(sources):
         logs.log(logs.WARN, f"{line}: {wording.command('status')} says why")
 
 
-def _print_changes(output: Output, situation: RunContext, result: DeployResult) -> Sequence[str]:
+def _print_changes(output: Output, context: RunContext, result: DeployResult) -> Sequence[str]:
     """Print the changes that the engine has made, and return the removed hosts that are left."""
     failed = {failure.host for failure in result.failures}
     taken = result.outcome.taken if result.outcome else frozenset[str]()
@@ -187,22 +187,22 @@ def _print_changes(output: Output, situation: RunContext, result: DeployResult) 
     # Without a register, only the engine knows what Kubernetes has deleted.
     deleted = set(result.outcome.hosts("delete") if result.outcome else ()) & taken
     deleted -= {*result.changes.names, *(it.host for it in changes.collected)}
-    deleted -= {it.host for it in result.failures} | {it.host for it in situation.plan.resources}
-    settings = situation.settings
+    deleted -= {it.host for it in result.failures} | {it.host for it in context.plan.resources}
+    settings = context.settings
     is_direct = settings.capabilities.direct
     is_left = not is_direct and bool(deleted or changes.collected or changes.removed)
-    is_known = output.is_on_screen and changes.names == situation.changes.names and not deleted
+    is_known = output.is_on_screen and changes.names == context.changes.names and not deleted
     if output.log_only:
         if is_left:
             logs.log(logs.WARN, f"{STILL_SERVED}. Check the Pangolin dashboard")
     elif not is_known:
         output.section(text_report.render_warnings((), still_served=is_left))
-        output.section(text_report.render_changes(changes, view=output.view(situation)))
+        output.section(text_report.render_changes(changes, view=output.view(context)))
     for host in sorted(deleted):
         why = "Pangolin had no resource for it" if is_direct else "its object was deleted"
         output.line(f"{host} was already deleted: {why} before this run.")
     removed = _without(result.changes, failed).removed
-    return _unpublished(output, situation, removed) if is_direct else ()
+    return _unpublished(output, context, removed) if is_direct else ()
 
 
 def _without(changes: Changes, failed: Collection[str]) -> Changes:
@@ -225,13 +225,13 @@ def _without(changes: Changes, failed: Collection[str]) -> Changes:
 
 
 def _unpublished(
-    output: Output, situation: RunContext, lives: Sequence[LiveResource]
+    output: Output, context: RunContext, lives: Sequence[LiveResource]
 ) -> Sequence[str]:
     """Look whether Pangolin has given resources up, and return the hosts that are left."""
     if not lives:
         return ()
     try:
-        left = published_status.still_published(situation, lives)
+        left = published_status.still_published(context, lives)
     except TargetError as error:
         doubt = f"pic could not check whether Pangolin still has the removed hosts: {error}"
         output.line(doubt, logs.WARN)
@@ -254,9 +254,9 @@ def _print_held(output: Output, held: Sequence[Held]) -> None:
         output.section(text_report.render_held(held))
 
 
-def _print_going(output: Output, situation: RunContext) -> None:
+def _print_going(output: Output, context: RunContext) -> None:
     """Print what finalizers keep from being deleted, since there may be nothing else to tell."""
-    notices = situation.plan.notices
+    notices = context.plan.notices
     for notice in [it for it in notices if it.reason is Reason.HELD_BY_FINALIZER]:
         output.line(text_report.notice_text(notice))
 
@@ -267,11 +267,11 @@ def _raise_unread(result: DeployResult) -> None:
 
 
 def _log_outcome(
-    output: Output, situation: RunContext, result: DeployResult, outcome: Outcome
+    output: Output, context: RunContext, result: DeployResult, outcome: Outcome
 ) -> None:
     """Log what the run did. Without `--log-format`, the printed changes already show most of it."""
-    notices = [*situation.config.remarks, *situation.plan.notices]
-    _show_notices(output, situation, list(dict.fromkeys(notices)))
+    notices = [*context.config.remarks, *context.plan.notices]
+    _show_notices(output, context, list(dict.fromkeys(notices)))
     # The program passes the notices to the engine as warnings, so they come back here.
     known = {text_report.notice_text(notice) for notice in notices}
     known.add(text_report.more_notices(len(notices) - text_report.SHOWN_NOTICES))
@@ -279,31 +279,31 @@ def _log_outcome(
         if warning not in known:
             logs.log(logs.WARN, warning)
     if output.log_only or output.options.log_format or logs.is_enabled(logs.DEBUG):
-        ingresses = situation.snapshot.ingresses
-        context = LogContext(
-            situation.plan,
+        ingresses = context.snapshot.ingresses
+        log_context = LogContext(
+            context.plan,
             result.changes,
             ingresses,
             has_report=not output.log_only,
             only_in_state=counting.only_in_state(result),
-            remembered=situation.memory.register.records,
+            remembered=context.memory.register.records,
         )
-        _log(run_log.outcome_lines(outcome, context))
+        _log(run_log.outcome_lines(outcome, log_context))
 
 
-def _log_idle(output: Output, situation: RunContext) -> None:
+def _log_idle(output: Output, context: RunContext) -> None:
     """Show the warnings of a run that has nothing to deploy."""
-    plan, settings = situation.plan, situation.settings
+    plan, settings = context.plan, context.settings
     # Any warning may be why a run takes no host, although its settings ask for that.
     is_taking = settings.take_over or settings.adopt_from
-    notices = plan.notices if is_taking else deploying.idle_warnings(situation)
+    notices = plan.notices if is_taking else deploying.idle_warnings(context)
     going = [it for it in plan.notices if it.reason is Reason.HELD_BY_FINALIZER]
     # `_print_going` prints those.
     others = [it for it in _warnings(plan, notices) if it not in going]
     if output.log_only:
         held = [it for it in plan.notices if it.reason in (Reason.HELD, Reason.LEFT_OUTSIDE)]
         others += [*going, *held]
-    _show_notices(output, situation, others)
+    _show_notices(output, context, others)
 
 
 def _warnings(plan: Plan, notices: Sequence[Notice]) -> list[Notice]:
@@ -311,13 +311,13 @@ def _warnings(plan: Plan, notices: Sequence[Notice]) -> list[Notice]:
     return [it for it in groups.besides(plan.held, notices) if it.level is Level.WARNING]
 
 
-def _show_notices(output: Output, situation: RunContext, notices: Sequence[Notice]) -> None:
+def _show_notices(output: Output, context: RunContext, notices: Sequence[Notice]) -> None:
     """Give a log one line for each notice, and a person the warnings in blocks."""
     if not (output.log_only or output.options.log_format):
-        _print_warnings(output, situation, _warnings(situation.plan, notices))
+        _print_warnings(output, context, _warnings(context.plan, notices))
         return
-    held = situation.changes.held if output.log_only else ()
-    values = plan_log.invalid_values(notices, situation.snapshot.ingresses)
+    held = context.changes.held if output.log_only else ()
+    values = plan_log.invalid_values(notices, context.snapshot.ingresses)
     lines = plan_log.lines(notices, held, values, wording.current())
     if output.is_watched:
         output.for_watcher.extend(lines)
@@ -325,13 +325,13 @@ def _show_notices(output: Output, situation: RunContext, notices: Sequence[Notic
         _log(lines)
 
 
-def _print_warnings(output: Output, situation: RunContext, warnings: Sequence[Notice]) -> None:
+def _print_warnings(output: Output, context: RunContext, warnings: Sequence[Notice]) -> None:
     if output.was_shown:
         # The question has shown those of the plan.
-        warnings = [it for it in warnings if it not in situation.plan.notices]
+        warnings = [it for it in warnings if it not in context.plan.notices]
     if not (logs.is_enabled(logs.WARN) or screen.is_terminal(sys.stderr)):
         return
-    openings = review.openings(situation.changes)
+    openings = review.openings(context.changes)
     opened = {it.resource.host for it in openings if it.after is AccessLevel.PUBLIC}
     view = View(verbose=output.options.verbose)
     # Like the log, the warnings must not end a run whose standard error is closed.

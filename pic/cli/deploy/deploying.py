@@ -25,11 +25,10 @@ from pic.core.remedies import offered
 from pic.engine.outcome.events import DeployResult, Failure
 from pic.model.notices import Level, Notice
 from pic.model.serialise import held_json, present
-from pic.planning.depths import Focus
+from pic.planning.detail_levels import ReadOptions
 from pic.planning.guard import refusals as guard
-from pic.run import fingerprint
-from pic.run import situation as situations
-from pic.run.situation import RunContext
+from pic.run import fingerprint, run_context
+from pic.run.run_context import RunContext
 
 if TYPE_CHECKING:
     from pic.engine.drive.engine import Engine
@@ -42,21 +41,21 @@ NOTHING_TO_DO = "Nothing to do: everything is as it was deployed."
 class RunOutcome:
     """What `--report` says of a run, also of one that ends with an error."""
 
-    situation: RunContext | None = None
+    context: RunContext | None = None
     result: DeployResult | None = None
     for_watcher: list["LogLine"] = field(default_factory=list)
 
 
-def idle_warnings(situation: RunContext) -> list[Notice]:
+def idle_warnings(context: RunContext) -> list[Notice]:
     """Return the warnings that a run shows although it has nothing to deploy.
 
     A terminal gets all of them. A log is spared those that an earlier deployment has reported.
     The stack outputs record only warnings that become Events, so any other warning may be new.
     """
-    warnings = [it for it in situation.plan.notices if it.level is Level.WARNING]
+    warnings = [it for it in context.plan.notices if it.level is Level.WARNING]
     if not warnings or sys.stderr.isatty():
         return warnings
-    recorded = {(it.ingress.about.key, it.reason) for it in situation.warnings}
+    recorded = {(it.ingress.about.key, it.reason) for it in context.warnings}
     return [it for it in warnings if (it.about.key, it.reason.value) not in recorded]
 
 
@@ -103,7 +102,7 @@ def read_and_plan(
     options: argparse.Namespace,
     environment: Mapping[str, str],
     *,
-    focus: Focus | None = None,
+    read_options: ReadOptions | None = None,
     deploys: bool = True,
 ) -> tuple["Engine", RunContext]:
     """Read the settings, the cluster and the targets, and plan; also return the engine.
@@ -111,7 +110,7 @@ def read_and_plan(
     Args:
         options: The flags.
         environment: The environment of this process.
-        focus: What to read for, if that is more than a plan.
+        read_options: What to read for, if that is more than a plan.
         deploys: False for a verb that only reviews, and so needs no right to Secrets.
 
     Raises:
@@ -131,12 +130,12 @@ def read_and_plan(
     engine.prefetch_outputs()
     progress_reporter(options)("reading the cluster")
     transport = listing.connect_to(access)
-    situation = situations.read_and_plan(
-        run_config, transport, environment, focus=focus, deploys=deploys
+    context = run_context.read_and_plan(
+        run_config, transport, environment, read_options=read_options, deploys=deploys
     )
-    guard.check_cluster(situation.snapshot.cluster_id, settings, access.pinned.place)
-    engine.hosts = situation.size
-    return engine, situation
+    guard.check_cluster(context.snapshot.cluster_id, settings, access.pinned.place)
+    engine.hosts = context.size
+    return engine, context
 
 
 def progress_reporter(options: argparse.Namespace) -> Callable[[str], None]:
@@ -206,7 +205,7 @@ def write_report(
         error: Why the run failed; None if it succeeded.
         exit_code: The exit code of a run that did not fail.
     """
-    result, situation = record.result, record.situation
+    result, context = record.result, record.context
     if not path or (result is None and error is None):
         return
     failures = result.failures if result else ()
@@ -234,8 +233,8 @@ def write_report(
         body |= present({"bookkeeping": counting.of_result(result)[1]})
     if record.for_watcher:
         body["log"] = [asdict(line) for line in record.for_watcher]
-    if situation and not error:
-        body["deployed"] = fingerprint.deployment(situation)
+    if context and not error:
+        body["deployed"] = fingerprint.deployment(context)
     Path(path).write_text(json.dumps(body, indent=2, ensure_ascii=False) + "\n")
 
 

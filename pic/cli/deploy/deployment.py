@@ -20,26 +20,28 @@ from pic.engine.drive.passes import import_ahead
 from pic.engine.outcome.events import DeployResult
 from pic.engine.prepare.final_plan import FinalPlan, RunMode, finalize
 from pic.model.problems import ReadyState
-from pic.planning.depths import Purpose
-from pic.run import probing, provenance, published_status, settling
-from pic.run.situation import RunContext
+from pic.planning.detail_levels import ReadMode
+from pic.run import https_probe, pending_deletions, provenance, published_status
+from pic.run.run_context import RunContext
 
 __all__ = ["deploy", "import_ahead", "prepare"]
 
 
 def deploy(
     engine: Engine,
-    situation: RunContext,
+    context: RunContext,
     options: argparse.Namespace,
     environment: Mapping[str, str],
     record: RunOutcome,
 ) -> int:
     """Deploy what a run has planned, and return the exit code."""
     # If a host needs an object to be gone, wait a moment, and read and plan again.
-    situation = settling.settle(situation, environment, Clock(partial(common.say, options)))
+    context = pending_deletions.wait_and_replan(
+        context, environment, Clock(partial(common.say, options))
+    )
 
     dialogue = asking.Dialogue(options, environment, engine.stack)
-    with _agreed_plan(engine, situation, dialogue) as final:
+    with _agreed_plan(engine, context, dialogue) as final:
         prepare(engine, final, options, environment)
         conclusion.log_start(final)
         tell, warn = deploying.progress_reporter(options), partial(common.say, options)
@@ -47,7 +49,7 @@ def deploy(
 
     # With a target partly unread the other hosts are done, but the run is no success.
     result = replace(result, unread_targets={**final.partly_unread, **result.unread_targets})
-    record.situation, record.result = final, result
+    record.context, record.result = final, result
     output = conclusion.Output(
         options, environment, dialogue.has_shown, options.log_only, record.for_watcher
     )
@@ -59,26 +61,26 @@ def deploy(
 
 @contextlib.contextmanager
 def _agreed_plan(
-    engine: Engine, situation: RunContext, dialogue: asking.Dialogue
+    engine: Engine, context: RunContext, dialogue: asking.Dialogue
 ) -> Iterator[FinalPlan]:
     """Lock the stack, and provide the final plan. A user at a terminal has agreed to it."""
     if not dialogue.has_user:
         with engine.exclusive():
-            yield finalize(situation, engine.find_state(), RunMode.PIC)
+            yield finalize(context, engine.find_state(), RunMode.PIC)
         return
     while True:
         # The stack is not locked yet, or an open question would keep every other run out.
         state = engine.find_state()
-        final = finalize(situation, state, RunMode.PIC)
+        final = finalize(context, state, RunMode.PIC)
         if digests := dialogue.approvals(final):
-            final = finalize(dialogue.read_again(situation, digests), state, RunMode.PIC)
+            final = finalize(dialogue.read_again(context, digests), state, RunMode.PIC)
         dialogue.confirm(final)
         with engine.exclusive():
             if final.is_based_on(engine.find_state()):
                 yield final
                 return
         common.say(dialogue.options, "another run has changed the stack, so pic plans again")
-        situation = dialogue.read_again(situation)
+        context = dialogue.read_again(context)
 
 
 def _report(output: conclusion.Output, final: FinalPlan, result: DeployResult) -> None:
@@ -98,16 +100,16 @@ def _report(output: conclusion.Output, final: FinalPlan, result: DeployResult) -
 
 def prepare(
     engine: Engine,
-    situation: RunContext,
+    context: RunContext,
     options: argparse.Namespace,
     environment: Mapping[str, str],
 ) -> None:
     """Give the engine a progress display, and the message for the history of the stack."""
     progress = Progress(options, is_brief=getattr(options, "log_only", False))
-    progress.expect(situation.changes)
+    progress.expect(context.changes)
     engine.on_progress = progress.step
     engine.message = provenance.message(
-        provenance.of_environment(environment, situation.settings.acknowledge)
+        provenance.of_environment(environment, context.settings.acknowledge)
     )
 
 
@@ -117,18 +119,18 @@ def _show_counts(options: argparse.Namespace, counts: str) -> None:
         common.say(options, counts)
 
 
-def _wait(situation: RunContext, options: argparse.Namespace) -> None:
+def _wait(context: RunContext, options: argparse.Namespace) -> None:
     """Wait until the operator, or Pangolin itself, reports every planned host as ready.
 
     Raises:
         FailedError: Some hosts are not ready in time.
     """
-    keys = [resource.key for resource in situation.plan.resources]
+    keys = [resource.key for resource in context.plan.resources]
     # A probe is judged by the block and the rules that are in force.
-    purpose = Purpose.REPORT if options.probe else Purpose.PLAN
-    read: probing.Read = published_status.Poller(situation, purpose).read
+    mode = ReadMode.REPORT if options.probe else ReadMode.PLAN
+    read: https_probe.Read = published_status.Poller(context, mode).read
     if options.probe:
-        read = partial(probing.probed, read, probing.asking())
+        read = partial(https_probe.read_and_probe, read, https_probe.prober())
     report = wait.wait_for(
         read,
         keys,
@@ -140,7 +142,7 @@ def _wait(situation: RunContext, options: argparse.Namespace) -> None:
         return
     summary = f"not all hosts are ready after {options.wait:g} s"
     if options.log_only:
-        hosts = {resource.key: resource.host for resource in situation.plan.resources}
+        hosts = {resource.key: resource.host for resource in context.plan.resources}
         for row in report.rows:
             if row.readiness is not ReadyState.READY:
                 logs.log(logs.ERROR, "host not ready", host=hosts[row.key], text=row.message)

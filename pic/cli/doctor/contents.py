@@ -19,8 +19,8 @@ from pic.model.plan import Plan, Snapshot
 from pic.planning.trail import FullTrail
 from pic.report.findings import Finding, failed, not_needed, passed, run_check, skipped, warned
 from pic.report.layout import groups
-from pic.run.reading import Reading, assembled
-from pic.run.situation import gather
+from pic.run.readers import Reading, assembled
+from pic.run.run_context import gather
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 
@@ -56,8 +56,8 @@ def _examine(
 ) -> Iterator[Finding]:
     # The targets have checks of their own, so only the cluster is read.
     read = Reading(assembled(listing.read_snapshot(transport, config.settings)), transport)
-    situation = gather(config, read, FullTrail)
-    snapshot, plan = situation.snapshot, situation.plan
+    context = gather(config, read, FullTrail)
+    snapshot, plan = context.snapshot, context.plan
     yield _ingresses(plan)
     if resolve:
         yield from public_dns.examine(plan, config.settings, resolve)

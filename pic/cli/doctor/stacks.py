@@ -19,8 +19,8 @@ from pic.planning.trail import FullTrail
 from pic.report.findings import Finding, passed, skipped, warned
 from pic.report.layout import groups
 from pic.run import stack_config
-from pic.run.reading import Reading, assembled
-from pic.run.situation import gather
+from pic.run.readers import Reading, assembled
+from pic.run.run_context import gather
 from pic.settings import stack_file
 from pic.settings.kinds import register_namespace
 from pic.settings.parse import Settings

@@ -33,9 +33,9 @@ def review(options: argparse.Namespace, environment: Mapping[str, str]) -> Revie
         except ManifestError as error:
             raise ManifestError(both.shown(error.where), both.shown(error.problem)) from error
     compared = offline.compare(files, settings)
-    situation = compared.comparison.situation
-    file_summary.say(options, situation.snapshot.files)
-    file_summary.say_unselected(options, situation.snapshot, situation.plan, settings.branch)
+    context = compared.comparison.context
+    file_summary.say(options, context.snapshot.files)
+    file_summary.say_unselected(options, context.snapshot, context.plan, settings.branch)
     result = offline.review_of(compared, settings)
     if both.base:
         return result

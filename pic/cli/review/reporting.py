@@ -12,7 +12,7 @@ from pic.cli.review import file_flags, file_summary
 from pic.core import logs, wording
 from pic.core.errors import RefusedError, SettingsError, TargetError
 from pic.core.text import visible
-from pic.model.plan import Gap, require_read
+from pic.model.plan import ReadFailure, require_read
 from pic.model.serialise import Json
 from pic.report.plans import accounts, change_rows, markdown
 from pic.report.plans import review as reviews
@@ -163,10 +163,10 @@ def compare(options: argparse.Namespace, environment: Mapping[str, str]) -> Comp
     branch = Branch(options.manifests, options.base, options.removed, read)
     result = comparison.compare(stack, config, Sources(environment, branch, options.snapshot))
     logs.end_progress()
-    situation = result.situation
-    common.check_snapshot(options, situation.snapshot.cluster_id)
-    file_summary.say(options, situation.snapshot.files)
-    file_summary.say_unselected(options, situation.snapshot, situation.plan, config.settings)
+    context = result.context
+    common.check_snapshot(options, context.snapshot.cluster_id)
+    file_summary.say(options, context.snapshot.files)
+    file_summary.say_unselected(options, context.snapshot, context.plan, config.settings)
     return result
 
 
@@ -193,21 +193,23 @@ def deliver(review: Review, options: argparse.Namespace, environment: Mapping[st
     return _conclude(review, options)
 
 
-def end_if_unread(gaps: Sequence[Gap], *, is_shown: bool) -> None:
+def end_if_unread(read_failures: Sequence[ReadFailure], *, is_shown: bool) -> None:
     """End a verb whose report lacks a target.
 
     Args:
-        gaps: What was not read.
+        read_failures: What was not read.
         is_shown: Whether standard output has just got the reasons, as text.
 
     Raises:
-        TargetError: There is a gap.
+        TargetError: A target was not read.
     """
     # A log needs the reason on standard error. A terminal has just shown it.
-    if gaps and is_shown and sys.stdout.isatty() and sys.stderr.isatty():
-        names = " and ".join(dict.fromkeys(gap.target for gap in gaps))
-        raise TargetError(f"the report is incomplete: see {names} above", kind=gaps[0].error.kind)
-    require_read(gaps)
+    if read_failures and is_shown and sys.stdout.isatty() and sys.stderr.isatty():
+        names = " and ".join(dict.fromkeys(read_failure.target for read_failure in read_failures))
+        raise TargetError(
+            f"the report is incomplete: see {names} above", kind=read_failures[0].error.kind
+        )
+    require_read(read_failures)
 
 
 def write(text: str, out: str) -> None:

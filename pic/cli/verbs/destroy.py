@@ -12,7 +12,7 @@ from pic.cluster.listing import StatusError
 from pic.core import wording
 from pic.core.errors import ClusterError, FailedError, RefusedError
 from pic.model.plan import Plan
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.settings.parse import TargetName
 from pic.watch.inputs.approvals import mailbox_of
 from pic.watch.presence import Presence
@@ -63,21 +63,21 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     from pic.engine.drive import driver  # noqa: PLC0415
 
     with deploying.stoppable():
-        engine, situation = deploying.read_and_plan(options, environment)
-        presence = Presence(situation.transport, situation.config)
+        engine, context = deploying.read_and_plan(options, environment)
+        presence = Presence(context.transport, context.config)
         presence.refuse_destroy()
         dialogue = asking.Dialogue(options, environment, engine.stack)
-        situation = dialogue.before_destroy(situation, driver.full_removal(situation))
+        context = dialogue.before_destroy(context, driver.full_removal(context))
         if dialogue.has_shown:
             # A watcher may have started while the question was open.
             presence.refuse_destroy()
-        removal = replace(situation, plan=Plan(), changes=driver.full_removal(situation))
+        removal = replace(context, plan=Plan(), changes=driver.full_removal(context))
         deployment.prepare(engine, removal, options, environment)
         conclusion.log_start(removal)
         tell = deploying.progress_reporter(options)
         warn = partial(common.say, options)
         try:
-            result = driver.destroy(engine, situation, tell, given_up=options.give_up, warn=warn)
+            result = driver.destroy(engine, context, tell, given_up=options.give_up, warn=warn)
         except RefusedError as error:
             if not (options.yes and error.digest):
                 raise
@@ -91,13 +91,13 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
             ) from error
         # A watcher that was killed has left its note.
         presence.withdraw()
-        _withdraw_status(situation)
+        _withdraw_status(context)
     return 0
 
 
-def _withdraw_status(situation: RunContext) -> None:
+def _withdraw_status(context: RunContext) -> None:
     """Delete the status that a watcher has published. If that fails, its age gives it away."""
-    mailbox = mailbox_of(situation.transport, situation.config)
+    mailbox = mailbox_of(context.transport, context.config)
     if mailbox.namespace:
         with suppress(StatusError, ClusterError):
             mailbox.withdraw()

@@ -8,7 +8,7 @@ from pic.cli import common
 from pic.cli.deploy import deploying
 from pic.core import wording
 from pic.engine import drift
-from pic.planning.depths import Focus, Purpose
+from pic.planning.detail_levels import ReadMode, ReadOptions
 
 DIFFERENT = 7
 
@@ -37,15 +37,15 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the drift."""
-    engine, situation = deploying.read_and_plan(
-        options, environment, focus=Focus(Purpose.COMPARE), deploys=False
+    engine, context = deploying.read_and_plan(
+        options, environment, read_options=ReadOptions(ReadMode.COMPARE), deploys=False
     )
-    drifted = drift.find(engine.state(), situation)
+    drifted = drift.find(engine.state(), context)
     if options.output == "json":
         print(json.dumps(drift.as_json(drifted), indent=2, ensure_ascii=False))
-    elif drifted or drifted.unread_targets or not situation.partly_unread:
-        print(drift.as_text(drifted, is_direct=situation.settings.capabilities.direct))
-    for error in (*situation.unread_targets.values(), *situation.partly_unread.values()):
+    elif drifted or drifted.unread_targets or not context.partly_unread:
+        print(drift.as_text(drifted, is_direct=context.settings.capabilities.direct))
+    for error in (*context.unread_targets.values(), *context.partly_unread.values()):
         # A job that raises an alarm must not report "nothing differs" without having looked.
         raise error
     return DIFFERENT if drifted.is_bypassed or (drifted and options.expect_no_changes) else 0

@@ -20,15 +20,15 @@ from pic.model.names import (
     normalise,
 )
 from pic.model.notices import Ref, SourceAccount
-from pic.model.plan import gaps_json
+from pic.model.plan import read_failures_json
 from pic.model.ports import Port
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.report.advice import pages
 from pic.report.explain import explanation as report
 from pic.report.plans import accounts
 from pic.report.plans import text as text_report
-from pic.run import explaining
-from pic.run.explaining import World
+from pic.run import explanation_inputs
+from pic.run.explanation_inputs import StackStatus
 
 KINDS = {kind.lower(): kind for kind in ASKING_KINDS}
 MOST_NEAR, LONGEST_SHOWN = 3, 100
@@ -79,20 +79,20 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if not has_files and (found := finding.find(options, environment)):
         return _of_watcher(options, about, found)
     _, config = common.load(options, environment, offline=options.offline)
-    world = explaining.read(config, reporting.sources(options, environment))
-    explainer = explaining.explainer(world.situation)
+    stack_status = explanation_inputs.read(config, reporting.sources(options, environment))
+    explainer = explanation_inputs.explainer(stack_status.context)
     common.check_snapshot(options, explainer.snapshot.cluster_id)
     if about and config.sources is not None and about not in config.sources:
         raise _not_given(about, config.sources, options.component.name)
     file_summary.say_unselected(options, explainer.snapshot, explainer.plan, config.settings)
     whose = "" if config.sources is None else f" of pic.Exposure {options.component.name}"
     source, explanations = _explained(explainer, about, options.what[0], whose)
-    planned = world.situation
-    world = explaining.with_ways_in(world, explanations)
-    explainer = explaining.explainer(world.situation, planned)
+    planned = stack_status.context
+    stack_status = explanation_inputs.with_all_access(stack_status, explanations)
+    explainer = explanation_inputs.explainer(stack_status.context, planned)
     explanations = [explainer.explain(it.host) for it in explanations]
     as_json = options.output == "json"
-    text = _text(explanations, source, world, explainer, as_json=as_json)
+    text = _text(explanations, source, stack_status, explainer, as_json=as_json)
     sys.stdout.write(text)
     if options.verbose and not as_json:
         sys.stdout.writelines(f"{line}\n" for line in _pages(explanations))
@@ -118,7 +118,7 @@ def _of_watcher(options: argparse.Namespace, about: Ref | None, found: finding.F
     explained = [published.explanations[name] for name in names]
     if as_json:
         document = report.document([it.json for it in explained], source)
-        document = {**document, **gaps_json(shown.unread), **found.as_json}
+        document = {**document, **read_failures_json(shown.unread), **found.as_json}
         print(json.dumps(document, indent=2, ensure_ascii=False))
     else:
         parts = [found.heading, text_report.unread(shown.unread)]
@@ -258,19 +258,22 @@ def _listed(sources: Sequence[SourceAccount], about: Ref) -> SourceAccount:
 def _text(
     explanations: Sequence[Explanation],
     source: SourceAccount | None,
-    world: World,
+    stack_status: StackStatus,
     explainer: Explainer,
     *,
     as_json: bool,
 ) -> str:
     plan = explainer.plan
     if as_json:
-        hosts = [report.as_json(it, world.state_json(it), world.chain(it)) for it in explanations]
-        document = {**report.document(hosts, source), **gaps_json(plan.unread)}
+        hosts = [
+            report.as_json(it, stack_status.state_json(it), stack_status.chain(it))
+            for it in explanations
+        ]
+        document = {**report.document(hosts, source), **read_failures_json(plan.unread)}
         return json.dumps(document, indent=2, ensure_ascii=False) + "\n"
     absent = accounts.absent_hosts(plan, explainer.changes)
     parts = [report.render_source(source, absent)] if source else []
-    parts += [report.render(it, world.chain(it)) for it in explanations]
+    parts += [report.render(it, stack_status.chain(it)) for it in explanations]
     return "\n\n".join(filter(None, (text_report.unread(plan.unread), *parts))) + "\n"
 
 

@@ -19,8 +19,8 @@ from pic.report import page
 from pic.report.explain import exposure
 from pic.report.explain.exposure import ExposureReport
 from pic.report.plans import accounts
-from pic.run import explaining
-from pic.run.explaining import World
+from pic.run import explanation_inputs
+from pic.run.explanation_inputs import StackStatus
 
 USUAL = 20
 
@@ -80,16 +80,18 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise SettingsError(["The page is for a browser. Write it to a file with --out page.html"])
     reporting.check_sources(options)
     stack, config = common.load(options, environment, offline=options.offline)
-    world = explaining.read(config, reporting.sources(options, environment))
-    explainer = explaining.explainer(world.situation)
+    stack_status = explanation_inputs.read(config, reporting.sources(options, environment))
+    explainer = explanation_inputs.explainer(stack_status.context)
     if config.settings.capabilities.direct and not options.quick:
-        planned = world.situation
-        world = explaining.with_ways_in(world, map(explainer.explain, explainer.hosts))
-        explainer = explaining.explainer(world.situation, planned)
+        planned = stack_status.context
+        stack_status = explanation_inputs.with_all_access(
+            stack_status, map(explainer.explain, explainer.hosts)
+        )
+        explainer = explanation_inputs.explainer(stack_status.context, planned)
     file_summary.say_unselected(options, explainer.snapshot, explainer.plan, config.settings)
-    rows = exposure.rows(explainer, lambda it: _says(it, world), everything=options.all)
+    rows = exposure.rows(explainer, lambda it: _says(it, stack_status), everything=options.all)
     notices = [*explainer.plan.notices, *config.remarks]
-    known = _past(stack, world, options, environment)
+    known = _past(stack, stack_status, options, environment)
     absent = {} if options.offline else accounts.absent_hosts(explainer.plan, explainer.changes)
     shown = ExposureReport(
         "What these files would expose" if options.offline else f"What stack {stack} exposes",
@@ -97,8 +99,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         exposure.unplaced(notices, rows),
         explainer.plan.sources,
         known,
-        world.situation.snapshot.now,
-        _footer(stack, world),
+        stack_status.context.snapshot.now,
+        _footer(stack, stack_status),
         known is not None and known.deployments >= options.last,
         explainer.plan.unread,
         {**accounts.dns_only(explainer.plan), **absent},
@@ -109,25 +111,28 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     return 0
 
 
-def _says(explained: Explanation, world: World) -> tuple[str, Sequence[Step]]:
-    row = world.row(explained)
-    return row.readiness.value if row else "", world.chain(explained)
+def _says(explained: Explanation, stack_status: StackStatus) -> tuple[str, Sequence[Step]]:
+    row = stack_status.row(explained)
+    return row.readiness.value if row else "", stack_status.chain(explained)
 
 
 def _past(
-    stack: str, world: World, options: argparse.Namespace, environment: Mapping[str, str]
+    stack: str,
+    stack_status: StackStatus,
+    options: argparse.Namespace,
+    environment: Mapping[str, str],
 ) -> HostHistory | None:
     """Return what happened to the hosts; None for files alone, which have no past."""
     if options.offline:
         return None
     if options.snapshot:
-        return past.tell([], [], world.situation.memory.register)
+        return past.tell([], [], stack_status.context.memory.register)
     common.progress(options, "reading the history")
-    return history.past_of(stack, world.situation.memory.register, environment, options.last)
+    return history.past_of(stack, stack_status.context.memory.register, environment, options.last)
 
 
-def _footer(stack: str, world: World) -> str:
-    snapshot = world.situation.snapshot
+def _footer(stack: str, stack_status: StackStatus) -> str:
+    snapshot = stack_status.context.snapshot
     parts = [
         f"stack {stack}" if stack else "",
         f"cluster {snapshot.cluster_id}" if snapshot.cluster_id else "",

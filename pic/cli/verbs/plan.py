@@ -14,16 +14,16 @@ from pic.cli.review import file_flags, file_summary, reporting
 from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.model import serialise
-from pic.model.plan import Plan, gaps_json, require_read
-from pic.planning import gaps
+from pic.model.plan import Plan, read_failures_json, require_read
+from pic.planning import read_failures
 from pic.planning.sources.foreign.reading import ORIGINS
 from pic.planning.trail import FullTrail
 from pic.report.plans import accounts, markdown
 from pic.report.plans import text as text_report
 from pic.report.plans.text import View
 from pic.run import stack_config
-from pic.run.reading import Reading
-from pic.run.situation import gather
+from pic.run.readers import Reading
+from pic.run.run_context import gather
 from pic.settings.parse import Settings
 
 FORMATS: Mapping[str, Callable[[Plan, View], str]] = {
@@ -90,7 +90,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
 def _json(plan: Plan, view: View) -> serialise.Json:
     sources = accounts.as_json(plan.sources, rows=view.sources)
-    document = {**serialise.plan(plan), **gaps_json(plan.unread)}
+    document = {**serialise.plan(plan), **read_failures_json(plan.unread)}
     return {**document, **({"sources": sources} if plan.sources else {})}
 
 
@@ -137,4 +137,4 @@ def _print_moves(
         sys.stdout.write(move_report.render_markdown(moves))
     else:
         print(move_report.render_text(moves))
-    require_read(gaps.of(snapshot))
+    require_read(read_failures.of(snapshot))

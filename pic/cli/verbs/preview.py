@@ -52,15 +52,15 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     stack, config = common.deployable(options, environment)
     migration.refuse(config.settings)
     comparison = reporting.compare(options, environment)
-    if comparison.situation.changes.unread:
+    if comparison.context.changes.unread:
         # The engine could confirm nothing about what pic has not read.
         return reporting.deliver(comparison.review, options, environment)
     access = listing.resolve(config.settings, environment)
-    situation = replace(comparison.situation, config=config, transport=listing.connect_to(access))
+    context = replace(comparison.context, config=config, transport=listing.connect_to(access))
     progress = Progress(options, ended="previewed")
-    progress.expect(situation.changes)
+    progress.expect(context.changes)
     engine = engine_for(stack, environment, access.pinned)
-    engine.on_progress, engine.hosts = progress.step, situation.size
+    engine.on_progress, engine.hosts = progress.step, context.size
     deploying.progress_reporter(options)("asking Pulumi for a preview")
     state = engine.find_state()
     if state is None:
@@ -74,7 +74,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         return code
     state.obstacles.refuse(stack)
     # The engine is asked about what the report shows, even if the guard refuses that.
-    final = FinalPlan.of(finalize(situation, state, RunMode.PIC).requested, state)
+    final = FinalPlan.of(finalize(context, state, RunMode.PIC).requested, state)
     answer = preview(engine, final, repair.stale_before_deployment(final, state))
     code = reporting.deliver(comparison.replanned(final).review, options, environment)
     _say_if_agreed(options, final, answer)

@@ -10,9 +10,9 @@ from pic.cli import common
 from pic.cluster import listing
 from pic.core import wording
 from pic.model.plan import require_read
-from pic.planning import gaps
+from pic.planning import read_failures
 from pic.planning.hosts import api_host
-from pic.run import reading, servers
+from pic.run import readers, servers
 from pic.snapshot import snapshot_file
 
 STDOUT = "-"
@@ -47,10 +47,10 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     _, config = common.load(options, environment)
     common.progress(options, "reading the cluster")
     transport = listing.connect(config.settings, environment)
-    raw = reading.read(transport, config.settings, environment)
-    raw = reading.with_classes(raw, transport)
-    snapshot = reading.assembled(raw)
-    secrets = reading.Reading(snapshot, transport).with_secrets(snapshot, config.settings).secrets
+    raw = readers.read(transport, config.settings, environment)
+    raw = readers.with_classes(raw, transport)
+    snapshot = readers.assembled(raw)
+    secrets = readers.Reading(snapshot, transport).with_secrets(snapshot, config.settings).secrets
     warned = {key: it for key, it in secrets.items() if it.warnings}
     raw = replace(raw, servers=servers.of(transport, environment), secrets=warned)
     text = snapshot_file.render(raw, config.settings)
@@ -58,5 +58,5 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         sys.stdout.write(text)
     else:
         snapshot_file.write(text, Path(options.out))
-    require_read(gaps.of(api_host.explained(snapshot, config.settings)))
+    require_read(read_failures.of(api_host.explained(snapshot, config.settings)))
     return 0

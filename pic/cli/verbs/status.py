@@ -15,13 +15,13 @@ from pic.core import wording
 from pic.core.clock import Clock
 from pic.core.errors import FailedError
 from pic.model.policy import AccessLevel
-from pic.planning.depths import Focus, Purpose
+from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
 from pic.report.explain.explanation import visible_lines
-from pic.run import probing, published_status, reading
-from pic.run.reading import DetailReader, Reading
-from pic.run.situation import RunContext, as_a_run_plans, gather
+from pic.run import https_probe, published_status, readers
+from pic.run.readers import DetailReader, Reading
+from pic.run.run_context import RunContext, as_pic_up_plans, gather
 from pic.settings.kinds import RESOURCE
 
 
@@ -101,33 +101,35 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     transport = listing.connect_to(access)
     cluster_id = listing.read_cluster_id(transport, config.settings)
     guard.check_cluster(cluster_id, config.settings, access.pinned.place)
-    situation: RunContext
-    closer = DetailReader(environment, focus=Focus(Purpose.REPORT))
+    context: RunContext
+    detail_reader = DetailReader(environment, read_options=ReadOptions(ReadMode.REPORT))
 
     def read_rows() -> StatusReport:
         # A wait plans each time, so that it notices a Service or a Secret that has come since.
-        nonlocal situation, closer
-        raw = reading.read(transport, config.settings, environment)
-        whole = gather(config, Reading(reading.assembled(raw), transport, closer), FullTrail)
-        situation = as_a_run_plans(whole)
+        nonlocal context, detail_reader
+        raw = readers.read(transport, config.settings, environment)
+        whole = gather(config, Reading(readers.assembled(raw), transport, detail_reader), FullTrail)
+        context = as_pic_up_plans(whole)
         rows = published_status.report(whole, raw.objects.get(RESOURCE, ()))
-        closer = replace(closer, recent=published_status.reusable_readings(whole, rows))
+        detail_reader = replace(
+            detail_reader, recent=published_status.reusable_readings(whole, rows)
+        )
         return rows
 
-    read: probing.Read = read_rows
+    read: https_probe.Read = read_rows
     if options.probe:
-        read = partial(probing.probed, read, probing.asking(), options.namespace)
+        read = partial(https_probe.read_and_probe, read, https_probe.prober(), options.namespace)
     report = read()
     if options.wait and not report.is_ready:
         keys = [row.key for row in report.rows]
         clock = Clock(lambda line: common.say(options, line))
         report = wait.wait_for(read, keys, options.wait, clock)
-    return _show(options, situation, report)
+    return _show(options, context, report)
 
 
-def _show(options: argparse.Namespace, situation: RunContext, report: StatusReport) -> int:
-    shown = Shown.of(situation, report).only(options.namespace, options.access)
-    refusal = refusal_of(situation)
+def _show(options: argparse.Namespace, context: RunContext, report: StatusReport) -> int:
+    shown = Shown.of(context, report).only(options.namespace, options.access)
+    refusal = refusal_of(context)
     if refusal and options.output != "json":
         print(visible_lines(f"The guard refuses the next run: {refusal}\n".split("\n")))
     print_status(options, shown, {"nextRunRefused": str(refusal)} if refusal else None)
@@ -144,7 +146,7 @@ def _of_watcher(options: argparse.Namespace, found: finding.FoundStatus) -> int:
         return found.status.shown.report
 
     ask = (
-        partial(probing.probed, read, probing.asking(), options.namespace)
+        partial(https_probe.read_and_probe, read, https_probe.prober(), options.namespace)
         if options.probe
         else read
     )

@@ -12,11 +12,11 @@ from pic.cli.deploy.deploying import RunOutcome
 from pic.core import logs, wording
 from pic.core.errors import PicError, SettingsError
 from pic.model.notices import Level, Reason
-from pic.model.published import Depth
+from pic.model.published import DetailLevel
 from pic.model.resource_id import ResourceId
-from pic.planning.depths import Focus, Purpose
+from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.run import standby
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.settings.stack_file import stacks
 
 
@@ -86,8 +86,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     doubted = _stand_by() if environment.get(standby.VARIABLE) else ()
     if doubted is None:
         return 0
-    purpose = Purpose.COMPARE if options.full else Purpose.PLAN
-    focus = Focus(purpose, dict.fromkeys(doubted, Depth.SETTINGS))
+    mode = ReadMode.COMPARE if options.full else ReadMode.PLAN
+    read_options = ReadOptions(mode, dict.fromkeys(doubted, DetailLevel.SETTINGS))
     if options.acknowledge and not Path("Pulumi.yaml").is_file() and not stacks(Path.cwd()):
         # A watcher of an earlier release names this command, also to users who have no project.
         raise SettingsError(
@@ -106,7 +106,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     error: PicError | None = None
     try:
         with deploying.stoppable():
-            code = up(options, environment, record, focus)
+            code = up(options, environment, record, read_options)
     except PicError as raised:
         error = raised
         raise
@@ -124,21 +124,24 @@ def _stand_by() -> tuple[ResourceId, ...] | None:
 
 
 def up(
-    options: argparse.Namespace, environment: Mapping[str, str], record: RunOutcome, focus: Focus
+    options: argparse.Namespace,
+    environment: Mapping[str, str],
+    record: RunOutcome,
+    read_options: ReadOptions,
 ) -> int:
     """Read, plan, guard, deploy and report; return the exit code."""
     from pic.engine.drive import idle_run  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
 
-    engine, situation = deploying.read_and_plan(options, environment, focus=focus)
+    engine, context = deploying.read_and_plan(options, environment, read_options=read_options)
     engine.obstacles().refuse(engine.stack)
 
     # Most scheduled runs end here: they have nothing to deploy and nothing to report.
-    is_routine = not (options.full or options.wait or _needs_attention(situation))
+    is_routine = not (options.full or options.wait or _needs_attention(context))
     warn = partial(common.say, options)
-    if is_routine and (result := idle_run.result_if_idle(engine, situation, warn)):
-        record.situation, record.result = situation, result
+    if is_routine and (result := idle_run.result_if_idle(engine, context, warn)):
+        record.context, record.result = context, result
         logs.end_progress()
-        line = deploying.idle_line(sum(it.level is Level.WARNING for it in situation.plan.notices))
+        line = deploying.idle_line(sum(it.level is Level.WARNING for it in context.plan.notices))
         if options.log_only:
             logs.log(logs.INFO, line)
         else:
@@ -147,15 +150,15 @@ def up(
 
     from pic.cli.deploy import deployment  # noqa: PLC0415 - it loads the driver and the reports
 
-    return deployment.deploy(engine, situation, options, environment, record)
+    return deployment.deploy(engine, context, options, environment, record)
 
 
-def _needs_attention(situation: RunContext) -> bool:
+def _needs_attention(context: RunContext) -> bool:
     """Say whether a run may have something to report or to wait for, even if it deploys nothing."""
-    plan, changes, settings = situation.plan, situation.changes, situation.settings
-    if changes.held or changes.waiting or situation.unread_targets or situation.partly_unread:
+    plan, changes, settings = context.plan, context.changes, context.settings
+    if changes.held or changes.waiting or context.unread_targets or context.partly_unread:
         return True
-    if deploying.idle_warnings(situation):
+    if deploying.idle_warnings(context):
         return True
     # Notices explain why a stack has no host, or why it does not take one that it should take.
     if not plan.resources or settings.take_over or settings.adopt_from:

@@ -14,7 +14,7 @@ from pic.core.frozen import frozen
 from pic.core.remedies import Deploy
 from pic.core.text import table, visible
 from pic.model.notices import Ending, Held, Level, Notice, Reason, SourceAccount
-from pic.model.plan import Gap, Plan, gaps_json, hosts_unread
+from pic.model.plan import Plan, ReadFailure, hosts_unread, read_failures_json
 from pic.model.policy import AccessLevel
 from pic.model.problems import ReadyState
 from pic.model.register import RegisterStatus
@@ -24,7 +24,7 @@ from pic.report.plans import accounts, text
 from pic.report.plans.offers import Offer, offers_of
 from pic.report.plans.review import WITHOUT_LOGIN
 from pic.report.plans.text import View
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.run.status_checks import records
 from pic.run.status_checks.backends import NO_BACKEND
 from pic.run.status_checks.records import RecordRow
@@ -51,7 +51,7 @@ class Shown:
     sources: Sequence[SourceAccount] = ()
     asked: Sequence[Json] = ()
     absent: Mapping[str, str] = field(default_factory=dict)
-    unread: Sequence[Gap] = ()
+    unread: Sequence[ReadFailure] = ()
     is_direct: bool = False
     warnings: Sequence[Json] = ()
     offers: Sequence[Offer] = ()
@@ -60,22 +60,22 @@ class Shown:
     doubts: Sequence[str] = ()
 
     @classmethod
-    def of(cls, situation: RunContext, report: StatusReport) -> "Shown":
+    def of(cls, context: RunContext, report: StatusReport) -> "Shown":
         """Return the state of the live hosts together with what a plan says about the others."""
-        plan, changes = situation.plan, situation.changes
+        plan, changes = context.plan, context.changes
         return cls(
             report,
             plan.held,
             plan.sources,
-            _unexposed(situation),
+            _unexposed(context),
             accounts.absent_hosts(plan, changes),
             plan.unread,
-            situation.settings.capabilities.direct,
+            context.settings.capabilities.direct,
             [_warning(it) for it in plan.notices if _concerns_the_status(it, plan)],
             offers_of(plan.notices),
-            records.rows(situation),
-            _dns_only(situation),
-            _doubts(situation),
+            records.rows(context),
+            _dns_only(context),
+            _doubts(context),
         )
 
     @property
@@ -185,7 +185,7 @@ def print_status(
         extra: dict[str, object] = {
             "asked": shown.asked,
             "sources": sources,
-            **gaps_json(shown.unread),
+            **read_failures_json(shown.unread),
             **(more or {}),
         }
         if shown.records:
@@ -203,42 +203,42 @@ def print_status(
         print(shown.as_text(none, reporting.view(options)))
 
 
-def refusal_of(situation: RunContext) -> RefusedError | None:
+def refusal_of(context: RunContext) -> RefusedError | None:
     """Return why the guard refuses the next run; None if it does not."""
-    if situation.lacks_hosts:
+    if context.lacks_hosts:
         return None
     try:
-        guard.check(situation.changes, situation.settings)
+        guard.check(context.changes, context.settings)
     except RefusedError as error:
         return error
     return None
 
 
-def _unexposed(situation: RunContext) -> list[Json]:
+def _unexposed(context: RunContext) -> list[Json]:
     """Return the hosts that are not exposed as asked, and mark those whose resource has gone."""
-    entries = situation.memory.stored.hosts.values()
+    entries = context.memory.stored.hosts.values()
     deployed = {it.host for it in entries if not it.gone and not it.withheld}
-    lost = deployed & {it.host for it in situation.changes.created}
+    lost = deployed & {it.host for it in context.changes.created}
     message = f"the register has it, but its resource is missing. {wording.sentence(Deploy())}"
-    hosts = list(accounts.unexposed(situation.plan, situation.changes))
+    hosts = list(accounts.unexposed(context.plan, context.changes))
     for host in hosts:
         if host["state"] == accounts.PLANNED and host["host"] in lost:
             host.update(lost=True, message=message)
     return hosts
 
 
-def _dns_only(situation: RunContext) -> list[str]:
-    if situation.lacks_hosts:
+def _dns_only(context: RunContext) -> list[str]:
+    if context.lacks_hosts:
         return []
-    plan = situation.plan
+    plan = context.plan
     return sorted({it.host for it in plan.records} - {it.host for it in plan.resources})
 
 
-def _doubts(situation: RunContext) -> list[str]:
-    if situation.memory.stored.status is RegisterStatus.UNSET:
+def _doubts(context: RunContext) -> list[str]:
+    if context.memory.stored.status is RegisterStatus.UNSET:
         return []
     reasons = (Reason.REGISTER_MISSING, Reason.REGISTER_STALE)
-    return [it.message for it in situation.plan.notices if it.reason in reasons]
+    return [it.message for it in context.plan.notices if it.reason in reasons]
 
 
 def _concerns_the_status(notice: Notice, plan: Plan) -> bool:

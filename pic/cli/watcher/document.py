@@ -17,7 +17,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, mapping, maps, text
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import acknowledging
-from pic.model.plan import Gap
+from pic.model.plan import ReadFailure
 from pic.model.serialise import Json
 from pic.report.plans.offers import Offer
 
@@ -61,7 +61,7 @@ class Status:
 
 def dump(status: Status, largest: int = mailbox.LARGEST) -> bytes:
     """Return the stored form, without the explanations if they do not fit."""
-    gaps = [
+    read_failures = [
         {
             "target": it.target,
             "error": str(it.error),
@@ -73,7 +73,7 @@ def dump(status: Status, largest: int = mailbox.LARGEST) -> bytes:
     plain = asdict(replace(status, shown=replace(status.shown, unread=())))
     # Earlier releases show no age for a row. With this key, they print a general caveat.
     plain["is_quick"] = any(it.age or it.is_remembered for it in status.shown.report.rows)
-    document = {"version": VERSION, "status": plain, "unread": gaps}
+    document = {"version": VERSION, "status": plain, "unread": read_failures}
     # A higher preset needs a hundred megabytes, and gains little.
     content = lzma.compress(json.dumps(document).encode(), preset=1)
     if len(content) > largest and not status.is_cut:
@@ -90,7 +90,7 @@ def load(content: bytes) -> Status:
     try:
         raw = lzma.LZMADecompressor().decompress(content, _LARGEST_JSON)
         document = mapping(json.loads(raw), "the status")
-        gaps = tuple(map(_gap, maps(document.get("unread"), "unread")))
+        read_failures = tuple(map(_read_failure, maps(document.get("unread"), "unread")))
     except (lzma.LZMAError, ValueError) as error:
         raise MalformedError(str(error)) from error
     if document.get("version") != VERSION:
@@ -102,7 +102,7 @@ def load(content: bytes) -> Status:
     offers = status.shown.offers
     if "offers" not in mapping(mapping(document["status"], "status")["shown"], "shown"):
         offers = _earlier_offers(status)
-    return replace(status, shown=replace(status.shown, unread=gaps, offers=offers))
+    return replace(status, shown=replace(status.shown, unread=read_failures, offers=offers))
 
 
 def _earlier_offers(status: Status) -> list[Offer]:
@@ -118,6 +118,6 @@ def _dated(row: StatusRow) -> StatusRow:
     return replace(row, knowledge=dict.fromkeys(("access", "paths"), Knowledge(Basis.REMEMBERED)))
 
 
-def _gap(raw: Mapping[str, object]) -> Gap:
+def _read_failure(raw: Mapping[str, object]) -> ReadFailure:
     error = TargetError(text(raw.get("error")), kind=FailureClass(raw.get("kind")))
-    return Gap(text(raw.get("target")), error, bool(raw.get("partly")))
+    return ReadFailure(text(raw.get("target")), error, bool(raw.get("partly")))

@@ -18,14 +18,14 @@ from pic.core.errors import ClusterError, FailedError, SettingsError
 from pic.core.remedies import offered
 from pic.model.notices import acknowledging
 from pic.model.register import moment, timestamp
-from pic.planning.depths import Focus, Purpose
+from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
 from pic.report.explain import explanation as report
-from pic.run import audited, explaining, reading
-from pic.run.explaining import World
-from pic.run.reading import DetailReader, Reading
-from pic.run.situation import RunContext, as_a_run_plans, gather
+from pic.run import audit_comparison, explanation_inputs, readers
+from pic.run.explanation_inputs import StackStatus
+from pic.run.readers import DetailReader, Reading
+from pic.run.run_context import RunContext, as_pic_up_plans, gather
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import RESOURCE, SERVICE, register_namespace
 from pic.targets.base.interface import ReadTimeouts
@@ -47,11 +47,13 @@ def publish(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise SettingsError(
             [f"--publish stores the status in {wording.setting('registerNamespace')}, so set that"]
         )
-    planned, world = _read(config, environment)
-    guard.check_cluster(world.situation.snapshot.cluster_id, config.settings)
+    planned, stack_status = _read(config, environment)
+    guard.check_cluster(stack_status.context.snapshot.cluster_id, config.settings)
     last_error = environment.get(ERROR_VARIABLE, "")
-    status = status_of(stack, planned, world, last_error, environment.get(DIGEST_VARIABLE, ""))
-    mailbox = mailbox_of(world.situation.transport, config)
+    status = status_of(
+        stack, planned, stack_status, last_error, environment.get(DIGEST_VARIABLE, "")
+    )
+    mailbox = mailbox_of(stack_status.context.transport, config)
     try:
         mailbox.publish(document.dump(status))
     except StatusError as error:
@@ -59,39 +61,47 @@ def publish(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     return 0 if status.shown.is_well and not status.shown.unread else FailedError.exit_code
 
 
-def _read(config: StackConfig, environment: Mapping[str, str]) -> tuple[RunContext, World]:
-    """Return the situation as the next run plans it, and all that is known of the hosts."""
+def _read(config: StackConfig, environment: Mapping[str, str]) -> tuple[RunContext, StackStatus]:
+    """Return the context as the next run plans it, and all that is known of the hosts."""
     handed = receive(sys.stdin.buffer) if environment.get(HANDOVER_VARIABLE) else None
     transport = listing.connect(config.settings, environment)
     raw = listing.read_snapshot(transport, config.settings)
     if handed:
         raw = replace(raw, published=handed.published)
-    raw = reading.read_targets(raw, config.settings, environment, _TIMEOUTS if handed else None)
-    closer = DetailReader(environment, focus=Focus(Purpose.WATCH if handed else Purpose.REPORT))
-    situation = gather(config, Reading(reading.assembled(raw), transport, closer), FullTrail)
+    raw = readers.read_targets(raw, config.settings, environment, _TIMEOUTS if handed else None)
+    detail_reader = DetailReader(
+        environment, read_options=ReadOptions(ReadMode.WATCH if handed else ReadMode.REPORT)
+    )
+    context = gather(config, Reading(readers.assembled(raw), transport, detail_reader), FullTrail)
     if handed:
-        views = audited.compare(situation, handed.readings)
+        views = audit_comparison.compare(context, handed.readings)
     else:
-        views = audited.Audited(as_a_run_plans(situation), situation)
-    world = explaining.world_of(views.observed, raw.objects.get(RESOURCE, ()))
-    return views.planned, explaining.with_endpoints(world, raw.objects.get(SERVICE, ()))
+        views = audit_comparison.AuditComparison(as_pic_up_plans(context), context)
+    stack_status = explanation_inputs.status_of(views.observed, raw.objects.get(RESOURCE, ()))
+    return views.planned, explanation_inputs.with_endpoints(
+        stack_status, raw.objects.get(SERVICE, ())
+    )
 
 
 def status_of(
-    stack: str, planned: RunContext, world: World, last_error: str = "", last_digest: str = ""
+    stack: str,
+    planned: RunContext,
+    stack_status: StackStatus,
+    last_error: str = "",
+    last_digest: str = "",
 ) -> Status:
     """Return the status of a stack. Holds come from `planned`, whose digests a run accepts."""
-    explainer = explaining.explainer(world.situation, planned)
+    explainer = explanation_inputs.explainer(stack_status.context, planned)
     explanations = {}
     for it in map(explainer.explain, sorted(explainer.hosts)):
-        steps = world.chain(it)
-        as_json = report.as_json(it, world.state_json(it), steps)
+        steps = stack_status.chain(it)
+        as_json = report.as_json(it, stack_status.state_json(it), steps)
         explanations[it.host] = Explained(report.render(it, steps), as_json)
-    shown = Shown.of(planned, sort_rows(world.rows.values()))
-    for gap in shown.unread:
-        if last_error == str(gap.error):
+    shown = Shown.of(planned, sort_rows(stack_status.rows.values()))
+    for read_failure in shown.unread:
+        if last_error == str(read_failure.error):
             # The status has the whole reason already.
-            last_error = f"it could not read {gap.target}"
+            last_error = f"it could not read {read_failure.target}"
     trouble, refused = last_error and f"The last run has failed: {last_error}", last_digest
     if refusal := refusal_of(planned):
         trouble, refused = f"The guard refuses the next run: {refusal}", offered(refusal.remedy)

@@ -9,8 +9,8 @@ from dataclasses import replace
 from pic.model.plan import Spec
 from pic.model.policy import MEMBERS, Part
 from pic.model.widening import widenings
-from pic.run import planning
-from pic.run.situation import RunContext
+from pic.run import plan_steps
+from pic.run.run_context import RunContext
 
 _LEFT = {
     Part.BLOCKED: "lacks its block",
@@ -19,19 +19,19 @@ _LEFT = {
 }
 
 
-def undone(situation: RunContext) -> str:
+def undone(context: RunContext) -> str:
     """Return the error about these hosts; empty if there is none."""
-    snapshot, published = situation.snapshot, situation.snapshot.published
+    snapshot, published = context.snapshot, context.snapshot.published
     lists = [*published.members.unread.values()] if published and published.members else []
     lists += [published.private_unread] if published and published.private_unread else []
     if not published or not lists:
         return ""
     # Without members, planning takes each name for granted, as it does for files.
     whole = replace(snapshot, published=replace(published, members=None, private_unread=""))
-    asked = {it.host: it.spec for it in planning.plan_for(situation.config, whole).resources}
+    asked = {it.host: it.spec for it in plan_steps.plan_for(context.config, whole).resources}
     lines = [
         f"{it.host} still {what}"
-        for it in situation.plan.resources
+        for it in context.plan.resources
         if (what := next(_kept_open(it.spec, asked.get(it.host)), ""))
     ]
     if not lines:

@@ -17,7 +17,7 @@ from pic.engine.outcome.events import UNCHANGED, Outcome, host_of
 from pic.engine.prepare.last_run import SINCE
 from pic.model.plan import RECORD_TYPE, REPAIRS, Plan, is_host, record_id
 from pic.run import fingerprint
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.targets import registry as targets
 from pic.targets.base import register
 from pic.targets.base.interface import Declaration, Declarations
@@ -46,20 +46,20 @@ class Scope(NamedTuple):
     since: str
 
 
-def declarations(situation: RunContext) -> list[Declarations]:
+def declarations(context: RunContext) -> list[Declarations]:
     """Return all that a run declares: the register, and what each target plans or keeps."""
-    plan, snapshot, settings = situation.plan, situation.snapshot, situation.settings
-    label = situation.config.label
+    plan, snapshot, settings = context.plan, context.snapshot, context.settings
+    label = context.config.label
     declared = []
-    if plan.register or situation.kept_register:
+    if plan.register or context.kept_register:
         buckets = register.declarations(plan, snapshot, settings, label)
-        declared.append(replace(buckets, resources=[*buckets.resources, *situation.kept_register]))
-    moved = {move.resource.host for move in situation.changes.moved if not move.live.published}
+        declared.append(replace(buckets, resources=[*buckets.resources, *context.kept_register]))
+    moved = {move.resource.host for move in context.changes.moved if not move.live.published}
     for target in targets.active(settings):
         planned = target.declare(plan, snapshot, settings)
-        kept = situation.kept.get(str(target.name), ())
+        kept = context.kept.get(str(target.name), ())
         resources = (
-            _counted(replace(it, creates_first=True) if it.name in moved else it, situation.repairs)
+            _counted(replace(it, creates_first=True) if it.name in moved else it, context.repairs)
             for it in planned.resources
         )
         declared.append(replace(planned, resources=[*resources, *kept]))
@@ -75,32 +75,32 @@ def _counted(declaration: Declaration, repairs: Mapping[str, str]) -> Declaratio
     )
 
 
-def means(situation: RunContext) -> str:
+def means(context: RunContext) -> str:
     """Return a digest of what all resources share: the inputs of the providers, and the hooks."""
-    settings = situation.settings
-    empty = (it.declare(Plan(), situation.snapshot, settings) for it in targets.active(settings))
+    settings = context.settings
+    empty = (it.declare(Plan(), context.snapshot, settings) for it in targets.active(settings))
     shared = [settings.events, settings.context, *(it.provider.inputs for it in empty)]
     return hashlib.sha256(json.dumps(shared, sort_keys=True).encode()).hexdigest()[:16]
 
 
-def is_large(situation: RunContext) -> bool:
+def is_large(context: RunContext) -> bool:
     """Say whether a stack has enough resources for a targeted pass to save time."""
-    return len(situation.plan.resources) + len(situation.plan.records) > SMALL
+    return len(context.plan.resources) + len(context.plan.records) > SMALL
 
 
-def of(situation: RunContext, state: StackState, refreshed: Collection[str]) -> Scope | None:
+def of(context: RunContext, state: StackState, refreshed: Collection[str]) -> Scope | None:
     """Return what differs from the state; None if only a full pass will do.
 
     Args:
-        situation: What the run declares.
+        context: What the run declares.
         state: The state before the run.
         refreshed: The URNs that the run has refreshed since.
     """
     stack = next((urn for urn in state.inputs if f"::{STACK_TYPE}::" in urn), "")
     before = state.outputs.get("deployed"), state.outputs.get(MEANS)
-    if not state.is_settled or before != (fingerprint.conditions(situation), means(situation)):
+    if not state.is_settled or before != (fingerprint.conditions(context), means(context)):
         return None
-    head, every = stack.partition(STACK_TYPE)[0], declarations(situation)
+    head, every = stack.partition(STACK_TYPE)[0], declarations(context)
     inputs = {
         f"{head}{group.token}::{it.name}": it.inputs for group in every for it in group.resources
     }
@@ -110,7 +110,7 @@ def of(situation: RunContext, state: StackState, refreshed: Collection[str]) -> 
     # A provider may see a change that the inputs do not show, such as the marker of a record.
     named = {
         *map(host_of, refreshed),
-        *(record_id(it.record) for it in situation.changes.records.updated),
+        *(record_id(it.record) for it in context.changes.records.updated),
     }
     differing = {
         urn for urn, it in inputs.items() if it != state.inputs.get(urn) or host_of(urn) in named
@@ -131,7 +131,7 @@ def of(situation: RunContext, state: StackState, refreshed: Collection[str]) -> 
         )
         for group in every
     ]
-    return Scope(urns, declared, text(state.outputs.get(SINCE)) or situation.snapshot.now)
+    return Scope(urns, declared, text(state.outputs.get(SINCE)) or context.snapshot.now)
 
 
 def unexpected(expected: Scope, outcome: Outcome) -> tuple[str, ...]:

@@ -13,7 +13,7 @@ from pic.engine.prepare import last_run, state_memory, unread_register
 from pic.planning.changes import Changes
 from pic.report import event_texts, hosts_output
 from pic.run import fingerprint
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 
 Export = Callable[[Mapping[str, object]], None]
 
@@ -34,41 +34,41 @@ BOOKKEEPING = frozenset(
 )
 
 
-def of(situation: RunContext) -> dict[str, object]:
+def of(context: RunContext) -> dict[str, object]:
     """Return the outputs of a run."""
-    plan = situation.plan
+    plan = context.plan
     outputs: dict[str, object] = {
-        "resources": None if situation.lacks_hosts else len(plan.resources),
-        DIGEST: fingerprint.digest(plan, situation.settings, situation.changes.going),
-        "deployed": fingerprint.conditions(situation),
-        "told": event_texts.digests(situation.warnings),
+        "resources": None if context.lacks_hosts else len(plan.resources),
+        DIGEST: fingerprint.digest(plan, context.settings, context.changes.going),
+        "deployed": fingerprint.conditions(context),
+        "told": event_texts.digests(context.warnings),
     }
-    if scope.is_large(situation):
-        outputs[scope.MEANS] = scope.means(situation)
+    if scope.is_large(context):
+        outputs[scope.MEANS] = scope.means(context)
     if read := fingerprint.deep_read(plan):
         outputs[fingerprint.DEEP_READ] = read
     if plan.register:
         buckets = plan.register.buckets.items()
         outputs[last_run.SERIALS] = {digit: bucket.serial for digit, bucket in buckets}
-    elif situation.kept_register:
-        outputs[last_run.SERIALS] = unread_register.due_serials(situation.kept_register)
+    elif context.kept_register:
+        outputs[last_run.SERIALS] = unread_register.due_serials(context.kept_register)
     return outputs
 
 
-def hosts(situation: RunContext, failed: Collection[str] | None) -> Mapping[str, object]:
+def hosts(context: RunContext, failed: Collection[str] | None) -> Mapping[str, object]:
     """Return the output `hosts`, in which a change counts only once the engine has made it.
 
     Args:
-        situation: What the run declares.
+        context: What the run declares.
         failed: The hosts whose change failed; None if it is open which changes are made.
     """
-    if situation.lacks_hosts:
-        last = situation.last_hosts
+    if context.lacks_hosts:
+        last = context.last_hosts
         return {} if last is None else {hosts_output.NAME: last}
-    changes, entries = situation.changes, hosts_output.of(situation.plan.resources)
+    changes, entries = context.changes, hosts_output.of(context.plan.resources)
     lives = [*(it.live for it in changes.updated), *(it.live for it in changes.moved)]
     before = hosts_output.of(it for it in lives if not it.is_bare)
-    is_as_before = failed is not None and not situation.settings.capabilities.direct
+    is_as_before = failed is not None and not context.settings.capabilities.direct
     for host in written(changes) if failed is None else written(changes).intersection(failed):
         planned, live = entries.pop(host, None), before.get(host)
         if planned and live:

@@ -33,8 +33,8 @@ from pic.model.notices import Level
 from pic.model.plan import RECORD_TYPE
 from pic.planning.guard import refusals as guard
 from pic.report import event_texts
-from pic.run import failing
-from pic.run.situation import RunContext
+from pic.run import write_record
+from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Unpublish
 from pic.targets import registry as targets
@@ -80,35 +80,35 @@ class Checks:
 NO_CHECKS = Checks()
 
 
-def bind(situation: RunContext, hooks: Hooks) -> None:
+def bind(context: RunContext, hooks: Hooks) -> None:
     """Give the hooks the context of the run."""
-    settings = situation.settings
-    owners = _owners(situation)
-    context = HookContext(
-        situation.transport,
-        situation.config.ownership,
+    settings = context.settings
+    owners = _owners(context)
+    hook_context = HookContext(
+        context.transport,
+        context.config.ownership,
         settings.events,
-        unread.reasons(settings, situation.unread_targets),
+        unread.reasons(settings, context.unread_targets),
         owners,
-        _event_shares(situation, owners).quiet | situation.going_namespaces,
+        _event_shares(context, owners).quiet | context.going_namespaces,
         unpublish=settings.unpublish is Unpublish.BLOCK,
-        replaced={move.resource.key: move.live for move in situation.changes.moved},
+        replaced={move.resource.key: move.live for move in context.changes.moved},
     )
-    hooks.bind(context)
+    hooks.bind(hook_context)
 
 
-def _owners(situation: RunContext) -> dict[str, Owners]:
+def _owners(context: RunContext) -> dict[str, Owners]:
     """Return the Ingresses by target and host, also of what is removed."""
     return {
-        str(target.name): hooks.owners(situation.snapshot, situation.plan)
-        for target in targets.active(situation.settings)
+        str(target.name): hooks.owners(context.snapshot, context.plan)
+        for target in targets.active(context.settings)
         if (hooks := target.hooks()) and hooks.owners
     }
 
 
-def _event_shares(situation: RunContext, owners: Mapping[str, Owners]) -> EventShares:
+def _event_shares(context: RunContext, owners: Mapping[str, Owners]) -> EventShares:
     of_records = owners.get(targets.target_of(RECORD_TYPE), {})
-    return event_shares(situation.changes, of_records, situation.unrecorded)
+    return event_shares(context.changes, of_records, context.unrecorded)
 
 
 def release(
@@ -131,10 +131,10 @@ def release(
     settings = config.settings
     reasons = unread.reasons(settings, unread_targets)
     unpublish = settings.unpublish is Unpublish.BLOCK
-    context = HookContext(
+    hook_context = HookContext(
         transport, config.ownership, settings.events, reasons, unpublish=unpublish
     )
-    hooks.bind(context)
+    hooks.bind(hook_context)
     guard.check_cluster(listing.read_cluster_id(transport, settings), settings)
 
 
@@ -148,13 +148,13 @@ async def _register_alone(batch: Batch) -> None:
     await registration.register(batch)
 
 
-def begun(final: FinalPlan, warn: failing.Warn) -> FinalPlan:
+def begun(final: FinalPlan, warn: write_record.Warn) -> FinalPlan:
     """Do `failing.begin` for a program, unless the guard refuses its changes."""
-    return failing.begin(final, warn) if final.may_deploy else final
+    return write_record.begin(final, warn) if final.may_deploy else final
 
 
 def declare(
-    situation: FinalPlan,
+    context: FinalPlan,
     hooks: Hooks,
     checks: Checks = NO_CHECKS,
     shown: Mapping[str, object] = MappingProxyType({}),
@@ -163,7 +163,7 @@ def declare(
     """Declare a plan if the guard agrees.
 
     Args:
-        situation: What to declare.
+        context: What to declare.
         hooks: The hooks of the run.
         checks: What else a plain `pulumi up` does, which `pic up` does itself.
         shown: Outputs that take the place of those that a whole deployment would store.
@@ -173,28 +173,28 @@ def declare(
         RefusedError: The guard refuses, and this is not a preview.
     """
     batches = guarded(
-        situation, only.declared if only else scope.declarations(situation), hooks, checks
+        context, only.declared if only else scope.declarations(context), hooks, checks
     )
     # The SDK awaits this coroutine before it waits for the remaining outputs.
-    pulumi.run(partial(register, situation, batches, hooks, checks))
-    hosts = stack_outputs.hosts(situation, () if pulumi.runtime.is_dry_run() else None)
-    checks.export({**stack_outputs.of(situation), **hosts, **shown})
+    pulumi.run(partial(register, context, batches, hooks, checks))
+    hosts = stack_outputs.hosts(context, () if pulumi.runtime.is_dry_run() else None)
+    checks.export({**stack_outputs.of(context), **hosts, **shown})
     if only:
         checks.export({last_run.SINCE: only.since})
 
 
 def guarded(
-    situation: FinalPlan, declared: Sequence[Declarations], hooks: Hooks, checks: Checks
+    context: FinalPlan, declared: Sequence[Declarations], hooks: Hooks, checks: Checks
 ) -> list[Batch]:
     """Show the plan and any refusal, and declare the providers; raises as `declare` does."""
-    settings = situation.settings
-    for level, message in messages(situation, checks.plan_view):
+    settings = context.settings
+    for level, message in messages(context, checks.plan_view):
         log = checks.warn if level is Level.WARNING else checks.info
         log(message)
-    _stop_if_refused(situation, checks)
+    _stop_if_refused(context, checks)
     if not checks.is_refresh:
-        taints.refuse(declared, situation.state)
-    shares = _event_shares(situation, _owners(situation))
+        taints.refuse(declared, context.state)
+    shares = _event_shares(context, _owners(context))
     if settings.events and shares.message:
         checks.info(shares.message)
     batches = batched(declared, hooks, checks.place, events=settings.events)
@@ -230,35 +230,35 @@ def _batch(
 
 
 async def register(
-    situation: FinalPlan, batches: Sequence[Batch], hooks: Hooks, checks: Checks
+    context: FinalPlan, batches: Sequence[Batch], hooks: Hooks, checks: Checks
 ) -> None:
     """Register what `guarded` has returned, and report on it."""
-    order = _order(batches, situation)
+    order = _order(batches, context)
     if checks.is_refresh:
         await registration.register_in_order(order)
         return
     if pulumi.runtime.is_dry_run():
         await _preview(order, checks)
         return
-    if checks.may_skip or situation.refused:
+    if checks.may_skip or context.refused:
         # The next run must not take the plan, or the serials of its register, for deployed.
         checks.export({stack_outputs.DIGEST: ""})
     checks.check_cluster()
-    changes = situation.changes
+    changes = context.changes
     leaving = [*(move.live for move in changes.moved), *changes.removed]
-    finalizers.report(situation.transport, leaving, checks.info)
-    warning = asyncio.ensure_future(_warn(situation, hooks, checks))
+    finalizers.report(context.transport, leaving, checks.info)
+    warning = asyncio.ensure_future(_warn(context, hooks, checks))
     try:
         failed = await stack_outputs.vouching(registration.register_in_order(order), checks.export)
     finally:
         await warning
     if not checks.may_skip:
-        checks.export(stack_outputs.hosts(situation, failed))
+        checks.export(stack_outputs.hosts(context, failed))
     # By now the plugin has read its kubeconfig. The engine deletes only after the program's end.
     checks.check_cluster()
     if checks.notes_failures:
-        await asyncio.to_thread(_end, situation, failed, checks)
-    await _conclude(situation, failed, checks)
+        await asyncio.to_thread(_end, context, failed, checks)
+    await _conclude(context, failed, checks)
 
 
 async def _conclude(final: FinalPlan, failed: Collection[str], checks: Checks) -> None:
@@ -280,21 +280,21 @@ async def _conclude(final: FinalPlan, failed: Collection[str], checks: Checks) -
 
 
 def _write_backs(
-    situation: RunContext, failed: Collection[str], checks: Checks
+    context: RunContext, failed: Collection[str], checks: Checks
 ) -> Sequence[write_backs.WriteBack]:
-    changes, unsure = situation.changes, {*failed, *situation.withheld}
+    changes, unsure = context.changes, {*failed, *context.withheld}
     if checks.may_skip:
         unsure |= stack_outputs.written(changes).union(live.host for live in changes.removed)
     return write_backs.stale(
-        situation.snapshot, situation.plan, situation.settings, changes.removed, unsure
+        context.snapshot, context.plan, context.settings, changes.removed, unsure
     )
 
 
-def _fail_if_incomplete(situation: RunContext, checks: Checks) -> None:
+def _fail_if_incomplete(context: RunContext, checks: Checks) -> None:
     """Fail a run that has not read a target, or leaves a host open for lack of a list."""
-    errors = [f"{gap}." for gap in situation.plan.unread if not gap.partly]
-    errors += filter(None, [revocations.undone(situation)])
-    error, changes = "\n".join(errors), situation.changes
+    errors = [f"{read_failure}." for read_failure in context.plan.unread if not read_failure.partly]
+    errors += filter(None, [revocations.undone(context)])
+    error, changes = "\n".join(errors), context.changes
     if error and (changes.removed or changes.records.removed):
         # The engine deletes nothing after a program has failed, so these would stay for as long.
         checks.warn(f"{error} This run goes on to delete hosts, and the next one fails.")
@@ -302,14 +302,14 @@ def _fail_if_incomplete(situation: RunContext, checks: Checks) -> None:
         checks.fail(error)
 
 
-def _end(situation: RunContext, failed: Collection[str], checks: Checks) -> None:
+def _end(context: RunContext, failed: Collection[str], checks: Checks) -> None:
     """Confirm the hosts that the engine has written. It tells a program no reason of a failure."""
-    reasons = dict.fromkeys(failed, failing.unexplained())
+    reasons = dict.fromkeys(failed, write_record.unexplained())
     # What it may have skipped stays unconfirmed, until a later run has read it.
-    declared = () if checks.may_skip else (it.host for it in situation.plan.resources)
-    done = stack_outputs.written(situation.changes).intersection(declared)
-    failing.end(situation, reasons, done, checks.warn, is_whole=not checks.may_skip)
-    failing.post_events(situation, reasons, checks.warn)
+    declared = () if checks.may_skip else (it.host for it in context.plan.resources)
+    done = stack_outputs.written(context.changes).intersection(declared)
+    write_record.end(context, reasons, done, checks.warn, is_whole=not checks.may_skip)
+    write_record.post_events(context, reasons, checks.warn)
 
 
 async def _preview(order: Order, checks: Checks) -> None:
@@ -325,16 +325,16 @@ async def _preview(order: Order, checks: Checks) -> None:
             checks.warn(preview_stops())
 
 
-def _order(batches: Sequence[Batch], situation: RunContext) -> Order:
+def _order(batches: Sequence[Batch], context: RunContext) -> Order:
     """Return what the engine gets first, after that, and meanwhile.
 
     The register comes before what changes: a run that is killed must not have forgotten what it
     exposed. A host that stays as it is is exposed already, so it waits for nothing. Moves come
     last, since others can hold up their deletions, and a failure may end a plain `pulumi up`.
     """
-    changes = situation.changes
+    changes = context.changes
     # Only the register can say of a host in the state that its owner is unknown.
-    unowned = (it.host for it in situation.plan.resources if not it.owners)
+    unowned = (it.host for it in context.plan.resources if not it.owners)
     changing = stack_outputs.written(changes).union(unowned)
     moving = {move.resource.host for move in changes.moved if not move.live.published}
     first, then, meanwhile, last = list[Batch](), list[Batch](), list[Batch](), list[Batch]()
@@ -350,10 +350,10 @@ def _order(batches: Sequence[Batch], situation: RunContext) -> Order:
     return Order(first, then, meanwhile, UNREGISTERED, last)
 
 
-async def _warn(situation: RunContext, hooks: Hooks, checks: Checks) -> None:
+async def _warn(context: RunContext, hooks: Hooks, checks: Checks) -> None:
     """Post new warnings as Events. A failure does not fail the run."""
     if unposted := await hooks.warn(
-        event_texts.unreported(situation.warnings, situation.reported_warnings)
+        event_texts.unreported(context.warnings, context.reported_warnings)
     ):
         checks.info(f"{unposted} warnings could not be posted as Events at their Ingresses")
 

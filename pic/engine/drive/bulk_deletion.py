@@ -19,7 +19,7 @@ from pic.engine.drive.engine import Engine
 from pic.engine.outcome.events import Outcome
 from pic.model.plan import KIND, LiveResource
 from pic.planning.changes import Changes
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.settings.kinds import KINDS
 from pic.settings.parse import Unpublish
 
@@ -30,9 +30,9 @@ FINALIZERS = (
 )
 
 
-def suits(situation: RunContext, removal: Changes) -> bool:
+def suits(context: RunContext, removal: Changes) -> bool:
     """Say whether the objects are too many for Events, and need no other hook."""
-    settings = situation.settings
+    settings = context.settings
     is_plain = settings.capabilities.objects and settings.unpublish is Unpublish.OFF
     return is_plain and len(removal.removed) > EVENTS_A_RUN
 

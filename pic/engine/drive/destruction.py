@@ -21,19 +21,19 @@ from pic.planning import changes as comparing
 from pic.planning.changes import Changes
 from pic.planning.ownership import departures, twins
 from pic.planning.ownership.memory import Memory
-from pic.run.situation import RunContext, with_details, with_own_records
+from pic.run.run_context import RunContext, read_settings, with_own_records
 from pic.settings.targets import capabilities
 from pic.targets.base import register
 
 
-def full_removal(situation: RunContext) -> Changes:
+def full_removal(context: RunContext) -> Changes:
     """Return the changes that remove everything of ours.
 
     Only the engine knows which of the records with the earlier marker it deletes. A stack without a
     register has only its marker to go by, so it lists all records with it that no twin has.
     """
-    config, snapshot = situation.config, situation.snapshot
-    memory = situation.memory
+    config, snapshot = context.config, context.snapshot
+    memory = context.memory
     if memory.stored.status is RegisterStatus.READ and snapshot.records:
         inferred = _inferred_records(memory)
         known = (it for it in snapshot.records if record_id(it) not in inferred)
@@ -51,7 +51,7 @@ def full_removal(situation: RunContext) -> Changes:
         records=records,
         no_host_survives=bool(changes.removed),
         no_record_survives=bool(records.removed),
-        namesake=situation.changes.namesake,
+        namesake=context.changes.namesake,
     )
 
 
@@ -77,21 +77,21 @@ class Destruction:
     """
 
     engine: Engine
-    situation: RunContext
+    context: RunContext
     tell: Tell
     given_up: Collection[str] = ()
 
     def passes(self, removal: Changes, state: StackState) -> Iterator[Outcome]:
         """Yield the outcome of each pass. The caller asks for no more after a failure."""
-        engine, situation = self.engine, self.situation
-        unread.refuse_private(situation)
+        engine, context = self.engine, self.context
+        unread.refuse_private(context)
         if forgotten := dict(self._to_forget(state)):
             engine.forget([urn for urns in forgotten.values() for urn in urns])
             yield Outcome(warnings=[*forgotten])
             state = engine.state()
-        if bulk_deletion.suits(situation, removal):
+        if bulk_deletion.suits(context, removal):
             self.tell(f"deleting {counted(len(removal.removed))}")
-            deleted, removal = bulk_deletion.delete(engine, situation.transport, removal, state)
+            deleted, removal = bulk_deletion.delete(engine, context.transport, removal, state)
             yield deleted
             state = engine.state()
         kept = self._register(state)
@@ -101,10 +101,10 @@ class Destruction:
         is_unknown = kept and not state.buckets.keys() >= {*kept.parts, *kept.unreadable}
         if state.resources or state.records or imported.steps or is_unknown:
             declared = register.declarations(
-                Plan(register=kept), situation.snapshot, situation.settings, situation.config.label
+                Plan(register=kept), context.snapshot, context.settings, context.config.label
             )
-            yield releasing(replace(situation, changes=removal), declared).run(engine.up)
-        yield releasing(situation).run(engine.destroy)
+            yield releasing(replace(context, changes=removal), declared).run(engine.up)
+        yield releasing(context).run(engine.destroy)
 
     def _to_forget(self, state: StackState) -> Iterator[tuple[str, list[str]]]:
         """Yield the URNs that leave the state without a deletion, with a warning that says why."""
@@ -116,7 +116,7 @@ class Destruction:
                     " created"
                 )
                 yield warning, urns
-        if urns := kept_resources.untaken(self.situation, state):
+        if urns := kept_resources.untaken(self.context, state):
             yield (
                 (
                     f"pic did not delete {counted(len(urns))} of other owners, which it had not"
@@ -124,23 +124,23 @@ class Destruction:
                 ),
                 urns,
             )
-        if urns := kept_resources.adopted(self.situation, state):
+        if urns := kept_resources.adopted(self.context, state):
             yield f"pic did not delete {counted(len(urns))} that another stack has taken over", urns
-        if shared := kept_resources.shared_records(self.situation, state):
+        if shared := kept_resources.shared_records(self.context, state):
             warning = f"pic did not delete the records that {shared[min(shared)].doubt}"
             yield f"{warning}: {twins.listed(shared)}", [state.records[it].urn for it in shared]
-        if names := (_inferred_records(self.situation.memory) & state.records.keys()) - {*shared}:
+        if names := (_inferred_records(self.context.memory) & state.records.keys()) - {*shared}:
             warning = "pic did not delete the records that only have the marker of this stack"
             yield f"{warning}: {twins.listed(names)}", [state.records[it].urn for it in names]
 
     def _register(self, state: StackState) -> Register | None:
         """Return the register as it is, unless this run has to leave it alone."""
-        situation = self.situation
-        stored = (situation.snapshot.registers or {}).get(situation.config.label)
+        context = self.context
+        stored = (context.snapshot.registers or {}).get(context.config.label)
         if stored is None or state.buckets:
             return stored
         # Without a state, a destroy for some targets alone leaves the others, and what they need.
-        destroyed = capabilities((*situation.settings.targets, *self.given_up))
+        destroyed = capabilities((*context.settings.targets, *self.given_up))
         left = [
             *(() if destroyed.hosts else stored.hosts.values()),
             *(() if destroyed.records else stored.records.values()),
@@ -151,19 +151,19 @@ class Destruction:
         self, removal: Changes, state: StackState, kept: Register | None
     ) -> Outcome:
         """Import what the state does not have, so that the engine can delete it."""
-        strays = repair.Strays.of(removal, state, self.situation.settings)
+        strays = repair.Strays.of(removal, state, self.context.settings)
         if not strays:
             return Outcome()
         self.tell(f"importing {counted(len(strays))} that the state does not have")
         # The digest has fixed whose hosts go, so the state must not make more of them ours.
-        situation = kept_resources.withhold(with_own_records(self.situation, state), state)
+        context = kept_resources.withhold(with_own_records(self.context, state), state)
         # Nothing is made here, so no host waits.
-        situation = replace(situation, withheld={})
-        situation = with_details(situation, removal.removed)
-        unread.refuse(situation.unread_targets, self.given_up)
+        context = replace(context, withheld={})
+        context = read_settings(context, removal.removed)
+        unread.refuse(context.unread_targets, self.given_up)
         # What is deleted already must not come back.
         left = {live.key for live in removal.removed}
-        detailed = tuple(live for live in full_removal(situation).removed if live.key in left)
+        detailed = tuple(live for live in full_removal(context).removed if live.key in left)
         lacking = {live.key for live in strays.resources}
         if blind := [it for it in detailed if it.key in lacking and it.shallow and it.unread]:
             raise PangolinError(f"host {blind[0].host} cannot be imported: {blind[0].unread}")
@@ -172,10 +172,10 @@ class Destruction:
         recorded = (Record(entry.host, entry.ip, ()) for entry in state.records.values())
         plan = replace(plan, records=(*recorded, *strays.records), register=kept)
         # Nothing is written to Ingresses about what is about to go.
-        settings = replace(situation.settings, pihole_annotate=False, ingress_status="")
+        settings = replace(context.settings, pihole_annotate=False, ingress_status="")
         importing = replace(
-            situation,
-            config=replace(situation.config, settings=settings),
+            context,
+            config=replace(context.config, settings=settings),
             plan=plan,
             changes=Changes(removal.stack, removal.cluster_id),
         )

@@ -26,8 +26,8 @@ from pic.engine.prepare import last_run, unread, unread_register
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.plan import Plan
 from pic.planning.guard import refusals as guard
-from pic.run import failing
-from pic.run.situation import RunContext
+from pic.run import write_record
+from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT, short_name
 
@@ -84,13 +84,13 @@ def up(
 
 def _recorded(passes: Passes, state: StackState, outputs: Raw) -> DeployResult:
     """Run the passes between the two updates of the record of writes."""
-    situation = failing.begin(passes.situation, failing.LOG, keeps_reasons=True)
-    full = passes.full or not situation.settings.full_hours
-    result = replace(passes, situation=situation, full=full).run(state, outputs)
+    context = write_record.begin(passes.context, write_record.LOG, keeps_reasons=True)
+    full = passes.full or not context.settings.full_hours
+    result = replace(passes, context=context, full=full).run(state, outputs)
     # After an error, a host may only have been imported.
     done = result.outcome.done if result.outcome and not result.error else ()
     is_whole = not (result.failures or result.error)
-    failing.end(situation, result.reasons, done, failing.LOG, is_whole=is_whole)
+    write_record.end(context, result.reasons, done, write_record.LOG, is_whole=is_whole)
     return result
 
 
@@ -108,7 +108,7 @@ def _drop_pending(engine: Engine, warn: Tell) -> None:
 
 def destroy(
     engine: Engine,
-    situation: RunContext,
+    context: RunContext,
     tell: Tell,
     *,
     given_up: Collection[str] = (),
@@ -118,7 +118,7 @@ def destroy(
 
     Args:
         engine: The engine of the stack.
-        situation: What the run has read.
+        context: What the run has read.
         tell: Gets the progress.
         given_up: The targets that are gone for good. The state only forgets what it has of them.
         warn: As in `up`.
@@ -127,12 +127,12 @@ def destroy(
         PicError: The guard refuses, a target was not read, the stack is locked, or the engine
             cannot do its work.
     """
-    settings, warn = situation.settings, warn or tell
+    settings, warn = context.settings, warn or tell
     migration.refuse(settings)
     engine.obstacles().refuse(engine.stack)
-    unread.check_given_up(settings, situation.unread_targets, given_up)
-    unread.refuse(situation.unread_targets, given_up)
-    removal = full_removal(situation)
+    unread.check_given_up(settings, context.unread_targets, given_up)
+    unread.refuse(context.unread_targets, given_up)
+    removal = full_removal(context)
     guard.check(removal, settings, partial(unread.destroy_command, given_up))
     with engine.exclusive():
         if engine.outputs() is None:
@@ -140,19 +140,21 @@ def destroy(
         state = engine.state()
         state.obstacles.refuse(engine.stack)
         unread.refuse(unread.unlisted(settings, state), given_up)
-        if state.buckets and unread_register.is_unread(situation):
+        if state.buckets and unread_register.is_unread(context):
             raise unread_register.refusal(settings)
         try:
-            passes = Destruction(engine, situation, tell, given_up).passes(removal, state)
-            result = result_of(removal, situation, until_failure(passes))
+            passes = Destruction(engine, context, tell, given_up).passes(removal, state)
+            result = result_of(removal, context, until_failure(passes))
         finally:
             _prune(engine, settings, warn)
         is_whole = not (result.failures or result.error)
-        failing.end_destroy(replace(situation, changes=removal), result.reasons, is_whole=is_whole)
+        write_record.end_destroy(
+            replace(context, changes=removal), result.reasons, is_whole=is_whole
+        )
         if is_whole:
             # A target that was given up has no hosts any more.
-            snapshot = replace(situation.snapshot, unread={})
-            destroyed = replace(situation, snapshot=snapshot, plan=Plan(), changes=removal)
+            snapshot = replace(context.snapshot, unread={})
+            destroyed = replace(context, snapshot=snapshot, plan=Plan(), changes=removal)
             idle_run.write_back(destroyed, warn)
         return replace(result, unread_targets={})
 

@@ -11,39 +11,39 @@ from pic.engine.drive.stack import Stack
 from pic.engine.outcome.events import DeployResult
 from pic.engine.prepare import last_run
 from pic.planning.guard import refusals as guard
-from pic.run import failing
-from pic.run.situation import RunContext
+from pic.run import write_record
+from pic.run.run_context import RunContext
 
 Tell = Callable[[str], None]
 
 
-def result_if_idle(stack: Stack, situation: RunContext, tell: Tell) -> DeployResult | None:
+def result_if_idle(stack: Stack, context: RunContext, tell: Tell) -> DeployResult | None:
     """End a run for which the outputs show that it has nothing to deploy; None for any other.
 
     Raises:
         PicError: The stack is locked, or the backend cannot be read.
     """
-    if situation.changes.needs_run or guard.refusals_of(situation.changes, situation.settings):
+    if context.changes.needs_run or guard.refusals_of(context.changes, context.settings):
         return None
     outputs = stack.prefetched_outputs()
-    if outputs is None or last_run.register_has_gaps(situation, outputs):
+    if outputs is None or last_run.register_is_incomplete(context, outputs):
         return None
-    if last_run.is_due(situation, outputs) or not last_run.unchanged(situation, outputs):
+    if last_run.is_due(context, outputs) or not last_run.unchanged(context, outputs):
         return None
     with stack.exclusive():
-        return end_idle(situation, outputs, tell)
+        return end_idle(context, outputs, tell)
 
 
-def end_idle(situation: RunContext, outputs: Raw, tell: Tell) -> DeployResult:
+def end_idle(context: RunContext, outputs: Raw, tell: Tell) -> DeployResult:
     """Do the bookkeeping of a run that has nothing to deploy."""
-    write_back(situation, tell)
-    failing.end(situation, {}, (), failing.LOG, is_whole=True)
-    due = last_run.full_at(outputs.get(last_run.SINCE), situation.settings)
-    return DeployResult(situation.changes, None, situation.unread_targets, full_at=due)
+    write_back(context, tell)
+    write_record.end(context, {}, (), write_record.LOG, is_whole=True)
+    due = last_run.full_at(outputs.get(last_run.SINCE), context.settings)
+    return DeployResult(context.changes, None, context.unread_targets, full_at=due)
 
 
-def write_back(situation: RunContext, tell: Tell) -> None:
+def write_back(context: RunContext, tell: Tell) -> None:
     """Repair what pic writes to Ingresses; in a deployment the program does that."""
-    removed = situation.changes.removed
-    if stale := write_backs.stale(situation.snapshot, situation.plan, situation.settings, removed):
-        write_backs.write(situation.transport, stale, tell)
+    removed = context.changes.removed
+    if stale := write_backs.stale(context.snapshot, context.plan, context.settings, removed):
+        write_backs.write(context.transport, stale, tell)

@@ -13,7 +13,7 @@ from pic.engine.declare.stack_resources import bind, declare, keep, release
 from pic.engine.drive.automation import PARALLEL
 from pic.engine.outcome.events import Outcome
 from pic.engine.prepare.final_plan import FinalPlan
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.targets import registry as targets
 from pic.targets.base.interface import Declarations
 
@@ -58,30 +58,30 @@ class InlineProgram:
             raise
 
 
-def declaring(situation: FinalPlan, only: Scope | None = None) -> InlineProgram:
+def declaring(context: FinalPlan, only: Scope | None = None) -> InlineProgram:
     """Return the program that declares a plan, or only a part of it."""
 
     def body(hooks: Hooks) -> None:
-        bind(situation, hooks)
-        declare(situation, hooks, only=only)
+        bind(context, hooks)
+        declare(context, hooks, only=only)
 
-    return InlineProgram(body, _parallel(situation))
+    return InlineProgram(body, _parallel(context))
 
 
-def releasing(situation: RunContext, kept: Declarations | None = None) -> InlineProgram:
+def releasing(context: RunContext, kept: Declarations | None = None) -> InlineProgram:
     """Return the program that registers the hooks, which the engine needs to delete, and `kept`."""
 
     def body(hooks: Hooks) -> None:
-        release(situation.config, situation.transport, hooks, situation.unread_targets)
-        finalizers.report(situation.transport, situation.changes.removed, pulumi.log.info)
+        release(context.config, context.transport, hooks, context.unread_targets)
+        finalizers.report(context.transport, context.changes.removed, pulumi.log.info)
         if kept and kept.resources:
             keep(kept, hooks)
 
-    return InlineProgram(body, _parallel(situation))
+    return InlineProgram(body, _parallel(context))
 
 
-def _parallel(situation: RunContext) -> int:
+def _parallel(context: RunContext) -> int:
     """Return how many steps at once suit a run: the usual ones, and what each target adds."""
-    active = targets.active(situation.settings)
-    wanted = (target.at_once(situation.plan, situation.changes, PARALLEL) for target in active)
+    active = targets.active(context.settings)
+    wanted = (target.at_once(context.plan, context.changes, PARALLEL) for target in active)
     return PARALLEL + sum(count - PARALLEL for count in wanted)

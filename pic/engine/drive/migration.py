@@ -13,7 +13,7 @@ from pic.cluster.listing import Transport
 from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.engine.drive.engine import Engine
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
 from pic.targets import registry as targets
 
@@ -44,7 +44,7 @@ def refuse(settings: Settings) -> None:
 
 
 def released(
-    engine: Engine, situation: RunContext, state: StackState, tell: Callable[[str], None]
+    engine: Engine, context: RunContext, state: StackState, tell: Callable[[str], None]
 ) -> StackState:
     """Let the engine forget the objects of the operator, and return the state after that.
 
@@ -53,11 +53,11 @@ def released(
         TargetError: Pangolin does not answer.
         ClusterError: The API server does not answer.
     """
-    if not situation.settings.migrates:
+    if not context.settings.migrates:
         return state
-    if error := situation.unread_targets.get(targets.of_hosts(situation.settings).name):
+    if error := context.unread_targets.get(targets.of_hosts(context.settings).name):
         raise error
-    _check_operator(situation.transport)
+    _check_operator(context.transport)
     urns = [it.urn for it in state.resources.values() if not it.published]
     if not urns:
         return state

@@ -30,7 +30,7 @@ from pic.model.plan import Plan
 from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.targets.base.interface import Declarations
 
 if TYPE_CHECKING:
@@ -48,7 +48,7 @@ class Passes:
     """
 
     engine: Engine
-    situation: FinalPlan
+    context: FinalPlan
     tell: Tell
     full: bool = False
     _since: str = ""
@@ -57,15 +57,15 @@ class Passes:
 
     def run(self, state: StackState, outputs: Raw) -> DeployResult:
         """Run the passes; raises as `result_of` does."""
-        result = result_of(self.situation.changes, self.situation, self._passes(state, outputs))
-        full_at = last_run.full_at(self._since, self.situation.settings)
+        result = result_of(self.context.changes, self.context, self._passes(state, outputs))
+        full_at = last_run.full_at(self._since, self.context.settings)
         return replace(result, full_at=full_at, unexpected=self._unexpected)
 
     def _passes(self, state: StackState, outputs: Raw) -> Iterator[Outcome]:
-        if untaken := kept_resources.untaken(self.situation, state):
+        if untaken := kept_resources.untaken(self.context, state):
             self.engine.forget(untaken)
             state = self.engine.state()
-        yield (refreshed := self._refresh(repair.stale_before_deployment(self.situation, state)))
+        yield (refreshed := self._refresh(repair.stale_before_deployment(self.context, state)))
         # The register comes before every host, so its failure ends the run.
         if refreshed.is_unregistered:
             return
@@ -76,38 +76,38 @@ class Passes:
         self._leave_out_unadopted(state, adopted)
         self.tell("deploying")
         yield (deployed := self._deploy(state, None if adopted.steps else self._scope(state)))
-        if repair.pihole_moved(self.situation, outputs) and not deployed.is_unregistered:
+        if repair.pihole_moved(self.context, outputs) and not deployed.is_unregistered:
             # The new Pi-hole lacks the records. The state had them, so the engine only replaced the
             # provider. After a refresh it sees that they are missing, and creates them.
-            yield self._refresh(repair.stale_in(self.situation, state))
-            yield self._declare(self.situation.plan, state)
+            yield self._refresh(repair.stale_in(self.context, state))
+            yield self._declare(self.context.plan, state)
 
     def _leave_out_unadopted(self, state: StackState, adopted: Outcome) -> None:
         """Create no second resource for a host whose stray could not be imported."""
-        strays = {live.host for live in repair.strays(self.situation.changes, state)}
+        strays = {live.host for live in repair.strays(self.context.changes, state)}
         waiting = strays.intersection(it.host for it in adopted.failures) - state.resources.keys()
         if waiting:
-            plan = self.situation.plan
+            plan = self.context.plan
             others = tuple(it for it in plan.resources if it.host not in waiting)
-            self.situation = replace(self.situation, plan=replace(plan, resources=others))
+            self.context = replace(self.context, plan=replace(plan, resources=others))
 
     def _scope(self, state: StackState) -> scope.Scope | None:
-        if not scope.is_large(self.situation):
+        if not scope.is_large(self.context):
             return None
-        differing = scope.of(self.situation, state, self._refreshed)
+        differing = scope.of(self.context, state, self._refreshed)
         return differing if differing and state.engine == self.engine.version.result() else None
 
     def _deploy(self, state: StackState, differing: scope.Scope | None) -> Outcome:
         if differing and not self.full:
             self._since = differing.since
-            return self._declare(self.situation.plan, state, differing)
-        outcome = self._declare(self.situation.plan, state)
+            return self._declare(self.context.plan, state, differing)
+        outcome = self._declare(self.context.plan, state)
         self._unexpected = scope.unexpected(differing, outcome) if differing else ()
         return outcome
 
     def _preview_first(self, outputs: Raw) -> None:
         """Preview first if the conditions differ from those of the last deployment."""
-        conditions = fingerprint.conditions(self.situation)
+        conditions = fingerprint.conditions(self.context)
         changed = ", ".join(repair.changed_conditions(_deployed(outputs), conditions))
         if changed:
             self.tell(f"asking the engine for a preview first, since {changed}")
@@ -115,11 +115,11 @@ class Passes:
 
     def _adopt(self, state: StackState) -> Outcome:
         """Import what the state does not have, so that the engine can delete it."""
-        strays = repair.Strays.of(self.situation.changes, state, self.situation.settings)
+        strays = repair.Strays.of(self.context.changes, state, self.context.settings)
         if not strays:
             return Outcome()
         self.tell(f"importing {counted(len(strays))} that the state does not have")
-        return self._declare(strays.imported_by(self.situation.plan, state), state)
+        return self._declare(strays.imported_by(self.context.plan, state), state)
 
     def _refresh(self, stale: tuple[str, ...]) -> Outcome:
         if not stale:
@@ -134,12 +134,12 @@ class Passes:
         Raises:
             RefusedError: The guard refuses it.
         """
-        situation = self.situation
-        previewed = preview(self.engine, situation).outcome
-        if removed := repair.unplanned_removals(situation.snapshot, situation.plan, previewed):
-            changes = replace(situation.changes, removed=(*situation.changes.removed, *removed))
+        context = self.context
+        previewed = preview(self.engine, context).outcome
+        if removed := repair.unplanned_removals(context.snapshot, context.plan, previewed):
+            changes = replace(context.changes, removed=(*context.changes.removed, *removed))
             try:
-                guard.check_unplanned(changes, removed, situation.settings)
+                guard.check_unplanned(changes, removed, context.settings)
             except RefusedError as error:
                 raise RefusedError(
                     f"The engine would do more than the plan says, since {reason}.\n{error}",
@@ -150,13 +150,13 @@ class Passes:
     def _declare(self, plan: Plan, state: StackState, only: scope.Scope | None = None) -> Outcome:
         names = {resource.host for resource in plan.resources} - state.resources.keys()
         names |= set(map(model.record_id, plan.records)) - state.records.keys()
-        situation = replace(self.situation, plan=plan, unrecorded=frozenset(names))
+        context = replace(self.context, plan=plan, unrecorded=frozenset(names))
         if only:
-            return declaring(situation, only).run(partial(self.engine.up_targeted, urns=only.urns))
-        return declaring(situation).run(self.engine.up)
+            return declaring(context, only).run(partial(self.engine.up_targeted, urns=only.urns))
+        return declaring(context).run(self.engine.up)
 
 
-def result_of(changes: Changes, situation: RunContext, passes: Iterable[Outcome]) -> DeployResult:
+def result_of(changes: Changes, context: RunContext, passes: Iterable[Outcome]) -> DeployResult:
     """Run passes, and return what all of them did.
 
     Raises:
@@ -170,8 +170,8 @@ def result_of(changes: Changes, situation: RunContext, passes: Iterable[Outcome]
         if not done.changed:
             raise
         error = raised
-    withheld = kept_resources.failures(situation.withheld)
-    return DeployResult(changes, done, situation.unread_targets, error, withheld)
+    withheld = kept_resources.failures(context.withheld)
+    return DeployResult(changes, done, context.unread_targets, error, withheld)
 
 
 def counted(count: int) -> str:
@@ -179,18 +179,18 @@ def counted(count: int) -> str:
     return "1 resource" if count == 1 else f"{count} resources"
 
 
-def declaring(situation: FinalPlan, only: scope.Scope | None = None) -> "InlineProgram":
+def declaring(context: FinalPlan, only: scope.Scope | None = None) -> "InlineProgram":
     """Return the program that declares a plan, or only a part of it."""
     from pic.engine.drive import inline  # noqa: PLC0415 - a fifth of a second, for Pulumi
 
-    return inline.declaring(situation, only)
+    return inline.declaring(context, only)
 
 
-def releasing(situation: RunContext, kept: Declarations | None = None) -> "InlineProgram":
+def releasing(context: RunContext, kept: Declarations | None = None) -> "InlineProgram":
     """Return the program that lets the engine delete everything but `kept`."""
     from pic.engine.drive import inline  # noqa: PLC0415 - as above
 
-    return inline.releasing(situation, kept)
+    return inline.releasing(context, kept)
 
 
 def _deployed(outputs: Raw) -> Raw:

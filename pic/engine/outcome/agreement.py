@@ -6,7 +6,7 @@ from pic.backend.obstacles import is_bookkeeping
 from pic.core.frozen import frozen
 from pic.engine.outcome.events import Outcome, host_of
 from pic.model.plan import record_id
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 
 _WRITING = ("create", "create-replacement", "import-replacement", "update")
 
@@ -39,29 +39,29 @@ class Agreement:
     unchecked: tuple[str, ...] = ()
 
 
-def compare(situation: RunContext, preview: Preview, later: Collection[str]) -> Agreement:
+def compare(context: RunContext, preview: Preview, later: Collection[str]) -> Agreement:
     """Compare a preview with a plan. A resource that would fail is not in the result.
 
     Args:
-        situation: The plan and its changes.
+        context: The plan and its changes.
         preview: The engine's answer.
         later: The hosts and records that a deployment changes only in a second pass.
     """
-    changes, outcome = situation.changes, preview.outcome
+    changes, outcome = context.changes, preview.outcome
     failed = set(map(host_of, outcome.failed_urns))
     planned = changes.names - failed
-    unchecked = planned & {*preview.skipped, *later, *situation.withheld}
+    unchecked = planned & {*preview.skipped, *later, *context.withheld}
 
-    wanted = {it.host for it in situation.plan.resources}
-    wanted.update(map(record_id, situation.plan.records))
+    wanted = {it.host for it in context.plan.resources}
+    wanted.update(map(record_id, context.plan.records))
     deleted = _names(outcome, "delete")
     missed = (planned & wanted) - _names(outcome, *_WRITING)
     missed |= planned - wanted - deleted
 
     # Other steps only bring the state up to date: an import, an update of a host that is as
     # planned already, and the deletion of something that is gone.
-    live = {it.host for it in situation.snapshot.live}
-    live.update(map(record_id, situation.snapshot.records or ()))
+    live = {it.host for it in context.snapshot.live}
+    live.update(map(record_id, context.snapshot.records or ()))
     unplanned = (_names(outcome, "create") - live) | (deleted & live)
     unplanned |= _names(outcome, "create-replacement")
     return Agreement(

@@ -23,7 +23,7 @@ from pic.engine.prepare import (
 from pic.model.plan import LiveResource
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership import registering
-from pic.run.situation import RunContext, only_closings, with_details, with_own_records
+from pic.run.run_context import RunContext, only_closings, read_settings, with_own_records
 
 
 class RunMode(Enum):
@@ -41,7 +41,7 @@ class RunMode(Enum):
 
 @frozen
 class FinalPlan(RunContext):
-    """A situation that includes what the state knows, and is not planned again.
+    """A context that includes what the state knows, and is not planned again.
 
     Attributes:
         state: The state that it was planned with; an empty one without `has_state`.
@@ -56,9 +56,9 @@ class FinalPlan(RunContext):
     only_closes: bool = False
 
     @classmethod
-    def of(cls, situation: RunContext, state: StackState | None) -> "FinalPlan":
-        """Take a situation as it is: for a destroy, or the preview of a refused run."""
-        values = {it.name: getattr(situation, it.name) for it in fields(RunContext)}
+    def of(cls, context: RunContext, state: StackState | None) -> "FinalPlan":
+        """Take a context as it is: for a destroy, or the preview of a refused run."""
+        values = {it.name: getattr(context, it.name) for it in fields(RunContext)}
         return cls(**values, state=state or StackState(), has_state=state is not None)
 
     @property
@@ -95,11 +95,11 @@ class FinalPlan(RunContext):
             raise RefusedError(message, digest=error.digest, remedy=error.remedy) from error
 
 
-def finalize(situation: RunContext, state: StackState | None, way: RunMode) -> FinalPlan:
+def finalize(context: RunContext, state: StackState | None, way: RunMode) -> FinalPlan:
     """Complete a plan from the state, and ask the guard about the result. This writes nothing.
 
     Args:
-        situation: What the run has read and planned.
+        context: What the run has read and planned.
         state: None if the stack does not exist yet, or if plain Pulumi's program cannot read it.
         way: Who runs the engine.
 
@@ -107,12 +107,12 @@ def finalize(situation: RunContext, state: StackState | None, way: RunMode) -> F
         RefusedError: The stack was renamed, its register cannot move, or neither the register nor
             the state was read.
     """
-    situation = _with_memory(situation, state, way)
-    requested = _fitted(situation, state, way)
+    context = _with_memory(context, state, way)
+    requested = _fitted(context, state, way)
     if not guard.refusals_of(requested.changes, requested.settings):
         return FinalPlan.of(requested, state)
     if guard.allows_closings(requested.changes, requested.settings):
-        closings = _fitted(only_closings(situation), state, way)
+        closings = _fitted(only_closings(context), state, way)
         if state and way is RunMode.PIC:
             # In the other ways the program fails, after which the engine deletes nothing.
             closings = kept_resources.with_unplanned(closings, state)
@@ -121,74 +121,74 @@ def finalize(situation: RunContext, state: StackState | None, way: RunMode) -> F
     return replace(FinalPlan.of(requested, state), refused=requested)
 
 
-def _with_memory(situation: RunContext, state: StackState | None, way: RunMode) -> RunContext:
+def _with_memory(context: RunContext, state: StackState | None, way: RunMode) -> RunContext:
     """Let the state stand in for a register that is unread, lost or stale."""
-    is_unread = unread_register.is_unread(situation)
+    is_unread = unread_register.is_unread(context)
     if state is None:
         if is_unread and way is RunMode.PULUMI:
-            raise unread_register.refusal(situation.settings)
-        return situation
+            raise unread_register.refusal(context.settings)
+        return context
     if is_unread:
-        situation = unread_register.kept(situation, state)
-    if last_run.register_has_gaps(situation, state.outputs):
-        return state_memory.with_state(situation, state, state.outputs)
-    return situation
+        context = unread_register.kept(context, state)
+    if last_run.register_is_incomplete(context, state.outputs):
+        return state_memory.with_state(context, state, state.outputs)
+    return context
 
 
-def _fitted(situation: RunContext, state: StackState | None, way: RunMode) -> RunContext:
+def _fitted(context: RunContext, state: StackState | None, way: RunMode) -> RunContext:
     """Fit a plan to the engine, which compares it with the state and not with what is live."""
     if state is None and way is RunMode.PULUMI:
         # A stack that runs a program exists. Its state is unread, which is not empty.
-        return kept_resources.without_unread(situation, StackState())
-    situation = with_own_records(situation, state)
+        return kept_resources.without_unread(context, StackState())
+    context = with_own_records(context, state)
     state = state or StackState()
-    if situation.settings.migrates:
+    if context.settings.migrates:
         # The engine forgets the operator's objects before its first pass.
         published = {name: it for name, it in state.resources.items() if it.published}
         state = replace(state, resources=published)
     # This plans again, so it has to come before the steps that edit the plan.
-    strays = repair.strays(situation.changes, state)
-    situation = with_details(situation, (*strays, *_may_lose_block(situation, state)))
+    strays = repair.strays(context.changes, state)
+    context = read_settings(context, (*strays, *_may_lose_block(context, state)))
     # This compares again, and would count a host as removed that an edit has left out.
-    situation = forced_updates.with_locks(situation, state)
-    if unread_register.is_unread(situation):
-        situation = unread_register.without_inferred(situation, state)
-    situation = kept_resources.withhold(situation, state, refreshes=way is RunMode.PULUMI)
-    situation = forced_updates.with_repairs(situation, state)
+    context = forced_updates.with_locks(context, state)
+    if unread_register.is_unread(context):
+        context = unread_register.without_inferred(context, state)
+    context = kept_resources.withhold(context, state, refreshes=way is RunMode.PULUMI)
+    context = forced_updates.with_repairs(context, state)
     if way is not RunMode.PULUMI:
-        situation = replace(situation, reported_warnings=last_run.reported_warnings(state.outputs))
-    return _with_strays(situation, state, way)
+        context = replace(context, reported_warnings=last_run.reported_warnings(state.outputs))
+    return _with_strays(context, state, way)
 
 
-def _with_strays(situation: RunContext, state: StackState, way: RunMode) -> RunContext:
+def _with_strays(context: RunContext, state: StackState, way: RunMode) -> RunContext:
     """Provide for what has to go, and which the engine cannot delete since the state lacks it."""
-    strays = repair.Strays.of(situation.changes, state, situation.settings)
+    strays = repair.Strays.of(context.changes, state, context.settings)
     if not strays:
-        return situation
+        return context
     match way:
         case RunMode.PIC:
             # A pass of its own imports them first.
-            return situation
+            return context
         case RunMode.COMPONENT:
             # This run imports them, and the next one deletes them.
-            return replace(situation, plan=strays.imported_by(situation.plan, state))
+            return replace(context, plan=strays.imported_by(context.plan, state))
         case RunMode.PULUMI:
             # They stay until `pic up` runs.
-            remarks = (*situation.config.remarks, *strays.notices())
-            stored = situation.memory.stored
-            plan = registering.with_records_left(situation.plan, stored, strays.records)
-            return replace(situation, config=replace(situation.config, remarks=remarks), plan=plan)
+            remarks = (*context.config.remarks, *strays.notices())
+            stored = context.memory.stored
+            plan = registering.with_records_left(context.plan, stored, strays.records)
+            return replace(context, config=replace(context.config, remarks=remarks), plan=plan)
         case _:
             assert_never(way)
 
 
-def _may_lose_block(situation: RunContext, state: StackState) -> Iterator[LiveResource]:
+def _may_lose_block(context: RunContext, state: StackState) -> Iterator[LiveResource]:
     """Yield the hosts in which the engine may find a block that the plan has not read.
 
     An import or a refresh brings a block from the dashboard into the state. The engine would then
     lift it, unless the guard has seen it too.
     """
     unblocked = {it.identity for it in state.resources.values() if not it.inputs.get("blockAccess")}
-    planned = {it.key for it in situation.plan.resources if not it.spec.http.block_access}
-    lives = situation.snapshot.live
+    planned = {it.key for it in context.plan.resources if not it.spec.http.block_access}
+    lives = context.snapshot.live
     return (it for it in lives if it.key in planned and it.identity not in unblocked)

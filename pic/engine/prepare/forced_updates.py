@@ -12,25 +12,25 @@ from pic.backend.state import StackState, StateResource
 from pic.core.json_values import integer
 from pic.model.plan import LiveResource, Resource
 from pic.model.writes import NO_WRITES
-from pic.run import planning
-from pic.run.situation import RunContext
+from pic.run import plan_steps
+from pic.run.run_context import RunContext
 from pic.targets import registry as targets
 
 
-def _locked(situation: RunContext) -> Iterator[tuple[Resource, LiveResource]]:
-    lives = {it.key: it for it in situation.snapshot.live if it.lock_ids and not it.policy.shared}
-    for resource in situation.plan.resources:
+def _locked(context: RunContext) -> Iterator[tuple[Resource, LiveResource]]:
+    lives = {it.key: it for it in context.snapshot.live if it.lock_ids and not it.policy.shared}
+    for resource in context.plan.resources:
         if resource.spec.access.locks and resource.key in lives:
             yield resource, lives[resource.key]
 
 
-def with_locks(situation: RunContext, state: StackState) -> RunContext:
+def with_locks(context: RunContext, state: StackState) -> RunContext:
     """Compare again with the locks for which the state vouches: the provider goes by those."""
-    snapshot, label = situation.snapshot, situation.config.label
+    snapshot, label = context.snapshot, context.config.label
     before = snapshot.writes.get(label, NO_WRITES)
     lock_ids, unconfirmed = dict(before.lock_ids), dict(before.unconfirmed)
-    memory = situation.memory
-    for resource, live in _locked(situation):
+    memory = context.memory
+    for resource, live in _locked(context):
         entry, noted = state.resources.get(resource.host), lock_ids.pop(live.published, {})
         vouched = _vouched(resource, entry) if entry and entry.published == live.published else {}
         ids = {}
@@ -45,12 +45,12 @@ def with_locks(situation: RunContext, state: StackState) -> RunContext:
         lock_ids |= {live.published: ids} if ids else {}
     writes = replace(before, lock_ids=lock_ids, unconfirmed=unconfirmed)
     if writes == before:
-        return situation
+        return context
     snapshot = replace(
         snapshot, writes={**snapshot.writes, label: replace(writes, is_stored=False)}
     )
-    changes = planning.changes_for(situation.config, snapshot, situation.plan)
-    return replace(situation, snapshot=snapshot, changes=changes)
+    changes = plan_steps.changes_for(context.config, snapshot, context.plan)
+    return replace(context, snapshot=snapshot, changes=changes)
 
 
 def _vouched(resource: Resource, entry: StateResource) -> Mapping[str, int]:
@@ -62,20 +62,20 @@ def _vouched(resource: Resource, entry: StateResource) -> Mapping[str, int]:
     }
 
 
-def with_repairs(situation: RunContext, state: StackState) -> RunContext:
+def with_repairs(context: RunContext, state: StackState) -> RunContext:
     """Count a repair for each host that the plan updates, where the engine sees no change."""
-    updated = {it.resource.host for it in situation.changes.updated if it.live.published}
+    updated = {it.resource.host for it in context.changes.updated if it.live.published}
     updated &= state.resources.keys()
     if not updated:
-        return situation
-    target, plan = targets.of_hosts(situation.settings), situation.plan
+        return context
+    target, plan = targets.of_hosts(context.settings), context.plan
     only = replace(plan, resources=tuple(it for it in plan.resources if it.host in updated))
     repairs = {
         it.name: next_count(last.repairs)
-        for it in target.declare(only, situation.snapshot, situation.settings).resources
+        for it in target.declare(only, context.snapshot, context.settings).resources
         if not target.differs((last := state.resources[it.name]).inputs, it.inputs)
     }
-    return replace(situation, repairs=repairs)
+    return replace(context, repairs=repairs)
 
 
 def next_count(count: str) -> str:

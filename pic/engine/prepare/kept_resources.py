@@ -25,74 +25,74 @@ from pic.planning.ownership.memory import OwnerKind
 from pic.planning.ownership.twins import UNPROVEN
 from pic.planning.sources.deletions import description
 from pic.report import hosts_output
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.targets.base.interface import Declaration
 
 _OURS = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED})
 
 
-def withhold(situation: RunContext, state: StackState, *, refreshes: bool = False) -> RunContext:
-    """Return a situation without what waits, and with what the state has of what must stay.
+def withhold(context: RunContext, state: StackState, *, refreshes: bool = False) -> RunContext:
+    """Return a context without what waits, and with what the state has of what must stay.
 
     Args:
-        situation: What the run has read and planned.
+        context: What the run has read and planned.
         state: The state as it was stored.
         refreshes: Whether the engine refreshes first. To declare an object that someone has taken
             over would then put our labels back, so the hook before a delete has to protect it.
     """
-    situation = _with_hosts(without_unread(situation, state), state, refreshes=refreshes)
+    context = _with_hosts(without_unread(context, state), state, refreshes=refreshes)
     # With the live address, since the twin may have changed it.
     shared = {
         name: replace(state.records[name], ip=live.ip)
-        for name, live in shared_records(situation, state).items()
+        for name, live in shared_records(context, state).items()
     }
     # The engine would report these as deleted, although their lines wait for pic:piholeTakeOver.
     of_old_cluster = (
         record_id(it)
-        for it in situation.snapshot.records or ()
-        if not it.ours and it.stack_id and situation.settings.stack_id.startswith(it.stack_id)
+        for it in context.snapshot.records or ()
+        if not it.ours and it.stack_id and context.settings.stack_id.startswith(it.stack_id)
     )
-    staying = {*shared, *of_old_cluster}.difference(map(record_id, situation.plan.records))
-    return _keeping(situation, replace(state, records={**state.records, **shared}), staying)
+    staying = {*shared, *of_old_cluster}.difference(map(record_id, context.plan.records))
+    return _keeping(context, replace(state, records={**state.records, **shared}), staying)
 
 
-def without_unread(situation: RunContext, state: StackState) -> RunContext:
+def without_unread(context: RunContext, state: StackState) -> RunContext:
     """Replace the plan of each target that was not read by what the state has of that target."""
-    plan = situation.plan
-    if situation.lacks_hosts:
-        situation = replace(situation, last_hosts=state.outputs.get(hosts_output.NAME))
-    if situation.snapshot.unanswered:
+    plan = context.plan
+    if context.lacks_hosts:
+        context = replace(context, last_hosts=state.outputs.get(hosts_output.NAME))
+    if context.snapshot.unanswered:
         # These say only what the sources ask for. The guard has not judged them.
-        situation = replace(situation, plan=replace(plan, records=()))
-    names = map(host_of, unread.urns(state, situation.unread_targets))
-    return _keeping(situation, state, set(names))
+        context = replace(context, plan=replace(plan, records=()))
+    names = map(host_of, unread.urns(state, context.unread_targets))
+    return _keeping(context, state, set(names))
 
 
-def with_unplanned(situation: RunContext, state: StackState) -> RunContext:
+def with_unplanned(context: RunContext, state: StackState) -> RunContext:
     """Keep all that the state has and the plan lacks, so that the engine deletes nothing.
 
     With a wrong `pic:namespaces`, the state has hosts that the run has not even listed.
     """
-    plan = situation.plan
+    plan = context.plan
     planned = {it.host for it in plan.resources} | set(map(record_id, plan.records))
-    return _keeping(situation, state, {*state.resources, *state.records} - planned)
+    return _keeping(context, state, {*state.resources, *state.records} - planned)
 
 
-def shared_records(situation: RunContext, state: StackState) -> dict[str, LiveRecord]:
+def shared_records(context: RunContext, state: StackState) -> dict[str, LiveRecord]:
     """Return the records of the state that a stack with the same id has too, by their id."""
-    doubted = (it for it in situation.snapshot.records or () if it.doubt not in ("", UNPROVEN))
+    doubted = (it for it in context.snapshot.records or () if it.doubt not in ("", UNPROVEN))
     return {record_id(it): it for it in doubted if record_id(it) in state.records}
 
 
-def _with_hosts(situation: RunContext, state: StackState, *, refreshes: bool) -> RunContext:
-    situation = _without_private(situation, state)
+def _with_hosts(context: RunContext, state: StackState, *, refreshes: bool) -> RunContext:
+    context = _without_private(context, state)
     disowned = {
         name: live
-        for name, live in _disowned(situation, state).items()
+        for name, live in _disowned(context, state).items()
         if not state.resources[name].unclaimed
         and not (refreshes and _was_relabelled(live, state.resources[name]))
     }
-    waiting = _without_waiting(situation, state)
+    waiting = _without_waiting(context, state)
     if not disowned:
         return waiting
     config = waiting.config
@@ -108,27 +108,27 @@ def _was_relabelled(live: LiveResource, entry: StateResource) -> bool:
     return any(live.labels.get(key) != value for key, value in labels.items())
 
 
-def _without_private(situation: RunContext, state: StackState) -> RunContext:
+def _without_private(context: RunContext, state: StackState) -> RunContext:
     """Keep the private hosts as the state has them, if Pangolin does not list those."""
-    if not unread.private_hosts(situation):
-        return situation
+    if not unread.private_hosts(context):
+        return context
     names = {name for name, resource in state.resources.items() if resource.published.private}
     # The declaration leaves out those that are planned as private. No other may take their place.
     planned = (
-        it for it in situation.plan.resources if it.spec.access.private or it.host not in names
+        it for it in context.plan.resources if it.spec.access.private or it.host not in names
     )
-    plan = replace(situation.plan, resources=tuple(planned))
-    return _keeping(replace(situation, plan=plan), state, names)
+    plan = replace(context.plan, resources=tuple(planned))
+    return _keeping(replace(context, plan=plan), state, names)
 
 
-def _disowned(situation: RunContext, state: StackState) -> Mapping[str, LiveResource]:
+def _disowned(context: RunContext, state: StackState) -> Mapping[str, LiveResource]:
     """Return the live objects that the state has, that nothing asks for, and that are not ours."""
     others = {
         live.identity: live
-        for live in situation.snapshot.live
-        if not live.going and situation.config.ownership.of(live) not in _OURS
+        for live in context.snapshot.live
+        if not live.going and context.config.ownership.of(live) not in _OURS
     }
-    planned = {resource.host for resource in situation.plan.resources}
+    planned = {resource.host for resource in context.plan.resources}
     return {
         name: others[entry.identity]
         for name, entry in state.resources.items()
@@ -136,20 +136,20 @@ def _disowned(situation: RunContext, state: StackState) -> Mapping[str, LiveReso
     }
 
 
-def untaken(situation: RunContext, state: StackState) -> list[str]:
+def untaken(context: RunContext, state: StackState) -> list[str]:
     """Return the URNs of what a take-over has imported and not finished, and no longer asks for.
 
     They only have to leave the state. Where pic does not drive the engine, the provider sees to it.
     """
-    entries = (state.resources[name] for name in _disowned(situation, state))
+    entries = (state.resources[name] for name in _disowned(context, state))
     return [entry.urn for entry in entries if entry.unclaimed]
 
 
-def adopted(situation: RunContext, state: StackState) -> list[str]:
+def adopted(context: RunContext, state: StackState) -> list[str]:
     """Return the URNs of the resources in Pangolin that another stack has taken from this one."""
     return [
         state.resources[name].urn
-        for name, live in _disowned(situation, state).items()
+        for name, live in _disowned(context, state).items()
         if live.published and STACK_LABEL in live.labels and not state.resources[name].unclaimed
     ]
 
@@ -175,25 +175,25 @@ def _disowned_notice(live: LiveResource) -> Notice:
     return Notice(Reason.NO_LONGER_OURS, about, message, live.host or None)
 
 
-def _without_waiting(situation: RunContext, state: StackState) -> RunContext:
-    going = {live.key: live for live in situation.changes.going}
+def _without_waiting(context: RunContext, state: StackState) -> RunContext:
+    going = {live.key: live for live in context.changes.going}
     blockers = {
         name: going[entry.key] for name, entry in state.resources.items() if entry.key in going
     }
-    for waiting in situation.changes.waiting:
+    for waiting in context.changes.waiting:
         blockers.setdefault(waiting.resource.host, waiting.live)
     if not blockers:
-        return situation
-    planned = {resource.host: resource for resource in situation.plan.resources}
+        return context
+    planned = {resource.host: resource for resource in context.plan.resources}
     ready = tuple(planned[host] for host in planned if host not in blockers)
     withheld = {host: blockers[host] for host in planned if host in blockers}
-    plan = replace(situation.plan, resources=ready)
-    return _keeping(replace(situation, plan=plan, withheld=withheld), state, blockers)
+    plan = replace(context.plan, resources=ready)
+    return _keeping(replace(context, plan=plan, withheld=withheld), state, blockers)
 
 
-def _keeping(situation: RunContext, state: StackState, names: Collection[str]) -> RunContext:
+def _keeping(context: RunContext, state: StackState, names: Collection[str]) -> RunContext:
     """Declare some hosts and records as the state has them."""
-    kept = {target: list(declarations) for target, declarations in situation.kept.items()}
+    kept = {target: list(declarations) for target, declarations in context.kept.items()}
     declared = {it.name for declarations in kept.values() for it in declarations}
     for name in set(names) - declared:
         if entry := state.resources.get(name):
@@ -202,7 +202,7 @@ def _keeping(situation: RunContext, state: StackState, names: Collection[str]) -
             inputs = {"host": record.host, "ip": record.ip}
             kept.setdefault(target_of(record.urn), []).append(Declaration(name, inputs))
     by_name = attrgetter("name")
-    return replace(situation, kept={it: sorted(kept[it], key=by_name) for it in kept})
+    return replace(context, kept={it: sorted(kept[it], key=by_name) for it in kept})
 
 
 def failures(withheld: Mapping[str, LiveResource]) -> tuple[Failure, ...]:

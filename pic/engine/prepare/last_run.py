@@ -12,7 +12,7 @@ from pic.model.register import (
 )
 from pic.planning.ownership.memory import OwnerKind
 from pic.run import fingerprint
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
 
 # Outputs of a stack: the serials of the register, and when the first targeted pass since the last
@@ -21,9 +21,9 @@ SERIALS, SINCE = "register", "targetedSince"
 _DOUBTFUL = frozenset({OwnerKind.STRANGER, OwnerKind.FOREIGN})
 
 
-def unchanged(situation: RunContext, outputs: Raw) -> bool:
+def unchanged(context: RunContext, outputs: Raw) -> bool:
     """Say whether everything is as the last deployment declared it, under the same conditions."""
-    if situation.changes.needs_run:
+    if context.changes.needs_run:
         return False
     deployment = {
         "digest": outputs.get("digest"),
@@ -31,18 +31,18 @@ def unchanged(situation: RunContext, outputs: Raw) -> bool:
         # Only the stack outputs say which warnings were reported.
         "told": sorted(reported_warnings(outputs)),
     }
-    wanted = fingerprint.deployment(situation)
-    if situation.lacks_hosts:
+    wanted = fingerprint.deployment(context)
+    if context.lacks_hosts:
         # Without an answer of Pangolin, its hosts are in no plan, and stay as they are.
         return deployment["deployed"] == wanted["deployed"]
-    is_repaired = outputs.get(fingerprint.DEEP_READ) == fingerprint.deep_read(situation.plan)
+    is_repaired = outputs.get(fingerprint.DEEP_READ) == fingerprint.deep_read(context.plan)
     return is_repaired and deployment == wanted
 
 
-def register_has_gaps(situation: RunContext, outputs: Raw) -> bool:
+def register_is_incomplete(context: RunContext, outputs: Raw) -> bool:
     """Say whether the register is unread or stale, or lacks something that may be ours."""
-    snapshot = situation.snapshot
-    memory = situation.memory
+    snapshot = context.snapshot
+    memory = context.memory
     stored = memory.stored
     written = serials(outputs)
     if stored.status in (RegisterStatus.ABSENT, RegisterStatus.FORBIDDEN) or stored.unreadable:
@@ -73,10 +73,10 @@ def full_at(since: object, settings: Settings) -> str:
     return timestamp(moment(text(since)) + hours) if since else ""
 
 
-def is_due(situation: RunContext, outputs: Raw) -> bool:
+def is_due(context: RunContext, outputs: Raw) -> bool:
     """Say whether targeted passes have gone unchecked for `pic:fullHours`."""
-    due = full_at(outputs.get(SINCE), situation.settings)
-    return bool(due) and moment(due) <= moment(situation.snapshot.now)
+    due = full_at(outputs.get(SINCE), context.settings)
+    return bool(due) and moment(due) <= moment(context.snapshot.now)
 
 
 def reported_warnings(outputs: Raw) -> tuple[str, ...]:

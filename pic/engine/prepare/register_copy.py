@@ -16,18 +16,18 @@ from pic.model.access import NO_ACCESS
 from pic.model.register import AWAITED, Register, RegisterStatus, bucket_of
 from pic.model.writes import NO_WRITES
 from pic.planning.ownership.registering import Entry
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.snapshot import failures, register
 
 
-def moving(situation: RunContext, state: StackState) -> dict[str, str]:
+def moving(context: RunContext, state: StackState) -> dict[str, str]:
     """Return the former namespace of each ConfigMap that another one replaces, by its digit."""
     namespaces = (
         mapping(it.get("metadata"), "metadata").get("namespace") for it in state.config_maps
     )
     found = dict(zip(state.buckets, map(text, namespaces), strict=True))
-    now, label = register_namespace(situation.settings), situation.config.label
+    now, label = register_namespace(context.settings), context.config.label
     # A ConfigMap is named after its stack.
     renamed = {it for it, urn in state.buckets.items() if state.label_of(urn) not in ("", label)}
     return {
@@ -35,28 +35,28 @@ def moving(situation: RunContext, state: StackState) -> dict[str, str]:
     }
 
 
-def carried(situation: RunContext, state: StackState) -> tuple[RunContext, Register]:
-    """Return a situation with the record of writes that belongs to those entries, and the entries.
+def carried(context: RunContext, state: StackState) -> tuple[RunContext, Register]:
+    """Return a context with the record of writes that belongs to those entries, and the entries.
 
     Raises:
         RefusedError: The run would delete the former register, and write no new one.
         ClusterError: The former namespace could not be read.
     """
-    label, newest = situation.config.label, situation.memory.stored
-    former = [*_former(situation, state)]
+    label, newest = context.config.label, context.memory.stored
+    former = [*_former(context, state)]
     entries = Register()
     for copy in (register.read(it).get(label) for it in (state.config_maps, former)):
         # A namesake may have its register in the former namespace by now.
         if copy and all(
-            it.stack_id in ("", situation.settings.stack_id) for it in copy.buckets.values()
+            it.stack_id in ("", context.settings.stack_id) for it in copy.buckets.values()
         ):
             entries = _with_newer(entries, copy, newest)
     clusters = {bucket.cluster_id for bucket in entries.buckets.values()}
-    if clusters - {"", situation.snapshot.cluster_id}:
+    if clusters - {"", context.snapshot.cluster_id}:
         hosts = {name: _awaited(it) for name, it in entries.hosts.items()}
         records = {name: _awaited(it) for name, it in entries.records.items()}
         entries = replace(entries, hosts=hosts, records=records)
-    before = situation.snapshot.writes.get(label, NO_WRITES)
+    before = context.snapshot.writes.get(label, NO_WRITES)
     noted = failures.read_writes(former).get(label, NO_WRITES)
     noted = noted.with_failed(failures.read(former).get(label, ()))
     # Kubernetes deletes the record with a register. The state knows which writes have ended.
@@ -70,9 +70,9 @@ def carried(situation: RunContext, state: StackState) -> tuple[RunContext, Regis
         is_all=before.is_all or noted.is_all,
     )
     if writes == before:
-        return situation, entries
-    every = {**situation.snapshot.writes, label: replace(writes, is_stored=False)}
-    return replace(situation, snapshot=replace(situation.snapshot, writes=every)), entries
+        return context, entries
+    every = {**context.snapshot.writes, label: replace(writes, is_stored=False)}
+    return replace(context, snapshot=replace(context.snapshot, writes=every)), entries
 
 
 def _awaited(entry: Entry) -> Entry:
@@ -80,10 +80,10 @@ def _awaited(entry: Entry) -> Entry:
     return replace(entry, held=(*entry.held, AWAITED))
 
 
-def _former(situation: RunContext, state: StackState) -> Iterator[Raw]:
-    settings = situation.settings
-    namespaces = sorted({*moving(situation, state).values()} - {register_namespace(settings)})
-    if namespaces and situation.memory.stored.status is RegisterStatus.FORBIDDEN:
+def _former(context: RunContext, state: StackState) -> Iterator[Raw]:
+    settings = context.settings
+    namespaces = sorted({*moving(context, state).values()} - {register_namespace(settings)})
+    if namespaces and context.memory.stored.status is RegisterStatus.FORBIDDEN:
         raise RefusedError(
             f"The register is in namespace {namespaces[0]}, and cannot move to"
             f" {register_namespace(settings)}, since pic may not list ConfigMaps there. Nothing"
@@ -92,7 +92,7 @@ def _former(situation: RunContext, state: StackState) -> Iterator[Raw]:
         )
     for namespace in namespaces:
         there = replace(settings, register_namespace=namespace)
-        yield from listing.read_register(situation.transport, there).get(CONFIG_MAP, ())
+        yield from listing.read_register(context.transport, there).get(CONFIG_MAP, ())
 
 
 def _with_newer(entries: Register, copy: Register, stored: Register) -> Register:

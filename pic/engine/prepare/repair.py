@@ -32,7 +32,7 @@ from pic.model.published import Published
 from pic.planning.changes import Changes, differences
 from pic.planning.ownership.inventory import live_form
 from pic.run import fingerprint
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
 from pic.snapshot.pangolin import live_resource
 from pic.targets import registry as targets
@@ -47,45 +47,45 @@ REMOVING_STEPS = (
 )
 
 
-def declared_in_pangolin(situation: RunContext) -> Mapping[str, Raw]:
+def declared_in_pangolin(context: RunContext) -> Mapping[str, Raw]:
     """Return what a run declares in Pangolin itself, of the hosts that `stale` asks about."""
-    settings = situation.settings
+    settings = context.settings
     if not settings.capabilities.direct:
         return {}
-    changing = situation.changes.names
+    changing = context.changes.names
     asked = (
         it
-        for it in situation.plan.resources
+        for it in context.plan.resources
         if it.host in changing or it.spec.access.private or it.spec.access.locks
     )
-    plan = replace(situation.plan, resources=tuple(asked))
-    declared = targets.of_hosts(settings).declare(plan, situation.snapshot, settings)
+    plan = replace(context.plan, resources=tuple(asked))
+    declared = targets.of_hosts(settings).declare(plan, context.snapshot, settings)
     return {declaration.name: declaration.inputs for declaration in declared.resources}
 
 
-def pihole_moved(situation: RunContext, outputs: Raw) -> bool:
+def pihole_moved(context: RunContext, outputs: Raw) -> bool:
     """Say whether the last deployment declared the records in another Pi-hole."""
     former = mapping(outputs.get("deployed") or {}, "deployed").get("piholeUrl")
-    return former not in (None, fingerprint.conditions(situation).get("piholeUrl"))
+    return former not in (None, fingerprint.conditions(context).get("piholeUrl"))
 
 
-def stale_before_deployment(situation: RunContext, state: StackState) -> tuple[str, ...]:
+def stale_before_deployment(context: RunContext, state: StackState) -> tuple[str, ...]:
     """Return the URNs that a deployment refreshes first."""
-    if pihole_moved(situation, state.outputs):
+    if pihole_moved(context, state.outputs):
         # The state still has the provider of the former Pi-hole, which may not exist any more. So a
         # refresh of the records has to wait until the engine has the new provider.
         state = replace(state, records={})
-    return stale_in(situation, state)
+    return stale_in(context, state)
 
 
-def stale_in(situation: RunContext, state: StackState) -> tuple[str, ...]:
+def stale_in(context: RunContext, state: StackState) -> tuple[str, ...]:
     """Return `stale` for the plan and the settings of a run."""
     return stale(
-        situation.snapshot,
-        situation.plan,
+        context.snapshot,
+        context.plan,
         state,
-        owner_references=situation.settings.owner_references,
-        declared=declared_in_pangolin(situation),
+        owner_references=context.settings.owner_references,
+        declared=declared_in_pangolin(context),
     )
 
 

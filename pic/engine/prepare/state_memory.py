@@ -16,41 +16,43 @@ from pic.engine.prepare.last_run import serials
 from pic.model.plan import record_id
 from pic.model.published import Published
 from pic.model.register import HostEntry, RecordEntry, StateMemory
-from pic.run import situation as situations
-from pic.run.situation import RunContext
+from pic.run import run_context
+from pic.run.run_context import RunContext
 from pic.snapshot import register
 
 # This output is empty after a run in which the engine may have skipped or failed a step.
 DIGEST = "digest"
 
 
-def with_state(situation: RunContext, state: StackState, outputs: Raw) -> RunContext:
+def with_state(context: RunContext, state: StackState, outputs: Raw) -> RunContext:
     """Plan again with what the state knows.
 
     Raises:
         RefusedError: The stack was renamed, and would take its own hosts for those of another one.
             Or its register cannot move.
     """
-    ownership = situation.config.ownership
+    ownership = context.config.ownership
     former = state.former_label(ownership.stack, ownership.earlier)
-    if former and former in (situation.snapshot.registers or {}):
+    if former and former in (context.snapshot.registers or {}):
         cause, remedy = obstacles.renamed(ownership.stack.partition(".")[2], former)
         raise RefusedError(f"{cause}: {remedy}. Nothing was changed.")
-    published = situation.snapshot.published or Published()
-    situation, carried = register_copy.carried(situation, state)
+    published = context.snapshot.published or Published()
+    context, carried = register_copy.carried(context, state)
     memory = StateMemory(
         tuple(_hosts(state, published)),
-        tuple(_records(situation, state)),
-        _written(outputs, state, situation.config.label),
+        tuple(_records(context, state)),
+        _written(outputs, state, context.config.label),
         carried,
-        frozenset(register_copy.moving(situation, state)),
+        frozenset(register_copy.moving(context, state)),
     )
-    situation = situations.with_memory(situation, memory)
+    context = run_context.with_state_memory(context, memory)
     # The state has roles and users by their ids, and only now has the run read their names.
-    read = situation.snapshot.published
+    read = context.snapshot.published
     if read and read.members != published.members:
-        return situations.with_memory(situation, replace(memory, hosts=tuple(_hosts(state, read))))
-    return situation
+        return run_context.with_state_memory(
+            context, replace(memory, hosts=tuple(_hosts(state, read)))
+        )
+    return context
 
 
 def _written(outputs: Raw, state: StackState, label: str) -> Mapping[str, int]:
@@ -72,8 +74,8 @@ def _hosts(state: StackState, published: Published) -> Iterator[HostEntry]:
         yield owner_of(resource.urn).remember(host, resource, published)
 
 
-def _records(situation: RunContext, state: StackState) -> Iterator[RecordEntry]:
-    owners = {record_id(record): record.owners for record in situation.plan.records}
+def _records(context: RunContext, state: StackState) -> Iterator[RecordEntry]:
+    owners = {record_id(record): record.owners for record in context.plan.records}
     for name, record in state.records.items():
         namespace = owners[name][0].namespace if owners.get(name) else ""
         yield RecordEntry(name, record.ip, namespace)

@@ -6,7 +6,7 @@ from pic.backend.state import StackState
 from pic.core import envelope, wording
 from pic.core.errors import FailureClass, SettingsError, TargetError
 from pic.engine.outcome.events import target_of
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.targets import registry as targets
@@ -31,20 +31,20 @@ def reasons(settings: Settings, errors: Mapping[str, TargetError]) -> dict[str, 
     return {**inactive, **{name: envelope.of_error(error) for name, error in errors.items()}}
 
 
-def private_hosts(situation: RunContext) -> str:
+def private_hosts(context: RunContext) -> str:
     """Return why Pangolin did not list its private resources; empty if nothing is missing."""
-    published = situation.snapshot.published
+    published = context.snapshot.published
     return published.private_unread if published else ""
 
 
-def refuse_private(situation: RunContext) -> None:
+def refuse_private(context: RunContext) -> None:
     """Refuse a destroy that would leave private hosts, and delete the register that knows them.
 
     Raises:
         TargetError: There are some, and their list was not read.
     """
-    entries = situation.memory.register.hosts.values()
-    why = private_hosts(situation)
+    entries = context.memory.register.hosts.values()
+    why = private_hosts(context)
     if why and any(it.access.private and not it.gone for it in entries):
         raise TargetError(
             f"the private resources were not read: {why}\nNothing was deleted. Correct that, and"

@@ -12,7 +12,7 @@ from pic.core.errors import RefusedError
 from pic.model import names
 from pic.model.ingress import Owner
 from pic.model.plan import record_id
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.settings.kinds import register_namespace
 from pic.settings.parse import Settings
 from pic.snapshot import register
@@ -23,37 +23,37 @@ NO_APPROVAL = (
 )
 
 
-def is_unread(situation: RunContext) -> bool:
+def is_unread(context: RunContext) -> bool:
     """Say whether the settings name a register that the run was not allowed to list."""
-    return situation.snapshot.registers is None and bool(register_namespace(situation.settings))
+    return context.snapshot.registers is None and bool(register_namespace(context.settings))
 
 
-def kept(situation: RunContext, state: StackState) -> RunContext:
-    """Return a situation that declares the ConfigMaps of the register as the state has them."""
+def kept(context: RunContext, state: StackState) -> RunContext:
+    """Return a context that declares the ConfigMaps of the register as the state has them."""
     declarations = tuple(
         # A refresh may bring newer entries into the state after pic has read it.
         Declaration(names.bucket_name(digit), inputs, ignored=("data",))
         for digit, inputs in zip(state.buckets, state.config_maps, strict=True)
     )
     if not declarations:
-        return situation
+        return context
     # Only the register records an approval. Without it, the next run would take the change back,
     # and the digest would work again.
-    config = replace(situation.config, settings=replace(situation.settings, acknowledge=""))
-    return replace(situation, config=config, kept_register=declarations)
+    config = replace(context.config, settings=replace(context.settings, acknowledge=""))
+    return replace(context, config=config, kept_register=declarations)
 
 
-def without_inferred(situation: RunContext, state: StackState) -> RunContext:
+def without_inferred(context: RunContext, state: StackState) -> RunContext:
     """Keep out of the state what pic has only found, since no register can note that doubt."""
-    plan, memory = situation.plan, situation.memory
-    needed = {*state.resources, *state.records, *situation.changes.names}
+    plan, memory = context.plan, context.memory
+    needed = {*state.resources, *state.records, *context.changes.names}
 
     def is_left(name: str, owners: Sequence[Owner]) -> bool:
         return not owners and name not in needed and memory.is_inferred(name)
 
     resources = tuple(it for it in plan.resources if not is_left(it.host, it.owners))
     records = tuple(it for it in plan.records if not is_left(record_id(it), it.owners))
-    return replace(situation, plan=replace(plan, resources=resources, records=records))
+    return replace(context, plan=replace(plan, resources=resources, records=records))
 
 
 def due_serials(declarations: Sequence[Declaration]) -> dict[str, int]:

@@ -14,7 +14,7 @@ from pic.core.frozen import frozen
 from pic.core.remedies import offered
 from pic.core.text import visible
 from pic.model.notices import Ending, Level, Notice, SourceAccount
-from pic.model.plan import Gap, LiveResource, Resource, hosts_unread
+from pic.model.plan import LiveResource, ReadFailure, Resource, hosts_unread
 from pic.model.policy import AccessLevel
 from pic.model.register import moment
 from pic.planning.explain.explanation import CREATED, UNREAD, Claimant, Explainer, Explanation
@@ -147,7 +147,7 @@ class ExposureReport:
     now: str = ""
     footer: str = ""
     cut: bool = False
-    unread: tuple[Gap, ...] = ()
+    unread: tuple[ReadFailure, ...] = ()
     absent: Mapping[str, str] = field(default_factory=dict)
     stack: str = ""
 
@@ -406,15 +406,15 @@ def counts(exposure: ExposureReport) -> str:
 _WORDS = {HostState.ERROR: "in error"}
 
 
-def _sizes(shown: Sequence[HostRow], gaps: Sequence[Gap]) -> Iterator[str]:
+def _sizes(shown: Sequence[HostRow], read_failures: Sequence[ReadFailure]) -> Iterator[str]:
     """Yield how many hosts there are, and how many of them have no login, as far as it is known."""
     hosts = f"{len(shown):,} {'host' if len(shown) == 1 else 'hosts'}"
-    if shown or not gaps:
-        yield f"at least {hosts}" if gaps else hosts
+    if shown or not read_failures:
+        yield f"at least {hosts}" if read_failures else hosts
     kinds = Counter(it.access for it in shown)
-    if hosts_unread(gaps):
+    if hosts_unread(read_failures):
         yield "access unknown"
-    elif kinds[AccessLevel.PUBLIC] or not gaps:
+    elif kinds[AccessLevel.PUBLIC] or not read_failures:
         yield f"{kinds[AccessLevel.PUBLIC]:,} public"
     if kinds[AccessLevel.RULES_ONLY]:
         yield f"{kinds[AccessLevel.RULES_ONLY]:,} {AccessLevel.RULES_ONLY}"

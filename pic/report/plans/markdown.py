@@ -10,7 +10,7 @@ from operator import attrgetter, itemgetter
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model.notices import Level, SourceAccount
-from pic.model.plan import Gap, Plan
+from pic.model.plan import Plan, ReadFailure
 from pic.report.layout import markup, shares
 from pic.report.layout.blocks import Block, counted, sentence
 from pic.report.layout.markup import ABSENT, MAX_TEXT, prose
@@ -70,9 +70,11 @@ def render_plan(plan: Plan, *, everything: bool = False) -> str:
     return _document(head, list(map(_table, sections)))
 
 
-def _unread(gaps: Sequence[Gap]) -> list[str]:
-    lines = [f"> - {prose(str(gap), MAX_REFUSAL)}" for gap in gaps]
-    return ["", "> [!CAUTION]", "> This report is incomplete:", ">", *lines] if gaps else []
+def _unread(read_failures: Sequence[ReadFailure]) -> list[str]:
+    lines = [f"> - {prose(str(read_failure), MAX_REFUSAL)}" for read_failure in read_failures]
+    return (
+        ["", "> [!CAUTION]", "> This report is incomplete:", ">", *lines] if read_failures else []
+    )
 
 
 def _sources(sources: Sequence[SourceAccount], everything: bool) -> list[Section]:  # noqa: FBT001 - one use

@@ -21,8 +21,8 @@ from pic.model.plan import (
     Plan,
     Record,
     Resource,
-    gaps_json,
     hosts_unread,
+    read_failures_json,
     record_id,
 )
 from pic.model.policy import AccessLevel
@@ -332,7 +332,7 @@ def as_json(review: Review) -> Json:
         "cluster": changes.cluster_id,
         "digest": "" if review.offline else changes.digest,
         **({"offline": True, "caveat": review.caveat} if review.offline else {}),
-        **gaps_json(changes.unread),
+        **read_failures_json(changes.unread),
         "counts": _json_counts(review),
         "refusal": _json_refusal(review),
         "held": [held_json(held) for held in changes.held],
@@ -490,6 +490,6 @@ def _unknown_counts(changes: Changes) -> dict[str, int | None]:
     is_blank = bool(changes.unread) and not (changes.live_count or changes.planned_count)
     counts = ("live", "planned", "public", "weakened", "removed", "moved", "created", "updated")
     unknown = [*counts] if is_blank or hosts_unread(changes.unread) else []
-    if not changes.held and not all(gap.partly for gap in changes.unread):
+    if not changes.held and not all(read_failure.partly for read_failure in changes.unread):
         unknown.append("held")
     return dict.fromkeys(unknown)

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 
 from pic.model.files import ProducerChange
 from pic.model.notices import Level
-from pic.model.plan import Gap
+from pic.model.plan import ReadFailure
 from pic.model.policy import AccessLevel
 from pic.report.layout import groups
 from pic.report.layout.blocks import sentence
@@ -129,9 +129,13 @@ def _unrendered(review: Review) -> Iterator[str]:
     yield _many(unknown, "object not rendered", "objects not rendered")
 
 
-def incomplete(gaps: Sequence[Gap]) -> list[str]:
+def incomplete(read_failures: Sequence[ReadFailure]) -> list[str]:
     """Return what a line of counts begins with if targets were not read; else nothing."""
-    return [f"incomplete without {' and '.join(gap.target for gap in gaps)}"] if gaps else []
+    return (
+        [f"incomplete without {' and '.join(it.target for it in read_failures)}"]
+        if read_failures
+        else []
+    )
 
 
 def sources(review: Review) -> str:

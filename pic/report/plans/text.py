@@ -8,7 +8,7 @@ from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.text import table, visible
 from pic.model.notices import Held, Level, Notice, Reason, SourceAccount, acknowledging
-from pic.model.plan import Gap, OutsideExposure, Plan, Record, Resource, hosts_unread
+from pic.model.plan import OutsideExposure, Plan, ReadFailure, Record, Resource, hosts_unread
 from pic.model.policy import AccessLevel
 from pic.planning.changes import Changes
 from pic.report.advice import pages
@@ -70,7 +70,7 @@ def render_plan(plan: Plan, view: View = USUAL) -> str:
         _hosts(plan, view),
         table(list(_records(plan)), view.width),
         sources(plan.sources, view),
-        render_notices(_besides_gaps(plan.notices, plan.unread), view),
+        render_notices(_besides_read_failures(plan.notices, plan.unread), view),
         unread(plan.unread),
         "\n".join(
             filter(None, (accounts.line(plan.sources, accounts.dns_only(plan)), counts(plan)))
@@ -79,16 +79,20 @@ def render_plan(plan: Plan, view: View = USUAL) -> str:
     return "\n\n".join(filter(None, parts))
 
 
-def unread(gaps: Sequence[Gap]) -> str:
+def unread(read_failures: Sequence[ReadFailure]) -> str:
     """Return a line for each target that was not read; empty if all were."""
-    return "\n".join(visible(str(gap)) for gap in gaps)
+    return "\n".join(visible(str(read_failure)) for read_failure in read_failures)
 
 
-def _besides_gaps(notices: Sequence[Notice], gaps: Sequence[Gap]) -> tuple[Notice, ...]:
+def _besides_read_failures(
+    notices: Sequence[Notice], read_failures: Sequence[ReadFailure]
+) -> tuple[Notice, ...]:
     """Return the notices for a report that says itself why Pi-hole was not read."""
     brief = "pic neither compares nor changes the DNS records"
     return tuple(
-        Notice(it.reason, it.about, brief) if gaps and it.reason is Reason.PIHOLE_UNREADABLE else it
+        Notice(it.reason, it.about, brief)
+        if read_failures and it.reason is Reason.PIHOLE_UNREADABLE
+        else it
         for it in notices
     )
 
@@ -245,7 +249,7 @@ def render_changes(
 
 def render_review(review: Review, view: View = USUAL) -> str:
     """Return a review: a refusal, what is held, warnings, changes, notes, and the counts."""
-    notices = _besides_gaps(review.notices, review.changes.unread)
+    notices = _besides_read_failures(review.notices, review.changes.unread)
     return _joined(
         unread(review.changes.unread),
         _refusal(review) if review.refusals else "",

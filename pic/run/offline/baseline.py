@@ -8,7 +8,7 @@ from pic.model.plan import LiveRecord, LiveResource, Plan, Resource, Snapshot
 from pic.model.register import Register, RegisterStatus
 from pic.model.resource_id import ResourceId
 from pic.planning.trail import FullTrail
-from pic.run import planning
+from pic.run import plan_steps
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 
@@ -20,10 +20,10 @@ class Baseline:
         self._settings = config.settings
         self.plan = Plan()
         empty = self.under(config, snapshot)
-        self.plan = planning.plan_for(config, empty, FullTrail())
+        self.plan = plan_steps.plan_for(config, empty, FullTrail())
         if self.plan.held:
             approving = replace(config.settings, acknowledge=acknowledging(self.plan.held))
-            self.plan = planning.plan_for(replace(config, settings=approving), empty, FullTrail())
+            self.plan = plan_steps.plan_for(replace(config, settings=approving), empty, FullTrail())
 
     def refused_and_dropped(self, branch: Plan) -> tuple[str, ...]:
         """Return the hosts that the base refuses, and that the branch no longer asks for.
@@ -42,7 +42,7 @@ class Baseline:
         objects = tuple(it for it in hosts if not it.published)
         snapshot = replace(snapshot, live=objects, registers={config.label: register})
         # A target forgets what it has not read itself, so its contents are added afterwards.
-        snapshot = planning.decided(config, snapshot)
+        snapshot = plan_steps.with_ownership(config, snapshot)
         live = (*snapshot.live, *(it for it in hosts if it.published))
         records = None
         if config.settings.capabilities.records or self.plan.records:

@@ -11,13 +11,13 @@ from pic.model.secrets import Secret
 from pic.planning.changes import Changes
 from pic.planning.trail import FullTrail
 from pic.report.plans.review import Review
-from pic.run import planning, stack_config
+from pic.run import plan_steps, stack_config
 from pic.run.comparison import Comparison
 from pic.run.offline import unselected
 from pic.run.offline.baseline import Baseline
 from pic.run.offline.side_settings import SideSettings
-from pic.run.reading import Reading
-from pic.run.situation import RunContext, gather
+from pic.run.readers import Reading
+from pic.run.run_context import RunContext, gather
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.snapshot import assemble
@@ -61,18 +61,18 @@ def compare(applied: Applied, settings: SideSettings) -> Compared:
     before = replace(assemble.snapshot(applied.before), secrets=lacking)
     baseline = Baseline(old, before)
     after = baseline.under(new, assemble.snapshot(applied.after))
-    situation = _without_digests(gather(new, Reading(after, observed=True), FullTrail))
+    context = _without_digests(gather(new, Reading(after, observed=True), FullTrail))
     known = set(map(_without_remedy, baseline.plan.notices))
-    untouched = (it for it in situation.plan.notices if it.about not in applied.touched)
+    untouched = (it for it in context.plan.notices if it.about not in applied.touched)
     if any(it.host and it not in known for it in untouched):
         # Some notices have other words once their host is deployed.
-        again = planning.plan_for(old, baseline.under(old, before))
+        again = plan_steps.plan_for(old, baseline.under(old, before))
         known.update(map(_without_remedy, again.notices))
     # An old problem may be the reason why a change of the branch has no effect.
     hidden = frozenset(it for it in known if it.about not in applied.touched)
-    plan = stack_config.with_remarks(situation.plan, settings.notices)
-    situation = replace(situation, plan=plan, changes=_without_empty_lists(situation.changes))
-    comparison = Comparison(settings.stack, situation, hidden, applied.outside)
+    plan = stack_config.with_remarks(context.plan, settings.notices)
+    context = replace(context, plan=plan, changes=_without_empty_lists(context.changes))
+    comparison = Comparison(settings.stack, context, hidden, applied.outside)
     return Compared(comparison, baseline.refused_and_dropped(plan))
 
 
@@ -108,11 +108,11 @@ def _without_empty_lists(changes: Changes) -> Changes:
     return replace(changes, updated=tuple(updated))
 
 
-def _without_digests(situation: RunContext) -> RunContext:
-    held = tuple(replace(it, digest="") for it in situation.plan.held)
-    notices = tuple(map(_without_remedy, situation.plan.notices))
-    plan = replace(situation.plan, held=held, held_earlier=(), notices=notices)
-    return replace(situation, plan=plan, changes=replace(situation.changes, held=held))
+def _without_digests(context: RunContext) -> RunContext:
+    held = tuple(replace(it, digest="") for it in context.plan.held)
+    notices = tuple(map(_without_remedy, context.plan.notices))
+    plan = replace(context.plan, held=held, held_earlier=(), notices=notices)
+    return replace(context, plan=plan, changes=replace(context.changes, held=held))
 
 
 def _without_remedy(notice: Notice) -> Notice:

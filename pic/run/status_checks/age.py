@@ -13,7 +13,7 @@ from pic.run.status_checks.host import HostUnderCheck
 JUST_NOW = 60
 
 
-def dated(row: StatusRow, host: HostUnderCheck, now: str) -> StatusRow:
+def with_age(row: StatusRow, host: HostUnderCheck, now: str) -> StatusRow:
     """Return a row with how pic knows the access and the paths of its host."""
     live = host.live
     # A row claims nothing about the members or the share links that no annotation names.

@@ -41,7 +41,7 @@ class Backends:
         """Yield an error for each backend that is asked for or in use, and does not exist."""
         reach = self.reach(host)
         link = Link.PROXY if reach or host.entry.proxy else Link.SERVICE
-        told = host.told(*NO_BACKEND)
+        told = host.notices_with(*NO_BACKEND)
         for notice in told:
             advice = (
                 "" if link is Link.PROXY else "Correct the Service, or the backend that names it"

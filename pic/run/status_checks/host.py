@@ -11,7 +11,7 @@ from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.trail import Wish
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 
 
 @frozen
@@ -47,20 +47,20 @@ class HostUnderCheck:
         """The run that ends a difference in its paths or lists. Only a full one finds an edit."""
         return Deploy("--full" if self.was_deployed else "")
 
-    def told(self, *reasons: Reason) -> list[Notice]:
+    def notices_with(self, *reasons: Reason) -> list[Notice]:
         """Return its notices with one of some reasons."""
         return [it for it in self.notices if it.reason in reasons]
 
 
-def hosts(situation: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
+def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
     """Yield our live hosts. Without `by_plan`, only what pic has deployed is asked of them."""
-    memory, plan = situation.memory, situation.plan
+    memory, plan = context.memory, context.plan
     resources = {it.key: it for it in plan.resources}
-    updates = {it.live.key: it.fields for it in situation.changes.updated}
+    updates = {it.live.key: it.fields for it in context.changes.updated}
     notices = defaultdict(list)
     for notice in plan.notices:
         notices[notice.host].append(notice)
-    for live in Inventory(situation.snapshot.live, memory).ours:
+    for live in Inventory(context.snapshot.live, memory).ours:
         entry = memory.entry(live.host) or HostEntry(live.host, *live.key)
         planned = resources.get(live.key)
         owners = entry.tenants or (planned.tenants if planned else ()) or (live.namespace,)
@@ -68,11 +68,11 @@ def hosts(situation: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
         if not by_plan:
             yield HostUnderCheck(live, entry, None, deployed, owners, (), ())
             continue
-        wish = situation.trail.wishes.get(live.key, deployed)
+        wish = context.trail.wishes.get(live.key, deployed)
         # Another namespace must not be able to put a host in error by asking for it.
         own = [it for it in notices[live.host] if it.about.namespace in (*owners, live.namespace)]
         # A switch that is absent is off.
         differing = [it.path for it in updates.get(live.key, ()) if it.old or it.new]
         yield HostUnderCheck(
-            live, entry, planned, wish, owners, own, differing, situation.trail.stop_of(live.host)
+            live, entry, planned, wish, owners, own, differing, context.trail.stop_of(live.host)
         )

@@ -18,7 +18,7 @@ def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
     if not (planned and planned.held and live.published) or live.is_bare:
         return
     advice = "Correct what the warnings about its sources name, so that pic can repair it"
-    if host.told(Reason.HELD):
+    if host.notices_with(Reason.HELD):
         advice = "Approve or undo its held change, so that pic can repair it"
     if has_edited_targets(live, host.entry):
         message = "its paths or backends are not as pic set them"

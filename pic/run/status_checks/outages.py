@@ -23,7 +23,7 @@ def problems(
     host: HostUnderCheck, reach: "Reach | None", snapshot: Snapshot
 ) -> Iterator[HostProblem]:
     """Yield what is wrong with the domain, the operator's tunnel and the routes at the proxy."""
-    for notice in host.told(Reason.DOMAIN_NOT_VERIFIED)[:1]:
+    for notice in host.notices_with(Reason.DOMAIN_NOT_VERIFIED)[:1]:
         # Pangolin goes on routing a host whose domain exists, even if that is not verified.
         state = ReadyState.ERROR if _has_lost_domain(host, snapshot) else ReadyState.READY
         yield HostProblem(Link.RESOURCE, state, notice.message, reason=notice.reason, may_stop=True)
@@ -68,7 +68,7 @@ def _missed(host: HostUnderCheck, reach: "Reach") -> Iterator[HostProblem]:
 
 
 def _unattached(host: HostUnderCheck, reach: "Reach", snapshot: Snapshot) -> Iterator[HostProblem]:
-    for notice in host.told(Reason.ROUTE_NOT_ATTACHED):
+    for notice in host.notices_with(Reason.ROUTE_NOT_ATTACHED):
         route = notice.about
         command = f"kubectl -n {route.namespace} describe httproute {route.name}"
         yield HostProblem(

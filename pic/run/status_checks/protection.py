@@ -55,7 +55,7 @@ def _is_closed(policy: AccessPolicy) -> bool:
 def _closed_by_pic(host: HostUnderCheck) -> Iterator[HostProblem]:
     if not host.live.policy.blocked or host.wish.policy.blocked:
         return
-    if lists := host.told(Reason.ALLOW_LIST_BYPASSED):
+    if lists := host.notices_with(Reason.ALLOW_LIST_BYPASSED):
         yield HostProblem(Link.PROXY, ReadyState.ERROR, lists[0].message)
     elif host.planned and host.planned.spec.policy.blocked:
         yield remark("it stays blocked for now, although its sources ask for no block")
@@ -162,7 +162,7 @@ def _obstacle(host: HostUnderCheck) -> str:
     """Return what to do about a protection that the next run would not add."""
     if host.live.policy.shared:
         return _DETACH
-    if host.told(Reason.HELD):
+    if host.notices_with(Reason.HELD):
         return "That lasts until you approve its held change"
     return "Correct what the warnings about its sources name" if host.planned else ""
 

@@ -9,7 +9,7 @@ from pic.core.remedies import Deploy
 from pic.model.plan import Family, Record
 from pic.model.problems import ReadyState
 from pic.model.register import RecordEntry
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 
 UNKNOWN = "unknown"
 STATES = (ReadyState.ERROR.value, ReadyState.PENDING.value, UNKNOWN, ReadyState.READY.value)
@@ -35,16 +35,16 @@ class RecordRow:
     message: str = ""
 
 
-def rows(situation: RunContext) -> list[RecordRow]:
+def rows(context: RunContext) -> list[RecordRow]:
     """Return the records of a stack, errors first."""
     observed = defaultdict(set)
-    for live in situation.snapshot.records or ():
+    for live in context.snapshot.records or ():
         observed[live.key].add(live.ip)
     records: dict[tuple[str, Family], Record | None] = {
-        it.key: None for it in situation.changes.records.removed
+        it.key: None for it in context.changes.records.removed
     }
-    records.update((it.key, it) for it in situation.plan.records)
-    entries, found = situation.memory.register.records, []
+    records.update((it.key, it) for it in context.plan.records)
+    entries, found = context.memory.register.records, []
     for (host, family), record in records.items():
         namespaces = {it.namespace for it in record.owners} if record else set()
         entry = entries.get(f"{host}/{family}")
@@ -52,21 +52,21 @@ def rows(situation: RunContext) -> list[RecordRow]:
             namespaces.add(entry.namespace)
         addresses, planned = tuple(sorted(observed[host, family])), record.ip if record else ""
         row = RecordRow(host, family.value, tuple(sorted(namespaces)), addresses, planned)
-        state, message = _verdict(row, entry, situation)
+        state, message = _verdict(row, entry, context)
         if record and record.held and not message:
             message = "pic keeps it as it is for now"
         found.append(replace(row, state=str(state), message=message))
     return sorted(found, key=lambda it: (STATES.index(it.state), it.host, it.family))
 
 
-def _verdict(row: RecordRow, entry: RecordEntry | None, situation: RunContext) -> tuple[str, str]:
-    if situation.snapshot.records is None:
+def _verdict(row: RecordRow, entry: RecordEntry | None, context: RunContext) -> tuple[str, str]:
+    if context.snapshot.records is None:
         return UNKNOWN, "Pi-hole was not read"
-    if why := situation.changes.failed.get(f"{row.host}/{row.family}"):
+    if why := context.changes.failed.get(f"{row.host}/{row.family}"):
         return ReadyState.ERROR, f"its last change failed: {why}"
     if not row.planned:
         return ReadyState.PENDING, f"nothing asks for it any more. {wording.sentence(Deploy())}"
-    if shadow := situation.snapshot.shadows.get(row.host):
+    if shadow := context.snapshot.shadows.get(row.host):
         return ReadyState.ERROR, f"Pi-hole answers with {shadow} instead"
     return _compared(row, entry)
 

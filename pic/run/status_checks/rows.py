@@ -9,7 +9,7 @@ from pic.core.remedies import Deploy
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
 from pic.model.problems import HostProblem, Link, ReadyState
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.run.status_checks import age, kept, outages, protection
 from pic.run.status_checks.backends import Backends
 from pic.run.status_checks.host import HostUnderCheck, hosts
@@ -18,11 +18,13 @@ _ROUTING = ("spec.target", "spec.tunnel")
 _ACCESS = ("spec.access", "spec.httpConfig.sso", "spec.httpConfig.blockAccess")
 
 
-def completed(situation: RunContext, rows: Iterable[StatusRow], *, by_plan: bool) -> StatusReport:
+def checked_report(
+    context: RunContext, rows: Iterable[StatusRow], *, by_plan: bool
+) -> StatusReport:
     """Return the final report; `by_plan` is as in `hosts`."""
-    snapshot, by_key = situation.snapshot, {row.key: row for row in rows}
-    backends = Backends(snapshot, situation.settings)
-    for host in hosts(situation, by_plan=by_plan):
+    snapshot, by_key = context.snapshot, {row.key: row for row in rows}
+    backends = Backends(snapshot, context.settings)
+    for host in hosts(context, by_plan=by_plan):
         if row := by_key.get(host.live.key):
             # The target itself judges a port, and a host that it could not list.
             if not row.risks:
@@ -30,9 +32,9 @@ def completed(situation: RunContext, rows: Iterable[StatusRow], *, by_plan: bool
             row = row.having(*backends.problems(host), *kept.problems(host))
             row = row.having(*outages.problems(host, backends.reach(host), snapshot))
             row = row.having(*_tunnel(host, snapshot), *_differences(host, row))
-            by_key[row.key] = age.dated(replace(row, owners=host.owners), host, snapshot.now)
+            by_key[row.key] = age.with_age(replace(row, owners=host.owners), host, snapshot.now)
     for key, row in by_key.items():
-        if why := situation.changes.failed.get(row.host):
+        if why := context.changes.failed.get(row.host):
             message = f"its last change failed: {why}"
             by_key[key] = row.having(HostProblem(Link.RESOURCE, ReadyState.ERROR, message))
     return sort_rows(by_key.values())
@@ -41,7 +43,7 @@ def completed(situation: RunContext, rows: Iterable[StatusRow], *, by_plan: bool
 def _differences(host: HostUnderCheck, row: StatusRow) -> Iterator[HostProblem]:
     if host.planned is None:
         # Its source still asks for it, perhaps with a protection that it will never get.
-        for notice in host.told(Reason.HOST_NOT_ALLOWED)[:1]:
+        for notice in host.notices_with(Reason.HOST_NOT_ALLOWED)[:1]:
             message = f"the next deployment removes it: {notice.message}"
             yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message)
         return

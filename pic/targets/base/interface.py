@@ -20,7 +20,7 @@ from pic.model.published import HostReading, PublicResource, Published, Question
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes
-from pic.planning.depths import Focus
+from pic.planning.detail_levels import ReadOptions
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings, TargetName
@@ -56,7 +56,7 @@ class ReadTimeouts:
 
 
 @frozen
-class Look:
+class DetailRequest:
     """How to look closer at what a list leaves open.
 
     Attributes:
@@ -69,7 +69,7 @@ class Look:
     memory: Memory
     environment: Mapping[str, str] = field(default_factory=dict, repr=False)
     timeouts: ReadTimeouts | None = None
-    focus: Focus = field(default_factory=Focus)
+    read_options: ReadOptions = field(default_factory=ReadOptions)
     recent: Mapping[ResourceId, HostReading] = field(default_factory=dict)
 
 
@@ -201,8 +201,8 @@ class Target(ABC):
         del settings, environment, timeouts
         return raw
 
-    def look_closer(
-        self, snapshot: Snapshot, plan: Plan, settings: Settings, look: Look
+    def read_details(
+        self, snapshot: Snapshot, plan: Plan, settings: Settings, request: DetailRequest
     ) -> Snapshot:
         """Read what the first reading left open, and return the same snapshot if it is nothing.
 
@@ -212,9 +212,9 @@ class Target(ABC):
             snapshot: What was read so far.
             plan: What should exist, by that.
             settings: Says where the target is.
-            look: How to look, and what pic remembers.
+            request: How to look, and what pic remembers.
         """
-        del plan, settings, look
+        del plan, settings, request
         return snapshot
 
     def host_reader(

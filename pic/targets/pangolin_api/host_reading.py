@@ -9,7 +9,7 @@ from typing import Any, TypeVar, cast
 from pic.core.json_values import text
 from pic.model.access import Access
 from pic.model.policy import MEMBERS, AccessPolicy, Part
-from pic.model.published import Depth, Detail, HostReading, Members, Published, Question
+from pic.model.published import Detail, DetailLevel, HostReading, Members, Published, Question
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api import access, forwarding, reading
 from pic.targets.pangolin_api.client import model, policies, private, readback, targets
@@ -18,7 +18,7 @@ from pic.targets.pangolin_api.client.errors import GoneError, RejectedError
 from pic.targets.pangolin_api.client.reading import Reader
 
 T = TypeVar("T")
-_LISTS = {Depth.RULES: (Part.RULES,), Depth.PROTECTION: policies.PROTECTION}
+_LISTS = {DetailLevel.RULES: (Part.RULES,), DetailLevel.PROTECTION: policies.PROTECTION}
 # The lists of roles, users and share links serve all hosts.
 # Before 1.18, the first two take two tries.
 _SHARED_REQUESTS = 5
@@ -47,7 +47,7 @@ class ApiHostReader:
         Raises:
             PangolinError: Pangolin does not answer.
         """
-        if self._members is None and any(it.depth is Depth.WHOLE for it in questions):
+        if self._members is None and any(it.level is DetailLevel.WHOLE for it in questions):
             self._members = reading.members(self._reader)
         with ThreadPoolExecutor(IN_FLIGHT) as pool:
             answers = list(pool.map(partial(self._answer, now=now), questions))
@@ -55,8 +55,8 @@ class ApiHostReader:
 
     def _answer(self, question: Question, now: str) -> HostReading | None:
         try:
-            if question.depth in _LISTS:
-                lists = _LISTS[question.depth]
+            if question.level in _LISTS:
+                lists = _LISTS[question.level]
                 policy = policies.read(self._reader, question.row, self._members, lists)
                 return HostReading(question, now, policy)
             live, policy = self._resource(question)
@@ -83,7 +83,7 @@ class ApiHostReader:
 
     def _resource(self, question: Question) -> tuple[model.Live | str, AccessPolicy]:
         reader, row, managed = self._reader, question.row, question.managed
-        if question.depth is Depth.WHOLE:
+        if question.level is DetailLevel.WHOLE:
             return policies.whole(reader, row, self._members, managed)
         reader = reader.for_host(row)
         live = (
@@ -122,16 +122,16 @@ def answered(
 
 def _narrowed(earlier: HostReading, question: Question) -> HostReading:
     """Return only what a question asks for, so that plan and digests are those of any other run."""
-    if earlier.policy is None or question.depth is earlier.question.depth:
+    if earlier.policy is None or question.level is earlier.question.level:
         return earlier
     unasked = {Part.LINKS, Part.CLIENTS}
     if not earlier.policy.shared:  # a shared policy comes in one answer
-        if question.depth in _LISTS:
-            unasked.update(it for it in policies.LISTS if it not in _LISTS[question.depth])
+        if question.level in _LISTS:
+            unasked.update(it for it in policies.LISTS if it not in _LISTS[question.level])
         else:
             unasked.update(it for it in MEMBERS if getattr(question.managed, it) is None)
     policy = earlier.policy.taking(policies.listed(question.row), unasked)
-    if question.depth in _LISTS:
+    if question.level in _LISTS:
         return HostReading(question, earlier.at, policy)
     return replace(earlier, question=question, policy=policy)
 

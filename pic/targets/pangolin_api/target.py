@@ -14,7 +14,7 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan, Resource, Snapshot, Unanswered
 from pic.model.published import Known, PublicResource, Published
 from pic.model.resource_id import ResourceId
-from pic.planning import depths
+from pic.planning import detail_levels
 from pic.planning.changes import Changes
 from pic.planning.hosts import resources
 from pic.planning.ownership import confirming
@@ -33,7 +33,13 @@ from pic.settings.stack_file import StackFile
 from pic.snapshot import register
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.hooks import TargetHooks
-from pic.targets.base.interface import Declarations, Look, ReadTimeouts, StatusRequest, Target
+from pic.targets.base.interface import (
+    Declarations,
+    DetailRequest,
+    ReadTimeouts,
+    StatusRequest,
+    Target,
+)
 from pic.targets.base.setup import Ask, SetupResult
 from pic.targets.pangolin_api import (
     declaration,
@@ -84,26 +90,28 @@ class PangolinApi(Target):
         deep_read = remembered.read if remembered else ""
         return replace(raw, published=replace(published, deep_read=deep_read, due=is_due))
 
-    def look_closer(
-        self, snapshot: Snapshot, plan: Plan, settings: Settings, look: Look
+    def read_details(
+        self, snapshot: Snapshot, plan: Plan, settings: Settings, request: DetailRequest
     ) -> Snapshot:
         """Read single resources where the list leaves open whether they are as planned."""
         published = snapshot.published
         if published is None:
             return snapshot
-        lists = needs.missing(snapshot, published, plan, look.memory)
-        wanted = depths.what_to_read(snapshot, plan, look.memory, look.focus)
+        lists = needs.missing(snapshot, published, plan, request.memory)
+        wanted = detail_levels.what_to_read(snapshot, plan, request.memory, request.read_options)
         # No question is asked twice, so that planning ends whatever the answer was.
-        questions = [it for it in wanted if it.depth > published.depth(it.row.id)]
+        questions = [it for it in wanted if it.level > published.level(it.row.id)]
         if lists == needs.NOTHING and not questions:
             return snapshot
         try:
-            reader = _reader(published, settings, look.environment, look.timeouts)
+            reader = _reader(published, settings, request.environment, request.timeouts)
             if lists != needs.NOTHING:
                 more = reading.with_needs(reader, published, lists)
             else:
                 hosts = host_reading.ApiHostReader(reader, published.members)
-                more = host_reading.answered(published, questions, look.recent, hosts, snapshot.now)
+                more = host_reading.answered(
+                    published, questions, request.recent, hosts, snapshot.now
+                )
         except PangolinError as error:
             why = Unanswered(settings.pangolin_url, error)
             return replace(snapshot, published=None, unread={**snapshot.unread, self.name: why})

@@ -16,7 +16,7 @@ from pic.model.notices import Reason
 from pic.model.plan import Family
 from pic.model.register import bucket_of
 from pic.planning.ownership.memory import OwnerKind
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP, Kind, register_namespace
 
@@ -29,13 +29,13 @@ BUCKETS_A_CHECK = 4
 FOLLOW_UPS = frozenset({1, 2, 3, 4, 6, 8, 12, 16, 32, 64})
 
 
-def contested(situation: RunContext) -> frozenset[str]:
+def contested(context: RunContext) -> frozenset[str]:
     """Return the hosts that a plan would expose, or give a record, if another stack let it."""
-    asked = {it.host for it in situation.plan.notices if it.host and it.reason in _CONFLICTS}
+    asked = {it.host for it in context.plan.notices if it.host and it.reason in _CONFLICTS}
     if not asked:
         return frozenset()
-    memory = situation.memory
-    lives = (it for it in situation.snapshot.live if it.host in asked)
+    memory = context.memory
+    lives = (it for it in context.snapshot.live if it.host in asked)
     found = {it.host for it in lives if memory.kind_of(it) is OwnerKind.OTHER_STACK}
     if others := memory.neighbours:
         found |= {it for it in asked if others.hosts(it)}

@@ -8,11 +8,11 @@ from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass, field
 
 from pic.core.errors import TargetError
-from pic.model.published import Depth, HostReading, Published, Question
+from pic.model.published import DetailLevel, HostReading, Published, Question
 from pic.model.resource_id import ResourceId
-from pic.planning.depths import Focus, Purpose, what_to_read
-from pic.run.audited import Audited
-from pic.run.situation import RunContext
+from pic.planning.detail_levels import ReadMode, ReadOptions, what_to_read
+from pic.run.audit_comparison import AuditComparison
+from pic.run.run_context import RunContext
 from pic.targets.base.interface import HostReader
 from pic.watch.monitor.rotation import Rotation
 from pic.watch.status.handover import Handover
@@ -81,7 +81,7 @@ class Audit:
             self._end_turn()
 
     def planned(
-        self, audited: Audited, faulty: Collection[str], closings: RunContext | None
+        self, audited: AuditComparison, faulty: Collection[str], closings: RunContext | None
     ) -> None:
         """Take in a new plan, the hosts that it shows in error, and the plan of a refused run."""
         planned, observed = audited.planned, audited.observed.snapshot.published
@@ -92,7 +92,9 @@ class Audit:
             self._end_turn()
             return
         to_run = closings if closings and not closings.lacks_hosts else planned
-        whole = what_to_read(to_run.snapshot, to_run.plan, to_run.memory, Focus(Purpose.REPORT))
+        whole = what_to_read(
+            to_run.snapshot, to_run.plan, to_run.memory, ReadOptions(ReadMode.REPORT)
+        )
         self._questions = {it.row.id: it for it in whole}
         self._rotation.follow(self._questions)
         self.readings, self.doubted = dict(observed.readings), audited.doubted
@@ -175,7 +177,7 @@ class Audit:
 
     def _is_whole(self, resource: ResourceId) -> bool:
         reading = self.readings.get(resource)
-        return reading is not None and reading.question.depth is Depth.WHOLE
+        return reading is not None and reading.question.level is DetailLevel.WHOLE
 
 
 def _unsettled(planned: RunContext, hosts: Iterable[str]) -> set[str]:

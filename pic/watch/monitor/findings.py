@@ -11,8 +11,8 @@ from pic.model.policy import AccessPolicy, Part
 from pic.model.problems import ReadyState, Risk
 from pic.model.register import moment
 from pic.planning.ownership.inventory import Inventory
-from pic.run import plan_log, planning, published_status
-from pic.run.situation import RunContext
+from pic.run import plan_log, plan_steps, published_status
+from pic.run.run_context import RunContext
 
 
 @frozen
@@ -73,15 +73,15 @@ class Findings:
 UNKNOWN = Findings(answered=False)
 
 
-def of(situation: RunContext) -> Findings:
+def of(context: RunContext) -> Findings:
     """Return what the rows of `pic status` would show."""
-    values = plan_log.invalid_values(situation.plan.notices, situation.snapshot.ingresses)
-    if situation.lacks_hosts:
-        waiting = dict(_undeployed(situation))
+    values = plan_log.invalid_values(context.plan.notices, context.snapshot.ingresses)
+    if context.lacks_hosts:
+        waiting = dict(_undeployed(context))
         return Findings(waiting, changing=frozenset(waiting), answered=False, invalid_values=values)
-    lives = list(Inventory(situation.snapshot.live, situation.memory).ours)
-    rows = published_status.report(situation).rows
-    remembered, sources = _remembered(lives), _Sources(situation, lives)
+    lives = list(Inventory(context.snapshot.live, context.memory).ours)
+    rows = published_status.report(context).rows
+    remembered, sources = _remembered(lives), _Sources(context, lives)
     risks = {}
     for row in rows:
         if problems := row.risks:
@@ -93,19 +93,19 @@ def of(situation: RunContext) -> Findings:
                 remembered.get(row.host, frozenset()),
             )
     errors = frozenset(row.host for row in rows if row.readiness is ReadyState.ERROR)
-    changing = situation.changes.names & {*errors, *risks}
-    audit = _progress(situation, lives) if situation.settings.capabilities.direct else None
+    changing = context.changes.names & {*errors, *risks}
+    audit = _progress(context, lives) if context.settings.capabilities.direct else None
     return Findings(risks, errors, changing, remembered, audit, invalid_values=values)
 
 
 class _Sources:
     """Finds the objects of the cluster that ask for a host."""
 
-    def __init__(self, situation: RunContext, lives: list[LiveResource]) -> None:
-        self._existing = {it.key: it for it in situation.snapshot.ingresses}
-        self._behind_proxy = situation.trail.behind_proxy
+    def __init__(self, context: RunContext, lives: list[LiveResource]) -> None:
+        self._existing = {it.key: it for it in context.snapshot.ingresses}
+        self._behind_proxy = context.trail.behind_proxy
         self._owners = {it.host: it.sources for it in lives}
-        self._owners |= {it.host: it.owners for it in situation.plan.resources if it.owners}
+        self._owners |= {it.host: it.owners for it in context.plan.resources if it.owners}
 
     def of(self, host: str) -> tuple[Owner, ...]:
         keys = {it.about.key for it in self._owners.get(host, ())}
@@ -124,19 +124,19 @@ def _remembered(lives: list[LiveResource]) -> dict[str, frozenset[Part]]:
     return by_host
 
 
-def _progress(situation: RunContext, lives: list[LiveResource]) -> AuditProgress:
+def _progress(context: RunContext, lives: list[LiveResource]) -> AuditProgress:
     known = [live.routing for live in lives]
-    times = [it.at or situation.snapshot.now for it in known if it.basis is Basis.READ]
+    times = [it.at or context.snapshot.now for it in known if it.basis is Basis.READ]
     oldest = min((moment(it).timestamp() for it in set(times)), default=None)
     return AuditProgress(oldest, len(known) - len(times))
 
 
-def _undeployed(situation: RunContext) -> Iterator[tuple[str, ProtectionFault]]:
+def _undeployed(context: RunContext) -> Iterator[tuple[str, ProtectionFault]]:
     """Yield the hosts whose new protection waits for a Pangolin that pic cannot read."""
-    # The plan of such a situation has no hosts. One as from files shows what the sources ask for.
-    snapshot = replace(situation.snapshot, unread={})
-    entries = situation.memory.register.hosts
-    for resource in planning.plan_for(situation.config, snapshot).resources:
+    # The plan of such a context has no hosts. One as from files shows what the sources ask for.
+    snapshot = replace(context.snapshot, unread={})
+    entries = context.memory.register.hosts
+    for resource in plan_steps.plan_for(context.config, snapshot).resources:
         entry = entries.get(resource.host)
         if entry is None or entry.gone or entry.namespace != resource.namespace:
             continue

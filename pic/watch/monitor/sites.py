@@ -8,41 +8,41 @@ from pic.model.published import Published
 from pic.planning.hosts.claims import Claim
 from pic.planning.sources.selection import Selected
 from pic.planning.trail import FullTrail
-from pic.run import planning
-from pic.run.situation import RunContext
+from pic.run import plan_steps
+from pic.run.run_context import RunContext
 
 # Tenants choose the names of missing sites, and each name becomes a series of a metric.
 MOST_MISSING, LONGEST_NAME = 20, 80
 
 
-def used(situation: RunContext) -> frozenset[str]:
+def used(context: RunContext) -> frozenset[str]:
     """Return the sites of the hosts by `Site.reference`, and deleted ones as sources name them."""
-    published, plan = situation.snapshot.published, situation.plan
+    published, plan = context.snapshot.published, context.plan
     if published is None:
         return frozenset()
     tunnels = (it.spec.tunnel for it in plan.resources)
     references = {site for tunnel in tunnels if tunnel for site in tunnel.sites}
     sites = {site.reference for site in published.sites_of(references)}
     if any(notice.reason is Reason.TUNNEL_NOT_FOUND for notice in plan.notices):
-        missing = sorted({name[:LONGEST_NAME] for name in _deleted(situation, published)})
+        missing = sorted({name[:LONGEST_NAME] for name in _deleted(context, published)})
         sites.update(missing[:MOST_MISSING])
     return frozenset(sites)
 
 
-def _deleted(situation: RunContext, published: Published) -> Iterator[str]:
+def _deleted(context: RunContext, published: Published) -> Iterator[str]:
     """Yield the missing sites of hosts that pic has published, and a missing default site."""
     # Pangolin deletes the targets with their site, so only the sources still have its name.
     trail = FullTrail()
-    planning.plan_for(situation.config, situation.snapshot, trail)
+    plan_steps.plan_for(context.config, context.snapshot, trail)
     existing = {site.id for site in published.sites}
     serving = {row.host: {it.site for it in row.targets} & existing for row in published.resources}
-    entries = situation.memory.register.hosts.values()
+    entries = context.memory.register.hosts.values()
     known = {(it.host, namespace) for it in entries for namespace in it.owners}
-    known |= {(it.host, it.namespace) for it in situation.plan.resources}
-    for source in situation.snapshot.ingresses:
+    known |= {(it.host, it.namespace) for it in context.plan.resources}
+    for source in context.snapshot.ingresses:
         for selected in trail.every(Selected, source.key):
             found, missing = _look_up(selected.tunnel, published)
-            is_default = selected.tunnel == situation.settings.default_tunnel
+            is_default = selected.tunnel == context.settings.default_tunnel
             for claim in trail.every(Claim, source.key):
                 # A new host, or one that still leads through another site, has only a wrong name.
                 is_elsewhere = bool(serving.get(claim.host, set()) - found)

@@ -147,7 +147,7 @@ class Health:
 
     def evaluated(self, plan: Plan, notices: Sequence[Notice], refused: int = 0) -> None:
         """Report a plan, its notices, and how many removals the guard refuses."""
-        unread = {gap.target for gap in plan.unread if not gap.partly}
+        unread = {read_failure.target for read_failure in plan.unread if not read_failure.partly}
         hosts = probes.host_counts(plan, notices, set(self._targets) - unread)
         counts = Counter(notice.reason.value for notice in notices)
         held = Counter(change.verdict.value for change in plan.held)

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from pic.core import logs
 from pic.core.logs import Log
 from pic.model.notices import Reason
-from pic.model.plan import Gap
+from pic.model.plan import ReadFailure
 from pic.run.plan_log import LogLine
 from pic.settings.targets import CAPABILITIES
 
@@ -21,10 +21,10 @@ class Journal:
     _only_of_run: set[int] = field(default_factory=set, init=False)
     _was_unread: bool = field(default=False, init=False)
 
-    def read_targets(self, gaps: Iterable[Gap]) -> None:
+    def read_targets(self, read_failures: Iterable[ReadFailure]) -> None:
         """Log that Pangolin has stopped answering. A run may wait for minutes before it says so."""
         # Pi-hole has a notice for that.
-        unread = [it for it in gaps if CAPABILITIES[it.target].hosts and not it.partly]
+        unread = [it for it in read_failures if CAPABILITIES[it.target].hosts and not it.partly]
         if unread and not self._was_unread:
             self.log(logs.WARN, str(unread[0]))
         self._was_unread = bool(unread)

@@ -16,7 +16,7 @@ from pic.cluster import endpoint
 from pic.core import http
 from pic.core.errors import ClusterError, ForgeError, PangolinError, PiholeError
 from pic.forge import http as forge
-from pic.run import probing
+from pic.run import https_probe
 from pic.targets.pangolin_api.client import connection as pangolin
 from pic.targets.pihole.client import http as pihole
 from tests.support.pihole_fakes import answer
@@ -86,7 +86,7 @@ def ask_forge(url, timeouts):
 
 
 def ask_probe(url, timeouts):
-    return probing.asking(http.pool(http.tls(verify=False), quiet=True), timeouts)(
+    return https_probe.prober(http.pool(http.tls(verify=False), quiet=True), timeouts)(
         urlsplit(url).netloc, "/x"
     )
 

@@ -44,14 +44,14 @@ def compare(tmp_path: Path, *manifests: dict[str, object]) -> Comparison:
 def test_a_branch_is_planned_together_with_the_cluster(tmp_path: Path) -> None:
     compared = compare(tmp_path, ingress("new", B))
 
-    assert [resource.host for resource in compared.situation.plan.resources] == [A, B]
-    assert [resource.host for resource in compared.situation.changes.created] == [B]
+    assert [resource.host for resource in compared.context.plan.resources] == [A, B]
+    assert [resource.host for resource in compared.context.changes.created] == [B]
 
 
 def test_a_review_hides_the_notices_that_the_cluster_already_has(tmp_path: Path) -> None:
     compared = compare(tmp_path, ingress("new", "*"))
 
-    assert [notice.reason for notice in compared.situation.plan.notices] == [
+    assert [notice.reason for notice in compared.context.plan.notices] == [
         Reason.INVALID_HOST,
         Reason.EMPTY_HOST,
     ]

@@ -10,11 +10,11 @@ from pic.cluster.readiness import ReadyState
 from pic.core.errors import TargetError
 from pic.model.plan import Snapshot
 from pic.model.resource_id import ResourceId
-from pic.planning.depths import Purpose
+from pic.planning.detail_levels import ReadMode
 from pic.report.explain import explanation
-from pic.run import explaining, probing, published_status
-from pic.run.reading import Reading
-from pic.run.situation import gather
+from pic.run import explanation_inputs, https_probe, published_status
+from pic.run.readers import Reading
+from pic.run.run_context import gather
 from pic.run.sources import Sources
 from tests.support.api import ingress
 from tests.support.publishing import HOST, Publisher, publishing
@@ -46,8 +46,8 @@ def test_a_host_is_ready_once_it_is_published(publisher: Publisher) -> None:
 @pytest.mark.parametrize(
     ("sso", "action", "found", "access"),
     [
-        ("false", "DROP", probing.ProbeOutcome.REFUSED, "rules-only"),
-        ("true", "ACCEPT", probing.ProbeOutcome.BACKEND, "public"),
+        ("false", "DROP", https_probe.ProbeOutcome.REFUSED, "rules-only"),
+        ("true", "ACCEPT", https_probe.ProbeOutcome.BACKEND, "public"),
     ],
     ids=["closing", "opening"],
 )
@@ -60,9 +60,9 @@ def test_a_probe_checks_the_rules_that_others_have_set(
     publisher.server.ask("PUT", f"{path}/rule", {**rule, "action": action})
     publisher.server.ask("POST", path, {"applyRules": True})
 
-    [row] = probing.probed(
+    [row] = https_probe.read_and_probe(
         lambda: published_status.Poller(situation).read(),
-        lambda *_: probing.ProbeResult(found, "x"),
+        lambda *_: https_probe.ProbeResult(found, "x"),
     ).rows
 
     is_open = access == "public"
@@ -149,8 +149,8 @@ def test_an_explanation_says_what_a_status_says(publisher: Publisher) -> None:
     publisher.deploy()
     publisher.server.store.resources[publisher.id_of()]["blockAccess"] = False
 
-    world = explaining.read(publisher.config(), Sources(publisher.environment))
-    explained = explaining.explainer(world.situation).explain(HOST)
+    world = explanation_inputs.read(publisher.config(), Sources(publisher.environment))
+    explained = explanation_inputs.explainer(world.context).explain(HOST)
     text = explanation.render(explained, world.chain(explained))
 
     assert says(
@@ -205,7 +205,7 @@ def test_a_host_without_the_password_that_it_asks_for_is_not_ready(publisher, ss
 def test_a_wait_reads_only_the_written_hosts_and_those_only_once(publisher):
     publisher.deploy()
     publisher.ingresses(ingress("web", HOST), ingress("shop", OTHER))
-    poller = published_status.Poller(publisher.deploy(), Purpose.PLAN)
+    poller = published_status.Poller(publisher.deploy(), ReadMode.PLAN)
     publisher.server.store.sites[publisher.server.site_id]["online"] = False
 
     first = poller.read()
@@ -220,7 +220,7 @@ def test_a_wait_reads_only_the_written_hosts_and_those_only_once(publisher):
 
 
 def test_a_wait_reads_a_host_again_whose_fault_the_list_does_not_show(publisher):
-    poller = published_status.Poller(publisher.deploy(), Purpose.PLAN)
+    poller = published_status.Poller(publisher.deploy(), ReadMode.PLAN)
     [target] = publisher.server.store.targets.values()
     before = dict(target)
     target.update(path="/old", pathMatchType="prefix")

@@ -7,7 +7,7 @@ import pytest
 
 from pic.model.servers import Server, key_of
 from pic.run import servers
-from pic.run.reading import NO_CLUSTER
+from pic.run.readers import NO_CLUSTER
 from pic.settings.stack_file import StackFile
 from tests.support import loopback_names
 from tests.support.api import CLUSTER, fill_cluster, ingress, kubeconfig, serving

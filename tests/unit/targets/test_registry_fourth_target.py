@@ -15,9 +15,9 @@ from pic.planning.hosts import resources
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.trail import FullTrail, Problem
 from pic.report.plans.text import render_review
-from pic.run import reading, stack_config
+from pic.run import readers, stack_config
 from pic.run.comparison import Comparison
-from pic.run.situation import gather
+from pic.run.run_context import gather
 from pic.settings.targets import CAPABILITIES, Capabilities
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry
@@ -96,9 +96,9 @@ def relay(monkeypatch):
 
 def gathered(*ingresses, acknowledge=""):
     settings = settled(targets=("relay",), acknowledge=acknowledge)
-    raw = reading.read_targets(RawSnapshot(), settings, {})
+    raw = readers.read_targets(RawSnapshot(), settings, {})
     snapshot = cluster(ingresses, [], [entry(HOST, sso=True, tunnel="prod/relay")])
-    read = reading.Reading(replace(snapshot, schema=raw.schema, unread=raw.unread))
+    read = readers.Reading(replace(snapshot, schema=raw.schema, unread=raw.unread))
     return gather(stack_config.of("prod", settings), read, FullTrail)
 
 

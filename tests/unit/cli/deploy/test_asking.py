@@ -13,7 +13,7 @@ import pytest
 from pic.engine.drive import driver
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.report.layout import blocks
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from tests.support.api import Api, fill_cluster, ingress, live_object
 from tests.support.deployed import urn
 from tests.support.deploying import CREATED, CREATING, OLD, Capture, UseEngine

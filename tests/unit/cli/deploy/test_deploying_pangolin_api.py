@@ -14,8 +14,8 @@ from pic.core.errors import FailedError, PangolinError
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.model.plan import PUBLIC_TYPE
 from pic.model.register import Register
-from pic.run import probing
-from pic.run.probing import ProbeOutcome, ProbeResult
+from pic.run import https_probe
+from pic.run.https_probe import ProbeOutcome, ProbeResult
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, REMEMBERING, Answer, fill_cluster, ingress
 from tests.support.command_line import lines_with
@@ -95,7 +95,7 @@ def test_a_probe_says_what_a_visitor_finds(
 
     publisher.deploy()
     use_engine(monkeypatch, FakeEngine(tmp_path, None, None, Outcome()))
-    monkeypatch.setattr(probing, "asking", lambda: ask)
+    monkeypatch.setattr(https_probe, "asking", lambda: ask)
 
     status = pic(capsys, publisher, "status", "--probe")
     waited = pic(capsys, publisher, "up", "--wait", "0.01", "--probe")

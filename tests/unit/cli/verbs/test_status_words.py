@@ -6,8 +6,8 @@ from pic.cluster.status import StatusReport, StatusRow
 from pic.planning.trail import FullTrail
 from pic.report.plans import accounts
 from pic.report.plans.text import USUAL, View
-from pic.run.reading import Reading
-from pic.run.situation import gather
+from pic.run.readers import Reading
+from pic.run.run_context import gather
 from tests.support.api import ingress
 from tests.support.publishing import HOST, publishing
 from tests.support.wording import says
@@ -33,7 +33,7 @@ def test_a_hold_is_shown_once(tmp_path) -> None:
         publisher.deploy()
         publisher.ingresses(ingress("web", HOST))
         now = publisher.situation()
-        now = gather(now.config, Reading(now.snapshot, now.transport, now.closer), FullTrail)
+        now = gather(now.config, Reading(now.snapshot, now.transport, now.detail_reader), FullTrail)
     asked = list(accounts.unexposed(now.plan, now.changes))
 
     text = said(Shown(StatusReport(), now.plan.held, now.plan.sources, asked))
@@ -80,7 +80,7 @@ def test_a_kept_host_is_kept_in_both_tables(tmp_path) -> None:
         publisher.deploy()
         publisher.ingresses(ingress("web", HOST, backend_scheme="ftp"))
         now = publisher.situation()
-        now = gather(now.config, Reading(now.snapshot, now.transport, now.closer), FullTrail)
+        now = gather(now.config, Reading(now.snapshot, now.transport, now.detail_reader), FullTrail)
     report = StatusReport((StatusRow(HOST, "prod", "web", ReadyState.READY),))
     asked = list(accounts.unexposed(now.plan, now.changes))
 

@@ -12,7 +12,7 @@ from pic.engine.drive import driver
 from pic.engine.outcome.events import Outcome
 from pic.model.plan import RECORD_TYPE, Unanswered
 from pic.model.register import RecordEntry, bucket_of
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.settings.parse import TargetName
 from tests.support import engine as mocks
 from tests.support import memories

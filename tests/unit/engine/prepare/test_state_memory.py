@@ -12,7 +12,7 @@ from pic.model.notices import Reason
 from pic.model.plan import HttpConfig, LiveResource, Plan, Record
 from pic.model.register import Bucket, RecordEntry, Register, RegisterStatus, StateMemory, bucket_of
 from pic.planning.ownership.registering import entry_of_live
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
 from pic.snapshot.register import data
 from tests.support.deployed import (
@@ -63,11 +63,11 @@ def ours(host: str, *, managed: bool = True) -> LiveResource:
 def test_the_state_is_read_where_the_register_is_not_the_one_that_was_written_last(
     registers: dict[str, Register] | None, outputs: dict[str, int], *, needed: bool
 ) -> None:
-    assert last_run.register_has_gaps(situation(registers), {"register": outputs}) is needed
+    assert last_run.register_is_incomplete(situation(registers), {"register": outputs}) is needed
 
 
 def test_without_a_register_the_state_is_not_read_for_nothing() -> None:
-    assert not last_run.register_has_gaps(situation(None, settings=Settings()), {})
+    assert not last_run.register_is_incomplete(situation(None, settings=Settings()), {})
 
 
 @pytest.mark.parametrize(
@@ -84,7 +84,7 @@ def test_without_a_register_the_state_is_not_read_for_nothing() -> None:
 def test_the_state_is_read_for_an_object_that_pic_wrote_and_does_not_remember(
     live: LiveResource, *, needed: bool
 ) -> None:
-    assert last_run.register_has_gaps(situation({STACK: KNOWN}, live), {}) is needed
+    assert last_run.register_is_incomplete(situation({STACK: KNOWN}, live), {}) is needed
 
 
 def test_the_outputs_have_the_serial_of_each_bucket() -> None:
@@ -128,7 +128,7 @@ def test_an_object_that_the_state_knows_is_ours_although_the_register_does_not_h
 
     after = state_memory.with_state(before, state, {})
 
-    assert last_run.register_has_gaps(before, {})
+    assert last_run.register_is_incomplete(before, {})
     assert [live.host for live in after.changes.removed] == [B]
 
 

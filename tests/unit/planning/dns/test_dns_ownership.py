@@ -11,7 +11,7 @@ from pic.model.plan import LiveRecord, Snapshot, Unanswered
 from pic.model.register import RecordEntry, Register, RegisterStatus, StateMemory
 from pic.planning.dns.requests import MANAGED_HOSTS, REGISTER, TARGET_IP
 from pic.planning.ownership.memory import Ownership
-from pic.run import planning
+from pic.run import plan_steps
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import PiholeApi, Settings, TargetName
 
@@ -54,7 +54,7 @@ def decided(
         registers={"pic.prod": register},
         state=state,
     )
-    return planning.decided(config, snapshot)
+    return plan_steps.with_ownership(config, snapshot)
 
 
 def remembering(ip: str, gone: str = "") -> Register:
@@ -75,7 +75,7 @@ def test_24_an_annotation_makes_no_record_ours(
     ip: str, register: Register, state: StateMemory | None
 ) -> None:
     snapshot = decided(attacker(ip), register=register, state=state)
-    plan = planning.plan_for(CONFIG, snapshot)
+    plan = plan_steps.plan_for(CONFIG, snapshot)
 
     assert (snapshot.records, plan.records) == ((LIVE,), ())
     conflict = Reason.RECORD_EXISTS if ip == IP else Reason.RECORD_CONFLICT
@@ -114,12 +114,12 @@ def test_24_without_annotations_a_requested_record_counts_as_annotated() -> None
 
 def test_24_an_unclear_record_is_neither_changed_nor_removed() -> None:
     snapshot = decided(attacker(IP), register=UNREAD)
-    plan = planning.plan_for(CONFIG, snapshot)
+    plan = plan_steps.plan_for(CONFIG, snapshot)
 
-    changes = planning.changes_for(CONFIG, snapshot, plan).records
+    changes = plan_steps.changes_for(CONFIG, snapshot, plan).records
     assert [record.ip for record in plan.records] == [IP]
     assert not changes
-    assert not planning.changes_for(CONFIG, snapshot, replace(plan, records=())).records
+    assert not plan_steps.changes_for(CONFIG, snapshot, replace(plan, records=())).records
 
 
 def test_24_what_pihole_has_not_answered_does_not_enter_the_register() -> None:
@@ -127,7 +127,7 @@ def test_24_what_pihole_has_not_answered_does_not_enter_the_register() -> None:
     why = {"pihole": Unanswered("http://pi.hole", PiholeError("no answer"))}
     unread = replace(unread, registers={"pic.prod": Register(RegisterStatus.READ)}, unread=why)
 
-    plan = planning.plan_for(CONFIG, unread)
+    plan = plan_steps.plan_for(CONFIG, unread)
 
     assert [(record.host, record.ip) for record in plan.records] == [("nas.lan", EVIL)]
     assert plan.register is not None
@@ -138,7 +138,7 @@ def test_24_what_the_register_has_stays_in_it_while_pihole_does_not_answer() -> 
     web = replace(attacker(IP), namespace="prod")
     unread = replace(decided(web, register=remembering(IP)), records=None)
 
-    plan = planning.plan_for(CONFIG, unread)
+    plan = plan_steps.plan_for(CONFIG, unread)
 
     assert [(record.host, record.ip) for record in plan.records] == [("nas.lan", IP)]
     assert plan.register is not None

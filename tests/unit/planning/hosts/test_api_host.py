@@ -10,7 +10,7 @@ from pic.core.errors import PangolinError
 from pic.model.notices import Reason
 from pic.model.register import GoneBy, Register, StateMemory
 from pic.planning.hosts import api_host
-from pic.run import situation as situations
+from pic.run import run_context
 from pic.settings.fields import GatewayEntry
 from pic.targets.pangolin_api.client.client import ApiServer, connect
 from pic.targets.pangolin_api.provider import inputs
@@ -184,7 +184,7 @@ def test_the_register_explains_a_garbled_answer(publisher, backend, tmp_path):
     assert CAUSE in str(situation.unread_targets["pangolin-api"])
     assert said(situation.plan, Reason.API_HOST_PUBLISHED)
     assert CAUSE in next(it.message for it in findings if it.name == "pangolin api")
-    again = situations.with_memory(situation, StateMemory())
+    again = run_context.with_state_memory(situation, StateMemory())
     assert str(again.unread_targets["pangolin-api"]).count(CAUSE) == 1
 
 
@@ -194,7 +194,7 @@ def test_without_a_register_the_state_explains_it(publisher, backend):
     situation = publisher.situation(pangolin_url=backend)
     assert CAUSE not in str(situation.unread_targets["pangolin-api"])
 
-    situation = situations.with_memory(situation, StateMemory((memories.entry(API),)))
+    situation = run_context.with_state_memory(situation, StateMemory((memories.entry(API),)))
 
     assert CAUSE in str(situation.unread_targets["pangolin-api"])
     assert says(str(situation.unread_targets["pangolin-api"]), API, varying=PORT)

@@ -9,7 +9,7 @@ from pic.model.published import Known
 from pic.model.register import GoneBy, RecordEntry, Register, RegisterStatus, StateMemory
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership import registering
-from pic.run import planning, stack_config
+from pic.run import plan_steps, stack_config
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot.pangolin import SCHEMA_API
 from pic.targets.pangolin_api.client import naming
@@ -44,9 +44,11 @@ def is_removed(
     )
     config = stack_config.of("prod", replace(SETTINGS, adopt_from=adopt_from))
     # A run decides once without the state, and again if it has read it.
-    snapshot = planning.decided(config, replace(planning.decided(config, snapshot), state=state))
-    plan = planning.plan_for(config, snapshot)
-    return bool(planning.changes_for(config, snapshot, plan).records.removed)
+    snapshot = plan_steps.with_ownership(
+        config, replace(plan_steps.with_ownership(config, snapshot), state=state)
+    )
+    plan = plan_steps.plan_for(config, snapshot)
+    return bool(plan_steps.changes_for(config, snapshot, plan).records.removed)
 
 
 @pytest.mark.parametrize(
@@ -93,7 +95,7 @@ def test_the_stack_that_is_taken_over_keeps_what_this_one_does_not_ask_for() -> 
 def test_a_record_that_a_run_without_state_has_left_goes_with_the_next() -> None:
     stored, records = register(LIVE), (LiveRecord("a.lan", IP, ours=True),)
     snapshot = Snapshot(CLUSTER, records=records, registers={"pic.prod": stored}, now=NOW)
-    plan = planning.plan_for(stack_config.of("prod", SETTINGS), snapshot)
+    plan = plan_steps.plan_for(stack_config.of("prod", SETTINGS), snapshot)
 
     left = registering.with_records_left(plan, stored, [Record("a.lan", IP, ())])
 
@@ -107,9 +109,11 @@ def test_what_stays_has_one_notice() -> None:
     twin = memories.register(records=[replace(LIVE, record=f"{it.host}/A") for it in records])
     entries = twin.records.values()
     registers = {"pic.copy": twin, "pic.prod": memories.register(records=entries)}
-    snapshot = planning.decided(config, Snapshot(CLUSTER, records=records, registers=registers))
+    snapshot = plan_steps.with_ownership(
+        config, Snapshot(CLUSTER, records=records, registers=registers)
+    )
 
-    [notice] = planning.plan_for(config, snapshot).notices
+    [notice] = plan_steps.plan_for(config, snapshot).notices
 
     assert notice.reason == "RecordLeft"
     assert says(notice.message, "a.lan/A", "b.lan/A", "c.lan/A", 2)
@@ -123,7 +127,7 @@ def test_a_stack_is_refused_if_a_twin_has_its_marker_in_pangolin(other: str) -> 
     theirs = Register(RegisterStatus.READ, known=Known("https://api", "o", STACK_ID, "", ""))
     snapshot = Snapshot(CLUSTER, registers={f"pic.{other}": theirs}, schema=SCHEMA_API)
 
-    changes = planning.changes_for(stack_config.of("prod.eu", settings), snapshot, Plan())
+    changes = plan_steps.changes_for(stack_config.of("prod.eu", settings), snapshot, Plan())
 
     is_same = naming.prefix(other, STACK_ID) == naming.prefix("prod.eu", STACK_ID)
     refusals = guard.refusals_of(changes, settings)

@@ -7,7 +7,7 @@ import pytest
 from dev.gateway_api.objects import gateway, route
 from pic.model.notices import Reason
 from pic.planning.sources.annotations import HOLDS, PREFIX
-from pic.run import planning
+from pic.run import plan_steps
 from pic.snapshot import assemble, projection
 from pic.snapshot.assemble import RawSnapshot
 from tests.support import api
@@ -88,7 +88,7 @@ def test_a_stray_key_that_asks_for_no_protection_holds_nothing():
 def test_a_slip_on_a_route_or_its_gateway_gives_no_host(fields):
     def hosts(*objects):
         world = World()
-        return places(planning.plan_for(world.config, assemble.snapshot(world.raw(*objects))))
+        return places(plan_steps.plan_for(world.config, assemble.snapshot(world.raw(*objects))))
 
     assert hosts(gateway(), route())
     assert not hosts(gateway(), with_metadata(route(), **fields))

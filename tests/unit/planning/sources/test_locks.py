@@ -9,7 +9,7 @@ from pic.model.access import Access
 from pic.model.secrets import Secret
 from pic.planning.sources import annotations, locks
 from pic.planning.sources.keys import PREFIX
-from pic.run import planning
+from pic.run import plan_steps
 from pic.snapshot import assemble
 from pic.snapshot.pangolin import SCHEMA_API
 from tests.support.routes import THROUGH, World, annotated
@@ -97,7 +97,7 @@ def test_the_secret_of_a_gateway_is_in_its_namespace_and_no_route_adds_a_way_in(
     objects = annotated(gateway(), **of_gateway), annotated(route(), **of_route)
     snapshot = assemble.snapshot(world.raw(*objects))
 
-    planned = planning.plan_for(world.config, snapshot)
+    planned = plan_steps.plan_for(world.config, snapshot)
 
     specs = [it.spec for it in planned.resources if it.host == HOST]
     assert [(it.http.sso, it.access.password) for it in specs] == logins

@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from dev.gateway_api.objects import gateway, route
-from pic.run import planning
+from pic.run import plan_steps
 from pic.snapshot import assemble, snapshot_file
 from pic.snapshot.files import branch
 from pic.targets.pangolin_api import needs
@@ -37,7 +37,7 @@ def test_routes_and_gateways_ask_nothing_of_a_stack_of_ingresses(world):
 
     world.see(*asking, route(key="apps/broken", rules=3), gateway(key="edge/broken", listeners=3))
 
-    snapshot = planning.decided(world.config, world.snapshot)
+    snapshot = plan_steps.with_ownership(world.config, world.snapshot)
     assert world.plan == empty
     assert [it.name for it in snapshot.unchosen] == ["web"]
     assert {it.kind for it in snapshot.all_unreadable} == {"HTTPRoute", "Gateway"}
@@ -48,7 +48,7 @@ def test_an_ingress_asks_nothing_of_a_stack_of_routes():
     world = World(sources="httproute", gateways=[THROUGH])
 
     assert world.see(gateway(), annotated(ingress(), enabled="true")) == {}
-    assert [it.kind for it in planning.decided(world.config, world.snapshot).unchosen] == [
+    assert [it.kind for it in plan_steps.with_ownership(world.config, world.snapshot).unchosen] == [
         "Ingress"
     ]
 
@@ -64,10 +64,12 @@ def test_files_have_the_other_kinds_only_for_a_stack_with_proxies(world, tmp_pat
     plain = World(sources="ingress", gateways=[])
 
     for config, counts in ((world.config, [1, 1, 2, 1]), (plain.config, [0, 0, 0, 0])):
-        it = planning.decided(config, branch.offline_snapshot(paths, config.settings))
+        it = plan_steps.with_ownership(config, branch.offline_snapshot(paths, config.settings))
 
         assert [*map(len, (it.unchosen, it.gateways, it.ingress_routes, it.middlewares))] == counts
-        assert "IngressRoute" in {told.about.kind for told in planning.plan_for(config, it).notices}
+        assert "IngressRoute" in {
+            told.about.kind for told in plan_steps.plan_for(config, it).notices
+        }
 
 
 def test_a_branch_replaces_only_the_twin_of_its_api_group(world, tmp_path):
@@ -87,7 +89,7 @@ def test_one_warning_names_what_is_forbidden_and_what_a_snapshot_file_lacks(worl
     snapshot = assemble.snapshot(snapshot_file.read("-", settings, file))
 
     (notice,) = (
-        it for it in planning.plan_for(world.config, snapshot).notices if it.about.name == "*"
+        it for it in plan_steps.plan_for(world.config, snapshot).notices if it.about.name == "*"
     )
     assert (notice.reason, notice.level, snapshot.classes) == ("PoliciesUnread", "Warning", None)
     assert says(

@@ -17,9 +17,9 @@ from pic.planning.explain.steps import Step
 from pic.planning.trail import FullTrail
 from pic.report.explain import exposure
 from pic.report.explain.exposure import Concern, ExposureReport, HostRow, HostState
-from pic.run import explaining
-from pic.run.reading import Reading
-from pic.run.situation import gather
+from pic.run import explanation_inputs
+from pic.run.readers import Reading
+from pic.run.run_context import gather
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from tests.support.facts import numbers
@@ -36,7 +36,9 @@ def shown(
     snapshot: Snapshot, settings: Settings | None = None, *, everything: bool = False
 ) -> dict[str, HostRow]:
     config = StackConfig(settings or settled(), STACK, OURS, ())
-    explainer = explaining.explainer(gather(config, Reading(snapshot, observed=True), FullTrail))
+    explainer = explanation_inputs.explainer(
+        gather(config, Reading(snapshot, observed=True), FullTrail)
+    )
     return {it.host: it for it in exposure.rows(explainer, everything=everything)}
 
 
@@ -138,7 +140,7 @@ def test_a_record_is_unknown_where_nothing_read_pihole() -> None:
 def test_what_the_operator_says_is_the_state() -> None:
     config = StackConfig(settled(), STACK, OURS, ())
     read = Reading(cluster([ingress(A)], [live(A)], [entry(A)]))
-    explainer = explaining.explainer(gather(config, read, FullTrail))
+    explainer = explanation_inputs.explainer(gather(config, read, FullTrail))
 
     steps = [Step(Link.RESOURCE, StepState.BROKEN, "no certificate")]
 

@@ -7,7 +7,7 @@ import pytest
 from pic.core.errors import TargetError
 from pic.model.files import ProducerChange, Unrendered
 from pic.model.notices import Ending, Held, HostFate, Notice, Reason, Ref, SourceAccount, Verdict
-from pic.model.plan import Gap, OutsideChange, OutsideExposure, Plan, Record
+from pic.model.plan import OutsideChange, OutsideExposure, Plan, ReadFailure, Record
 from pic.planning.changes import Changes, Move, RecordChanges, Update
 from pic.planning.guard.refusals import Refusal
 from pic.report import page
@@ -21,7 +21,7 @@ PUBLIC, CLOSED = wanted("a.example.com"), wanted("a.example.com", sso=True)
 RECORD = Record("nas.lan", "192.0.2.1", ())
 MOVE = Held(PUBLIC.host, Verdict.MOVED, "a", "a (login)", "b (public)", "b asks", "1" * 16)
 SKIPPED = Notice(Reason.FILE_SKIPPED, WEB, "broken")
-UNREAD = (Gap("pihole", TargetError("no answer")),)
+UNREAD = (ReadFailure("pihole", TargetError("no answer")),)
 
 
 def reviewed(*notices, **changes):

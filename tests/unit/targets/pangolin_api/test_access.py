@@ -18,8 +18,8 @@ from pic.model.published import Published
 from pic.model.register import Register
 from pic.planning.sources import annotations
 from pic.planning.sources.keys import SECRET_REFS
-from pic.run.reading import Reading
-from pic.run.situation import RunContext, gather
+from pic.run.readers import Reading
+from pic.run.run_context import RunContext, gather
 from tests.support.api import ingress
 from tests.support.pangolin_server import on_each_profile
 from tests.support.publishing import HOST, Publisher, publishing

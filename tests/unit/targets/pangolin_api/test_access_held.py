@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from pic.model.notices import Reason
-from pic.run.situation import RunContext
+from pic.run.run_context import RunContext
 from tests.support.api import ingress
 from tests.support.pass_through import passing
 from tests.support.publishing import HOST, Publisher, publishing

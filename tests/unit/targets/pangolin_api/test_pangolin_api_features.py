@@ -8,11 +8,10 @@ from dev.gateway_api import objects
 from dev.pangolin_api import V1_24
 from pic.cluster import status
 from pic.model.notices import Reason
-from pic.model.published import Depth
+from pic.model.published import DetailLevel
 from pic.model.register import Register
 from pic.planning.sources.annotations import PREFIX
-from pic.run import published_status
-from pic.run import situation as situations
+from pic.run import published_status, run_context
 from pic.settings.fields import GatewayEntry
 from pic.targets.pangolin_api.client import naming, private, private_writing
 from pic.targets.pangolin_api.client.model import LockValue
@@ -286,7 +285,9 @@ def test_entrances_are_read_when_a_report_asks(publisher):
     ids = frozenset(row.id for row in situation.snapshot.published.resources)
     publisher.client.delete(gone.id)
 
-    readings = situations.read_deeper(situation, ids, Depth.WHOLE).snapshot.published.readings
+    readings = run_context.read_in_detail(
+        situation, ids, DetailLevel.WHOLE
+    ).snapshot.published.readings
 
     assert {number: it.policy.roles for number, it in readings.items()} == {
         made.id: ("Devs",),

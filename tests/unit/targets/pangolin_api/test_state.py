@@ -21,7 +21,7 @@ from pic.model.published import Published
 from pic.model.register import HostEntry, Register
 from pic.model.resource_id import ResourceId
 from pic.run import fingerprint
-from pic.run.situation import RunContext, with_details
+from pic.run.run_context import RunContext, read_settings
 from pic.targets.pangolin_api import state as public_state
 from pic.targets.pangolin_api.target import PangolinApi
 from tests.support import driving
@@ -88,7 +88,7 @@ def test_a_lost_register_is_completed_from_the_state(publisher: Publisher) -> No
     publisher.ingresses(ingress("late", HOST, namespace="team"), older)
     situation = publisher.situation()
 
-    assert last_run.register_has_gaps(situation, {})
+    assert last_run.register_is_incomplete(situation, {})
     complete = state_memory.with_state(situation, state, {})
 
     assert [it.namespace for it in situation.plan.resources] == ["team"]
@@ -131,7 +131,7 @@ def test_what_the_state_does_not_have_is_imported_before_it_is_deleted(
     publisher.deploy()
     publisher.ingresses(ingress("web", HOST))
     listed = publisher.situation()
-    situation = with_details(listed, listed.changes.removed)
+    situation = read_settings(listed, listed.changes.removed)
 
     [stray] = repair.strays(situation.changes, StackState())
     plan = repair.adopting(situation.plan, [stray], StackState())

@@ -15,7 +15,7 @@ from pic.engine.prepare import kept_resources, repair, unread
 from pic.model.plan import PUBLIC_TYPE
 from pic.pangolin_api import plugin
 from pic.planning.changes import Update
-from pic.run.situation import with_details
+from pic.run.run_context import read_settings
 from pic.targets.pangolin_api import declaration
 from pic.targets.pangolin_api.client import private
 from pic.targets.pangolin_api.provider import operations, resource
@@ -86,7 +86,7 @@ def test_a_stray_is_imported_without_its_lock(publisher):
     deploy(publisher, ingress("web", HOST, **LOCKED), ingress("shop", OTHER))
     publisher.ingresses(ingress("shop", OTHER))
     listed = publisher.situation()
-    situation = with_details(listed, listed.changes.removed)
+    situation = read_settings(listed, listed.changes.removed)
     plan = repair.adopting(situation.plan, situation.changes.removed, states.StackState())
     declared = publisher.declarations(replace(situation, plan=plan))
     assert {it.name: "locks" in it.inputs for it in declared} == {HOST: False, OTHER: False}

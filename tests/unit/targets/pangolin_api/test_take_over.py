@@ -4,7 +4,7 @@ import pytest
 
 from pic.model.notices import Reason
 from pic.planning.sources.annotations import PREFIX
-from pic.run import explaining
+from pic.run import explanation_inputs
 from pic.run.sources import Sources
 from pic.settings.parse import Tenants
 from pic.targets.pangolin_api import forwarding
@@ -290,9 +290,9 @@ def test_take_over_and_explain_tell_of_the_proxy_protocol(publisher, protocol, i
 
     taken = said(publisher.deploy(**settings), Reason.RESOURCE_TAKEN_OVER)
 
-    world = explaining.read(publisher.config(**settings), Sources(publisher.environment))
-    explained = explaining.explainer(world.situation).explain(port)
-    told = explaining.with_ways_in(world, [explained]).row(explained).message
+    world = explanation_inputs.read(publisher.config(**settings), Sources(publisher.environment))
+    explained = explanation_inputs.explainer(world.context).explain(port)
+    told = explanation_inputs.with_all_access(world, [explained]).row(explained).message
     assert [("PROXY" in it) for it in (taken, told)] == [is_sent, is_sent]
     assert says([taken, told], *([2] if is_sent else []))
 

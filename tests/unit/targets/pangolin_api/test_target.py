@@ -10,16 +10,16 @@ import pytest
 from pic.core.errors import FailureClass, PangolinError
 from pic.model.backends import Backend
 from pic.model.plan import HttpConfig, Plan, Resource, Snapshot, Spec, TunnelRef
-from pic.model.published import Depth, PublicResource, Published, Question
+from pic.model.published import DetailLevel, PublicResource, Published, Question
 from pic.model.register import Register
 from pic.model.resource_id import ResourceId
 from pic.planning.ownership.memory import Ownership
-from pic.run import planning
-from pic.run.reading import DetailReader, Reading
-from pic.run.situation import gather
+from pic.run import plan_steps
+from pic.run.readers import DetailReader, Reading
+from pic.run.run_context import gather
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot.assemble import RawSnapshot
-from pic.targets.base.interface import Look, ReadTimeouts
+from pic.targets.base.interface import DetailRequest, ReadTimeouts
 from pic.targets.pangolin_api import host_reading, reading
 from pic.targets.pangolin_api.client.connection import KEY
 from pic.targets.pangolin_api.target import PangolinApi
@@ -29,7 +29,7 @@ from tests.support.publishing import HOST, Publisher, publishing, settings_for
 from tests.support.wording import says
 
 TARGET = PangolinApi()
-LOOK = Look(forgetful(Ownership("pic.prod")))
+LOOK = DetailRequest(forgetful(Ownership("pic.prod")))
 
 
 @pytest.fixture
@@ -59,7 +59,7 @@ def test_without_a_url_nothing_is_read() -> None:
     raw = RawSnapshot()
 
     assert TARGET.read(raw, Settings(), {}) is raw
-    assert TARGET.look_closer(Snapshot(), Plan(), Settings(), LOOK) == Snapshot()
+    assert TARGET.read_details(Snapshot(), Plan(), Settings(), LOOK) == Snapshot()
 
 
 def test_the_conditions_name_server_and_organisation() -> None:
@@ -98,7 +98,7 @@ def test_what_is_gone_when_pic_looks_closer_is_left_out(publisher: Publisher) ->
     reader = host_reading.ApiHostReader(publisher.client.reader, None)
 
     more = replace(published, resources=(*published.resources, gone))
-    questions = [Question(row, Depth.SETTINGS) for row in more.resources]
+    questions = [Question(row, DetailLevel.SETTINGS) for row in more.resources]
     detailed = host_reading.answered(more, questions, {}, reader, "")
 
     assert detailed.resources == published.resources
@@ -110,16 +110,16 @@ def test_a_pangolin_that_stops_to_answer_in_between_changes_nothing(publisher: P
     publisher.remember(Register())
     situation = publisher.situation()
     publisher.server.die("a test")
-    config, closer = situation.config, DetailReader(publisher.environment)
+    config, detail_reader = situation.config, DetailReader(publisher.environment)
     published = replace(situation.snapshot.published or Published(), readings={})
-    shallow = planning.decided(config, replace(situation.snapshot, published=published))
+    shallow = plan_steps.with_ownership(config, replace(situation.snapshot, published=published))
 
-    after = gather(config, Reading(shallow, closer=closer))
+    after = gather(config, Reading(shallow, detail_reader=detail_reader))
     snapshot, plan = after.snapshot, after.plan
 
     assert (snapshot.published, plan.resources) == (None, ())
     assert snapshot.silent is not None
-    assert publisher.server.key not in str(closer)
+    assert publisher.server.key not in str(detail_reader)
 
 
 def resource(**fields: Any) -> Resource:
@@ -134,7 +134,7 @@ def resource(**fields: Any) -> Resource:
 def declare(publisher: Publisher, planned: Resource, **published: Any) -> object:
     settings = settings_for(publisher.server.url)
     read = replace(reading.read(settings, publisher.environment), **published)
-    snapshot = planning.decided(publisher.config(), Snapshot(published=read))
+    snapshot = plan_steps.with_ownership(publisher.config(), Snapshot(published=read))
     return TARGET.declare(Plan((planned,)), snapshot, settings).resources[0].inputs
 
 
@@ -173,7 +173,9 @@ def test_a_second_resource_of_a_host_keeps_its_own_marker(publisher: Publisher) 
     second = replace(row, id=ResourceId(999), nice_id=f"{row.nice_id}x")
     read = published.readings[row.id]
     both = replace(published, resources=(row, second), readings={row.id: read, second.id: read})
-    snapshot = planning.decided(situation.config, replace(situation.snapshot, published=both))
+    snapshot = plan_steps.with_ownership(
+        situation.config, replace(situation.snapshot, published=both)
+    )
     [planned] = situation.plan.resources
     live = max(snapshot.live, key=lambda it: it.published)
     stray = replace(planned, host="stray", name=live.name, held=True)

@@ -12,7 +12,7 @@ import pytest
 from dev.faults import Fault
 from dev.pangolin_api.profiles import PROFILES, V1_17
 from pic.core.errors import TargetError
-from pic.model.published import Depth
+from pic.model.published import DetailLevel
 from pic.watch.runner.run_report import RunReport
 from pic.watch.status import handover
 from tests.support.api import ingress
@@ -86,7 +86,7 @@ def test_hosts_with_a_login_come_first_and_the_others_follow_within_the_budget(s
 def test_the_first_status_waits_for_the_first_audit(stack):
     first, *_ = watching(stack, *many(10)).publications.handed
 
-    assert [it.question.depth for it in first.readings.values()] == [Depth.WHOLE] * 10
+    assert [it.question.level for it in first.readings.values()] == [DetailLevel.WHOLE] * 10
 
 
 def test_a_status_is_published_although_each_turn_outlasts_its_resync(stack):

@@ -7,7 +7,7 @@ import pytest
 
 from pic.core.errors import TargetError
 from pic.model.notices import Held, Notice, Reason, Ref, Verdict
-from pic.model.plan import Family, Gap, Plan, Record, Resource, Spec
+from pic.model.plan import Family, Plan, ReadFailure, Record, Resource, Spec
 from pic.watch.status.health import Health
 from pic.watch.status.metrics import Histogram, MetricValues
 from pic.watch.status.probes import MaxAges
@@ -297,7 +297,9 @@ def test_no_count_is_zero_while_a_target_is_unread(unread):
     health = leading_health(Clock(), "pangolin-api", "pihole")
     held = Held("a.example", Verdict.MOVED, "prod", "", "", "", "")
 
-    health.evaluated(Plan(held=(held,), unread=(Gap(unread, TargetError("no answer")),)), ())
+    health.evaluated(
+        Plan(held=(held,), unread=(ReadFailure(unread, TargetError("no answer")),)), ()
+    )
 
     values = health.values
     assert (values.held, values.notices, values.removals_refused) == ({"moved": 1}, {}, None)

@@ -13,7 +13,7 @@ from pic.model.plan import Plan, Snapshot
 from pic.planning.dns import requests
 from pic.planning.sources.keys import PREFIX
 from pic.planning.trail import FullTrail
-from pic.run import planning
+from pic.run import plan_steps
 from pic.settings.parse import ForeignProtection
 from pic.snapshot import assemble, projection
 from pic.snapshot.assemble import RawSnapshot
@@ -143,7 +143,7 @@ def test_a_branch_that_adds_the_annotation_shows_the_port(tmp_path: Path) -> Non
 
     proposed = branch.propose(raw, branch.Branch([str(tmp_path)]), config.settings)
 
-    plans = [planning.plan_for(config, assemble.snapshot(it)) for it in (raw, proposed.after)]
+    plans = [plan_steps.plan_for(config, assemble.snapshot(it)) for it in (raw, proposed.after)]
     assert list(map(kept, plans)) == [{}, {PORT: False}]
 
 
@@ -179,7 +179,7 @@ def test_a_service_gets_one_notice_for_all_ports_outside_the_policy(live: Publis
     have(live, service(tcp_ports=f"{MANY},15432:5432"))
 
     situation = live.situation(port_policy={"prod": ("udp:53",)})
-    plan = planning.plan_for(situation.config, situation.snapshot, FullTrail())
+    plan = plan_steps.plan_for(situation.config, situation.snapshot, FullTrail())
 
     [notice] = plan.notices
     assert says(notice.message, "tcp:1000", "tcp:1004", 696)
@@ -238,7 +238,7 @@ def peak_of_a_plan(services: int, **options: str) -> int:
     config = world.config
     tracemalloc.start()
     try:
-        planning.plan_for(config, assemble.snapshot(raw), FullTrail())
+        plan_steps.plan_for(config, assemble.snapshot(raw), FullTrail())
         return tracemalloc.get_traced_memory()[1]
     finally:
         tracemalloc.stop()

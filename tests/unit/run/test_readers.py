@@ -10,7 +10,7 @@ from pic.cluster.listing import NETWORKING, connect
 from pic.core.errors import FailureClass
 from pic.model.names import derived_uid
 from pic.model.plan import LiveRecord
-from pic.run import reading
+from pic.run import readers
 from pic.run.sources import Sources
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.snapshot.assemble import RawSnapshot
@@ -38,7 +38,7 @@ def read(tmp_path: Path, url: str, **values: object) -> RawSnapshot:
 
 
 def read_with(settings: Settings, variables: dict[str, str]) -> RawSnapshot:
-    return reading.read(connect(settings, variables), settings, variables)
+    return readers.read(connect(settings, variables), settings, variables)
 
 
 def test_a_live_snapshot_is_the_cluster_with_files_laid_over_it(tmp_path: Path) -> None:

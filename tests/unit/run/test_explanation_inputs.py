@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from pic.run import explaining
+from pic.run import explanation_inputs
 from pic.run.sources import Sources
 from tests.support.api import ingress
 from tests.support.publishing import HOST, publishing
@@ -13,8 +13,8 @@ def test_pangolin_says_what_becomes_of_a_host(tmp_path: Path) -> None:
         publisher.ingresses(ingress("web", HOST))
         publisher.deploy()
 
-        world = explaining.read(publisher.config(), Sources(publisher.environment))
-        explained = explaining.explainer(world.situation).explain(HOST)
+        world = explanation_inputs.read(publisher.config(), Sources(publisher.environment))
+        explained = explanation_inputs.explainer(world.context).explain(HOST)
 
     row = world.row(explained)
     assert row

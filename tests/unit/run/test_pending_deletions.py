@@ -11,8 +11,8 @@ from pic.cluster.wait import Clock
 from pic.core.errors import ClusterError
 from pic.model.ingress import Deletion
 from pic.model.plan import LiveResource
-from pic.run import settling
-from pic.run.situation import RunContext
+from pic.run import pending_deletions
+from pic.run.run_context import RunContext
 from pic.settings.parse import ResourceSchema, Settings
 from tests.support.deployed import CLUSTER, A, B, make_live, make_situation, wanted
 from tests.support.wording import says
@@ -63,7 +63,9 @@ class Cluster:
 
 
 def settled(situation: RunContext, cluster: Cluster) -> RunContext:
-    return settling.settle(replace(situation, transport=cluster), {}, cluster.clock)
+    return pending_deletions.wait_and_replan(
+        replace(situation, transport=cluster), {}, cluster.clock
+    )
 
 
 def test_23_a_run_plans_again_once_the_object_is_gone() -> None:

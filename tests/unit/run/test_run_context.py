@@ -15,7 +15,7 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord
 from pic.planning.changes import RecordChanges
 from pic.planning.ownership.memory import Ownership
-from pic.run import situation as situations
+from pic.run import run_context
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import PiholeApi
 from tests.support.api import STACK_ID, Api
@@ -39,11 +39,11 @@ def api(tmp_path: Path) -> Iterator[Api]:
         yield api
 
 
-def read_situation(tmp_path: Path, url: str) -> situations.RunContext:
+def read_situation(tmp_path: Path, url: str) -> run_context.RunContext:
     config = StackConfig(pihole_settings(url), "pic.prod", OURS, ())
     variables = environment(tmp_path, PIHOLE_PASSWORD=PASSWORD)
     transport = listing.connect(config.settings, variables)
-    return situations.read_and_plan(config, transport, variables)
+    return run_context.read_and_plan(config, transport, variables)
 
 
 def state_of(*hosts: str) -> StackState:
@@ -75,7 +75,7 @@ def test_records_of_the_state_can_be_taken_as_ours(tmp_path: Path) -> None:
     situation = replace(situation, config=replace(situation.config, settings=unmarked))
 
     state = state_of("web.lan", "gone.lan")
-    owned = situations.with_own_records(state_memory.with_state(situation, state, {}), state)
+    owned = run_context.with_own_records(state_memory.with_state(situation, state, {}), state)
 
     assert situation.changes.records == RecordChanges(compared=True)
     assert [notice.reason for notice in situation.plan.notices] == [Reason.RECORD_EXISTS]
@@ -86,8 +86,8 @@ def test_records_of_the_state_can_be_taken_as_ours(tmp_path: Path) -> None:
         compared=True,
     )
     assert owned.plan.notices == ()
-    assert situations.with_own_records(situation, state_of("elsewhere.lan")) is situation
-    assert situations.with_own_records(owned, state_of("web.lan")) is owned
+    assert run_context.with_own_records(situation, state_of("elsewhere.lan")) is situation
+    assert run_context.with_own_records(owned, state_of("web.lan")) is owned
 
 
 @pytest.mark.usefixtures("api")

@@ -12,18 +12,18 @@ from pic.cluster.listing import Transport
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
 from pic.model.plan import LiveResource, Plan, Snapshot
-from pic.model.published import Depth, HostReading, PublicResource
+from pic.model.published import DetailLevel, HostReading, PublicResource
 from pic.model.register import StateMemory
 from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes
-from pic.planning.depths import Focus
+from pic.planning.detail_levels import ReadOptions
 from pic.planning.hosts import api_host
 from pic.planning.ownership.memory import Memory
 from pic.planning.trail import Trail
 from pic.report import event_texts
 from pic.report.event_texts import EventText
-from pic.run import planning, reading, servers
-from pic.run.reading import ClusterReader, DetailReader, Reading, SnapshotReader
+from pic.run import plan_steps, readers, servers
+from pic.run.readers import ClusterReader, DetailReader, Reading, SnapshotReader
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.settings.targets import CAPABILITIES
@@ -43,7 +43,7 @@ class RunContext:
             deletion they wait for.
         kept: What this run declares exactly as the last one did, by target.
         kept_register: The same for the ConfigMaps of a register that pic may not list.
-        closer: How to look at what the reading left open.
+        detail_reader: How to look at what the reading left open.
         last_hosts: The output `hosts` of the last deployment, if Pangolin does not answer.
         trail: The decisions of the plan.
         repairs: The count of repairs of each host that the engine would not update without it.
@@ -58,7 +58,7 @@ class RunContext:
     unrecorded: frozenset[str] = frozenset()
     withheld: Mapping[str, LiveResource] = field(default_factory=dict)
     kept: Mapping[str, Sequence[Declaration]] = field(default_factory=dict)
-    closer: DetailReader = reading.BLIND
+    detail_reader: DetailReader = readers.NO_DETAIL_READER
     last_hosts: object = None
     trail: Trail = field(default_factory=Trail, compare=False, repr=False)
     repairs: Mapping[str, str] = field(default_factory=dict)
@@ -67,7 +67,7 @@ class RunContext:
     @property
     def memory(self) -> Memory:
         """What pic remembers. It is derived, so that it is right for each new snapshot."""
-        return planning.memory_of(self.config, self.snapshot)
+        return plan_steps.memory_of(self.config, self.snapshot)
 
     @property
     def size(self) -> int:
@@ -110,7 +110,11 @@ class RunContext:
     @property
     def partly_unread(self) -> dict[str, TargetError]:
         """The same for a Pangolin that answers, but has not shown all that a host depends on."""
-        return {gap.target: gap.error for gap in self.plan.unread if gap.partly}
+        return {
+            read_failure.target: read_failure.error
+            for read_failure in self.plan.unread
+            if read_failure.partly
+        }
 
 
 def gather(
@@ -132,20 +136,26 @@ def gather(
     read = source.read(config.settings)
     snapshot = read.snapshot
     if not read.observed:
-        reached = servers.of(read.transport, read.closer.environment)
+        reached = servers.of(read.transport, read.detail_reader.environment)
         snapshot = replace(snapshot, servers={**snapshot.servers, **reached})
-        snapshot = read.with_secrets(planning.decided(config, snapshot), config.settings)
+        snapshot = read.with_secrets(plan_steps.with_ownership(config, snapshot), config.settings)
     while True:
         trail = new_trail()
-        plan = planning.plan_for(config, snapshot, trail)
-        closer = read.closer.look(config, snapshot, plan)
-        if closer is snapshot:
+        plan = plan_steps.plan_for(config, snapshot, trail)
+        detailed = read.detail_reader.read(config, snapshot, plan)
+        if detailed is snapshot:
             break
         del plan  # the watcher keeps its peak of memory, and another plan follows
-        snapshot = api_host.explained(closer, config.settings)
-    changes = planning.changes_for(config, snapshot, plan)
+        snapshot = api_host.explained(detailed, config.settings)
+    changes = plan_steps.changes_for(config, snapshot, plan)
     return RunContext(
-        config, read.transport, snapshot, plan, changes, closer=read.closer, trail=trail
+        config,
+        read.transport,
+        snapshot,
+        plan,
+        changes,
+        detail_reader=read.detail_reader,
+        trail=trail,
     )
 
 
@@ -154,85 +164,95 @@ def read_and_plan(
     transport: Transport,
     environment: Mapping[str, str],
     *,
-    focus: Focus | None = None,
+    read_options: ReadOptions | None = None,
     deploys: bool = True,
 ) -> RunContext:
     """Gather from a cluster; the flags are those of a `DetailReader`."""
-    closer = DetailReader(environment, focus=focus or Focus(), deploys=deploys)
-    return gather(config, ClusterReader(transport, closer))
+    detail_reader = DetailReader(
+        environment, read_options=read_options or ReadOptions(), deploys=deploys
+    )
+    return gather(config, ClusterReader(transport, detail_reader))
 
 
-def with_memory(situation: RunContext, memory: StateMemory) -> RunContext:
+def with_state_memory(context: RunContext, memory: StateMemory) -> RunContext:
     """Plan again with what the engine's state knows."""
-    snapshot = replace(situation.snapshot, state=memory)
-    return _planned_again(situation, planning.decided(situation.config, snapshot))
+    snapshot = replace(context.snapshot, state=memory)
+    return _planned_again(context, plan_steps.with_ownership(context.config, snapshot))
 
 
-def only_closings(situation: RunContext) -> RunContext:
+def only_closings(context: RunContext) -> RunContext:
     """Plan a refused run again, with nothing but its blocks and first logins."""
     # No approved change is deployed, so no digest may be used up.
-    settings = replace(situation.settings, acknowledge="")
-    config = replace(situation.config, settings=settings, closes_only=True)
-    return _planned_again(replace(situation, config=config), situation.snapshot)
+    settings = replace(context.settings, acknowledge="")
+    config = replace(context.config, settings=settings, closes_only=True)
+    return _planned_again(replace(context, config=config), context.snapshot)
 
 
-def with_details(situation: RunContext, lives: Iterable[LiveResource]) -> RunContext:
+def read_settings(context: RunContext, lives: Iterable[LiveResource]) -> RunContext:
     """Read the settings of some resources and plan again, so that a run can declare them."""
-    return read_deeper(situation, [it.published for it in lives if it.shallow], Depth.SETTINGS)
+    return read_in_detail(
+        context, [it.published for it in lives if it.shallow], DetailLevel.SETTINGS
+    )
 
 
-def read_deeper(situation: RunContext, ids: Collection[ResourceId], depth: Depth) -> RunContext:
+def read_in_detail(
+    context: RunContext, ids: Collection[ResourceId], level: DetailLevel
+) -> RunContext:
     """Read more of some resources, and plan again."""
     if not ids:
-        return situation
-    focus = situation.closer.focus
-    focus = replace(focus, resources={**focus.resources, **dict.fromkeys(ids, depth)})
-    closer = replace(situation.closer, focus=focus)
-    return _planned_again(replace(situation, closer=closer), situation.snapshot)
+        return context
+    read_options = context.detail_reader.read_options
+    read_options = replace(
+        read_options, resources={**read_options.resources, **dict.fromkeys(ids, level)}
+    )
+    detail_reader = replace(context.detail_reader, read_options=read_options)
+    return _planned_again(replace(context, detail_reader=detail_reader), context.snapshot)
 
 
-def as_a_run_plans(situation: RunContext) -> RunContext:
+def as_pic_up_plans(context: RunContext) -> RunContext:
     """Plan again from no more than `pic up` reads, so that it accepts the digests of the plan."""
-    published = situation.snapshot.published
+    published = context.snapshot.published
     if published is None:
-        return situation
-    closer = replace(situation.closer, focus=Focus(), recent=published.readings)
-    listed = with_readings(situation, {}).snapshot
-    return _planned_again(replace(situation, closer=closer), listed)
+        return context
+    detail_reader = replace(
+        context.detail_reader, read_options=ReadOptions(), recent=published.readings
+    )
+    listed = with_readings(context, {}).snapshot
+    return _planned_again(replace(context, detail_reader=detail_reader), listed)
 
 
-def with_readings(situation: RunContext, readings: Mapping[ResourceId, HostReading]) -> RunContext:
+def with_readings(context: RunContext, readings: Mapping[ResourceId, HostReading]) -> RunContext:
     """Compare the same plan with other readings of single resources. No I/O."""
-    snapshot, settings = situation.snapshot, situation.settings
+    snapshot, settings = context.snapshot, context.settings
     if snapshot.published is None or snapshot.published.readings == readings:
-        return situation
+        return context
     snapshot = replace(snapshot, published=replace(snapshot.published, readings=readings))
-    snapshot = targets.of_hosts(settings).observe(snapshot, situation.memory, settings)
-    changes = planning.changes_for(situation.config, snapshot, situation.plan)
-    return replace(situation, snapshot=snapshot, changes=changes)
+    snapshot = targets.of_hosts(settings).observe(snapshot, context.memory, settings)
+    changes = plan_steps.changes_for(context.config, snapshot, context.plan)
+    return replace(context, snapshot=snapshot, changes=changes)
 
 
-def with_own_records(situation: RunContext, state: StackState | None) -> RunContext:
+def with_own_records(context: RunContext, state: StackState | None) -> RunContext:
     """Plan again if the state, or the lack of one, has to say which records are ours."""
-    snapshot = situation.snapshot
-    for target in targets.active(situation.settings):
-        snapshot = target.observe_state(snapshot, state, situation.settings)
-    return situation if snapshot is situation.snapshot else _planned_again(situation, snapshot)
+    snapshot = context.snapshot
+    for target in targets.active(context.settings):
+        snapshot = target.observe_state(snapshot, state, context.settings)
+    return context if snapshot is context.snapshot else _planned_again(context, snapshot)
 
 
-def listed_now(situation: RunContext) -> Sequence[PublicResource]:
+def list_published(context: RunContext) -> Sequence[PublicResource]:
     """Return the resources that a direct target has now, whoever made them.
 
     Raises:
         TargetError: It does not answer.
     """
-    settings, environment = situation.settings, situation.closer.environment or {}
-    return targets.of_hosts(settings).exposed(situation.snapshot, settings, environment)
+    settings, environment = context.settings, context.detail_reader.environment or {}
+    return targets.of_hosts(settings).exposed(context.snapshot, settings, environment)
 
 
-def _planned_again(situation: RunContext, snapshot: Snapshot) -> RunContext:
-    read = Reading(snapshot, situation.transport, situation.closer, observed=True)
-    new = gather(situation.config, read, type(situation.trail))
+def _planned_again(context: RunContext, snapshot: Snapshot) -> RunContext:
+    read = Reading(snapshot, context.transport, context.detail_reader, observed=True)
+    new = gather(context.config, read, type(context.trail))
     return replace(
-        situation, snapshot=new.snapshot, plan=new.plan, changes=new.changes, trail=new.trail
+        context, snapshot=new.snapshot, plan=new.plan, changes=new.changes, trail=new.trail
     )

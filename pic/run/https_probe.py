@@ -83,31 +83,31 @@ class ProbeResult:
         return f"{self.kind} ({self.detail})"
 
 
-def probed(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
+def read_and_probe(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
     """Read a report, ask its hosts, and add what they answer.
 
     Args:
         read: Reads the report.
-        ask: Asks one host for a path, as the result of `asking` does.
+        ask: Asks one host for a path, as the result of `prober` does.
         namespace: Only the hosts of this namespace; all if it is empty.
     """
     report = read()
     wanted = [row for row in report.rows if row.host and row.is_in(namespace)]
     rows = {it.key: replace(it, probe=NO_TRAFFIC if it.port else NOT_ASKED) for it in wanted}
-    chosen = to_ask(report, namespace)
+    chosen = rows_to_probe(report, namespace)
     with ThreadPoolExecutor(AT_ONCE) as pool:
         answers = pool.map(ask, [row.host for row in chosen], [row.path for row in chosen])
         rows |= {row.key: _judged(row, answer) for row, answer in zip(chosen, answers, strict=True)}
     return status.sort_rows(rows.get(row.key, row) for row in report.rows)
 
 
-def to_ask(report: StatusReport, namespace: str = "") -> list[StatusRow]:
+def rows_to_probe(report: StatusReport, namespace: str = "") -> list[StatusRow]:
     """Return the rows whose hosts get a request."""
     rows = (it for it in report.rows if it.host and it.path and not it.port)
     return [row for row in rows if row.is_in(namespace)][:MOST_HOSTS]
 
 
-def asking(pool: http.Pool | None = None, timeouts: http.Timeouts = TIMEOUTS) -> Ask:
+def prober(pool: http.Pool | None = None, timeouts: http.Timeouts = TIMEOUTS) -> Ask:
     """Return a function that asks a host for a path; all its requests verify certificates alike."""
     policy = http.Policy(timeouts, len(_NO_ROUTE), reuse=False)
     return partial(_ask, pool or http.pool(http.tls(common_name=True)), policy)
@@ -123,7 +123,7 @@ def _ask(pool: http.Pool, policy: http.Policy, host: str, path: str) -> ProbeRes
             start = http.next_bytes(answer, policy.largest)
             if answer.status == 200 and _is_placeholder(answer, start):
                 return ProbeResult(ProbeOutcome.NOTHING, "200, the placeholder of a private host")
-            return judge(answer.status, answer.headers.get("Location", ""), start)
+            return classify_response(answer.status, answer.headers.get("Location", ""), start)
     except (http.NoAnswerError, ValueError) as error:
         root = error.root if isinstance(error, http.NoAnswerError) else error
         return ProbeResult(
@@ -144,7 +144,7 @@ def _is_placeholder(answer: http.OpenAnswer, start: bytes) -> bool:
     return _PLACEHOLDER in start
 
 
-def judge(code: int, location: str, start: bytes) -> ProbeResult:
+def classify_response(code: int, location: str, start: bytes) -> ProbeResult:
     """Say what has answered.
 
     Args:

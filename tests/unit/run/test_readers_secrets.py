@@ -9,11 +9,11 @@ import pytest
 
 from pic.cluster import listing
 from pic.model.notices import Reason
-from pic.model.published import Depth
+from pic.model.published import DetailLevel
 from pic.model.resource_id import ResourceId
-from pic.run import reading
-from pic.run.reading import ClusterReader, DetailReader, Reading
-from pic.run.situation import gather, read_deeper
+from pic.run import readers
+from pic.run.readers import ClusterReader, DetailReader, Reading
+from pic.run.run_context import gather, read_in_detail
 from pic.settings.parse import TargetName
 from pic.watch.evaluation import SECRETS_A_CHECK, Evaluator
 from pic.watch.inputs.store import ObjectStore
@@ -37,8 +37,10 @@ def transport_of(publisher):
     return listing.connect(publisher.config().settings, publisher.environment)
 
 
-def gathered(publisher, **closer):
-    source = ClusterReader(transport_of(publisher), DetailReader(publisher.environment, **closer))
+def gathered(publisher, **detail_reader):
+    source = ClusterReader(
+        transport_of(publisher), DetailReader(publisher.environment, **detail_reader)
+    )
     return gather(publisher.config(), source)
 
 
@@ -60,7 +62,7 @@ def test_a_run_gets_each_secret_of_its_own_sources_once(publisher):
         foreign,
     )
 
-    situation = read_deeper(publisher.situation(), [ResourceId(1)], Depth.WHOLE)
+    situation = read_in_detail(publisher.situation(), [ResourceId(1)], DetailLevel.WHOLE)
 
     assert asked(publisher.api) == ["prod/door"]
     assert passwords(situation.plan) == dict.fromkeys(
@@ -78,9 +80,9 @@ def test_without_the_setting_or_the_target_none_is_read(publisher, others):
 
 def test_a_snapshot_reads_none_and_shows_the_host_as_protected(publisher):
     config = publisher.config()
-    raw = reading.read(transport_of(publisher), config.settings, publisher.environment)
+    raw = readers.read(transport_of(publisher), config.settings, publisher.environment)
 
-    plan = gather(config, Reading(reading.assembled(raw))).plan
+    plan = gather(config, Reading(readers.assembled(raw))).plan
 
     assert asked(publisher.api) == []
     assert passwords(plan)[HOST] == "prod/door"
@@ -100,10 +102,10 @@ def test_a_refusal_stops_a_deployment_of_the_host_but_not_its_review(publisher):
 def test_a_secret_that_is_coming_may_be_missing_but_not_forbidden(publisher):
     coming = frozenset({("prod", "door")})
     publisher.api.refuse(path_of(), 404, "not found")
-    assert HOST in passwords(gathered(publisher, deploys=True, coming=coming).plan)
+    assert HOST in passwords(gathered(publisher, deploys=True, future_secrets=coming).plan)
 
     publisher.api.refuse(path_of(), 403, "forbidden")
-    assert HOST not in passwords(gathered(publisher, deploys=True, coming=coming).plan)
+    assert HOST not in passwords(gathered(publisher, deploys=True, future_secrets=coming).plan)
 
 
 def evaluator_of(publisher):

@@ -18,8 +18,8 @@ from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow, as_json, as_text
 from pic.core import http
 from pic.model.problems import HostProblem, Link
-from pic.run import probing
-from pic.run.probing import ProbeOutcome, ProbeResult
+from pic.run import https_probe
+from pic.run.https_probe import ProbeOutcome, ProbeResult
 from tests.support.wording import says
 
 HOST = "web.example.com"
@@ -42,15 +42,15 @@ def trusting(folder: Path) -> ssl.SSLContext:
 @contextmanager
 def serving(
     folder: Path, handle: Callable[[Request], Answer | None]
-) -> Iterator[Callable[..., probing.Ask]]:
+) -> Iterator[Callable[..., https_probe.Ask]]:
     listener = Listener(0, handle, tls.context(folder))
 
     def dial(_host: str, port: int, timeout: float) -> socket.socket:
         assert port == 443
         return socket.create_connection(listener.server_address, timeout)
 
-    def to(trusted: ssl.SSLContext, read: float = 5.0, total: float = 10.0) -> probing.Ask:
-        return probing.asking(http.pool(trusted, dial=dial), http.Timeouts(5.0, read, total))
+    def to(trusted: ssl.SSLContext, read: float = 5.0, total: float = 10.0) -> https_probe.Ask:
+        return https_probe.prober(http.pool(trusted, dial=dial), http.Timeouts(5.0, read, total))
 
     try:
         yield to
@@ -139,7 +139,7 @@ def test_a_host_that_does_not_exist_is_nothing() -> None:
     def dial(host: str, *_: object) -> socket.socket:
         raise socket.gaierror(-2, f"no address of {host}")
 
-    assert probing.asking(http.pool(None, dial=dial))(HOST, "/") == ProbeResult(
+    assert https_probe.prober(http.pool(None, dial=dial))(HOST, "/") == ProbeResult(
         ProbeOutcome.NOTHING, "[Errno -2] no address of web.example.com"
     )
 
@@ -148,9 +148,9 @@ def test_only_certificates_that_the_machine_trusts_count(folder: Path, monkeypat
     listener = Listener(0, lambda _: Answer(200, "hello"), tls.context(folder))
     place = f"127.0.0.1:{listener.server_address[1]}"
     try:
-        unknown = probing.asking()(place, "/")
+        unknown = https_probe.prober()(place, "/")
         monkeypatch.setenv("SSL_CERT_FILE", str(folder / "server.crt"))
-        trusted = probing.asking()(place, "/")
+        trusted = https_probe.prober()(place, "/")
     finally:
         listener.close()
 
@@ -188,7 +188,9 @@ ANSWERS = {kind: ProbeResult(kind, "x") for kind in ProbeOutcome}
 def test_a_host_that_answers_otherwise_than_its_object_says_is_in_error(
     access: str, kind: ProbeOutcome, state: ReadyState
 ) -> None:
-    report = probing.probed(lambda: StatusReport((row(access),)), lambda *_: ANSWERS[kind])
+    report = https_probe.read_and_probe(
+        lambda: StatusReport((row(access),)), lambda *_: ANSWERS[kind]
+    )
 
     [probed] = report.rows
     assert (probed.readiness, bool(probed.message)) == (state, state is ReadyState.ERROR)
@@ -198,9 +200,11 @@ def test_a_host_that_answers_otherwise_than_its_object_says_is_in_error(
 def test_a_port_gets_no_traffic() -> None:
     ports = StatusReport((row("public", "tcp:15432"),))
 
-    [probed] = probing.probed(lambda: ports, lambda *_: pytest.fail("it was asked")).rows
+    [probed] = https_probe.read_and_probe(
+        lambda: ports, lambda *_: pytest.fail("it was asked")
+    ).rows
 
-    assert (probed.probe, probed.readiness) == (probing.NO_TRAFFIC, ReadyState.READY)
+    assert (probed.probe, probed.readiness) == (https_probe.NO_TRAFFIC, ReadyState.READY)
 
 
 def test_what_was_wrong_before_is_still_said() -> None:
@@ -208,7 +212,9 @@ def test_what_was_wrong_before_is_still_said() -> None:
         (row("public").having(HostProblem(Link.SITE, ReadyState.ERROR, "site home is offline")),)
     )
 
-    [probed] = probing.probed(lambda: read, lambda *_: ANSWERS[ProbeOutcome.NOTHING]).rows
+    [probed] = https_probe.read_and_probe(
+        lambda: read, lambda *_: ANSWERS[ProbeOutcome.NOTHING]
+    ).rows
 
     assert says(probed.message, "site home is offline", ProbeOutcome.NOTHING, "(x)")
 
@@ -220,19 +226,19 @@ def test_the_number_of_requests_has_a_limit() -> None:
         asked.append(host)
         return ANSWERS[ProbeOutcome.BACKEND]
 
-    hosts = [row("public", f"h{number:03}") for number in range(probing.MOST_HOSTS + 5)]
+    hosts = [row("public", f"h{number:03}") for number in range(https_probe.MOST_HOSTS + 5)]
     pathless = row("public", "a-regex", path="")
     unreadable = StatusRow("", "prod", "broken", ReadyState.ERROR)
     elsewhere = StatusRow("x", "other", "x", ReadyState.READY, path="/")
     read = StatusReport((*hosts, pathless, unreadable, elsewhere))
 
-    report = probing.probed(lambda: read, ask, "prod")
+    report = https_probe.read_and_probe(lambda: read, ask, "prod")
 
-    assert sorted(asked) == [row.host for row in hosts[: probing.MOST_HOSTS]]
+    assert sorted(asked) == [row.host for row in hosts[: https_probe.MOST_HOSTS]]
     probes = {row.host: row.probe for row in report.rows}
     assert (probes["a-regex"], probes["h100"], probes["x"], probes[""]) == (
-        probing.NOT_ASKED,
-        probing.NOT_ASKED,
+        https_probe.NOT_ASKED,
+        https_probe.NOT_ASKED,
         "",
         "",
     )
@@ -249,14 +255,20 @@ def test_probes_are_a_column_where_there_are_any() -> None:
 
 
 def test_the_refusal_of_badger_is_told_from_that_of_a_backend() -> None:
-    assert probing.judge(401, "", b"Unauthorized\n") == ProbeResult(ProbeOutcome.REFUSED, "401")
-    assert probing.judge(401, "", b'{"error": "token"}') == ProbeResult(ProbeOutcome.BACKEND, "401")
+    assert https_probe.classify_response(401, "", b"Unauthorized\n") == ProbeResult(
+        ProbeOutcome.REFUSED, "401"
+    )
+    assert https_probe.classify_response(401, "", b'{"error": "token"}') == ProbeResult(
+        ProbeOutcome.BACKEND, "401"
+    )
 
 
 def test_a_public_host_with_rules_may_refuse_this_machine() -> None:
     report = StatusReport((row("public", ruled=True),))
 
-    assert probing.probed(lambda: report, lambda *_: ANSWERS[ProbeOutcome.REFUSED]).is_ready
+    assert https_probe.read_and_probe(
+        lambda: report, lambda *_: ANSWERS[ProbeOutcome.REFUSED]
+    ).is_ready
 
 
 @pytest.mark.parametrize(
@@ -269,10 +281,10 @@ def test_a_public_host_with_rules_may_refuse_this_machine() -> None:
     ],
 )
 def test_a_request_that_fails_does_not_prove_a_host_closed(access, is_unreachable, is_ready):
-    found = probing.ProbeResult(
+    found = https_probe.ProbeResult(
         ProbeOutcome.NOTHING, "x", is_inconclusive=True, is_unreachable=is_unreachable
     )
 
-    report = probing.probed(lambda: StatusReport((row(access),)), lambda *_: found)
+    report = https_probe.read_and_probe(lambda: StatusReport((row(access),)), lambda *_: found)
 
     assert report.is_ready == is_ready

@@ -11,15 +11,15 @@ from pic.core.frozen import frozen
 from pic.model import unmanaged
 from pic.model.plan import LiveResource
 from pic.model.policy import AccessPolicy, Part
-from pic.model.published import Depth, HostReading, PublicResource
+from pic.model.published import DetailLevel, HostReading, PublicResource
 from pic.model.resource_id import ResourceId
-from pic.run.situation import RunContext, read_deeper, with_readings
+from pic.run.run_context import RunContext, read_in_detail, with_readings
 
 Readings = Mapping[ResourceId, HostReading]
 
 
 @frozen
-class Audited:
+class AuditComparison:
     """One plan, with two views of what is live.
 
     Attributes:
@@ -33,15 +33,17 @@ class Audited:
     doubted: frozenset[ResourceId] = frozenset()
 
 
-def compare(planned: RunContext, earlier: Readings) -> Audited:
-    """Lay earlier readings over a situation, and plan again if they put a host in doubt."""
+def compare(planned: RunContext, earlier: Readings) -> AuditComparison:
+    """Lay earlier readings over a context, and plan again if they put a host in doubt."""
     observed = with_readings(planned, _best_readings(planned, earlier))
     doubted = _doubted(planned, observed)
     if not doubted:
-        return Audited(planned, observed)
+        return AuditComparison(planned, observed)
     del observed  # the watcher keeps its peak of memory, and a second plan follows
-    planned = read_deeper(planned, doubted, Depth.SETTINGS)
-    return Audited(planned, with_readings(planned, _best_readings(planned, earlier)), doubted)
+    planned = read_in_detail(planned, doubted, DetailLevel.SETTINGS)
+    return AuditComparison(
+        planned, with_readings(planned, _best_readings(planned, earlier)), doubted
+    )
 
 
 def _doubted(planned: RunContext, observed: RunContext) -> frozenset[ResourceId]:
@@ -77,7 +79,7 @@ def _best_readings(planned: RunContext, earlier: Readings) -> Readings:
         old, new = earlier.get(row.id), published.readings.get(row.id)
         if old is None or not _is_same_row(old.question.row, row):
             continue
-        if new is None or (old.question.depth > new.question.depth and _agree(old, new)):
+        if new is None or (old.question.level > new.question.level and _agree(old, new)):
             best[row.id] = old
     return best
 
@@ -95,7 +97,7 @@ def _agree(deep: HostReading, shallow: HostReading) -> bool:
     """Say whether two readings are equal in all that both have asked for."""
     if deep.policy is None or shallow.policy is None:
         return False
-    if shallow.question.depth >= Depth.SETTINGS and _settings(deep) != _settings(shallow):
+    if shallow.question.level >= DetailLevel.SETTINGS and _settings(deep) != _settings(shallow):
         return False
     asked = set(Part) - shallow.policy.remembered
     return deep.policy.taking(shallow.policy, asked) == deep.policy

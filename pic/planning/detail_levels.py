@@ -1,7 +1,7 @@
 """Decides how much a run reads of each host in Pangolin. No I/O.
 
 Pangolin's list of resources shows neither block, rules, members nor paths, and each of these takes
-a request for each host. So a run relies on the register, unless its purpose or a doubt about one
+a request for each host. So a run relies on the register, unless its mode or a doubt about one
 host asks for more.
 """
 
@@ -14,14 +14,14 @@ from pic.model.access import NO_ACCESS, Access
 from pic.model.notices import Reason, Verdict
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.policy import Part
-from pic.model.published import Depth, Question
+from pic.model.published import DetailLevel, Question
 from pic.model.resource_id import ResourceId
 from pic.model.serialise import form
 from pic.planning.changes import differences
 from pic.planning.ownership.memory import USABLE, Memory
 
 
-class Purpose(Enum):
+class ReadMode(Enum):
     """What a run reads for.
 
     PLAN: To deploy or to review a change.
@@ -39,24 +39,26 @@ class Purpose(Enum):
     REPORT = auto()
 
 
-_LEAST_DEPTH = {
-    Purpose.PLAN: Depth.LIST,
-    Purpose.WATCH: Depth.LIST,
-    Purpose.REFRESH: Depth.RULES,
-    Purpose.COMPARE: Depth.SETTINGS,
-    Purpose.REPORT: Depth.WHOLE,
+_LEAST_LEVEL = {
+    ReadMode.PLAN: DetailLevel.LIST,
+    ReadMode.WATCH: DetailLevel.LIST,
+    ReadMode.REFRESH: DetailLevel.RULES,
+    ReadMode.COMPARE: DetailLevel.SETTINGS,
+    ReadMode.REPORT: DetailLevel.WHOLE,
 }
 
 
 @frozen
-class Focus:
-    """The purpose of a run, and the single resources of which it needs more than that."""
+class ReadOptions:
+    """The mode of a run, and the single resources of which it needs more than that."""
 
-    purpose: Purpose = Purpose.PLAN
-    resources: Mapping[ResourceId, Depth] = field(default_factory=dict)
+    mode: ReadMode = ReadMode.PLAN
+    resources: Mapping[ResourceId, DetailLevel] = field(default_factory=dict)
 
 
-def what_to_read(snapshot: Snapshot, plan: Plan, memory: Memory, focus: Focus) -> list[Question]:
+def what_to_read(
+    snapshot: Snapshot, plan: Plan, memory: Memory, read_options: ReadOptions
+) -> list[Question]:
     """Return a question for each resource of which the list does not show enough.
 
     An answer may change the plan, so a run asks again until it has all answers.
@@ -64,9 +66,9 @@ def what_to_read(snapshot: Snapshot, plan: Plan, memory: Memory, focus: Focus) -
     published = snapshot.published
     if published is None:
         return []
-    least = _LEAST_DEPTH[focus.purpose]
-    if published.due and focus.purpose is not Purpose.WATCH:
-        least = max(least, Depth.SETTINGS)
+    least = _LEAST_LEVEL[read_options.mode]
+    if published.due and read_options.mode is not ReadMode.WATCH:
+        least = max(least, DetailLevel.SETTINGS)
 
     rows = {row.id: row for row in published.resources}
     hosts = _PlannedHosts(plan, memory)
@@ -74,13 +76,13 @@ def what_to_read(snapshot: Snapshot, plan: Plan, memory: Memory, focus: Focus) -
     for live in snapshot.live:
         if live.published not in rows:
             continue
-        depth = focus.resources.get(live.published, Depth.LIST)
+        level = read_options.resources.get(live.published, DetailLevel.LIST)
         if memory.kind_of(live) in USABLE:
-            depth = max(depth, least, hosts.depth_needed(live))
-        if depth < Depth.SETTINGS and (live.port or live.policy.private):
+            level = max(level, least, hosts.level_needed(live))
+        if level < DetailLevel.SETTINGS and (live.port or live.policy.private):
             continue  # the list shows all the protection that these can have
-        if depth > Depth.LIST:
-            questions.append(Question(rows[live.published], depth, hosts.managed_parts(live)))
+        if level > DetailLevel.LIST:
+            questions.append(Question(rows[live.published], level, hosts.managed_parts(live)))
     return questions
 
 
@@ -95,22 +97,24 @@ class _PlannedHosts:
         self._judged = {it.host for it in plan.held if it.verdict is Verdict.WEAKENED}
         self._contested = {it.host for it in plan.notices if it.reason is Reason.HOST_CONFLICT}
 
-    def depth_needed(self, live: LiveResource) -> Depth:
+    def level_needed(self, live: LiveResource) -> DetailLevel:
         """Return how much of a resource has to be read for the plan to be right."""
         planned = self._resources.get(live.host)
         if live.offered:
-            return Depth.WHOLE  # a take-over reports what stays
+            return DetailLevel.WHOLE  # a take-over reports what stays
         if planned and _replaces_whitelist_with_sso(planned, live):
-            return Depth.WHOLE  # roles and users that others have set begin to count
+            return DetailLevel.WHOLE  # roles and users that others have set begin to count
         if not self._memory.is_confirmed(live.host):
-            return Depth.SETTINGS  # the register is written first, and Pangolin may have refused
+            return (
+                DetailLevel.SETTINGS
+            )  # the register is written first, and Pangolin may have refused
         if planned and not self._is_settled(planned, live):
-            return Depth.SETTINGS
+            return DetailLevel.SETTINGS
         if planned is None:
-            return Depth.PROTECTION  # the last chance to see what others have set
+            return DetailLevel.PROTECTION  # the last chance to see what others have set
         # A block or a rule is too important to be taken from memory.
         is_restricted = live.spec.http.block_access or live.spec.access.rules
-        return Depth.RULES if is_restricted else Depth.LIST
+        return DetailLevel.RULES if is_restricted else DetailLevel.LIST
 
     def managed_parts(self, live: LiveResource) -> Access:
         """Return the access that pic has set, that it plans, or that a held change asks for."""

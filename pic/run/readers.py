@@ -12,16 +12,16 @@ from pic.model.plan import Plan, Snapshot
 from pic.model.published import HostReading
 from pic.model.resource_id import ResourceId
 from pic.model.secrets import Secret
-from pic.planning.depths import Focus
+from pic.planning.detail_levels import ReadOptions
 from pic.planning.sources import locks
-from pic.run import planning
+from pic.run import plan_steps
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import BY_NAME, CONFIG_MAP, INGRESS, INGRESS_CLASS
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, failures
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
-from pic.targets.base.interface import Look, ReadTimeouts
+from pic.targets.base.interface import DetailRequest, ReadTimeouts
 
 
 @frozen
@@ -32,23 +32,25 @@ class DetailReader:
         environment: Holds the credentials of the targets.
         recent: Readings that need not be repeated, by the id of their resource.
         deploys: Whether the plan is for a deployment, which must be allowed to get Secrets.
-        coming: The Secrets that may not exist yet, since a program or a branch makes them.
+        future_secrets: The Secrets that may not exist yet, since a program or a branch makes them.
     """
 
     environment: Mapping[str, str] | None = field(default=None, repr=False)
     timeouts: ReadTimeouts | None = None
-    focus: Focus = field(default_factory=Focus)
+    read_options: ReadOptions = field(default_factory=ReadOptions)
     recent: Mapping[ResourceId, HostReading] = field(default_factory=dict, repr=False)
     deploys: bool = False
-    coming: frozenset[tuple[str, str]] = frozenset()
+    future_secrets: frozenset[tuple[str, str]] = frozenset()
 
-    def look(self, config: StackConfig, snapshot: Snapshot, plan: Plan) -> Snapshot:
+    def read(self, config: StackConfig, snapshot: Snapshot, plan: Plan) -> Snapshot:
         """Return a snapshot with more, or the same one."""
         if self.environment is None:
             return snapshot
-        memory = planning.memory_of(config, snapshot)
-        look = Look(memory, self.environment, self.timeouts, self.focus, self.recent)
-        return targets.look_closer(snapshot, plan, config.settings, look)
+        memory = plan_steps.memory_of(config, snapshot)
+        request = DetailRequest(
+            memory, self.environment, self.timeouts, self.read_options, self.recent
+        )
+        return targets.read_details(snapshot, plan, config.settings, request)
 
 
 class _NoCluster:
@@ -63,7 +65,7 @@ class _NoCluster:
         raise ClusterError(f"a run on files has no cluster for {method} {path}")
 
 
-BLIND = DetailReader()
+NO_DETAIL_READER = DetailReader()
 NO_CLUSTER: Transport = _NoCluster()
 
 
@@ -77,7 +79,7 @@ class Reading:
 
     snapshot: Snapshot
     transport: Transport = NO_CLUSTER
-    closer: DetailReader = BLIND
+    detail_reader: DetailReader = NO_DETAIL_READER
     observed: bool = False
 
     def read(self, settings: Settings) -> "Reading":
@@ -97,8 +99,8 @@ class Reading:
 
     def _counts(self, key: tuple[str, str], secret: Secret) -> bool:
         if secret.is_forbidden:
-            return self.closer.deploys
-        return not secret.problem or key not in self.closer.coming
+            return self.detail_reader.deploys
+        return not secret.problem or key not in self.detail_reader.future_secrets
 
 
 class SnapshotReader(Protocol):
@@ -113,12 +115,12 @@ class ClusterReader:
     """The cluster and the active targets, as a `SnapshotReader`."""
 
     transport: Transport
-    closer: DetailReader
+    detail_reader: DetailReader
 
     def read(self, settings: Settings) -> Reading:
         """Read them, as the function `read` does."""
-        raw = read(self.transport, settings, self.closer.environment or {})
-        return Reading(assembled(raw), self.transport, self.closer)
+        raw = read(self.transport, settings, self.detail_reader.environment or {})
+        return Reading(assembled(raw), self.transport, self.detail_reader)
 
 
 def read(transport: Transport, settings: Settings, environment: Mapping[str, str]) -> RawSnapshot:

@@ -1,4 +1,4 @@
-"""Gathers what an explanation is about: a situation, and the state of each live host."""
+"""Gathers what an explanation is about: a context, and the state of each live host."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
@@ -9,13 +9,13 @@ from pic.cluster.status import StatusRow
 from pic.core.json_values import Raw
 from pic.model.endpoints import NOT_LISTED, Endpoints
 from pic.model.problems import ReadyState
-from pic.model.published import Depth
+from pic.model.published import DetailLevel
 from pic.planning.explain.chain import Chains
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.planning.explain.steps import Step, as_recorded
 from pic.planning.trail import FullTrail
 from pic.run import published_status
-from pic.run.situation import RunContext, gather, read_deeper
+from pic.run.run_context import RunContext, gather, read_in_detail
 from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
 from pic.run.status_checks import records
@@ -23,7 +23,7 @@ from pic.settings.kinds import RESOURCE, SERVICE
 
 
 @dataclass(frozen=True)
-class World:
+class StackStatus:
     """What the question is asked about, and what the operator says about each object.
 
     Attributes:
@@ -31,7 +31,7 @@ class World:
         is_recorded: Whether it was read from a snapshot file.
     """
 
-    situation: RunContext
+    context: RunContext
     rows: Mapping[tuple[str, str], StatusRow] = field(default_factory=dict)
     objects: Sequence[Raw] = ()
     by_plan: bool = True
@@ -40,7 +40,7 @@ class World:
 
     @cached_property
     def _chains(self) -> Chains:
-        return Chains(self.situation.snapshot, self.situation.settings, self.endpoints)
+        return Chains(self.context.snapshot, self.context.settings, self.endpoints)
 
     def row(self, explained: Explanation) -> StatusRow | None:
         """Return what the operator says about the object of a host; None for nothing."""
@@ -61,7 +61,7 @@ class World:
         return {name: shown[name] for name in ("readiness", "phase", "message", "url", "binding")}
 
 
-def read(config: StackConfig, sources: Sources) -> World:
+def read(config: StackConfig, sources: Sources) -> StackStatus:
     """Read the cluster, a snapshot file or manifest files, and plan.
 
     Raises:
@@ -69,53 +69,53 @@ def read(config: StackConfig, sources: Sources) -> World:
         ClusterError: The cluster could not be read completely.
     """
     if sources.offline:
-        return World(gather(config, sources, FullTrail))
+        return StackStatus(gather(config, sources, FullTrail))
     after, _, live = sources.proposed(config.settings)
     # A host lacks nothing that only a branch asks for.
     objects = live.objects.get(RESOURCE, ())
-    world = world_of(gather(config, after, FullTrail), objects, by_plan=not sources.branch)
+    stack_status = status_of(gather(config, after, FullTrail), objects, by_plan=not sources.branch)
     if sources.snapshot or sources.branch:
-        return replace(world, is_recorded=bool(sources.snapshot))
-    return with_endpoints(world, live.objects.get(SERVICE, ()))
+        return replace(stack_status, is_recorded=bool(sources.snapshot))
+    return with_endpoints(stack_status, live.objects.get(SERVICE, ()))
 
 
-def with_endpoints(world: World, services: Sequence[Raw]) -> World:
+def with_endpoints(stack_status: StackStatus, services: Sequence[Raw]) -> StackStatus:
     """List the endpoints of all Services, once for all hosts."""
-    situation = world.situation
-    endpoints = endpoint_slices.read(situation.transport, situation.settings, services)
-    return replace(world, endpoints=endpoints)
+    context = stack_status.context
+    endpoints = endpoint_slices.read(context.transport, context.settings, services)
+    return replace(stack_status, endpoints=endpoints)
 
 
-def world_of(situation: RunContext, objects: Sequence[Raw], *, by_plan: bool = True) -> World:
-    """Return a situation with the state of its hosts."""
-    report = published_status.report(situation, objects, by_plan=by_plan)
-    return World(situation, {row.key: row for row in report.rows}, objects, by_plan)
+def status_of(context: RunContext, objects: Sequence[Raw], *, by_plan: bool = True) -> StackStatus:
+    """Return a context with the state of its hosts."""
+    report = published_status.report(context, objects, by_plan=by_plan)
+    return StackStatus(context, {row.key: row for row in report.rows}, objects, by_plan)
 
 
-def with_ways_in(world: World, explained: Iterable[Explanation]) -> World:
+def with_all_access(stack_status: StackStatus, explained: Iterable[Explanation]) -> StackStatus:
     """Read every way into some hosts, by several requests for each that is in Pangolin itself."""
     ids = frozenset(it.live.published for it in explained if it.live and it.live.published)
     if not ids:
-        return world
-    situation = read_deeper(world.situation, ids, Depth.WHOLE)
-    deeper = world_of(situation, world.objects, by_plan=world.by_plan)
-    return replace(world, situation=situation, rows=deeper.rows)
+        return stack_status
+    context = read_in_detail(stack_status.context, ids, DetailLevel.WHOLE)
+    deeper = status_of(context, stack_status.objects, by_plan=stack_status.by_plan)
+    return replace(stack_status, context=context, rows=deeper.rows)
 
 
-def explainer(situation: RunContext, planned: RunContext | None = None) -> Explainer:
-    """Return what explains each host of a situation that was gathered with a `FullTrail`.
+def explainer(context: RunContext, planned: RunContext | None = None) -> Explainer:
+    """Return what explains each host of a context that was gathered with a `FullTrail`.
 
     Args:
-        situation: All that was read.
+        context: All that was read.
         planned: The same as the next run plans it, if that reads less.
     """
-    trail, memory = situation.trail, situation.memory
+    trail, memory = context.trail, context.memory
     if not isinstance(trail, FullTrail):
         raise TypeError("only a FullTrail can explain a plan")
-    snapshot, plan, changes = situation.snapshot, situation.plan, situation.changes
-    failing = (it for it in records.rows(situation) if it.state == ReadyState.ERROR)
+    snapshot, plan, changes = context.snapshot, context.plan, context.changes
+    failing = (it for it in records.rows(context) if it.state == ReadyState.ERROR)
     errors = {(it.host, it.family): it.message for it in failing}
     hosts = memory.register.hosts
-    offered = {it.digest for it in (planned or situation).plan.held}
+    offered = {it.digest for it in (planned or context).plan.held}
     unoffered = frozenset(it.digest for it in plan.held) - offered
-    return Explainer(snapshot, situation.settings, plan, changes, trail, hosts, errors, unoffered)
+    return Explainer(snapshot, context.settings, plan, changes, trail, hosts, errors, unoffered)

@@ -21,7 +21,7 @@ def memory_of(config: StackConfig, snapshot: Snapshot) -> Memory:
     return recall(snapshot, config.ownership, config.settings)
 
 
-def decided(config: StackConfig, snapshot: Snapshot) -> Snapshot:
+def with_ownership(config: StackConfig, snapshot: Snapshot) -> Snapshot:
     """Return a snapshot in which the register decides whose hosts and DNS records are."""
     snapshot = set_apart(snapshot, config.settings)
     if config.sources is not None:
