@@ -36,7 +36,7 @@ from pic.model.names import BUCKET_TYPE
 from pic.model.register import Register
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
-from pic.planning.ownership import twins
+from pic.planning.ownership import markers
 from pic.run import pending_deletions, readers, run_context, stack_config
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
@@ -177,11 +177,11 @@ def _refuse_shared(config: StackConfig, registers: Mapping[str, Register]) -> No
     settings = config.settings
     if not settings.capabilities.records:
         return
-    theirs = twins.records_of_twins(registers, config.ownership, settings)
+    theirs = markers.records_of_same_id(registers, config.ownership, settings)
     if shared := theirs.keys() & registers.get(config.label, Register()).records.keys():
         raise RefusedError(
             f"Stack {theirs[min(shared)]} has the same {wording.setting('stackId')}, and also has"
-            f" these records: {twins.listed(shared)}. Nothing was changed. Run"
+            f" these records: {markers.listed(shared)}. Nothing was changed. Run"
             f" {wording.command('destroy')}, which leaves them."
         )
 

@@ -400,7 +400,7 @@ class LiveRecord:
             share, and nothing has shown that this stack made it. `pic.targets.pihole.live`
             decides. Until then `ours` is true.
         maker: Which other pic made it. If it is ours, this stack did so in another cluster.
-        doubt: Why its marker does not prove that it is ours (`pic.planning.ownership.twins`).
+        doubt: Why its marker does not prove that it is ours (`pic.planning.ownership.markers`).
         stack_id: The id in the marker of that other pic; empty if it has none.
     """
 

@@ -35,10 +35,10 @@ from pic.model.plan import (
 from pic.model.register import HostEntry
 from pic.model.serialise import Json
 from pic.planning.hosts.weakening import lost
-from pic.planning.ownership import confirming, departures
+from pic.planning.ownership import change_reasons, unconfirmed_writes
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, OwnerKind
-from pic.planning.ownership.registering import changed_buckets
+from pic.planning.ownership.next_register import changed_buckets
 
 
 @frozen
@@ -82,7 +82,7 @@ def record_changes(live: Sequence[LiveRecord] | None, planned: Sequence[Record])
         return RecordChanges(planned_count=len(planned))
     planned_keys = {record.key for record in planned}
     # Pi-hole keeps its records in a plain list, so the same line may occur twice.
-    unique = set(departures.counted(live, set(map(record_id, planned))))
+    unique = set(change_reasons.counted(live, set(map(record_id, planned))))
     ours = sorted(unique, key=_record_order)
     live_keys = {record.key for record in ours}
     ordered = sorted(planned, key=_record_order)
@@ -487,7 +487,7 @@ def between(
         departures={**_given_up(changes, plan.held), **plan.departures},
         weakenings=plan.weakenings,
         unread=plan.unread,
-        collected=departures.collected(plan, memory.stored, snapshot.live),
+        collected=change_reasons.collected(plan, memory.stored, snapshot.live),
         # A plain `pulumi up` may have made a change since it failed.
         failed={name: failures[name] for name in sorted(changes.names & failures.keys())},
         record_versions=dict(_versions(changes.records.removed, memory)),
@@ -587,7 +587,7 @@ class _Comparison:
     def doubted_locks(
         self, resource: Resource, live: LiveResource, others: Sequence[FieldChange]
     ) -> Iterator[FieldChange]:
-        for lock, why in confirming.doubted_locks(resource, live, self.memory):
+        for lock, why in unconfirmed_writes.unverified_locks(resource, live, self.memory):
             path = f"spec.access.{NAMES[lock]}"
             if all(it.path != path for it in others):
                 yield FieldChange(path, why, resource.spec.access.locks[lock])

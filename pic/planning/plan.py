@@ -12,9 +12,9 @@ from pic.model.notices import Notice, Reason, Ref, SourceAccount
 from pic.model.plan import Plan
 from pic.planning import read_failures
 from pic.planning.explain import accounting
-from pic.planning.guard import judge, register_room
+from pic.planning.guard import judge, register_capacity
 from pic.planning.hosts import abilities, api_host
-from pic.planning.ownership import rebuild, registering
+from pic.planning.ownership import next_register, rebuild
 from pic.planning.ownership.memory import Planner, PlanRequest
 from pic.planning.sources import files, secret_names, unreadable, unused
 from pic.planning.trail import FullTrail, NoticeLog, Trail
@@ -55,8 +55,8 @@ def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None
     ):
         notices.put(notice)
     if request.memory.ownership.stack:
-        plan = judge.judge(request, register_room.fitted(request, plan, notices), notices)
-        registering.report(request, notices)
+        plan = judge.judge(request, register_capacity.fitted(request, plan, notices), notices)
+        next_register.report(request, notices)
         rebuild.report(request, plan, notices)
     for planner in planners:
         plan = planner.finish(request, plan, notices)

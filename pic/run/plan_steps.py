@@ -7,7 +7,7 @@ from pic.model.plan import Plan, Snapshot
 from pic.planning import changes as comparing
 from pic.planning.changes import Changes
 from pic.planning.hosts import api_host
-from pic.planning.ownership import twins
+from pic.planning.ownership import markers
 from pic.planning.ownership.memory import Memory, recall
 from pic.planning.sources.unreadable import set_apart
 from pic.planning.trail import Trail
@@ -71,6 +71,6 @@ def changes_for(config: StackConfig, snapshot: Snapshot, plan: Plan) -> Changes:
     is_missing = any(it.name == namespace and not it.exists for it in snapshot.namespaces or ())
     return replace(
         changes,
-        namesake=twins.namesake(snapshot, config.ownership, config.settings),
+        namesake=markers.stack_with_same_marker(snapshot, config.ownership, config.settings),
         missing_namespace=namespace if is_missing else "",
     )

@@ -22,7 +22,7 @@ from pic.model.notices import Notice, Reason
 from pic.model.plan import FIELD_MANAGER, LiveResource, Resource, record_id
 from pic.model.resource_id import ResourceId
 from pic.model.writes import BEGUN, NO_WRITES, Writes, only_empty, unnoted_form
-from pic.planning.ownership import confirming
+from pic.planning.ownership import unconfirmed_writes
 from pic.planning.ownership.memory import USABLE, Memory
 from pic.report import event_texts
 from pic.run.run_context import RunContext, list_published
@@ -75,7 +75,7 @@ def _ended(resource: Resource, memory: Memory) -> Access:
     """Return the parts that pic has set for a host, and that its next entry no longer names."""
     entry = memory.register.hosts.get(resource.host)
     had = access.as_json(entry.access if entry else NO_ACCESS)
-    earlier = access.as_json(memory.ended(resource.host))
+    earlier = access.as_json(memory.access_to_clear(resource.host))
     asked = access.as_json(resource.spec.access)
     return only_empty({**earlier, **{it: asked[it] for it in asked if it in had or it in earlier}})
 
@@ -135,7 +135,11 @@ def _confirmed(context: RunContext, done: Collection[str], *, is_registered: boo
 
     def is_open(host: str) -> bool:
         resource, live = planned.get(host), lives.get(host)
-        if resource and live and confirming.left(resource, live, memory) != NO_ACCESS:
+        if (
+            resource
+            and live
+            and unconfirmed_writes.uncleared_access(resource, live, memory) != NO_ACCESS
+        ):
             return True
         if host in done:
             return bool(resource and resource.spec.access.locks) and host not in written
@@ -154,7 +158,7 @@ def _confirmed(context: RunContext, done: Collection[str], *, is_registered: boo
         for number, locks in staying.items()
     }
     return Writes(
-        {host: memory.ended(host) for host in hosts if is_open(host)},
+        {host: memory.access_to_clear(host) for host in hosts if is_open(host)},
         lock_ids={key: it for key, it in (lock_ids | dict(written.values())).items() if it},
     )
 

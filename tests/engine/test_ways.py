@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.planning.ownership.confirming import BY_OTHERS
+from pic.planning.ownership.unconfirmed_writes import BY_OTHERS
 from pic.snapshot import failures, register
 from tests.engine.component_project import open_project
 from tests.engine.published import public_stage

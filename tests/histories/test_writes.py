@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from pic.planning.ownership.confirming import BY_OTHERS
+from pic.planning.ownership.unconfirmed_writes import BY_OTHERS
 from pic.snapshot import failures, register
 from tests.histories import dashboard
 from tests.histories.replaying import new_world

@@ -24,7 +24,7 @@ from pic.model.names import (
     register_name,
 )
 from pic.model.register import Register
-from pic.planning.ownership import registering
+from pic.planning.ownership import next_register
 from pic.snapshot import failures, pangolin, register
 from tests.support import memories
 from tests.support.planted import TOKEN
@@ -290,7 +290,7 @@ def config_maps(*live: Mapping[str, object]) -> list[dict[str, Any]]:
     remembered = memories.register(
         (
             replace(
-                registering.entry_of_live(it), source=f"Ingress/{it.labels[NAME_LABEL]}", serial=1
+                next_register.entry_of_live(it), source=f"Ingress/{it.labels[NAME_LABEL]}", serial=1
             )
             for it in objects
             # Only objects of this stack, and no others.

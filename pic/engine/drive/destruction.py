@@ -19,7 +19,7 @@ from pic.model.plan import Plan, Record, record_id
 from pic.model.register import Register, RegisterStatus
 from pic.planning import changes as comparing
 from pic.planning.changes import Changes
-from pic.planning.ownership import departures, twins
+from pic.planning.ownership import change_reasons, markers
 from pic.planning.ownership.memory import Memory
 from pic.run.run_context import RunContext, read_settings, with_own_records
 from pic.settings.targets import capabilities
@@ -37,10 +37,10 @@ def full_removal(context: RunContext) -> Changes:
     if memory.stored.status is RegisterStatus.READ and snapshot.records:
         inferred = _inferred_records(memory)
         known = (it for it in snapshot.records if record_id(it) not in inferred)
-        proven = tuple(it for it in known if it.doubt != twins.UNPROVEN)
+        proven = tuple(it for it in known if it.doubt != markers.UNPROVEN)
         snapshot = replace(snapshot, records=proven)
     changes = comparing.between(snapshot, Plan(), config.label, memory)
-    unclear = tuple(filter(departures.is_unclear, snapshot.records or ()))
+    unclear = tuple(filter(change_reasons.is_unclear, snapshot.records or ()))
     records = replace(
         changes.records,
         live_count=changes.records.live_count + len(unclear),
@@ -128,10 +128,10 @@ class Destruction:
             yield f"pic did not delete {counted(len(urns))} that another stack has taken over", urns
         if shared := kept_resources.shared_records(self.context, state):
             warning = f"pic did not delete the records that {shared[min(shared)].doubt}"
-            yield f"{warning}: {twins.listed(shared)}", [state.records[it].urn for it in shared]
+            yield f"{warning}: {markers.listed(shared)}", [state.records[it].urn for it in shared]
         if names := (_inferred_records(self.context.memory) & state.records.keys()) - {*shared}:
             warning = "pic did not delete the records that only have the marker of this stack"
-            yield f"{warning}: {twins.listed(names)}", [state.records[it].urn for it in names]
+            yield f"{warning}: {markers.listed(names)}", [state.records[it].urn for it in names]
 
     def _register(self, state: StackState) -> Register | None:
         """Return the register as it is, unless this run has to leave it alone."""

@@ -22,7 +22,7 @@ from pic.engine.prepare import (
 )
 from pic.model.plan import LiveResource
 from pic.planning.guard import refusals as guard
-from pic.planning.ownership import registering
+from pic.planning.ownership import next_register
 from pic.run.run_context import RunContext, only_closings, read_settings, with_own_records
 
 
@@ -176,7 +176,7 @@ def _with_strays(context: RunContext, state: StackState, way: RunMode) -> RunCon
             # They stay until `pic up` runs.
             remarks = (*context.config.remarks, *strays.notices())
             stored = context.memory.stored
-            plan = registering.with_records_left(context.plan, stored, strays.records)
+            plan = next_register.with_records_left(context.plan, stored, strays.records)
             return replace(context, config=replace(context.config, remarks=remarks), plan=plan)
         case _:
             assert_never(way)

@@ -41,7 +41,7 @@ def with_locks(context: RunContext, state: StackState) -> RunContext:
             elif lock in vouched and lock not in noted and memory.is_confirmed(live.host):
                 ids[lock] = vouched[lock]
             else:
-                unconfirmed.setdefault(resource.host, memory.ended(resource.host))
+                unconfirmed.setdefault(resource.host, memory.access_to_clear(resource.host))
         lock_ids |= {live.published: ids} if ids else {}
     writes = replace(before, lock_ids=lock_ids, unconfirmed=unconfirmed)
     if writes == before:

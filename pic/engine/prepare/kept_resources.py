@@ -21,8 +21,8 @@ from pic.model.ingress import Deletion
 from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import KIND, LiveRecord, LiveResource, record_id
+from pic.planning.ownership.markers import UNPROVEN
 from pic.planning.ownership.memory import OwnerKind
-from pic.planning.ownership.twins import UNPROVEN
 from pic.planning.sources.deletions import description
 from pic.report import hosts_output
 from pic.run.run_context import RunContext

@@ -15,7 +15,7 @@ from pic.model.names import SOURCE_KINDS
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Family, LiveRecord, Maker, Record, Snapshot, record_id
 from pic.model.register import RegisterStatus
-from pic.planning.dns import rivals
+from pic.planning.dns import stack_conflicts
 from pic.planning.dns.addresses import Statuses
 from pic.planning.dns.requests import (
     DnsRequest,
@@ -24,7 +24,7 @@ from pic.planning.dns.requests import (
     report_misplaced,
     requests_of_all,
 )
-from pic.planning.ownership import conflicts, twins
+from pic.planning.ownership import conflicts, markers
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.sources import deletions
 from pic.planning.trail import NoticeLog, Problem
@@ -303,8 +303,8 @@ def _may_declare(record: Record, ingress: Ingress, context: _Context) -> bool:
     """Say whether a record can be declared, and report the records that other clients made."""
     others = context.live.others(record.key)
     ours, memory = context.live.is_ours(record.key), context.memory
-    if memory and memory.neighbours and context.is_read:
-        of_stack = rivals.problem(record, others, memory, is_live=ours)
+    if memory and memory.other_stacks and context.is_read:
+        of_stack = stack_conflicts.problem(record, others, memory, is_live=ours)
         if of_stack and of_stack.reason is Reason.HOST_CONFLICT:
             context.notices.refuse_record(ingress, record.host, of_stack)
             return False
@@ -368,7 +368,7 @@ def _report_edited(request: PlanRequest, live: Sequence[LiveRecord], notices: No
     shared = (it for it in live if not it.alone and it.maker is Maker.UNKNOWN)
     if edited := {record_id(it) for it in shared if (record_id(it), it.ip) in made} - ours:
         message = (
-            f"the line of {twins.listed(edited)} was edited in Pi-hole, so pic no longer changes"
+            f"the line of {markers.listed(edited)} was edited in Pi-hole, so pic no longer changes"
             " or deletes it. Delete the line, put your own names on another line, and"
             f" {wording.step(Deploy())}"
         )

@@ -12,8 +12,8 @@ from collections.abc import Sequence
 
 from pic.model.notices import Verdict
 from pic.model.register import AWAITED, INFERRED
-from pic.planning.guard.holding import Draft
-from pic.planning.guard.subjects import GuardedChange, HostSubjects, Records
+from pic.planning.guard.holds import PlanBuilder
+from pic.planning.guard.subjects import GuardedChange, HostSubjects, RecordSubjects
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.settings.parse import Settings, Tenants
 
@@ -28,9 +28,9 @@ def is_marked(change: GuardedChange, memory: Memory) -> bool:
 def after(
     request: PlanRequest,
     waiting: Sequence[GuardedChange],
-    draft: Draft,
+    draft: PlanBuilder,
     hosts: HostSubjects,
-    records: Records,
+    records: RecordSubjects,
 ) -> dict[str, tuple[str, ...]]:
     """Return the marks that hosts and records have after a run."""
     register = request.memory.register
@@ -51,7 +51,7 @@ def after(
     return {name: tuple(sorted(marks[name])) for name in marks}
 
 
-def _is_decided(name: str, draft: Draft) -> bool:
+def _is_decided(name: str, draft: PlanBuilder) -> bool:
     """Say whether a run follows the sources of a subject. If not, it cannot see a change undone."""
     if name in draft.resources:
         return not draft.resources[name].held

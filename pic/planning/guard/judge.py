@@ -17,23 +17,23 @@ from pic.model.notices import Held, Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Plan, Resource, record_id
 from pic.model.policy import OPEN
 from pic.model.register import GoneBy, Register, moment, timestamp
-from pic.planning.guard import closings, hold_marks, protection, refused_run, removals
+from pic.planning.guard import added_protection, hold_marks, refused_run, removals, widened_hosts
 from pic.planning.guard.approvals import SETTING, Approvals
 from pic.planning.guard.digests import Digests
-from pic.planning.guard.holding import Draft
+from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subjects import (
     REMOVALS,
-    DnsRecord,
     GuardedChange,
     HostSubjects,
-    Records,
+    RecordSubject,
+    RecordSubjects,
     ids_of,
 )
 from pic.planning.guard.verdicts import Verdicts
 from pic.planning.hosts import weakening
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.ownership.registering import Registrar
+from pic.planning.ownership.next_register import RegisterBuilder
 from pic.planning.trail import NoticeLog
 
 if TYPE_CHECKING:
@@ -82,7 +82,7 @@ class _Guard:
                 unmoved[host] = live_form(lives[0])
         self._hosts = HostSubjects(request, self._inventory, self._asked | unmoved)
         records = {record_id(record): record for record in plan.records}
-        self._records = Records(request, records, trail.perhaps_wanted)
+        self._records = RecordSubjects(request, records, trail.perhaps_wanted)
         self._sharing = _sharing(request, self._hosts, notices)
         self._digests = Digests(request, self._sharing.routes if self._sharing else None)
         self._approvals = Approvals(request, self._digests, trail)
@@ -110,21 +110,21 @@ class _Guard:
             Verdicts(self._request, self._records, self._trail, moved),
         )
 
-    def declare(self, decision: _Decision) -> Draft:
+    def declare(self, decision: _Decision) -> PlanBuilder:
         """Leave out what waits. Whatever keeps a host as it is, what closes it still arrives."""
         request, hosts, notices = self._request, self._hosts, self._notices
-        draft = Draft(dict(hosts.planned), dict(self._records.planned))
+        draft = PlanBuilder(dict(hosts.planned), dict(self._records.planned))
         draft.hold(decision.waiting)
         if request.closes_only:
             refused_run.restrict(draft, request, hosts, self._trail)
-        closings.add(draft, request, hosts, self._asked, self._trail)
+        added_protection.add(draft, request, hosts, self._asked, self._trail)
         draft.block_unfinished_moves(hosts, notices)
         if self._sharing:
             self._sharing.settle(draft, decision.passing)
         resources = {host: _with_unmanaged(it, hosts) for host, it in draft.resources.items()}
-        return replace(draft, resources=protection.expressed(request, resources, notices))
+        return replace(draft, resources=widened_hosts.expressed(request, resources, notices))
 
-    def remember(self, decision: _Decision, draft: Draft) -> Register | None:
+    def remember(self, decision: _Decision, draft: PlanBuilder) -> Register | None:
         """Return the next register."""
         request, hosts, of_hosts = self._request, self._hosts, decision.of_hosts
         approved = ids_of(it for it in decision.passing if it.verdict in REMOVALS)
@@ -146,7 +146,7 @@ class _Guard:
             untouched=draft.untouched,
             leaving=hosts.leaving(draft.resources),
             marks=hold_marks.after(request, decision.waiting, draft, hosts, self._records),
-            default_logins=protection.default_logins(request, hosts.planned, draft.resources),
+            default_logins=widened_hosts.default_logins(request, hosts.planned, draft.resources),
         )
         return registrar.register(draft.resources, draft.records, reasons)
 
@@ -154,7 +154,7 @@ class _Guard:
         """Return the subjects of which this run uses a digest."""
         return ids_of(decision.passing) | self._trail.joins.keys()
 
-    def report(self, decision: _Decision, draft: Draft, register: Register | None) -> Plan:
+    def report(self, decision: _Decision, draft: PlanBuilder, register: Register | None) -> Plan:
         """Add the notices, and return the judged plan."""
         request, notices, resources = self._request, self._notices, draft.resources
         # A used digest raises the serial, which the other digests of its subject name.
@@ -163,7 +163,7 @@ class _Guard:
         waiting = [_with_absence(it, draft) for it in waiting]
         for change in waiting:
             notices.put(_notice(change))
-        protection.report_opened(request, decision.of_hosts.opened, resources, notices)
+        widened_hosts.report_opened(request, decision.of_hosts.opened, resources, notices)
         if self._sharing:
             self._sharing.warn(resources, digests)
         held, planned = [_held(it, digests.of(it)) for it in waiting], self._hosts.planned
@@ -217,7 +217,7 @@ def _with_fate(
     return replace(change, reason=change.reason + _WITHHELD.format(fate), is_withheld=True)
 
 
-def _with_absence(change: GuardedChange, draft: Draft) -> GuardedChange:
+def _with_absence(change: GuardedChange, draft: PlanBuilder) -> GuardedChange:
     """Return a move that says so if neither namespace has the host or the record meanwhile."""
     subject = change.subject
     if not change.vacates or subject.id in draft.resources or subject.id in draft.records:
@@ -266,10 +266,10 @@ def _unmoved(
 
 def _registrar(
     request: PlanRequest, inventory: Inventory, waiting: Collection[str], used: Collection[str]
-) -> Registrar:
+) -> RegisterBuilder:
     state, published = request.snapshot.state, request.snapshot.published
     members = published.members if published else None
-    return Registrar(
+    return RegisterBuilder(
         request.memory,
         inventory,
         request.settings,
@@ -303,7 +303,7 @@ def _kept(change: GuardedChange) -> str:
         return "stays"
     if change.vacates or change.subject.live is None:
         return "is reserved for"
-    is_address = isinstance(change.subject, DnsRecord) and change.verdict is not Verdict.MOVED
+    is_address = isinstance(change.subject, RecordSubject) and change.verdict is not Verdict.MOVED
     return "stays at" if is_address or change.verdict is Verdict.RETARGETED else "stays in"
 
 

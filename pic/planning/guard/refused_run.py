@@ -4,16 +4,16 @@ from dataclasses import replace
 
 from pic.model.plan import Plan, Record, record_id
 from pic.planning.changes import between
-from pic.planning.guard import closings
-from pic.planning.guard.holding import Draft, Hold, as_it_is
+from pic.planning.guard import added_protection
+from pic.planning.guard.holds import Hold, PlanBuilder, as_it_is
 from pic.planning.guard.subjects import HostSubject, HostSubjects
-from pic.planning.ownership import departures
+from pic.planning.ownership import change_reasons
 from pic.planning.ownership.inventory import live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.trail import Trail
 
 
-def restrict(draft: Draft, request: PlanRequest, hosts: HostSubjects, trail: Trail) -> None:
+def restrict(draft: PlanBuilder, request: PlanRequest, hosts: HostSubjects, trail: Trail) -> None:
     """Keep each live host and record as it is, but for blocks and first logins. Create nothing."""
     changing, register = _changing(draft, request), request.memory.register
     for name in {*draft.resources, *draft.withheld, *register.hosts, *hosts.live_ids} - {""}:
@@ -34,7 +34,7 @@ def restrict(draft: Draft, request: PlanRequest, hosts: HostSubjects, trail: Tra
     draft.untouched.update(register.records)
 
 
-def _changing(draft: Draft, request: PlanRequest) -> frozenset[str]:
+def _changing(draft: PlanBuilder, request: PlanRequest) -> frozenset[str]:
     plan, has_owners = Plan(tuple(draft.resources.values())), request.settings.owner_references
     changes = between(
         request.snapshot, plan, request.stack, request.memory, owner_references=has_owners
@@ -42,18 +42,18 @@ def _changing(draft: Draft, request: PlanRequest) -> frozenset[str]:
     return changes.names
 
 
-def _kept(host: HostSubject, draft: Draft) -> Hold:
+def _kept(host: HostSubject, draft: PlanBuilder) -> Hold:
     kept, planned = as_it_is(host), draft.resources.get(host.id)
     if kept.resource is None or kept.withheld or host.live is None:
         return kept
     if planned is None or host.is_moved_by(planned):
         return kept
-    resource = closings.closed(kept.resource, host.live, planned.spec.policy)
+    resource = added_protection.closed(kept.resource, host.live, planned.spec.policy)
     if withheld := draft.withheld.get(host.id):
         return Hold(resource, replace(withheld, resource=resource))
     return Hold(resource)
 
 
-def _live_records(draft: Draft, request: PlanRequest) -> dict[str, Record]:
-    live = departures.counted(request.snapshot.records or (), draft.records)
+def _live_records(draft: PlanBuilder, request: PlanRequest) -> dict[str, Record]:
+    live = change_reasons.counted(request.snapshot.records or (), draft.records)
     return {record_id(it): Record(it.host, it.ip, (), held=True) for it in live}

@@ -21,12 +21,12 @@ from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
 from pic.model.secrets import Stamp
-from pic.planning.hosts import protections, rivals, weakening
-from pic.planning.ownership import conflicts, departures, moves
+from pic.planning.hosts import protections, stack_conflicts, weakening
+from pic.planning.ownership import change_reasons, conflicts, moves
 from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.markers import UNPROVEN
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.ownership.registering import entry_of_live, tunnel_of
-from pic.planning.ownership.twins import UNPROVEN
+from pic.planning.ownership.next_register import entry_of_live, tunnel_of
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import Switch
 from pic.settings.parse import Settings
@@ -136,7 +136,7 @@ class HostSubject:
         named = _named(old, entry.declared), _named(new, planned.spec.policy)
         asking = planned.owners[0].about.title
         reason = f"{asking} asks for the host from another namespace"
-        if moves.changes_hands(entry, planned):
+        if moves.changes_owners(entry, planned):
             old = _within(entry.owners_in_words, self.stack)
             if planned.tenants:
                 new = " and ".join(planned.tenants)
@@ -191,7 +191,7 @@ class HostSubject:
 
 
 @frozen
-class DnsRecord:
+class RecordSubject:
     """A DNS record that pic remembers or has live. Its members are those of `HostSubject`."""
 
     id: str
@@ -256,7 +256,7 @@ class DnsRecord:
         return (live.ip, planned.ip) if live and planned and live.ip != planned.ip else None
 
 
-Subject = HostSubject | DnsRecord
+Subject = HostSubject | RecordSubject
 
 
 @frozen
@@ -380,7 +380,7 @@ class HostSubjects:
         if known := self.known.get(resource.host):
             return known
         objects = self._others(resource.host, resource)
-        entry = entry_of_live(objects[0]) if objects else self._memory.last(resource.host)
+        entry = entry_of_live(objects[0]) if objects else self._memory.last_entry(resource.host)
         return self._host(entry, None, resource) if entry else None
 
     def current(self, resource: Resource) -> LiveResource | None:
@@ -410,7 +410,7 @@ class HostSubjects:
 
         It stays if its owner only asks for it through a Gateway of another namespace, or back.
         """
-        return moves.changes_hands(self.known[host].entry, self.planned[host])
+        return moves.changes_owners(self.known[host].entry, self.planned[host])
 
     def is_disabled(self, subject: Subject) -> bool:
         """Say whether every Ingress of a live host has switched pic off."""
@@ -425,7 +425,7 @@ class HostSubjects:
 
     def yields(self, subject: Subject) -> bool:
         """Say whether a live host goes because another stack had it first."""
-        conflict = rivals.conflict_over(subject.id, self._inventory, self._memory)
+        conflict = stack_conflicts.conflict_over(subject.id, self._inventory, self._memory)
         return conflict is not None and conflict.is_lost
 
     def collected(self, staying: Collection[str]) -> Iterator[str]:
@@ -454,7 +454,7 @@ class HostSubjects:
         others = (it for it in self._others(host, planned) if it is not live)
         objects = (live, *others) if live else tuple(others)
         is_confirmed = self._memory.is_confirmed(host)
-        ended = self._memory.ended(host)
+        ended = self._memory.access_to_clear(host)
         unnamed = (it for it in LOCKS if it not in entry.access.locks)
         ending = frozenset(it for it in unnamed if getattr(ended, it) is not None)
         # An operator's object says itself whose it is.
@@ -483,7 +483,7 @@ class HostSubjects:
         return has_kind and self._settings.reads(kind)
 
 
-class Records:
+class RecordSubjects:
     """The DNS records of a plan, by their id. Its members are those of `HostSubjects`."""
 
     def __init__(
@@ -492,7 +492,7 @@ class Records:
         self._perhaps_wanted = perhaps_wanted
         self._snapshot, self._memory = request.snapshot, request.memory
         records = request.snapshot.records
-        self._live = {record_id(it): it for it in departures.counted(records or (), planned)}
+        self._live = {record_id(it): it for it in change_reasons.counted(records or (), planned)}
         self.planned = planned
         # Records that were not read cannot be judged, and no run deploys them.
         self.known = {} if records is None else {it: self._subject(it) for it in planned}
@@ -510,11 +510,11 @@ class Records:
         """Return why a removal over the limit is held."""
         return f"the removals would exceed the limit for records ({wording.setting('maxRemovals')})"
 
-    def gone(self, staying: Collection[str]) -> Iterator[DnsRecord]:
+    def gone(self, staying: Collection[str]) -> Iterator[RecordSubject]:
         """Yield each live record that pic would delete."""
         return map(self._subject, sorted(self.live_ids.difference(staying)))
 
-    def live(self, name: str) -> DnsRecord | None:
+    def live(self, name: str) -> RecordSubject | None:
         """Return a record that is live, whether it is planned or not; else None."""
         return self._subject(name) if name in self._live else None
 
@@ -541,7 +541,7 @@ class Records:
     def _foreign(self) -> Mapping[str, list[LiveRecord]]:
         """The records of others that have the id of one of ours."""
         found: dict[str, list[LiveRecord]] = {}
-        for record in (self._snapshot.records or ()) if self._memory.neighbours else ():
+        for record in (self._snapshot.records or ()) if self._memory.other_stacks else ():
             if not record.ours and record_id(record) in self._live:
                 found.setdefault(record_id(record), []).append(record)
         return found
@@ -550,16 +550,16 @@ class Records:
     def _never_removed(self) -> Collection[str]:
         """The records that may not be ours, or that an Ingress may want which pic cannot read."""
         live = self._live.values()
-        sure = set(map(record_id, departures.counted(live, ())))
+        sure = set(map(record_id, change_reasons.counted(live, ())))
         return (self.live_ids - sure) | self.live_ids.intersection(self._perhaps_wanted)
 
-    def _subject(self, name: str) -> DnsRecord:
+    def _subject(self, name: str) -> RecordSubject:
         if name not in self._live and (theirs := self._memory.inherited_record(name)):
-            return DnsRecord(name, theirs.entry, None, self.planned.get(name), theirs.stack)
+            return RecordSubject(name, theirs.entry, None, self.planned.get(name), theirs.stack)
         entry = self._memory.record(name) or RecordEntry(name, "", "")
         live = self._live.get(name)
         is_awaited = live is not None and (live.doubt == UNPROVEN or self._memory.is_awaited(name))
-        return DnsRecord(name, entry, live, self.planned.get(name), is_awaited=is_awaited)
+        return RecordSubject(name, entry, live, self.planned.get(name), is_awaited=is_awaited)
 
 
 def is_outside(namespace: str | None, settings: Settings) -> bool:

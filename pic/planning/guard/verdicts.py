@@ -7,13 +7,13 @@ from pic.core import wording
 from pic.model.notices import Verdict
 from pic.model.policy import OPEN, Part
 from pic.model.widening import widenings
-from pic.planning.guard import hold_marks, protection, removals, shadowing
+from pic.planning.guard import hold_marks, removals, server_names, widened_hosts
 from pic.planning.guard.removals import Removal
 from pic.planning.guard.subjects import (
     GuardedChange,
     HostSubject,
     HostSubjects,
-    Records,
+    RecordSubjects,
     Subject,
     ids_of,
     is_outside,
@@ -42,7 +42,7 @@ class Verdicts:
     def __init__(
         self,
         request: PlanRequest,
-        subjects: HostSubjects | Records,
+        subjects: HostSubjects | RecordSubjects,
         trail: Trail,
         permitted: Collection[str] = (),
     ) -> None:
@@ -76,7 +76,7 @@ class Verdicts:
     def _changes(self) -> list[GuardedChange]:
         return [
             *self._moves,
-            *shadowing.changes(self._request, self._subjects, ids_of(self._moves)),
+            *server_names.changes(self._request, self._subjects, ids_of(self._moves)),
             *self._weakened(),
             *self._beyond(self._retargeted(), self._limits.retargeted(self._subjects.count)),
             *self._awaited(),
@@ -138,7 +138,7 @@ class Verdicts:
         if not isinstance(hosts, HostSubjects):
             return []
         entries = (it for it in hosts.entries if not it.gone)
-        changes = list(protection.weakened(self._request, hosts, self._claimed))
+        changes = list(widened_hosts.weakened(self._request, hosts, self._claimed))
         if not changes:
             return []
         protected = sum(bool(widenings(it.policy, OPEN)) for it in entries)

@@ -19,7 +19,7 @@ from pic.model.notices import Reason, Verdict, digest_of
 from pic.model.plan import LiveResource
 from pic.model.policy import OPEN, AccessPolicy, declared
 from pic.model.register import HostEntry
-from pic.planning.hosts import access_merge, protections, rivals, weakening
+from pic.planning.hosts import access_merge, protections, stack_conflicts, weakening
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
@@ -140,9 +140,11 @@ def settle(
             # has edited its host, and it is no incumbent here.
             if made_for.get(live.key, host) == host
         }
-        if memory.neighbours and contenders:
+        if memory.other_stacks and contenders:
             is_live = any(not live.going for live in incumbents.values())
-            contenders = rivals.remaining(contenders, inventory, memory, notices, is_live=is_live)
+            contenders = stack_conflicts.remaining(
+                contenders, inventory, memory, notices, is_live=is_live
+            )
             if not contenders:
                 continue
         if is_shared:

@@ -17,7 +17,7 @@ def leaves_protecting_proxy(planned: Resource, inventory: Inventory) -> bool:
     # Behind a Gateway, the live object is in another namespace than the planned one.
     for live in inventory.ours_for(planned.host):
         entry = inventory.remembered(planned.host, live.namespace)
-        if entry is None or entry.proxy is None or moves.changes_hands(entry, planned):
+        if entry is None or entry.proxy is None or moves.changes_owners(entry, planned):
             continue
         if entry.proxy.logins or entry.proxy.filters:
             return addresses.isdisjoint(it.ip for it in live.spec.targets)

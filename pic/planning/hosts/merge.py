@@ -278,7 +278,7 @@ class Merger:
         if not any(claim.blocked for claim in contest.claims):
             sso = bool(self._protection(contest, asked)[0])
             asked = asked.ending(self._before(contest, asked))
-            asked = asked.over(self.inventory.ended(contest.host))
+            asked = asked.over(self.inventory.access_to_clear(contest.host))
         access = self.rules.known(asked).over(spec.access)
         before = weakening.after(kept, contest.live)
         wanted = declared(access, sso=sso, blocked=before.blocked, enabled=before.enabled)

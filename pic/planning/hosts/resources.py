@@ -18,7 +18,7 @@ from pic.planning.hosts.claims import Claim, Claims, Contest
 from pic.planning.hosts.contests import settle
 from pic.planning.hosts.routes import Resolver, Services
 from pic.planning.hosts.rules import HostRules
-from pic.planning.ownership import departures
+from pic.planning.ownership import change_reasons
 from pic.planning.ownership.inventory import Inventory, left_behind_notices, repaired_label_notices
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import deletions
@@ -62,7 +62,7 @@ def plan(request: PlanRequest, rules: HostRules, notices: NoticeLog) -> tuple[Re
         *absences.notices(),
     ):
         notices.put(notice)
-    departures.record(request, inventory, resources, notices.trail)
+    change_reasons.record(request, inventory, resources, notices.trail)
     return resources
 
 

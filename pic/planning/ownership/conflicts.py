@@ -14,7 +14,7 @@ from pic.core.frozen import frozen
 from pic.model.plan import LiveRecord
 from pic.model.register import RecordEntry, moment
 from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.neighbours import Entry, Theirs, has_yielded
+from pic.planning.ownership.other_stacks import Entry, OtherStackEntry, has_yielded
 
 
 class Resolution(StrEnum):
@@ -30,7 +30,7 @@ class Conflict(Generic[Entry]):
     """A host or a record that this stack and a rival have both created."""
 
     own: Entry
-    rival: Theirs[Entry]
+    other: OtherStackEntry[Entry]
     resolution: Resolution
 
     @property
@@ -39,21 +39,21 @@ class Conflict(Generic[Entry]):
         return self.resolution is Resolution.LOST
 
 
-def holder(others: Iterable[Theirs[Entry]]) -> Theirs[Entry] | None:
+def holder(others: Iterable[OtherStackEntry[Entry]]) -> OtherStackEntry[Entry] | None:
     """Return the oldest entry of another stack that still has the name."""
     return next((it for it in others if not it.entry.gone), None)
 
 
-def was_first(own: Entry | None, rival: Theirs[Entry], memory: Memory) -> bool:
+def was_first(own: Entry | None, rival: OtherStackEntry[Entry], memory: Memory) -> bool:
     """Say whether this stack still has a name, and registered it before a rival did."""
     return bool(own and not own.gone and not rival.precedes(own, memory.ownership.stack))
 
 
 def current(
     own: Entry | None,
-    others: Iterable[Theirs[Entry]],
+    others: Iterable[OtherStackEntry[Entry]],
     memory: Memory,
-    is_live: Callable[[Theirs[Entry]], bool],
+    is_live: Callable[[OtherStackEntry[Entry]], bool],
 ) -> Conflict[Entry] | None:
     """Return the conflict over a name that is live for this stack and for another one.
 
@@ -74,7 +74,9 @@ def current(
     return Conflict(own, rival, Resolution.LOST if is_lost else Resolution.WON)
 
 
-def recent(own: Entry, others: Iterable[Theirs[Entry]], memory: Memory) -> Conflict[Entry] | None:
+def recent(
+    own: Entry, others: Iterable[OtherStackEntry[Entry]], memory: Memory
+) -> Conflict[Entry] | None:
     """Return a conflict that the rival has ended lately, by removing what it had created."""
     gone = (it for it in others if memory.is_recent(it.entry.gone))
     rival = next((it for it in gone if _overlapped(it.entry, own)), None)

@@ -103,9 +103,9 @@ class Inventory:
         """Say whether the entry of a host is a fact, as `Memory.is_confirmed` does."""
         return self._memory.is_confirmed(host)
 
-    def ended(self, host: str) -> Access:
-        """Return what an unconfirmed write of a host was to end, as `Memory.ended` does."""
-        return self._memory.ended(host)
+    def access_to_clear(self, host: str) -> Access:
+        """Return the same as `Memory.access_to_clear`."""
+        return self._memory.access_to_clear(host)
 
     def remembered_tunnel(self, host: str, namespace: str) -> TunnelRef | None:
         """Return the tunnel that a host of a namespace has in the register, or None."""

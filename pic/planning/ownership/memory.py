@@ -33,7 +33,13 @@ from pic.model.register import (
 )
 from pic.model.widening import counted, restrict, widenings
 from pic.model.writes import NO_WRITES, Writes, ended_by
-from pic.planning.ownership.neighbours import Entry, Neighbours, Theirs, has_yielded, neighbours_of
+from pic.planning.ownership.other_stacks import (
+    Entry,
+    OtherStackEntry,
+    OtherStacks,
+    has_yielded,
+    other_stacks_of,
+)
 from pic.planning.trail import NoticeLog
 from pic.settings.kinds import register_namespace
 from pic.settings.parse import Settings, Tenants
@@ -198,7 +204,7 @@ class Memory:
         hosts: The host of each object that pic remembers, by the object's namespace and name.
         earlier_keys: Those of the stack in `pic:adoptFrom`; None if it has no register.
         now: The time of the API server; empty if it is unknown.
-        neighbours: The other stacks, but for that in `pic:adoptFrom`; None if there is none.
+        other_stacks: The other stacks, but for that in `pic:adoptFrom`; None if there is none.
         keeps_forms: Whether an entry has the form of its targets, as `Schema.shallow` asks.
         writes: The record of writes.
         carried: As in `StateMemory`.
@@ -212,7 +218,7 @@ class Memory:
     hosts: Mapping[tuple[str, str], str] = field(default_factory=dict)
     earlier_keys: frozenset[tuple[str, str]] | None = None
     now: str = ""
-    neighbours: Neighbours | None = None
+    other_stacks: OtherStacks | None = None
     keeps_forms: bool = False
     writes: Writes = NO_WRITES
     carried: Register = NO_REGISTER
@@ -244,7 +250,7 @@ class Memory:
         """Whether `pic:adoptFrom` names this stack, to keep what it made under another id."""
         return bool(self.ownership.earlier) and self.ownership.earlier == self.ownership.stack
 
-    def ended(self, host: str) -> Access:
+    def access_to_clear(self, host: str) -> Access:
         """Return an empty value for each part of access that an unconfirmed write was to end."""
         noted, unnoted = self.writes.unconfirmed.get(host, NO_ACCESS), self._unnoted(host)
         return noted.over(unnoted) if unnoted else noted
@@ -275,11 +281,11 @@ class Memory:
             return replace(theirs.entry, tunnel="", form="", moved_from="")
         return own if own and self._counts(own) else None
 
-    def last(self, host: str) -> HostEntry | None:
+    def last_entry(self, host: str) -> HostEntry | None:
         """Return a host's entry, even an expired one if it remembers a protection."""
         if entry := self.entry(host):
             return entry
-        theirs = self.neighbours.hosts(host) if self.neighbours else ()
+        theirs = self.other_stacks.hosts(host) if self.other_stacks else ()
         entries = (self.register.hosts.get(host), *(it.entry for it in theirs))
         kept = (it for it in entries if it and not has_yielded(it) and self.keeps(it))
         return max(kept, key=_recency, default=None)
@@ -293,15 +299,15 @@ class Memory:
             and bool(widenings(entry.policy, OPEN) or (entry.proxy and entry.proxy.logins))
         )
 
-    def inherited(self, host: str) -> Theirs[HostEntry] | None:
+    def inherited(self, host: str) -> OtherStackEntry[HostEntry] | None:
         """Return the entry of another stack that has a host now, or had it after this stack."""
-        if self.neighbours is None:
+        if self.other_stacks is None:
             return None
-        return self._successor(self.register.hosts.get(host), self.others(host))
+        return self._successor(self.register.hosts.get(host), self.other_entries(host))
 
     def _successor(
-        self, own: Entry | None, others: Iterable[Theirs[Entry]]
-    ) -> Theirs[Entry] | None:
+        self, own: Entry | None, others: Iterable[OtherStackEntry[Entry]]
+    ) -> OtherStackEntry[Entry] | None:
         """Return the entry of the stack that had a name last; None if that is this stack."""
         if own and not own.gone:
             return None
@@ -311,14 +317,14 @@ class Memory:
             return None
         return last
 
-    def others(self, host: str) -> list[Theirs[HostEntry]]:
+    def other_entries(self, host: str) -> list[OtherStackEntry[HostEntry]]:
         """Return what other stacks remember of a host, the one that had it first at the front."""
-        if self.neighbours is None:
+        if self.other_stacks is None:
             return []
-        own, lists = self.register.hosts.get(host), self.neighbours.lists
+        own, lists = self.register.hosts.get(host), self.other_stacks.lists
         return [
             it
-            for it in self.neighbours.hosts(host)
+            for it in self.other_stacks.hosts(host)
             if (self._counts(it.entry) or has_yielded(it.entry))
             and not (own and self._counts(own) and lists(it) and _supersedes(own, it.entry))
         ]
@@ -331,7 +337,7 @@ class Memory:
                 serial, since the digest of a held change names them.
             yielded: The hosts that go because another stack had them first (`has_yielded`).
         """
-        if self.neighbours is None:
+        if self.other_stacks is None:
             return self
         hosts = dict(self.register.hosts)
         for host in kept:
@@ -352,7 +358,7 @@ class Memory:
     def earlier_name(self, live: LiveResource) -> str:
         """Return the name of the stack of a foreign object, if ours may be that one, renamed."""
         ours = self.ownership
-        label = self.neighbours.with_id(ours.stack_id, live.host) if self.neighbours else ""
+        label = self.other_stacks.with_id(ours.stack_id, live.host) if self.other_stacks else ""
         if ours.stack_id and live.labels.get(names.STACK_ID_LABEL) == ours.stack_id:
             label = live.labels.get(names.STACK_LABEL, "")
         # A stack that remembers the host is the earlier one itself, and was replaced.
@@ -367,11 +373,11 @@ class Memory:
             return None
         return entry
 
-    def other_records(self, record: str) -> list[Theirs[RecordEntry]]:
+    def other_records(self, record: str) -> list[OtherStackEntry[RecordEntry]]:
         """Return the entries that other stacks have for a DNS record, the oldest first."""
-        return self.neighbours.records(record) if self.neighbours else []
+        return self.other_stacks.records(record) if self.other_stacks else []
 
-    def inherited_record(self, record: str) -> Theirs[RecordEntry] | None:
+    def inherited_record(self, record: str) -> OtherStackEntry[RecordEntry] | None:
         """Return the entry of another stack that had a record last, and has given it up."""
         last = self._successor(self.register.records.get(record), self.other_records(record))
         # While the other stack has the record, pic:piholeTakeOver decides, and not the guard.
@@ -442,7 +448,7 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
         hosts=dict(_hosts(complete, snapshot)),
         earlier_keys=frozenset(entry.key for entry in earlier.hosts.values()) if earlier else None,
         now=timestamp(moment(snapshot.now)) if snapshot.now else "",
-        neighbours=neighbours_of(snapshot, (ownership.stack, ownership.earlier), settings),
+        other_stacks=other_stacks_of(snapshot, (ownership.stack, ownership.earlier), settings),
         keeps_forms=snapshot.schema.shallow,
         carried=snapshot.state.carried if snapshot.state else NO_REGISTER,
         writes=snapshot.writes.get(ownership.stack, NO_WRITES).with_failed(
@@ -451,7 +457,7 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
     )
 
 
-def fits(known: Known | None, settings: Settings) -> bool:
+def matches_settings(known: Known | None, settings: Settings) -> bool:
     """Say whether what pic remembers is of the organisation and the stack in the settings."""
     place = settings.pangolin_url, settings.pangolin_org, settings.stack_id
     return known is not None and (known.url, known.org, known.stack_id) == place

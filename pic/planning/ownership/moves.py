@@ -13,7 +13,7 @@ from pic.model.register import HostEntry, LastMove
 from pic.planning.ownership.memory import Memory
 
 
-def changes_hands(entry: HostEntry, resource: Resource) -> bool:
+def changes_owners(entry: HostEntry, resource: Resource) -> bool:
     """Say whether a resource would give a host to namespaces of which none owns it now."""
     if resource.held and resource.namespace == entry.namespace:
         return False
@@ -26,7 +26,7 @@ def is_move(entry: HostEntry, resource: Resource) -> bool:
     """Say whether a host would get other owners, or its object another namespace."""
     if resource.namespace != entry.namespace:
         return True
-    return bool(entry.tenants or resource.tenants) and changes_hands(entry, resource)
+    return bool(entry.tenants or resource.tenants) and changes_owners(entry, resource)
 
 
 def recorded(resource: Resource, lives: Sequence[LiveResource], memory: Memory) -> LastMove | None:
@@ -37,7 +37,7 @@ def recorded(resource: Resource, lives: Sequence[LiveResource], memory: Memory) 
     if memory.is_inferred(resource.host):
         entry = None
     ending = tuple(sorted(_backends(live.spec) - _backends(resource.spec)))
-    if live.namespace != resource.namespace or (entry and changes_hands(entry, resource)):
+    if live.namespace != resource.namespace or (entry and changes_owners(entry, resource)):
         return LastMove(live.namespace, ending)
     if entry is None or entry.last_move is None:
         return None

@@ -20,7 +20,7 @@ from pic.model.plan import (
 from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
 from pic.planning.changes import FieldChange, Update
-from pic.planning.ownership import confirming
+from pic.planning.ownership import unconfirmed_writes
 from pic.report.layout import groups
 from pic.report.layout.sections import Column, Row, Section
 
@@ -229,7 +229,7 @@ def worded(field: FieldChange) -> tuple[str, str | None, str | None]:
     old, new = (Stamp.of(str(it)).title if it else None for it in (field.old, field.new))
     if field.old == BY_HAND:
         old = BY_HAND
-    if field.old in (confirming.BY_OTHERS, confirming.UNCONFIRMED):
+    if field.old in (unconfirmed_writes.BY_OTHERS, unconfirmed_writes.UNCONFIRMED):
         old = f"({field.old})"
     if old and new:
         # A basic login is sent with each request, and has no session.

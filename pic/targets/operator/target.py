@@ -13,7 +13,7 @@ from pic.model.register import HostEntry
 from pic.planning.hosts import resources
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.ownership.registering import entry_of_live
+from pic.planning.ownership.next_register import entry_of_live
 from pic.planning.trail import NoticeLog
 from pic.settings.kinds import BY_NAME, RESOURCE, watched_namespaces
 from pic.settings.parse import Settings, TargetName, Unpublish

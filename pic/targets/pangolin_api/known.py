@@ -4,7 +4,7 @@ from datetime import timedelta
 
 from pic.model.published import Known, Published
 from pic.model.register import Register, moment
-from pic.planning.ownership.memory import fits
+from pic.planning.ownership.memory import matches_settings
 from pic.settings.parse import Settings
 
 
@@ -27,7 +27,7 @@ def after(
     if published is None:
         return stored.known
     read = now
-    if stored.known and fits(stored.known, settings) and not published.due:
+    if stored.known and matches_settings(stored.known, settings) and not published.due:
         read = stored.known.read
     place = settings.pangolin_url, settings.pangolin_org, settings.stack_id
     return Known(*place, published.word, read)

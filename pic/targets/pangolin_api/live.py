@@ -193,7 +193,7 @@ class _Conversion:
     def _relevant(self) -> Iterable[PublicResource]:
         """Return the rows, without those of other stacks that this one cannot ask for."""
         rows, markers = self.published.resources, self.markers
-        is_needed = self.memory.neighbours is None or self.memory.limits.settings.take_over
+        is_needed = self.memory.other_stacks is None or self.memory.limits.settings.take_over
         if is_needed or any(map(_may_rename, self.snapshot.ingresses)):
             return rows
         ours = tuple(filter(None, (markers.own, markers.earlier)))

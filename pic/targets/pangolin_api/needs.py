@@ -10,7 +10,7 @@ from pic.core.frozen import frozen
 from pic.model.access import NAMES
 from pic.model.plan import Plan, Snapshot
 from pic.model.published import Published
-from pic.planning.ownership.memory import Memory, fits
+from pic.planning.ownership.memory import Memory, matches_settings
 from pic.planning.sources.annotations import MEMBERS, PREFIX
 from pic.settings.kinds import CONFIG_MAP, GATEWAY, HTTP_ROUTE, INGRESS, optional_kinds
 from pic.settings.parse import Settings
@@ -113,7 +113,9 @@ def _names_members(snapshot: Snapshot, plan: Plan) -> bool:
 
 def _may_meet_private_resource(snapshot: Snapshot, plan: Plan, memory: Memory) -> bool:
     """Say whether one may be ours although no register says so, or have a new host's name."""
-    if memory.stored.unreadable or not fits(memory.stored.known, memory.limits.settings):
+    if memory.stored.unreadable or not matches_settings(
+        memory.stored.known, memory.limits.settings
+    ):
         return True
     existing = {live.host for live in snapshot.live if live.published}
     return any(it.host not in existing and not it.port for it in plan.resources)

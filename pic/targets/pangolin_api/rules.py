@@ -166,11 +166,11 @@ class ApiRules(HostRules):
     def _of_stack(self, applicant: Applicant, other: LiveResource) -> str:
         """Return what to do about a resource of another stack, which may be abandoned."""
         host = applicant.host
-        others = self._memory.others(host) if self._memory else ()
+        others = self._memory.other_entries(host) if self._memory else ()
         stack = next((it.stack for it in others if it.alike and not it.entry.gone), "")
         maker = f"stack {stack}" if stack else "another stack of pic"
         way_out = f"{maker} created it. Remove the host from that stack"
-        last = self._memory.last(host) if self._memory else None
+        last = self._memory.last_entry(host) if self._memory else None
         if wording.is_component() or (last and last.namespace != applicant.namespace):
             # A stack adopts a host only within its namespace, and a component adopts none.
             return (

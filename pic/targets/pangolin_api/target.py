@@ -17,8 +17,8 @@ from pic.model.resource_id import ResourceId
 from pic.planning import detail_levels
 from pic.planning.changes import Changes
 from pic.planning.hosts import resources
-from pic.planning.ownership import confirming
-from pic.planning.ownership.memory import Memory, PlanRequest, fits
+from pic.planning.ownership import unconfirmed_writes
+from pic.planning.ownership.memory import Memory, PlanRequest, matches_settings
 from pic.planning.trail import NoticeLog
 from pic.report.findings import Finding
 from pic.settings.kinds import (
@@ -154,7 +154,8 @@ class PangolinApi(Target):
         answers = rules.ApiRules(request.snapshot, unmoved, _untaken(request), request.memory)
         asked = resources.plan(request, answers, notices)
         planned = publishing.with_unlisted(
-            request.snapshot, tuple(confirming.ending(asked, request.snapshot, request.memory))
+            request.snapshot,
+            tuple(unconfirmed_writes.with_access_cleared(asked, request.snapshot, request.memory)),
         )
         moving = publishing.taken_over(request.snapshot, planned)
         lives = request.snapshot.live
@@ -289,7 +290,7 @@ def _untaken(request: PlanRequest) -> Mapping[ResourceId, str]:
 def _remembered(raw: RawSnapshot, settings: Settings) -> Known | None:
     """Return what the register of this stack says of this organisation."""
     found = register.organisations(raw.objects.get(CONFIG_MAP, ()))
-    return next((it for it in found if fits(it, settings)), None)
+    return next((it for it in found if matches_settings(it, settings)), None)
 
 
 def _age(settings: Settings) -> timedelta:

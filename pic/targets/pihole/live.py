@@ -13,7 +13,7 @@ from pic.backend.state import StackState
 from pic.model.plan import Family, LiveRecord, Snapshot, record_id
 from pic.model.register import RegisterStatus
 from pic.planning.dns import requests as dns_requests
-from pic.planning.ownership import twins
+from pic.planning.ownership import markers
 from pic.planning.ownership.memory import Memory
 from pic.settings.parse import PiholeApi, Settings
 
@@ -28,7 +28,7 @@ def observed(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot
         return snapshot
     if settings.pihole_api is PiholeApi.DNS_LOCAL:
         return replace(snapshot, records=unmarked(snapshot, memory, settings))
-    snapshot = replace(snapshot, records=twins.decided(snapshot, memory, settings))
+    snapshot = replace(snapshot, records=markers.with_doubts(snapshot, memory, settings))
     return replace(snapshot, records=remembered(snapshot, memory))
 
 

@@ -11,7 +11,7 @@ from pic.model.plan import LiveRecord, Plan, Snapshot, Unanswered, record_id
 from pic.planning.changes import Changes
 from pic.planning.dns import records as dns_records
 from pic.planning.dns.records import report_lost
-from pic.planning.ownership import departures, twins
+from pic.planning.ownership import change_reasons, markers
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.trail import NoticeLog
 from pic.report.findings import Finding
@@ -74,9 +74,9 @@ class PiholeTarget(Target):
         records = dns_records.plan(request.snapshot, request.settings, notices, request.memory)
         report_lost(request, records, notices)
         live, url = request.snapshot.records or (), request.settings.pihole_url
-        for notice in twins.notices(live, records, url):
+        for notice in markers.notices(live, records, url):
             notices.put(notice)
-        departures.record_of_records(request, records, notices.trail)
+        change_reasons.record_of_records(request, records, notices.trail)
         wanted = dns_records.perhaps_wanted(live, request.snapshot, request.memory)
         notices.trail.perhaps_wanted.update(map(record_id, wanted))
         return Plan(records=records)

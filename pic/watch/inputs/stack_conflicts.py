@@ -37,7 +37,7 @@ def contested(context: RunContext) -> frozenset[str]:
     memory = context.memory
     lives = (it for it in context.snapshot.live if it.host in asked)
     found = {it.host for it in lives if memory.kind_of(it) is OwnerKind.OTHER_STACK}
-    if others := memory.neighbours:
+    if others := memory.other_stacks:
         found |= {it for it in asked if others.hosts(it)}
         found |= {it for it in asked for family in Family if others.records(f"{it}/{family}")}
     return frozenset(found)

@@ -34,7 +34,7 @@ def change(host: HostSubject, planned: Resource, serving: Serving) -> GuardedCha
             # The register may be older than the login, or from a release that did not note it.
             now = serving.with_former(now, [it.about for it in planned.owners])
         before = passed(now, before)
-    if before is None or planned.held or moves.changes_hands(host.entry, planned):
+    if before is None or planned.held or moves.changes_owners(host.entry, planned):
         return None
     after = passed(reach) if reach else ProxyEntry("")
     if after.address == before.address:

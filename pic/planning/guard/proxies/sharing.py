@@ -17,7 +17,7 @@ from pic.model.plan import Resource
 from pic.model.policy import OPEN, AccessPolicy, Part
 from pic.model.register import HostEntry, ProxyEntry
 from pic.planning.guard.digests import Digests
-from pic.planning.guard.holding import Draft, Hold
+from pic.planning.guard.holds import Hold, PlanBuilder
 from pic.planning.guard.proxies import consent, detours
 from pic.planning.guard.subjects import GuardedChange, HostSubject, HostSubjects, ids_of
 from pic.planning.hosts import weakening
@@ -25,7 +25,7 @@ from pic.planning.hosts.proxies import exposure, strangers
 from pic.planning.hosts.proxies.serving import Reach, RouteFilter, Serving, mark_of
 from pic.planning.ownership import moves
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.ownership.registering import Withheld
+from pic.planning.ownership.next_register import Withheld
 from pic.planning.trail import NoticeLog
 from pic.settings.parse import ForeignProtection
 
@@ -97,7 +97,11 @@ class Sharing:
             return
         host = self._hosts.known.get(planned.host)
         asked = self._questions(planned, reach, approved)
-        if host and self._leads_there(host, reach) and not moves.changes_hands(host.entry, planned):
+        if (
+            host
+            and self._leads_there(host, reach)
+            and not moves.changes_owners(host.entry, planned)
+        ):
             self._judge_served(host, planned, asked)
         elif self._request.snapshot.shows_what_is_new:
             new = HostSubject(planned.host, HostEntry(planned.host, *planned.key), None, planned)
@@ -140,7 +144,7 @@ class Sharing:
     def _entry(self, resource: Resource) -> HostEntry | None:
         """Return what the register has of a host, unless that was for other owners."""
         entry = self._request.memory.entry(resource.host)
-        if entry is None or entry.gone or moves.changes_hands(entry, resource):
+        if entry is None or entry.gone or moves.changes_owners(entry, resource):
             return None
         return entry
 
@@ -155,7 +159,7 @@ class Sharing:
         """Return the routes whose annotations count for a host."""
         planned = self._hosts.planned.get(resource.host)
         entry = self._entry(resource)
-        if planned is None or (entry and moves.changes_hands(entry, planned)):
+        if planned is None or (entry and moves.changes_owners(entry, planned)):
             return ()
         return self._notices.trail.behind_proxy.get(resource.host, ())
 
@@ -171,7 +175,7 @@ class Sharing:
         arrivals = [it for it in unknown if _is_arrival(it, before)]
         return _Questions(reach, routes, unknown, arrivals, owners)
 
-    def settle(self, draft: Draft, passing: Iterable[GuardedChange]) -> None:
+    def settle(self, draft: PlanBuilder, passing: Iterable[GuardedChange]) -> None:
         """Close what must be closed among the hosts that a run declares, and note the approvals."""
         tokens: dict[str, set[str]] = defaultdict(set)
         for change in passing:
@@ -226,7 +230,7 @@ class Sharing:
         )
         return replace(resource, shared=tuple(sorted(approved)), proxy=proxy)
 
-    def _close(self, draft: Draft, asked: _Questions, *, is_judged: bool) -> None:
+    def _close(self, draft: PlanBuilder, asked: _Questions, *, is_judged: bool) -> None:
         reach, host = asked.reach, asked.reach.host
         resource = draft.resources[host]
         if not self._request.snapshot.schema.protection:

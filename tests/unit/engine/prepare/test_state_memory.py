@@ -11,7 +11,7 @@ from pic.model.names import BUCKET_LABEL, STACK_ID_LABEL, STACK_LABEL
 from pic.model.notices import Reason
 from pic.model.plan import HttpConfig, LiveResource, Plan, Record
 from pic.model.register import Bucket, RecordEntry, Register, RegisterStatus, StateMemory, bucket_of
-from pic.planning.ownership.registering import entry_of_live
+from pic.planning.ownership.next_register import entry_of_live
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
 from pic.snapshot.register import data

@@ -12,9 +12,9 @@ from pic.planning.ownership.memory import Memory
 BY_OTHERS, UNCONFIRMED = "set by others", "unconfirmed"
 
 
-def left(resource: Resource, live: LiveResource, memory: Memory) -> Access:
+def uncleared_access(resource: Resource, live: LiveResource, memory: Memory) -> Access:
     """Return what an unconfirmed write was to end, unless it is gone or the resource names it."""
-    ended = memory.ended(resource.host)
+    ended = memory.access_to_clear(resource.host)
     if ended is NO_ACCESS:
         return ended
     locks = live.policy.locks
@@ -23,12 +23,14 @@ def left(resource: Resource, live: LiveResource, memory: Memory) -> Access:
     return replace(ended, **gone).without_parts_of(resource.spec.access)
 
 
-def ending(resources: Sequence[Resource], snapshot: Snapshot, memory: Memory) -> Iterator[Resource]:
-    """Yield the resources, each with an empty value for what is `left` of its access."""
+def with_access_cleared(
+    resources: Sequence[Resource], snapshot: Snapshot, memory: Memory
+) -> Iterator[Resource]:
+    """Yield the resources, each with an empty value for its `uncleared_access`."""
     lives = {it.key: it for it in snapshot.live if it.published}
     for resource in resources:
         live = lives.get(resource.key)
-        ended = left(resource, live, memory) if live else NO_ACCESS
+        ended = uncleared_access(resource, live, memory) if live else NO_ACCESS
         if ended is NO_ACCESS:
             yield resource
             continue
@@ -39,7 +41,7 @@ def ending(resources: Sequence[Resource], snapshot: Snapshot, memory: Memory) ->
         yield replace(resource, spec=replace(resource.spec, access=access, targets=targets))
 
 
-def doubted_locks(
+def unverified_locks(
     resource: Resource, live: LiveResource, memory: Memory
 ) -> Iterator[tuple[str, str]]:
     """Yield each lock of which nothing proves that it has the value of its Secret, and why.

@@ -14,7 +14,7 @@ from pic.planning.ownership import conflicts
 from pic.planning.ownership.conflicts import Conflict
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.neighbours import Theirs
+from pic.planning.ownership.other_stacks import OtherStackEntry
 from pic.planning.trail import NoticeLog, Problem
 
 
@@ -28,7 +28,7 @@ def remaining(
 ) -> list[Claim]:
     """Return the claims on a host that other stacks leave to this one; the rest get a notice."""
     host = claims[0].host
-    others, own = memory.others(host), memory.stored.hosts.get(host)
+    others, own = memory.other_entries(host), memory.stored.hosts.get(host)
     if not others:
         return list(claims)
     if is_live:
@@ -38,7 +38,7 @@ def remaining(
     if holder is None or inventory.of_other_stacks(host):
         return list(claims)
     # The namespace of the host may have come to this stack, and left no resource behind.
-    entries = [holder.entry] if memory.neighbours and memory.neighbours.lists(holder) else []
+    entries = [holder.entry] if memory.other_stacks and memory.other_stacks.lists(holder) else []
     if own and conflicts.was_first(own, holder, memory):
         entries.append(own)
     allowed = {
@@ -56,17 +56,17 @@ def remaining(
 
 def conflict_over(host: str, inventory: Inventory, memory: Memory) -> Conflict[HostEntry] | None:
     """Return the conflict over a host that both this stack and another one expose."""
-    neighbours, own = memory.neighbours, memory.stored.hosts.get(host)
-    if neighbours is None or own is None or not inventory.ours_for(host):
+    other_stacks, own = memory.other_stacks, memory.stored.hosts.get(host)
+    if other_stacks is None or own is None or not inventory.ours_for(host):
         return None
     lives = inventory.of_other_stacks(host)
 
-    def is_live(it: Theirs[HostEntry]) -> bool:
+    def is_live(it: OtherStackEntry[HostEntry]) -> bool:
         # One object may be in both registers, if one stack has taken the other over.
-        is_unseen = not neighbours.lists(it) and it.entry.key != own.key
+        is_unseen = not other_stacks.lists(it) and it.entry.key != own.key
         return is_unseen or any(live.published or live.key == it.entry.key for live in lives)
 
-    return conflicts.current(own, neighbours.hosts(host), memory, is_live)
+    return conflicts.current(own, other_stacks.hosts(host), memory, is_live)
 
 
 def _undisplaced(
@@ -79,7 +79,7 @@ def _undisplaced(
     """Settle a host that two stacks have created at the same moment."""
     host = own.host
     conflict = conflict_over(host, inventory, memory)
-    conflict = conflict or conflicts.recent(own, memory.others(host), memory)
+    conflict = conflict or conflicts.recent(own, memory.other_entries(host), memory)
     if conflict is None:
         return list(claims)
     if conflict.is_lost:
@@ -93,11 +93,11 @@ def _undisplaced(
 
 
 def _created_twice(conflict: Conflict[HostEntry]) -> str:
-    own, theirs = conflict.own, conflict.rival.entry
+    own, theirs = conflict.own, conflict.other.entry
     stays, goes = (theirs, own) if conflict.is_lost else (own, theirs)
     message = (
         f"this stack created {own.host} for {own.namespace} ({shown(own.policy)}), and stack"
-        f" {conflict.rival.stack} created it for {theirs.namespace} ({shown(theirs.policy)})."
+        f" {conflict.other.stack} created it for {theirs.namespace} ({shown(theirs.policy)})."
         f" {conflict.resolution}"
     )
     if any(it.token in (LOGIN, BLOCK) for it in widenings(goes.policy, stays.policy)):

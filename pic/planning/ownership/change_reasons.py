@@ -15,8 +15,8 @@ from pic.model.notices import Ref
 from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Record, Resource, record_id
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
 from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.markers import UNPROVEN
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.ownership.twins import UNPROVEN
 from pic.planning.sources import annotations
 from pic.planning.trail import Key, Trail, Why, join
 

@@ -18,7 +18,7 @@ from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part
 from pic.model.widening import BLOCK, LOGIN, Widening, counted, restrict
 from pic.planning.guard.subjects import Difference, GuardedChange, HostSubject, HostSubjects
 from pic.planning.hosts import protections, weakening
-from pic.planning.ownership import departures
+from pic.planning.ownership import change_reasons
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations
 from pic.planning.sources.keys import SECRET_REFS
@@ -92,7 +92,7 @@ def default_logins(
 
 
 def _lacks_login_annotations(resource: Resource, ingresses: Mapping[Key, Ingress]) -> bool:
-    keys = {f"{annotations.PREFIX}{it}" for it in (departures.SSO, *annotations.MEMBERS)}
+    keys = {f"{annotations.PREFIX}{it}" for it in (change_reasons.SSO, *annotations.MEMBERS)}
     sources = [ingresses.get(owner.about.key) for owner in resource.owners]
     # A route may inherit its login from its Gateway.
     return bool(sources) and all(
@@ -119,7 +119,9 @@ def _with_list(
     )
     if change.difference[0] != BLOCK or not has_proxy:
         return change
-    reason = f"neither {departures.BLOCK} nor an address allow list keeps the host blocked any more"
+    reason = (
+        f"neither {change_reasons.BLOCK} nor an address allow list keeps the host blocked any more"
+    )
     if any(it.name == UNLISTED for it in request.snapshot.all_unreadable):
         reason = (
             "pic sees no cause for the block any more, but an address allow list may be among the"
@@ -184,18 +186,18 @@ class _Judged:
 
     def _loss(self, lost: Sequence[str], parts: frozenset[Part]) -> GuardedChange:
         host, what = self.host, " and ".join(lost)
-        names = [departures.BLOCK] if BLOCK in lost else []
+        names = [change_reasons.BLOCK] if BLOCK in lost else []
         if LOGIN in lost:
             locks = [SECRET_REFS[it] for it in LOCKS if it in host.entry.access.locks]
-            names += [*locks, *([departures.SSO] if host.entry.sso or not locks else [])]
-        why = departures.unasked(self.resource, self.ingresses, names).text
+            names += [*locks, *([change_reasons.SSO] if host.entry.sso or not locks else [])]
+        why = change_reasons.unasked(self.resource, self.ingresses, names).text
         kinds = " or ".join(sorted({it.about.kind for it in self.resource.owners})) or INGRESS
-        reason = departures.dropped(self.resource, self.ingresses, names, host.entry) or (
+        reason = change_reasons.dropped(self.resource, self.ingresses, names, host.entry) or (
             f"no {kinds} asks for the {what}{why and '. '}{why}"
         )
-        reason = departures.of_login(reason, host.entry, host.live) if LOGIN in lost else reason
+        reason = change_reasons.of_login(reason, host.entry, host.live) if LOGIN in lost else reason
         meanwhile = ""
-        if lost == [LOGIN] and departures.SSO not in names:
+        if lost == [LOGIN] and change_reasons.SSO not in names:
             methods = (word for lock, word in LOCKS.items() if lock in host.entry.access.locks)
             meanwhile = f"keeps its {' and '.join(methods)}"
         if self.resource.held and lost == [LOGIN] and host.live and host.live.published:

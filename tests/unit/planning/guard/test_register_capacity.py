@@ -15,7 +15,7 @@ from pic.model.ingress import Owner
 from pic.model.plan import HttpConfig, LiveResource, Plan, Record, Resource, Snapshot, Spec
 from pic.model.register import bucket_of
 from pic.planning import plan as planning
-from pic.planning.guard import register_room
+from pic.planning.guard import register_capacity
 from pic.planning.ownership.memory import PlanRequest, recall
 from pic.settings.parse import Settings
 from pic.snapshot import register as stored_form
@@ -172,8 +172,8 @@ def test_with_pangolin_what_waits_is_told_and_keeps_its_rules(tmp_path, monkeypa
     old, new = hosts(2)
     short = "- deny ip 192.0.2.1"
     long = "\n".join(f"- deny ip 192.0.2.{it}" for it in range(1, 100))
-    monkeypatch.setattr(register_room, "_SHARED", 1000)
-    monkeypatch.setattr(register_room, "_FULL", 1000)
+    monkeypatch.setattr(register_capacity, "_SHARED", 1000)
+    monkeypatch.setattr(register_capacity, "_FULL", 1000)
     with publishing(tmp_path) as publisher:
         publisher.ingresses(ingress("old", old, rules=short))
         first = publisher.deploy().plan

@@ -12,7 +12,7 @@ from pic.core import wording
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord, Maker, Record, Snapshot, record_id
 from pic.model.register import Register, RegisterStatus, bucket_of
-from pic.planning.ownership.memory import Memory, Ownership, fits
+from pic.planning.ownership.memory import Memory, Ownership, matches_settings
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 
@@ -23,14 +23,14 @@ _IN_MARKER, _IN_NICE_ID = 8, 60  # characters of the id, and of the name
 _MOST_NAMED = 3
 
 
-def decided(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple[LiveRecord, ...]:
+def with_doubts(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple[LiveRecord, ...]:
     """Return the records of a snapshot, with a doubt on each that a twin may have made."""
     records = snapshot.records or ()
     has_register = memory.stored.status in (RegisterStatus.READ, RegisterStatus.ABSENT)
     if not has_register or not memory.ownership.stack:
         return tuple(records)
     registers, entries, state = snapshot.registers or {}, memory.register.records, snapshot.state
-    theirs = records_of_twins(registers, memory.ownership, settings)
+    theirs = records_of_same_id(registers, memory.ownership, settings)
     offered = registers.get(memory.ownership.earlier, Register()).records
     own = {it.record for it in (*entries.values(), *offered.values()) if not it.gone}
     # An entry is gone before its record is. Only the state knows whether that deletion failed.
@@ -50,7 +50,7 @@ def decided(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple[Liv
     return tuple(decide(it) if it.doubt or (it.ours and not it.legacy) else it for it in records)
 
 
-def records_of_twins(
+def records_of_same_id(
     registers: Mapping[str, Register], ownership: Ownership, settings: Settings
 ) -> dict[str, str]:
     """Return the name of the twin that has a record in this Pi-hole, by the id of the record.
@@ -90,7 +90,7 @@ def listed(names: Iterable[str]) -> str:
     return f"{', '.join(ordered[:_MOST_NAMED])}{more}"
 
 
-def namesake(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> str:
+def stack_with_same_marker(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> str:
     """Return a twin whose resources in Pangolin have the same marker as ours; empty without one.
 
     That marker has the name of the stack too, but only its letters and digits.
@@ -99,7 +99,12 @@ def namesake(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> st
     registers = None if snapshot.schema.namespaced else snapshot.registers
     others = _others(registers or {}, ownership.stack, ownership.earlier)
     return next(
-        (name for name, it in others if _flat(name) == own and fits(it.known, settings)), ""
+        (
+            name
+            for name, it in others
+            if _flat(name) == own and matches_settings(it.known, settings)
+        ),
+        "",
     )
 
 

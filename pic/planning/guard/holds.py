@@ -16,15 +16,15 @@ from pic.model.policy import AccessPolicy, Part
 from pic.model.widening import restrict, widenings
 from pic.planning.guard.subjects import (
     REMOVALS,
-    DnsRecord,
     GuardedChange,
     HostSubject,
     HostSubjects,
+    RecordSubject,
 )
 from pic.planning.hosts import private, weakening
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import live_form
-from pic.planning.ownership.registering import Withheld
+from pic.planning.ownership.next_register import Withheld
 from pic.planning.trail import NoticeLog
 
 
@@ -42,7 +42,7 @@ class Hold:
 
 
 @dataclass
-class Draft:
+class PlanBuilder:
     """What a run declares, while the guard works on it.
 
     Attributes:
@@ -77,7 +77,7 @@ class Draft:
         for host, changes in of_hosts.items():
             self.put(host, hold(changes))
 
-    def _hold_record(self, change: GuardedChange, subject: DnsRecord) -> None:
+    def _hold_record(self, change: GuardedChange, subject: RecordSubject) -> None:
         """Plan a record as it is. One that is gone is not made again."""
         if subject.live is None or change.vacates:
             self.records.pop(subject.id, None)
@@ -146,7 +146,7 @@ def hold(changes: Sequence[GuardedChange]) -> Hold:
 def _unmoved(resource: Resource, host: HostSubject) -> Hold:
     """Keep a host where it is. Owners who only ask for another way to it can still close it."""
     # A move is one step. The access of the new namespace must not open the old backend.
-    if host.live is None or moves.changes_hands(host.entry, resource):
+    if host.live is None or moves.changes_owners(host.entry, resource):
         return as_it_is(host)
     wanted = weakening.after(resource, host.current)
     return _restricted(live_form(host.live), host, host.approved, wanted)

@@ -75,7 +75,7 @@ class Withheld:
 
 
 @frozen
-class Registrar:
+class RegisterBuilder:
     """Writes the next register.
 
     Attributes:
@@ -258,7 +258,7 @@ class Registrar:
         entry, policy = self._entry(withheld.resource), withheld.approved
         access = replace(policy.into(entry.access), private=policy.private or None).kept
         # A login or a block that others had set does not become pic's by being remembered.
-        last = None if is_live else self.memory.last(entry.host)
+        last = None if is_live else self.memory.last_entry(entry.host)
         had = last.unmanaged if last else OPEN
         sso, blocked = policy.sso and had.sso, policy.blocked and had.blocked
         own = declared(access, sso=policy.sso and not sso, blocked=policy.blocked and not blocked)
@@ -330,7 +330,7 @@ class Registrar:
     def _lapsed(self, entry: HostEntry | RecordEntry) -> HostEntry | None:
         """Return the entry of a host that returns after its reservation has ended."""
         is_back = isinstance(entry, HostEntry) and not self.inventory.ours_for(entry.host)
-        return self.memory.last(entry.host) if is_back else None
+        return self.memory.last_entry(entry.host) if is_back else None
 
     def _known(self, entry: Entry | None) -> Entry | None:
         """Return an entry that counts: an expired one counts as absent."""

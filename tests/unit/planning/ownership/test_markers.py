@@ -8,7 +8,7 @@ from pic.model.plan import LiveRecord, Plan, Record, Snapshot
 from pic.model.published import Known
 from pic.model.register import GoneBy, RecordEntry, Register, RegisterStatus, StateMemory
 from pic.planning.guard import refusals as guard
-from pic.planning.ownership import registering
+from pic.planning.ownership import next_register
 from pic.run import plan_steps, stack_config
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot.pangolin import SCHEMA_API
@@ -97,7 +97,7 @@ def test_a_record_that_a_run_without_state_has_left_goes_with_the_next() -> None
     snapshot = Snapshot(CLUSTER, records=records, registers={"pic.prod": stored}, now=NOW)
     plan = plan_steps.plan_for(stack_config.of("prod", SETTINGS), snapshot)
 
-    left = registering.with_records_left(plan, stored, [Record("a.lan", IP, ())])
+    left = next_register.with_records_left(plan, stored, [Record("a.lan", IP, ())])
 
     assert plan.register.records[LIVE.record] == GONE
     assert is_removed(left.register.records[LIVE.record], None, LACKS)

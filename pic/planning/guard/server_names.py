@@ -11,7 +11,13 @@ from pic.model import servers
 from pic.model.notices import Verdict
 from pic.model.register import HostEntry, RecordEntry
 from pic.model.servers import Server
-from pic.planning.guard.subjects import DnsRecord, GuardedChange, HostSubject, HostSubjects, Records
+from pic.planning.guard.subjects import (
+    GuardedChange,
+    HostSubject,
+    HostSubjects,
+    RecordSubject,
+    RecordSubjects,
+)
 from pic.planning.hosts import protections
 from pic.planning.ownership.memory import PlanRequest
 
@@ -20,7 +26,7 @@ _STAYS = "unpublished"
 
 
 def changes(
-    request: PlanRequest, subjects: HostSubjects | Records, moving: Collection[str]
+    request: PlanRequest, subjects: HostSubjects | RecordSubjects, moving: Collection[str]
 ) -> Iterator[GuardedChange]:
     """Yield what would be new under such a name, unless it waits to move anyway."""
     if not request.snapshot.shows_what_is_new:
@@ -56,14 +62,16 @@ def _hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:
             yield subject, place, planned.owners[0].about.title
 
 
-def _records(request: PlanRequest, records: Records) -> Iterator[tuple[DnsRecord, str, str]]:
+def _records(
+    request: PlanRequest, records: RecordSubjects
+) -> Iterator[tuple[RecordSubject, str, str]]:
     # `known` is empty without an answer of Pi-hole, and the provider may get one all the same.
     for name, planned in records.planned.items():
         if name in records.live_ids or not planned.owners:
             continue
         owner, entry = planned.owners[0], request.memory.last_record(name)
         if entry is None or entry.namespace not in ("", owner.namespace):
-            subject = DnsRecord(
+            subject = RecordSubject(
                 name, entry or RecordEntry(name, "", owner.namespace), None, planned
             )
             yield subject, f"{owner.namespace} ({planned.ip})", owner.about.title

@@ -18,10 +18,10 @@ from pic.model.register import (
     StateMemory,
     bucket_of,
 )
-from pic.planning.ownership import registering
+from pic.planning.ownership import next_register
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, Ownership, recall
-from pic.planning.ownership.registering import Registrar
+from pic.planning.ownership.next_register import RegisterBuilder
 from pic.settings.parse import Settings
 from tests.support.memories import CLUSTER, NOW, OURS, STACK_ID, entry, register, remembering
 
@@ -58,7 +58,7 @@ def after(  # noqa: PLR0913 - one argument for each thing that the register depe
     serials: Mapping[str, int] = {},
     live: Iterable[LiveResource] = (),
 ) -> Register:
-    registrar = Registrar(memory, Inventory(live, memory), settings, CLUSTER, serials)
+    registrar = RegisterBuilder(memory, Inventory(live, memory), settings, CLUSTER, serials)
     written = registrar.register(
         {it.host: it for it in resources},
         {f"{it.host}/A": it for it in records},
@@ -88,7 +88,7 @@ def test_without_a_namespace_a_reading_or_a_stack_no_register_is_written(
     snapshot: Snapshot, ownership: Ownership, settings: Settings
 ) -> None:
     memory = recall(snapshot, ownership, settings)
-    registrar = Registrar(memory, Inventory((), memory), settings, CLUSTER, {})
+    registrar = RegisterBuilder(memory, Inventory((), memory), settings, CLUSTER, {})
 
     assert registrar.register({A: resource(entry(A))}, {}, {}) is None
 
@@ -121,7 +121,7 @@ def test_a_run_that_changes_nothing_keeps_every_serial() -> None:
     written = after(remembering(stored), [resource(entry(A))], [wanted])
 
     assert written == stored
-    assert registering.changed_buckets(written, stored) == ()
+    assert next_register.changed_buckets(written, stored) == ()
 
 
 @pytest.mark.parametrize(
@@ -144,7 +144,7 @@ def test_the_serial_of_an_entry_rises_with_each_change_and_its_bucket_with_it(
 
     assert written.hosts == {A: replace(changed, serial=4), B: entry(B)}
     assert written.buckets == {**buckets(B), **buckets(A, serial=2)}
-    assert registering.changed_buckets(written, stored) == (bucket_of(A),)
+    assert next_register.changed_buckets(written, stored) == (bucket_of(A),)
 
 
 def test_a_host_that_moves_begins_anew_with_the_next_serial() -> None:
@@ -221,7 +221,7 @@ def test_a_bucket_in_which_everything_has_expired_goes_when_something_changes_th
     written = after(remembering(stored))
 
     assert (written.hosts, written.buckets) == ({}, {})
-    assert registering.changed_buckets(written, stored) == (bucket_of(A),)
+    assert next_register.changed_buckets(written, stored) == (bucket_of(A),)
 
 
 @pytest.mark.parametrize(
@@ -301,10 +301,10 @@ def test_a_live_object_is_remembered_like_a_resource() -> None:
     bare = LiveResource("prod", wanted.name, "u", A, {})
     own = replace(live, spec=Spec(tunnel=TunnelRef("default")))
 
-    assert registering.entry_of_live(live) == wanted
-    assert registering.entry_of_live(bare) == HostEntry(A, "prod", wanted.name)
-    assert registering.entry_of_live(own).tunnel == "prod/default"
+    assert next_register.entry_of_live(live) == wanted
+    assert next_register.entry_of_live(bare) == HostEntry(A, "prod", wanted.name)
+    assert next_register.entry_of_live(own).tunnel == "prod/default"
 
 
 def test_a_plan_without_a_register_changes_no_bucket() -> None:
-    assert registering.changed_buckets(None, register([entry(A)])) == ()
+    assert next_register.changed_buckets(None, register([entry(A)])) == ()

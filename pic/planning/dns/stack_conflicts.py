@@ -6,7 +6,7 @@ from pic.model.notices import Reason
 from pic.model.plan import LiveRecord, Record, record_id
 from pic.planning.ownership import conflicts
 from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.neighbours import has_yielded
+from pic.planning.ownership.other_stacks import has_yielded
 from pic.planning.trail import Problem
 
 
@@ -45,10 +45,10 @@ def _created_twice(name: str, foreign: Sequence[LiveRecord], memory: Memory) -> 
         conflict = conflicts.recent(own, losers, memory)
     if conflict is None:
         return None
-    own, rival = conflict.own, conflict.rival
+    own, other = conflict.own, conflict.other
     message = (
-        f"this stack created the DNS record of {own.host} with {own.ip}, and stack {rival.stack}"
-        f" created it with {rival.entry.ip}. {conflict.resolution}"
+        f"this stack created the DNS record of {own.host} with {own.ip}, and stack {other.stack}"
+        f" created it with {other.entry.ip}. {conflict.resolution}"
     )
     reason = Reason.HOST_CONFLICT if conflict.is_lost else Reason.CREATED_TWICE
     return Problem(reason, message, own.host)

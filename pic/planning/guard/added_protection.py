@@ -18,7 +18,7 @@ from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
 from pic.model.policy import LOGINS, AccessPolicy, Part
 from pic.model.widening import widenings
-from pic.planning.guard.holding import Draft
+from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subjects import HostSubject, HostSubjects
 from pic.planning.hosts import access_merge, weakening
 from pic.planning.ownership.memory import PlanRequest
@@ -27,7 +27,7 @@ from pic.planning.trail import Key, Trail
 
 
 def add(
-    draft: Draft,
+    draft: PlanBuilder,
     request: PlanRequest,
     hosts: HostSubjects,
     asked: Mapping[str, Resource],

@@ -16,7 +16,7 @@ from pic.model.register import Bucket, HostEntry, RecordEntry, bucket_of
 from pic.planning.hosts.claims import Contest
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.ownership.registering import Registrar
+from pic.planning.ownership.next_register import RegisterBuilder
 from pic.planning.trail import FullTrail, NoticeLog, Problem
 
 Entry = HostEntry | RecordEntry
@@ -37,7 +37,9 @@ def fitted(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
     inventory = Inventory(request.snapshot.live, memory)
     resources = {it.host: it for it in plan.resources}
     records = {record_id(it): it for it in plan.records}
-    registrar = Registrar(memory, inventory, request.settings, request.snapshot.cluster_id, {})
+    registrar = RegisterBuilder(
+        memory, inventory, request.settings, request.snapshot.cluster_id, {}
+    )
     register = replace(registrar, gateways=notices.trail.gateways).register(resources, records, {})
     ingresses = {it.key: it for it in request.snapshot.ingresses}
     for entries in register.by_bucket().values() if register else ():

@@ -18,7 +18,7 @@ Entry = TypeVar("Entry", HostEntry, RecordEntry)
 
 
 @frozen
-class Theirs(Generic[Entry]):
+class OtherStackEntry(Generic[Entry]):
     """An entry in the register of another stack.
 
     Attributes:
@@ -42,14 +42,14 @@ class Theirs(Generic[Entry]):
 
 
 @frozen
-class Neighbours:
+class OtherStacks:
     """The registers of the other stacks, by their labels."""
 
     registers: tuple[tuple[str, Register], ...]
     cluster_id: str
     settings: Settings
 
-    def hosts(self, host: str) -> list[Theirs[HostEntry]]:
+    def hosts(self, host: str) -> list[OtherStackEntry[HostEntry]]:
         """Return the entries of a host, but for those in another Pangolin, by their rank."""
         found, settings = [], self.settings
         for stack, register in self.registers:
@@ -57,13 +57,13 @@ class Neighbours:
                 known, own = register.known, (settings.pangolin_url, settings.pangolin_org)
                 if not (known and settings.capabilities.direct) or (known.url, known.org) == own:
                     alike = bool(known or entry.form) == settings.capabilities.direct
-                    found.append(Theirs(stack, entry, alike))
+                    found.append(OtherStackEntry(stack, entry, alike))
         return sorted(found, key=lambda it: it.rank)
 
-    def records(self, record: str) -> list[Theirs[RecordEntry]]:
+    def records(self, record: str) -> list[OtherStackEntry[RecordEntry]]:
         """Return the entries of a record in our Pi-hole, by their rank."""
         found = [
-            Theirs(stack, entry)
+            OtherStackEntry(stack, entry)
             for stack, register in self.registers
             if (entry := register.records.get(record))
             and (bucket := self._bucket(register, entry.host))
@@ -81,7 +81,7 @@ class Neighbours:
                 return stack
         return ""
 
-    def lists(self, theirs: Theirs[HostEntry]) -> bool:
+    def lists(self, theirs: OtherStackEntry[HostEntry]) -> bool:
         """Say whether this stack reads the place where the resource of an entry would be."""
         listed = self.settings.namespaces
         in_pangolin = theirs.alike and self.settings.capabilities.direct
@@ -93,13 +93,13 @@ class Neighbours:
         return bucket if bucket and bucket.cluster_id in ("", self.cluster_id) else None
 
 
-def neighbours_of(
+def other_stacks_of(
     snapshot: Snapshot, own: Collection[str], settings: Settings
-) -> Neighbours | None:
+) -> OtherStacks | None:
     """Return the stacks besides those with some labels; None if there is none."""
     registers = snapshot.registers or {}
     others = tuple((stack, registers[stack]) for stack in sorted(registers) if stack not in own)
-    return Neighbours(others, snapshot.cluster_id, settings) if others else None
+    return OtherStacks(others, snapshot.cluster_id, settings) if others else None
 
 
 def has_yielded(entry: HostEntry | RecordEntry) -> bool:
