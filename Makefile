@@ -20,7 +20,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-newest test-pangolin record-pangolin cases histories histories-engine test-traefik test-node kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-newest test-pangolin record-pangolin cases compare histories histories-engine test-traefik test-node kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
 
 ##@ Start here
 
@@ -160,6 +160,9 @@ tutorial: toolchain ## Types the commands of the tutorial and the guides
 
 cases: setup ## Plans the inputs that other tools got wrong
 	@$(PY) -m pytest -q tests/cases
+
+compare: setup ## Lists where the checkout behaves unlike a commit; BASE=main HISTORIES=40 SEED=1
+	@$(PY) -m tests.compare $(or $(BASE),main) --histories $(or $(HISTORIES),40) --seed $(or $(SEED),1) $(ARGS)
 
 test-fast: test ## Is another name for test
 

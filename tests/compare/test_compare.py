@@ -1,0 +1,59 @@
+from dev.workspace import ROOT
+from tests.compare import differences, inputs, recording
+
+RUN = ["pic diff", "exit code 0\nshop.example.com"]
+
+
+def test_equal_transcripts_have_no_difference():
+    assert list(differences.between([RUN], [RUN])) == []
+
+
+def test_a_difference_names_its_command_and_both_lines():
+    changed = ["pic diff", "exit code 3\nshop.example.com"]
+
+    assert list(differences.between([RUN, RUN], [RUN, changed])) == [
+        ("2. pic diff", ["@@ -1,2 +1,2 @@", "-exit code 0", "+exit code 3", " shop.example.com"])
+    ]
+
+
+def test_a_command_that_only_one_side_runs_is_the_last_difference():
+    ((_, lines),) = differences.between([["pic up", ""], RUN], [RUN])
+
+    assert [it[:7] for it in lines] == ["-pic up", "+pic di"]
+
+
+def test_a_transcript_that_ends_early_differs():
+    assert len(list(differences.between([RUN, RUN], [RUN]))) == 1
+
+
+def test_a_crash_of_both_sides_is_no_agreement():
+    crash = ["crash", "KeyError: 'host'"]
+
+    assert [it for _, it in differences.between([crash], [crash])] == [["KeyError: 'host'"]]
+
+
+def test_a_long_line_is_cut_down_to_the_place_where_it_differs():
+    lines = [f"{sign}{'a' * 500}{word}{'z' * 500}" for sign, word in (("-", "old"), ("+", "new"))]
+
+    old, new = differences.shortened(lines, most=2)
+
+    assert ("old" in old, "new" in new, len(old)) == (True, True, differences.WIDTH + 1)
+
+
+def test_the_file_name_of_a_transcript_changes_with_its_input():
+    assert recording.file_name({"steps": "a"}) == recording.file_name({"steps": "a"})
+    assert recording.file_name({"steps": "a"}) != recording.file_name({"steps": "b"})
+
+
+def test_two_recordings_of_the_checkout_are_equal(tmp_path):
+    """This also shows that the recorder still fits the harnesses of the tests."""
+    wanted = "scenarios/register-decides-before-age", "reviews/outside-", "histories/"
+    jobs = [make() for name, make in inputs.every(1, 1) if name.startswith(wanted)]
+    folders = [tmp_path / "first", tmp_path / "second"]
+
+    recording.record(jobs, [(ROOT, it) for it in folders], workers=1)
+
+    for job in jobs:
+        first, second = (recording.read(it / recording.file_name(job)) for it in folders)
+        assert first
+        assert list(differences.between(first, second)) == []
