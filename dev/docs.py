@@ -10,6 +10,7 @@ from pathlib import Path
 from string import Template
 
 from dev import chart, keywords
+from pic.model.pass_through import OPTIONS
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations
 from pic.settings.parse import parse, settings_table
@@ -24,8 +25,8 @@ _ANNOTATIONS = {
     "hosts": "enabled tunnel-name domain-name subdomain",
     "access": "sso sso-roles sso-users whitelist-emails password-secret-ref pincode-secret-ref"
     " basic-auth-secret-ref rules visibility block-access",
-    "backends": "path-regex rewrite-path rewrite-type backend-scheme host-header tls-server-name"
-    " sticky-session",
+    "backends": "path-regex rewrite-path rewrite-type backend-scheme "
+    + " ".join(option.annotation for option in OPTIONS),
     "health": "health-check-path health-check-interval health-check-port health-check-mode"
     " health-check-status",
     "ports": "tcp-ports udp-ports",

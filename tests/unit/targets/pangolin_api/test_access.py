@@ -13,6 +13,7 @@ import pytest
 
 from dev.pangolin_api import Version, Visitor
 from pic.model.notices import Reason, Verdict
+from pic.model.pass_through import OPTIONS
 from pic.model.plan import Snapshot
 from pic.model.published import Published
 from pic.model.register import Register
@@ -35,9 +36,10 @@ ON_THE_SERVER: Mapping[str, tuple[str, Mapping[str, object]]] = {
     "sso-users": ("ann@example.com", {"users": ["ann@example.com"], "sso": True}),
     "whitelist-emails": ("*@example.com", {"emails": ["*@example.com"], "sso": False}),
     "rules": (RULES, {"rules": ["ACCEPT CIDR 10.0.0.0/8", "DROP COUNTRY AQ"], "applyRules": True}),
-    "host-header": ("inner.example.com", {"setHostHeader": "inner.example.com"}),
-    "tls-server-name": ("inner.example.com", {"tlsServerName": "inner.example.com"}),
-    "sticky-session": ("true", {"stickySession": True}),
+    **{
+        it.annotation: (it.type.example, {it.field: it.type.python(it.type.example)})
+        for it in OPTIONS
+    },
     "health-check-path": ("/up", {"hcPath": "/up", "hcEnabled": True, "hcPort": 80}),
     "health-check-interval": ("30s", {"hcInterval": 30, "hcEnabled": True}),
     "health-check-port": ("8080", {"hcPort": 8080, "hcEnabled": True, "hcPath": "/"}),
