@@ -18,6 +18,7 @@ from pic.component.wire import UNKNOWN
 from pic.core.json_values import Raw
 from pic.engine.declare import registration, scope, stack_outputs, stack_resources
 from pic.engine.declare.batches import ResourcePlace
+from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.plan_messages import PlanView
 from pic.engine.drive import selection
 from pic.engine.prepare import kept_resources
@@ -82,28 +83,32 @@ class Children:
         """
         past = request.past
         self._check_moved(past, ())
-        context, record = await asyncio.to_thread(self.reader.plan, request)
-        plan = context.plan
+        final, record = await asyncio.to_thread(self.reader.plan, request)
+        plan = final.context.plan
         asked = {it.host for it in plan.resources} | {it.host for it in plan.records}
         asked |= {it.host for it in plan.notices if it.host}
         self._check_moved(past, asked)
-        outputs = await self._register(context, request)
+        outputs = await self._register(final, request)
         hosts = outputs.pop(hosts_output.NAME)
         # A preview would print all of the record for each changed host.
         stored = past.record if request.is_preview else replace(record, outputs=outputs)
         return {hosts_output.NAME: hosts, components.OUTPUT: stored.stored if stored else None}
 
-    async def _register(self, context: FinalPlan, request: ComponentRequest) -> dict[str, object]:
+    async def _register(self, final: FinalPlan, request: ComponentRequest) -> dict[str, object]:
         outside, hooks = self._program.outside, self._program.hooks
-        writes_hosts = bool(stack_outputs.written(context.changes))
+        changes = final.context.changes
+        writes_hosts = bool(stack_outputs.written(changes))
         # A run that writes nothing keeps its outputs, also if it targets other resources.
         may_skip = (
             not request.is_preview
-            and (writes_hosts or bool(context.changes.register))
+            and (writes_hosts or bool(changes.register))
             and selection.may_skip(outside.command_line(), outside.environment)
         )
-        if not request.is_preview:
-            context = await asyncio.to_thread(stack_resources.begun, context, self.warn)
+        if request.is_preview:
+            engine_pass = EnginePass.deploying(final)
+        else:
+            engine_pass = await asyncio.to_thread(stack_resources.begun, final, self.warn)
+        context = engine_pass.context
         declared = repairing.counted(scope.declarations(context), context, request.past)
         outputs = {**stack_outputs.of(context), **stack_outputs.hosts(context, ())}
         view = PlanView(
@@ -120,9 +125,9 @@ class Children:
             info=self.info,
             fail=self.errors.append,
         )
-        stack_resources.bind(context, hooks)
-        batches = stack_resources.guarded(context, declared, hooks, checks)
-        await stack_resources.register(context, batches, hooks, checks)
+        stack_resources.bind(engine_pass, hooks)
+        batches = stack_resources.guarded(engine_pass, declared, hooks, checks)
+        await stack_resources.register(engine_pass, batches, hooks, checks)
         await self._guard(request.past, declared, request.objects)
         if may_skip and writes_hosts:
             outputs |= await asyncio.to_thread(_observed, context, outside.environment)

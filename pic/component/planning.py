@@ -20,7 +20,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.engine.drive import migration, private_kubeconfig
 from pic.engine.prepare import repair, unread, unread_register
-from pic.engine.prepare.final_plan import FinalPlan, RunMode, finalize
+from pic.engine.prepare.final_plan import FinalPlan, RunMode
 from pic.model.names import DNS_REGISTER, HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ref
 from pic.planning.detail_levels import ReadMode, ReadOptions
@@ -101,12 +101,13 @@ class ComponentReader:
             raise SettingsError(problems)
         if dropped := unread.unlisted(config.settings, past.state):
             raise SettingsError([unread.not_in_targets(name) for name in dropped])
-        final = finalize(self._gathered(config, transport, request), past.state, RunMode.COMPONENT)
+        final = FinalPlan(self._gathered(config, transport, request), past.state, RunMode.COMPONENT)
+        context = final.context
         # Not earlier, since only the state may know why Pangolin does not answer.
-        _refuse_unread(final.unread_targets)
+        _refuse_unread(context.unread_targets)
         for message in unused(request.objects, final.requested):
             self.warn(message)
-        if strays := repair.Strays.of(final.changes, final.state, final.settings):
+        if strays := repair.Strays.of(context.changes, final.state, context.settings):
             self.warn(
                 f"the state does not have {', '.join(strays.hosts)}, which nothing asks for."
                 " This run imports it, and the next pulumi up deletes it"

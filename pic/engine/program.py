@@ -25,13 +25,14 @@ from pic.core.errors import (
     RefusedError,
 )
 from pic.engine.declare import registration, stack_outputs
+from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.hooks import Hooks
 from pic.engine.declare.plan_messages import PlanView
 from pic.engine.declare.stack_resources import Checks, begun, bind, declare, release
 from pic.engine.drive import migration, selection
 from pic.engine.drive.engine import Engine
 from pic.engine.prepare import kept_resources, unread, unread_register
-from pic.engine.prepare.final_plan import FinalPlan, RunMode, finalize
+from pic.engine.prepare.final_plan import FinalPlan, RunMode
 from pic.model.names import BUCKET_TYPE
 from pic.model.register import Register
 from pic.planning.detail_levels import ReadMode, ReadOptions
@@ -101,12 +102,12 @@ def run(
                 context = pending_deletions.wait_and_replan(
                     context, environment, Clock(pulumi.log.info)
                 )
-            final = finalize(context, _find_state(new_engine), RunMode.PULUMI)
-            bind(final, hooks)
+            final = FinalPlan(context, _find_state(new_engine), RunMode.PULUMI)
+            bind(EnginePass.deploying(final), hooks)
             checks = _checks(lambda: cluster.check_unchanged(resolve()), words, environment)
-            final, shown = _for_operation(final, checks)
-            declare(final, hooks, checks, shown)
-            for failure in kept_resources.failures(final.withheld):
+            engine_pass, shown = _for_operation(final, checks)
+            declare(engine_pass, hooks, checks, shown)
+            for failure in kept_resources.failures(final.context.withheld):
                 pulumi.log.warn(f"{failure.host}: {failure.message}")
     except PicError as error:
         raise pulumi.RunError(str(error)) from error
@@ -186,15 +187,15 @@ def _refuse_shared(config: StackConfig, registers: Mapping[str, Register]) -> No
         )
 
 
-def _for_operation(final: FinalPlan, checks: Checks) -> tuple[FinalPlan, Mapping[str, object]]:
+def _for_operation(final: FinalPlan, checks: Checks) -> tuple[EnginePass, Mapping[str, object]]:
     """Return what to declare, and the outputs that differ from those of a whole deployment."""
-    stored = final.state.outputs
+    stored, whole = final.state.outputs, EnginePass.deploying(final)
     if checks.is_refresh:
         # The engine stores what the program of a refresh exports, though it deploys nothing.
         kept = {name: stored[name] for name in stored if name in obstacles.OUTPUTS}
-        return final, {stack_outputs.DIGEST: "", **kept}
+        return whole, {stack_outputs.DIGEST: "", **kept}
     if pulumi.runtime.is_dry_run():
-        return final, {name: stored[name] for name in stored if name in stack_outputs.BOOKKEEPING}
+        return whole, {name: stored[name] for name in stored if name in stack_outputs.BOOKKEEPING}
     return begun(final, checks.warn), {}
 
 

@@ -37,8 +37,6 @@ class RunContext:
 
     Attributes:
         reported_warnings: Digests of the warnings that the last run reported as Events.
-        unrecorded: The planned resources that the state does not have, by Pulumi name; empty if
-            pic has not read the state.
         withheld: The hosts that this run leaves out of the plan, with the live object whose
             deletion they wait for.
         kept: What this run declares exactly as the last one did, by target.
@@ -55,7 +53,6 @@ class RunContext:
     plan: Plan
     changes: Changes
     reported_warnings: tuple[str, ...] = ()
-    unrecorded: frozenset[str] = frozenset()
     withheld: Mapping[str, LiveResource] = field(default_factory=dict)
     kept: Mapping[str, Sequence[Declaration]] = field(default_factory=dict)
     detail_reader: DetailReader = readers.NO_DETAIL_READER

@@ -8,7 +8,7 @@ import contextlib
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
-from typing import TypeAlias, TypeVar
+from typing import TypeAlias
 
 from pic.cluster import events, listing
 from pic.cluster.listing import CORE, StatusError
@@ -32,13 +32,11 @@ from pic.snapshot import failures
 
 NOT_FOUND = 404
 
-# A final plan stays one.
-AnyContext = TypeVar("AnyContext", bound=RunContext)
 Warn: TypeAlias = Callable[[str], None]
 LOG: Warn = partial(logs.log, logs.WARN)
 
 
-def begin(context: AnyContext, warn: Warn, *, keeps_reasons: bool = False) -> AnyContext:
+def begin(context: RunContext, warn: Warn, *, keeps_reasons: bool = False) -> RunContext:
     """Note the hosts that a run is about to write, and return the context to declare.
 
     What the record does not take, the register of that context says itself.
@@ -80,7 +78,7 @@ def _ended(resource: Resource, memory: Memory) -> Access:
     return only_empty({**earlier, **{it: asked[it] for it in asked if it in had or it in earlier}})
 
 
-def _with_unnoted(context: AnyContext, ended: Mapping[str, Access]) -> AnyContext:
+def _with_unnoted(context: RunContext, ended: Mapping[str, Access]) -> RunContext:
     register = context.plan.register
     if register is None or not ended:
         return context
@@ -199,8 +197,8 @@ def _reasons_besides(context: RunContext, ended: Collection[str]) -> dict[str, s
 
 
 def _stored(
-    context: AnyContext, reasons: Mapping[str, str], writes: Writes, warn: Warn
-) -> AnyContext:
+    context: RunContext, reasons: Mapping[str, str], writes: Writes, warn: Warn
+) -> RunContext:
     """Write the record if it changes, and return the context with what the cluster has now."""
     snapshot, label = context.snapshot, context.config.label
     before, writes = snapshot.writes.get(label, NO_WRITES), replace(writes, is_stored=True)

@@ -48,7 +48,8 @@ def declare(publisher: Publisher, fails: str = "", *, may_skip: bool = False) ->
     situation, checks = publisher.situation(), stack_resources.Checks(may_skip=may_skip)
     faults = engine.Faults(fails=fails)
     engine.run(
-        lambda: stack_resources.declare(driving.final(situation), Hooks(), checks), faults=faults
+        lambda: stack_resources.declare(driving.whole_pass(situation), Hooks(), checks),
+        faults=faults,
     )
 
 

@@ -96,8 +96,8 @@ def test_12_a_run_whose_kubeconfig_is_switched_fails_so_that_nothing_is_deleted(
         transport = listing.connect(config.settings, environment)
         situation = run_context.read_and_plan(config, transport, environment)
         hooks = Hooks()
-        stack_resources.bind(situation, hooks)
-        stack_resources.declare(driving.final(situation), hooks, stack_resources.Checks(check))
+        stack_resources.bind(driving.whole_pass(situation), hooks)
+        stack_resources.declare(driving.whole_pass(situation), hooks, stack_resources.Checks(check))
 
     registered = engine.run(body)
 

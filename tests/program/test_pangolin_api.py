@@ -132,7 +132,9 @@ def test_a_role_that_cannot_be_revoked_fails_a_run_unless_it_has_to_delete(tmp_p
         situation, warnings = publisher.situation(), []
         checks = stack_resources.Checks(notes_failures=True, warn=warnings.append)
 
-        run = engine.run(lambda: stack_resources.declare(driving.final(situation), Hooks(), checks))
+        run = engine.run(
+            lambda: stack_resources.declare(driving.whole_pass(situation), Hooks(), checks)
+        )
 
     said = warnings[-1] if is_removing else str(run.error)
     assert (run.error is None) is is_removing

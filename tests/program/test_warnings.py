@@ -10,6 +10,7 @@ import pytest
 from pic.cluster import listing
 from pic.cluster.events import EVENTS_A_RUN
 from pic.engine.declare import stack_resources
+from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.hooks import Hooks
 from pic.run import run_context, stack_config
 from tests.support import driving, engine
@@ -69,10 +70,11 @@ def test_a_warning_of_the_last_run_is_not_posted_again(api: Api, tmp_path: Path)
 
         def declare() -> None:
             hooks = Hooks()
-            stack_resources.bind(situation, hooks)
-            stack_resources.declare(
-                replace(driving.final(situation), reported_warnings=reported), hooks
-            )
+            final = driving.final(situation)
+            context = replace(final.context, reported_warnings=reported)
+            engine_pass = replace(EnginePass.deploying(final), context=context)
+            stack_resources.bind(engine_pass, hooks)
+            stack_resources.declare(engine_pass, hooks)
 
         return engine.run(declare)
 

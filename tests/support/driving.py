@@ -7,9 +7,10 @@ import pytest
 
 from pic.cluster.listing import IDENTITY
 from pic.core.errors import ClusterError, RefusedError
+from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive import driver
 from pic.engine.outcome.events import Outcome
-from pic.engine.prepare.final_plan import RunMode, finalize
+from pic.engine.prepare.final_plan import FinalPlan, RunMode
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
@@ -60,7 +61,12 @@ def situation_to_destroy(*hosts: str) -> RunContext:
 
 def final(situation, state=None):
     """Return the final plan of `pic up`."""
-    return finalize(situation, state, RunMode.PIC)
+    return FinalPlan(situation, state, RunMode.PIC)
+
+
+def whole_pass(situation, state=None):
+    """Return the pass that declares the whole final plan of `pic up`."""
+    return EnginePass.deploying(final(situation, state))
 
 
 def up(engine, situation, tell, **options):

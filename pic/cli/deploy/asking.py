@@ -46,10 +46,11 @@ class Dialogue:
 
     def approvals(self, final: FinalPlan) -> list[str]:
         """Show a plan, offer each held change, and return the digests that the user approves."""
-        if final.refused or final.kept_register or not _is_open_question(final):
+        context = final.context
+        if final.is_refused or context.kept_register or not _is_open_question(final):
             return []
-        self._show(final, final.plan, final.changes)
-        return self._approved(final.changes.held)
+        self._show(context, context.plan, context.changes)
+        return self._approved(context.changes.held)
 
     def confirm(self, final: FinalPlan) -> None:
         """Ask whether to deploy a plan, and show it first if the user has not seen it.
@@ -60,12 +61,13 @@ class Dialogue:
         """
         if not _is_open_question(final):
             return
+        context = final.context
         if not self.has_shown:
-            self._show(final, final.plan, final.changes)
+            self._show(context, context.plan, context.changes)
         question = (
-            "pic refuses the other changes. Deploy only these?" if final.refused else "Deploy?"
+            "pic refuses the other changes. Deploy only these?" if final.is_refused else "Deploy?"
         )
-        if final.changes and not self._agrees(question):
+        if context.changes and not self._agrees(question):
             final.raise_refusal()
             raise InterruptedRunError(
                 "Nothing was deployed. To deploy without this question,"
@@ -149,4 +151,5 @@ class Dialogue:
 
 def _is_open_question(final: FinalPlan) -> bool:
     """Say whether there is something to decide. What the guard refuses as a whole is not."""
-    return bool(final.changes or final.changes.held) and final.may_deploy
+    changes = final.context.changes
+    return bool(changes or changes.held) and final.may_deploy

@@ -18,7 +18,7 @@ from pic.engine.drive import driver
 from pic.engine.drive.engine import Engine
 from pic.engine.drive.passes import import_ahead
 from pic.engine.outcome.events import DeployResult
-from pic.engine.prepare.final_plan import FinalPlan, RunMode, finalize
+from pic.engine.prepare.final_plan import FinalPlan, RunMode
 from pic.model.problems import ReadyState
 from pic.planning.detail_levels import ReadMode
 from pic.run import https_probe, pending_deletions, provenance, published_status
@@ -42,20 +42,21 @@ def deploy(
 
     dialogue = asking.Dialogue(options, environment, engine.stack)
     with _agreed_plan(engine, context, dialogue) as final:
-        prepare(engine, final, options, environment)
-        conclusion.log_start(final)
+        context = final.context
+        prepare(engine, context, options, environment)
+        conclusion.log_start(context)
         tell, warn = deploying.progress_reporter(options), partial(common.say, options)
         result = driver.up(engine, final, tell, full=options.full, warn=warn)
 
     # With a target partly unread the other hosts are done, but the run is no success.
-    result = replace(result, unread_targets={**final.partly_unread, **result.unread_targets})
-    record.context, record.result = final, result
+    result = replace(result, unread_targets={**context.partly_unread, **result.unread_targets})
+    record.context, record.result = context, result
     output = conclusion.Output(
         options, environment, dialogue.has_shown, options.log_only, record.for_watcher
     )
     _report(output, final, result)
     if options.wait:
-        _wait(final, options)
+        _wait(context, options)
     return HELD if result.changes.held and not options.allow_held else 0
 
 
@@ -66,14 +67,14 @@ def _agreed_plan(
     """Lock the stack, and provide the final plan. A user at a terminal has agreed to it."""
     if not dialogue.has_user:
         with engine.exclusive():
-            yield finalize(context, engine.find_state(), RunMode.PIC)
+            yield FinalPlan(context, engine.find_state(), RunMode.PIC)
         return
     while True:
         # The stack is not locked yet, or an open question would keep every other run out.
         state = engine.find_state()
-        final = finalize(context, state, RunMode.PIC)
+        final = FinalPlan(context, state, RunMode.PIC)
         if digests := dialogue.approvals(final):
-            final = finalize(dialogue.read_again(context, digests), state, RunMode.PIC)
+            final = FinalPlan(dialogue.read_again(context, digests), state, RunMode.PIC)
         dialogue.confirm(final)
         with engine.exclusive():
             if final.is_based_on(engine.find_state()):
@@ -85,17 +86,17 @@ def _agreed_plan(
 
 def _report(output: conclusion.Output, final: FinalPlan, result: DeployResult) -> None:
     """Print what the run did, and raise what has failed or is refused."""
-    if final.refused:
+    if final.is_refused:
         try:
-            conclusion.conclude(output, final, result)
+            conclusion.conclude(output, final.context, result)
         except (FailedError, TargetError) as error:
             # The exit code is that of the refusal.
             logs.log(logs.ERROR, exits.message_of(error, output.options))
         done = result.outcome.taken.difference(result.reasons) if result.outcome else ()
         final.raise_refusal(done)
     if not output.is_watched:
-        conclusion.say_if_none_exposed(final)
-    conclusion.conclude(output, final, result)
+        conclusion.say_if_none_exposed(final.context)
+    conclusion.conclude(output, final.context, result)
 
 
 def prepare(

@@ -4,6 +4,7 @@ import argparse
 from collections.abc import Mapping
 from dataclasses import replace
 
+from pic.backend.state import StackState
 from pic.cli import common
 from pic.cli.deploy import conclusion, counting, deploying
 from pic.cli.deploy.progress import Progress
@@ -11,12 +12,14 @@ from pic.cli.review import reporting
 from pic.cluster import listing
 from pic.core import logs, wording
 from pic.core.errors import FailedError, RefusedError, SettingsError
+from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.outcome import agreement
 from pic.engine.outcome.agreement import Preview
 from pic.engine.outcome.events import counts_as_text
 from pic.engine.prepare import repair
-from pic.engine.prepare.final_plan import FinalPlan, RunMode, finalize
+from pic.engine.prepare.final_plan import FinalPlan, RunMode
 from pic.model.plan import record_id
+from pic.run.run_context import RunContext
 
 
 def add(verbs: common.Verbs) -> None:
@@ -74,20 +77,22 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         return code
     state.obstacles.refuse(stack)
     # The engine is asked about what the report shows, even if the guard refuses that.
-    final = FinalPlan.of(finalize(context, state, RunMode.PIC).requested, state)
-    answer = preview(engine, final, repair.stale_before_deployment(final, state))
-    code = reporting.deliver(comparison.replanned(final).review, options, environment)
-    _say_if_agreed(options, final, answer)
+    whole = EnginePass.previewing(FinalPlan(context, state, RunMode.PIC))
+    answer = preview(engine, whole, repair.stale_before_deployment(whole.context, state))
+    code = reporting.deliver(comparison.replanned(whole.context).review, options, environment)
+    _say_if_agreed(options, whole.context, state, answer)
     failures = answer.outcome.failures
     if failures and code != RefusedError.exit_code:
-        lines = ["a deployment would fail for these resources:"]
-        raise FailedError("\n".join([*lines, *conclusion.causes(failures)]))
+        lines = ["a deployment would fail for these resources:", *conclusion.causes(failures)]
+        raise FailedError("\n".join(lines))
     return code
 
 
-def _say_if_agreed(options: argparse.Namespace, final: FinalPlan, answer: Preview) -> None:
-    found = agreement.compare(final, answer, _in_a_second_pass(final))
-    removals = repair.unplanned_removals(final.snapshot, final.plan, answer.outcome)
+def _say_if_agreed(
+    options: argparse.Namespace, context: RunContext, state: StackState, answer: Preview
+) -> None:
+    found = agreement.compare(context, answer, _in_a_second_pass(context, state))
+    removals = repair.unplanned_removals(context.snapshot, context.plan, answer.outcome)
     replaced = {live.host for live in removals}
     differences = {
         "the engine would replace these, so they are away for a moment": replaced,
@@ -99,15 +104,15 @@ def _say_if_agreed(options: argparse.Namespace, final: FinalPlan, answer: Previe
         if names:
             logs.log(logs.WARN, f"{text}: {conclusion.listed(sorted(names))}")
     if not any(differences.values()) and not answer.outcome.failures:
-        changed, _ = counting.split(answer.outcome, final.changes.names)
+        changed, _ = counting.split(answer.outcome, context.changes.names)
         common.say(options, f"the engine agrees: {counts_as_text(changed) or 'nothing to do'}")
 
 
-def _in_a_second_pass(final: FinalPlan) -> set[str]:
+def _in_a_second_pass(context: RunContext, state: StackState) -> set[str]:
     """Return what a deployment changes only after it has imported it, or changed its provider."""
-    strays = repair.Strays.of(final.changes, final.state, final.settings)
+    strays = repair.Strays.of(context.changes, state, context.settings)
     names = {live.host for live in strays.resources}
     names.update(map(record_id, strays.records))
-    if repair.pihole_moved(final, final.state.outputs):
-        names.update(final.state.records)
+    if repair.pihole_moved(context, state.outputs):
+        names.update(state.records)
     return names

@@ -14,6 +14,7 @@ from pic.report.plans import engine_plan
 from pic.report.plans import review as reviews
 from pic.report.plans import text as text_report
 from pic.run import stack_config
+from pic.run.run_context import RunContext
 from pic.settings.stack_file import PROJECT
 
 Message = tuple[Level, str]
@@ -32,16 +33,16 @@ class PlanView:
     details: bool = True
 
 
-def messages(final: FinalPlan, view: PlanView | None) -> list[Message]:
-    """Return what to log, in its order. Without a view, these are only the notices."""
-    notices = [*final.config.remarks, *final.plan.notices]
-    if view is None:
+def messages(context: RunContext, final: FinalPlan | None, view: PlanView | None) -> list[Message]:
+    """Return what a pass logs, in its order: only the notices without a final plan or a view."""
+    notices, held = [*context.config.remarks, *context.plan.notices], context.changes.held
+    if final is None or view is None:
         found = list(_of_notices(notices))
     else:
         found = [
-            *_of_notices(groups.besides(final.changes.held, notices)),
-            _of_changes(final, view),
-            (Level.WARNING, text_report.render_held(final.changes.held)),
+            *_of_notices(groups.besides(held, notices)),
+            _of_changes(context, final, view),
+            (Level.WARNING, text_report.render_held(held)),
         ]
     return [(level, _literal(text)) for level, text in found if text]
 
@@ -61,12 +62,12 @@ def _of_notices(notices: Iterable[Notice]) -> Iterator[Message]:
         yield Level.WARNING, text_report.more_notices(len(ordered) - most)
 
 
-def _of_changes(final: FinalPlan, view: PlanView) -> Message:
-    plan = stack_config.with_remarks(final.plan, final.config.remarks)
-    changes = _without_strays(final, _without_waiting(final))
+def _of_changes(context: RunContext, final: FinalPlan, view: PlanView) -> Message:
+    plan = stack_config.with_remarks(context.plan, context.config.remarks)
+    changes = _without_strays(final, _without_waiting(context))
     review = reviews.build(reviews.StackRef(PROJECT, changes.stack), plan, changes)
     text = engine_plan.render(
-        reviews.of_stack(review, final.settings),
+        reviews.of_stack(review, context.settings),
         engine_plan.PLANNED if final.may_deploy else engine_plan.REFUSED,
         may_skip=view.may_skip,
         details=view.details,
@@ -74,9 +75,9 @@ def _of_changes(final: FinalPlan, view: PlanView) -> Message:
     return Level.WARNING if changes.weakened else Level.NORMAL, text
 
 
-def _without_waiting(final: FinalPlan) -> Changes:
+def _without_waiting(context: RunContext) -> Changes:
     """Return the changes without the hosts that this run leaves out of its plan."""
-    changes, planned = final.changes, {it.host for it in final.plan.resources}
+    changes, planned = context.changes, {it.host for it in context.plan.resources}
     return replace(
         changes,
         created=tuple(it for it in changes.created if it.host in planned),
@@ -90,7 +91,7 @@ def _without_strays(final: FinalPlan, changes: Changes) -> Changes:
     """Leave out what the engine cannot delete because the state lacks it. A warning names it."""
     if not final.has_state:
         return changes
-    strays = Strays.of(changes, final.state, final.settings)
+    strays = Strays.of(changes, final.state, final.context.settings)
     hosts, records = {it.identity for it in strays.resources}, set(map(record_id, strays.records))
     removed_records = tuple(it for it in changes.records.removed if record_id(it) not in records)
     return replace(

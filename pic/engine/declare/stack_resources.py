@@ -22,6 +22,7 @@ from pic.core.errors import (
 from pic.core.frozen import frozen
 from pic.engine.declare import finalizers, registration, revocations, scope, stack_outputs, taints
 from pic.engine.declare.batches import STACK, Batch, ResourcePlace
+from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.hooks import EventShares, Hooks, event_shares
 from pic.engine.declare.plan_messages import PlanView, messages
 from pic.engine.declare.registration import Order
@@ -80,8 +81,9 @@ class Checks:
 NO_CHECKS = Checks()
 
 
-def bind(context: RunContext, hooks: Hooks) -> None:
-    """Give the hooks the context of the run."""
+def bind(engine_pass: EnginePass, hooks: Hooks) -> None:
+    """Give the hooks what they have to know of a pass."""
+    context = engine_pass.context
     settings = context.settings
     owners = _owners(context)
     hook_context = HookContext(
@@ -90,7 +92,7 @@ def bind(context: RunContext, hooks: Hooks) -> None:
         settings.events,
         unread.reasons(settings, context.unread_targets),
         owners,
-        _event_shares(context, owners).quiet | context.going_namespaces,
+        _event_shares(engine_pass, owners).quiet | context.going_namespaces,
         unpublish=settings.unpublish is Unpublish.BLOCK,
         replaced={move.resource.key: move.live for move in context.changes.moved},
     )
@@ -106,9 +108,9 @@ def _owners(context: RunContext) -> dict[str, Owners]:
     }
 
 
-def _event_shares(context: RunContext, owners: Mapping[str, Owners]) -> EventShares:
+def _event_shares(engine_pass: EnginePass, owners: Mapping[str, Owners]) -> EventShares:
     of_records = owners.get(targets.target_of(RECORD_TYPE), {})
-    return event_shares(context.changes, of_records, context.unrecorded)
+    return event_shares(engine_pass.context.changes, of_records, engine_pass.unrecorded)
 
 
 def release(
@@ -148,35 +150,37 @@ async def _register_alone(batch: Batch) -> None:
     await registration.register(batch)
 
 
-def begun(final: FinalPlan, warn: write_record.Warn) -> FinalPlan:
-    """Do `failing.begin` for a program, unless the guard refuses its changes."""
-    return write_record.begin(final, warn) if final.may_deploy else final
+def begun(final: FinalPlan, warn: write_record.Warn) -> EnginePass:
+    """Record which hosts a program is about to write, and return the pass that writes them."""
+    context = final.context
+    if final.may_deploy:
+        context = write_record.begin(context, warn)
+    return EnginePass(context, final.state, final)
 
 
 def declare(
-    context: FinalPlan,
+    engine_pass: EnginePass,
     hooks: Hooks,
     checks: Checks = NO_CHECKS,
     shown: Mapping[str, object] = MappingProxyType({}),
-    only: scope.Scope | None = None,
 ) -> None:
     """Declare a plan if the guard agrees.
 
     Args:
-        context: What to declare.
+        engine_pass: What to declare.
         hooks: The hooks of the run.
         checks: What else a plain `pulumi up` does, which `pic up` does itself.
         shown: Outputs that take the place of those that a whole deployment would store.
-        only: The scope of a targeted pass; None declares everything.
 
     Raises:
         RefusedError: The guard refuses, and this is not a preview.
     """
+    context, only = engine_pass.context, engine_pass.scope
     batches = guarded(
-        context, only.declared if only else scope.declarations(context), hooks, checks
+        engine_pass, only.declared if only else scope.declarations(context), hooks, checks
     )
     # The SDK awaits this coroutine before it waits for the remaining outputs.
-    pulumi.run(partial(register, context, batches, hooks, checks))
+    pulumi.run(partial(register, engine_pass, batches, hooks, checks))
     hosts = stack_outputs.hosts(context, () if pulumi.runtime.is_dry_run() else None)
     checks.export({**stack_outputs.of(context), **hosts, **shown})
     if only:
@@ -184,17 +188,18 @@ def declare(
 
 
 def guarded(
-    context: FinalPlan, declared: Sequence[Declarations], hooks: Hooks, checks: Checks
+    engine_pass: EnginePass, declared: Sequence[Declarations], hooks: Hooks, checks: Checks
 ) -> list[Batch]:
     """Show the plan and any refusal, and declare the providers; raises as `declare` does."""
+    context = engine_pass.context
     settings = context.settings
-    for level, message in messages(context, checks.plan_view):
+    for level, message in messages(context, engine_pass.final, checks.plan_view):
         log = checks.warn if level is Level.WARNING else checks.info
         log(message)
-    _stop_if_refused(context, checks)
+    _stop_if_refused(engine_pass, checks)
     if not checks.is_refresh:
-        taints.refuse(declared, context.state)
-    shares = _event_shares(context, _owners(context))
+        taints.refuse(declared, engine_pass.state)
+    shares = _event_shares(engine_pass, _owners(context))
     if settings.events and shares.message:
         checks.info(shares.message)
     batches = batched(declared, hooks, checks.place, events=settings.events)
@@ -230,9 +235,10 @@ def _batch(
 
 
 async def register(
-    context: FinalPlan, batches: Sequence[Batch], hooks: Hooks, checks: Checks
+    engine_pass: EnginePass, batches: Sequence[Batch], hooks: Hooks, checks: Checks
 ) -> None:
     """Register what `guarded` has returned, and report on it."""
+    context = engine_pass.context
     order = _order(batches, context)
     if checks.is_refresh:
         await registration.register_in_order(order)
@@ -240,7 +246,7 @@ async def register(
     if pulumi.runtime.is_dry_run():
         await _preview(order, checks)
         return
-    if checks.may_skip or context.refused:
+    if checks.may_skip or engine_pass.is_refused:
         # The next run must not take the plan, or the serials of its register, for deployed.
         checks.export({stack_outputs.DIGEST: ""})
     checks.check_cluster()
@@ -258,25 +264,26 @@ async def register(
     checks.check_cluster()
     if checks.notes_failures:
         await asyncio.to_thread(_end, context, failed, checks)
-    await _conclude(context, failed, checks)
+    await _conclude(engine_pass, failed, checks)
 
 
-async def _conclude(final: FinalPlan, failed: Collection[str], checks: Checks) -> None:
+async def _conclude(engine_pass: EnginePass, failed: Collection[str], checks: Checks) -> None:
     """Write back to the Ingresses, and fail a program that has not done all that they ask for."""
-    if not final.refused and (stale := _write_backs(final, failed, checks)):
-        await asyncio.to_thread(write_backs.write, final.transport, stale, checks.warn)
-    if not checks.notes_failures:
+    context, final = engine_pass.context, engine_pass.final
+    if not engine_pass.is_refused and (stale := _write_backs(context, failed, checks)):
+        await asyncio.to_thread(write_backs.write, context.transport, stale, checks.warn)
+    if final is None or not checks.notes_failures:
         # `pic up` reports both after the engine has ended.
         return
     try:
-        final.raise_refusal(final.changes.names.difference(failed))
+        final.raise_refusal(context.changes.names.difference(failed))
     except RefusedError as error:
         doubt = (
             "Pulumi may have skipped steps of this run. Check the protection with"
             f" {wording.command('diff')}"
         )
         checks.fail(f"{error}\n{doubt}" if checks.may_skip else str(error))
-    _fail_if_incomplete(final, checks)
+    _fail_if_incomplete(context, checks)
 
 
 def _write_backs(
@@ -358,8 +365,13 @@ async def _warn(context: RunContext, hooks: Hooks, checks: Checks) -> None:
         checks.info(f"{unposted} warnings could not be posted as Events at their Ingresses")
 
 
-def _stop_if_refused(final: FinalPlan, checks: Checks) -> None:
+def _stop_if_refused(engine_pass: EnginePass, checks: Checks) -> None:
     """Raise the guard's refusal, unless hosts have to close first. A preview only warns."""
+    context, final = engine_pass.context, engine_pass.final
+    if final is None:
+        if not pulumi.runtime.is_dry_run():
+            guard.check(context.changes, context.settings)
+        return
     try:
         final.raise_refusal()
     except RefusedError as error:

@@ -11,17 +11,17 @@ from pic.backend.state import StackState
 from pic.core.errors import EngineError
 from pic.engine.declare import scope
 from pic.engine.outcome.events import host_of
-from pic.engine.prepare.final_plan import FinalPlan
+from pic.run.run_context import RunContext
 from pic.targets.base.interface import Declarations
 
 _TO_RECREATE = "To recreate a resource, delete it in the cluster, Pangolin or Pi-hole, and deploy"
 
 
-def of(final: FinalPlan) -> list[str]:
+def of(context: RunContext, state: StackState) -> list[str]:
     """Return the tainted URNs that would end a deployment of this plan."""
-    if not final.state.tainted:
+    if not state.tainted:
         return []
-    return _among(scope.declarations(final), final.state)
+    return _among(scope.declarations(context), state)
 
 
 def _among(declared: Iterable[Declarations], state: StackState) -> list[str]:

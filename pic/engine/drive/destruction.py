@@ -9,12 +9,12 @@ from dataclasses import dataclass, replace
 
 from pic.backend.state import StackState
 from pic.core.errors import PangolinError
+from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive import bulk_deletion
 from pic.engine.drive.engine import Engine
 from pic.engine.drive.passes import Tell, counted, declaring, releasing
 from pic.engine.outcome.events import Outcome
 from pic.engine.prepare import kept_resources, repair, unread
-from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.plan import Plan, Record, record_id
 from pic.model.register import Register, RegisterStatus
 from pic.planning import changes as comparing
@@ -179,4 +179,4 @@ class Destruction:
             plan=plan,
             changes=Changes(removal.stack, removal.cluster_id),
         )
-        return declaring(FinalPlan.of(importing, state)).run(self.engine.up)
+        return declaring(EnginePass(importing, state)).run(self.engine.up)

@@ -8,10 +8,9 @@ from dataclasses import replace
 from functools import partial
 
 from pic.backend import history, location
-from pic.backend.state import StackState
 from pic.core.errors import EngineError
-from pic.core.json_values import Raw
 from pic.engine.declare import scope, taints
+from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive import idle_run, migration
 from pic.engine.drive.destruction import Destruction, full_removal, until_failure
 from pic.engine.drive.engine import Engine
@@ -56,41 +55,36 @@ def up(
     Raises:
         PicError: The guard refuses, the stack is locked, or the engine cannot do its work.
     """
-    warn, outputs = warn or tell, final.state.outputs
-    final.state.obstacles.refuse(engine.stack)
+    warn, context, state = warn or tell, final.context, final.state
+    outputs, settings = state.outputs, context.settings
+    state.obstacles.refuse(engine.stack)
     if not final.may_deploy:
         final.raise_refusal()
-    full = full or last_run.is_due(final, outputs)
-    if not full and last_run.unchanged(final, outputs):
-        return idle_run.end_idle(final, outputs, warn)
-    if outputs and scope.is_large(final):
+    full = full or last_run.is_due(context, outputs)
+    if not full and last_run.unchanged(context, outputs):
+        return idle_run.end_idle(context, outputs, warn)
+    if outputs and scope.is_large(context):
         _ = engine.version
     import_ahead()
     if not final.has_state:
         engine.create()
-    if tainted := taints.of(final):
+    if tainted := taints.of(context, state):
         engine.untaint(tainted)
         warn(taints.removed(tainted))
-        final = replace(final, state=replace(final.state, tainted=frozenset()))
-    state = migration.released(engine, final, final.state, tell)
+        state = replace(state, tainted=frozenset())
+    released = migration.released(engine, context, state, tell)
     try:
-        result = _recorded(Passes(engine, final, tell, full), state, outputs)
+        context = write_record.begin(context, write_record.LOG, keeps_reasons=True)
+        whole = EnginePass(context, state, final)
+        result = Passes(engine, whole, tell, full or not settings.full_hours).run(released, outputs)
+        # After an error, a host may only have been imported.
+        done = result.outcome.done if result.outcome and not result.error else ()
+        is_whole = not (result.failures or result.error)
+        write_record.end(context, result.reasons, done, write_record.LOG, is_whole=is_whole)
     finally:
-        _prune(engine, final.settings, warn)
-    if state.pending and not result.failures and not result.error:
+        _prune(engine, settings, warn)
+    if released.pending and is_whole:
         _drop_pending(engine, warn)
-    return result
-
-
-def _recorded(passes: Passes, state: StackState, outputs: Raw) -> DeployResult:
-    """Run the passes between the two updates of the record of writes."""
-    context = write_record.begin(passes.context, write_record.LOG, keeps_reasons=True)
-    full = passes.full or not context.settings.full_hours
-    result = replace(passes, context=context, full=full).run(state, outputs)
-    # After an error, a host may only have been imported.
-    done = result.outcome.done if result.outcome and not result.error else ()
-    is_whole = not (result.failures or result.error)
-    write_record.end(context, result.reasons, done, write_record.LOG, is_whole=is_whole)
     return result
 
 

@@ -7,12 +7,11 @@ import pulumi
 
 from pic.core.errors import EngineError, PicError
 from pic.engine.declare import finalizers
+from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.hooks import Hooks
-from pic.engine.declare.scope import Scope
 from pic.engine.declare.stack_resources import bind, declare, keep, release
 from pic.engine.drive.automation import PARALLEL
 from pic.engine.outcome.events import Outcome
-from pic.engine.prepare.final_plan import FinalPlan
 from pic.run.run_context import RunContext
 from pic.targets import registry as targets
 from pic.targets.base.interface import Declarations
@@ -58,14 +57,14 @@ class InlineProgram:
             raise
 
 
-def declaring(context: FinalPlan, only: Scope | None = None) -> InlineProgram:
-    """Return the program that declares a plan, or only a part of it."""
+def declaring(engine_pass: EnginePass) -> InlineProgram:
+    """Return the program that declares the plan of a pass."""
 
     def body(hooks: Hooks) -> None:
-        bind(context, hooks)
-        declare(context, hooks, only=only)
+        bind(engine_pass, hooks)
+        declare(engine_pass, hooks)
 
-    return InlineProgram(body, _parallel(context))
+    return InlineProgram(body, _parallel(engine_pass.context))
 
 
 def releasing(context: RunContext, kept: Declarations | None = None) -> InlineProgram:

@@ -20,13 +20,13 @@ from pic.backend.state import StackState
 from pic.core.errors import PicError, RefusedError
 from pic.core.json_values import Raw, mapping
 from pic.engine.declare import scope
+from pic.engine.declare.engine_pass import EnginePass
+from pic.engine.declare.scope import Scope
 from pic.engine.drive.engine import Engine
 from pic.engine.drive.preview import preview
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.engine.prepare import kept_resources, last_run, repair
-from pic.engine.prepare.final_plan import FinalPlan
-from pic.model import plan as model
-from pic.model.plan import Plan
+from pic.model.plan import record_id
 from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint
@@ -44,11 +44,12 @@ class Passes:
     """The passes of one deployment.
 
     Attributes:
+        whole: The pass that declares the whole final plan. Each pass here is derived from it.
         full: Whether the engine gets all resources, however few differ.
     """
 
     engine: Engine
-    context: FinalPlan
+    whole: EnginePass
     tell: Tell
     full: bool = False
     _since: str = ""
@@ -57,85 +58,60 @@ class Passes:
 
     def run(self, state: StackState, outputs: Raw) -> DeployResult:
         """Run the passes; raises as `result_of` does."""
-        result = result_of(self.context.changes, self.context, self._passes(state, outputs))
-        full_at = last_run.full_at(self._since, self.context.settings)
+        context = self.whole.context
+        result = result_of(context.changes, context, self._passes(context, state, outputs))
+        full_at = last_run.full_at(self._since, context.settings)
         return replace(result, full_at=full_at, unexpected=self._unexpected)
 
-    def _passes(self, state: StackState, outputs: Raw) -> Iterator[Outcome]:
-        if untaken := kept_resources.untaken(self.context, state):
+    def _passes(self, context: RunContext, state: StackState, outputs: Raw) -> Iterator[Outcome]:
+        if untaken := kept_resources.untaken(context, state):
             self.engine.forget(untaken)
             state = self.engine.state()
-        yield (refreshed := self._refresh(repair.stale_before_deployment(self.context, state)))
+        yield (refreshed := self._refresh(repair.stale_before_deployment(context, state)))
         # The register comes before every host, so its failure ends the run.
         if refreshed.is_unregistered:
             return
         self._preview_first(outputs)
-        yield (adopted := self._adopt(state))
+        yield (adopted := self._adopt(context, state))
         if adopted.is_unregistered:
             return
-        self._leave_out_unadopted(state, adopted)
+        context = _without_unadopted(context, state, adopted)
         self.tell("deploying")
-        yield (deployed := self._deploy(state, None if adopted.steps else self._scope(state)))
-        if repair.pihole_moved(self.context, outputs) and not deployed.is_unregistered:
+        differing = None if adopted.steps else self._scope(context, state)
+        yield (deployed := self._deploy(context, state, differing))
+        if repair.pihole_moved(context, outputs) and not deployed.is_unregistered:
             # The new Pi-hole lacks the records. The state had them, so the engine only replaced the
             # provider. After a refresh it sees that they are missing, and creates them.
-            yield self._refresh(repair.stale_in(self.context, state))
-            yield self._declare(self.context.plan, state)
+            yield self._refresh(repair.stale_in(context, state))
+            yield self._declare(context, state)
 
-    def _leave_out_unadopted(self, state: StackState, adopted: Outcome) -> None:
-        """Create no second resource for a host whose stray could not be imported."""
-        strays = {live.host for live in repair.strays(self.context.changes, state)}
-        waiting = strays.intersection(it.host for it in adopted.failures) - state.resources.keys()
-        if waiting:
-            plan = self.context.plan
-            others = tuple(it for it in plan.resources if it.host not in waiting)
-            self.context = replace(self.context, plan=replace(plan, resources=others))
-
-    def _scope(self, state: StackState) -> scope.Scope | None:
-        if not scope.is_large(self.context):
+    def _scope(self, context: RunContext, state: StackState) -> Scope | None:
+        if not scope.is_large(context):
             return None
-        differing = scope.of(self.context, state, self._refreshed)
+        differing = scope.of(context, state, self._refreshed)
         return differing if differing and state.engine == self.engine.version.result() else None
 
-    def _deploy(self, state: StackState, differing: scope.Scope | None) -> Outcome:
+    def _deploy(self, context: RunContext, state: StackState, differing: Scope | None) -> Outcome:
         if differing and not self.full:
             self._since = differing.since
-            return self._declare(self.context.plan, state, differing)
-        outcome = self._declare(self.context.plan, state)
+            return self._declare(context, state, differing)
+        outcome = self._declare(context, state)
         self._unexpected = scope.unexpected(differing, outcome) if differing else ()
         return outcome
 
     def _preview_first(self, outputs: Raw) -> None:
-        """Preview first if the conditions differ from those of the last deployment."""
-        conditions = fingerprint.conditions(self.context)
-        changed = ", ".join(repair.changed_conditions(_deployed(outputs), conditions))
-        if changed:
-            self.tell(f"asking the engine for a preview first, since {changed}")
-            self._check_preview(changed)
-
-    def _adopt(self, state: StackState) -> Outcome:
-        """Import what the state does not have, so that the engine can delete it."""
-        strays = repair.Strays.of(self.context.changes, state, self.context.settings)
-        if not strays:
-            return Outcome()
-        self.tell(f"importing {counted(len(strays))} that the state does not have")
-        return self._declare(strays.imported_by(self.context.plan, state), state)
-
-    def _refresh(self, stale: tuple[str, ...]) -> Outcome:
-        if not stale:
-            return Outcome()
-        self.tell(f"refreshing {counted(len(stale))} that others changed or deleted")
-        self._refreshed = stale
-        return self.engine.refresh(stale)
-
-    def _check_preview(self, reason: str) -> None:
-        """Ask the guard about what the engine would do beyond the plan.
+        """Preview first if the conditions differ from those of the last deployment.
 
         Raises:
-            RefusedError: The guard refuses it.
+            RefusedError: The guard refuses what the engine would do beyond the plan.
         """
-        context = self.context
-        previewed = preview(self.engine, context).outcome
+        context = self.whole.context
+        deployed = mapping(outputs.get("deployed") or {}, "deployed")
+        reason = ", ".join(repair.changed_conditions(deployed, fingerprint.conditions(context)))
+        if not reason:
+            return
+        self.tell(f"asking the engine for a preview first, since {reason}")
+        previewed = preview(self.engine, self.whole).outcome
         if removed := repair.unplanned_removals(context.snapshot, context.plan, previewed):
             changes = replace(context.changes, removed=(*context.changes.removed, *removed))
             try:
@@ -147,13 +123,39 @@ class Passes:
                     remedy=error.remedy,
                 ) from error
 
-    def _declare(self, plan: Plan, state: StackState, only: scope.Scope | None = None) -> Outcome:
-        names = {resource.host for resource in plan.resources} - state.resources.keys()
-        names |= set(map(model.record_id, plan.records)) - state.records.keys()
-        context = replace(self.context, plan=plan, unrecorded=frozenset(names))
+    def _adopt(self, context: RunContext, state: StackState) -> Outcome:
+        """Import what the state does not have, so that the engine can delete it."""
+        strays = repair.Strays.of(context.changes, state, context.settings)
+        if not strays:
+            return Outcome()
+        self.tell(f"importing {counted(len(strays))} that the state does not have")
+        return self._declare(replace(context, plan=strays.imported_by(context.plan, state)), state)
+
+    def _refresh(self, stale: tuple[str, ...]) -> Outcome:
+        if not stale:
+            return Outcome()
+        self.tell(f"refreshing {counted(len(stale))} that others changed or deleted")
+        self._refreshed = stale
+        return self.engine.refresh(stale)
+
+    def _declare(
+        self, context: RunContext, state: StackState, only: Scope | None = None
+    ) -> Outcome:
+        """Run one pass that declares the plan of a context, or only a scope of it."""
+        names = {resource.host for resource in context.plan.resources} - state.resources.keys()
+        names |= set(map(record_id, context.plan.records)) - state.records.keys()
+        engine_pass = replace(self.whole, context=context, unrecorded=frozenset(names), scope=only)
         if only:
-            return declaring(context, only).run(partial(self.engine.up_targeted, urns=only.urns))
-        return declaring(context).run(self.engine.up)
+            return declaring(engine_pass).run(partial(self.engine.up_targeted, urns=only.urns))
+        return declaring(engine_pass).run(self.engine.up)
+
+
+def _without_unadopted(context: RunContext, state: StackState, adopted: Outcome) -> RunContext:
+    """Leave out each host whose old resource was not imported, so that it gets no second one."""
+    strays = {live.host for live in repair.strays(context.changes, state)}
+    waiting = strays.intersection(it.host for it in adopted.failures) - state.resources.keys()
+    others = tuple(it for it in context.plan.resources if it.host not in waiting)
+    return replace(context, plan=replace(context.plan, resources=others))
 
 
 def result_of(changes: Changes, context: RunContext, passes: Iterable[Outcome]) -> DeployResult:
@@ -179,11 +181,11 @@ def counted(count: int) -> str:
     return "1 resource" if count == 1 else f"{count} resources"
 
 
-def declaring(context: FinalPlan, only: scope.Scope | None = None) -> "InlineProgram":
-    """Return the program that declares a plan, or only a part of it."""
+def declaring(engine_pass: EnginePass) -> "InlineProgram":
+    """Return the program that declares the plan of a pass."""
     from pic.engine.drive import inline  # noqa: PLC0415 - a fifth of a second, for Pulumi
 
-    return inline.declaring(context, only)
+    return inline.declaring(engine_pass)
 
 
 def releasing(context: RunContext, kept: Declarations | None = None) -> "InlineProgram":
@@ -191,10 +193,6 @@ def releasing(context: RunContext, kept: Declarations | None = None) -> "InlineP
     from pic.engine.drive import inline  # noqa: PLC0415 - as above
 
     return inline.releasing(context, kept)
-
-
-def _deployed(outputs: Raw) -> Raw:
-    return mapping(outputs.get("deployed") or {}, "deployed")
 
 
 def import_ahead() -> None:

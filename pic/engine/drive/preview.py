@@ -11,30 +11,30 @@ from functools import partial
 
 from pic.core.errors import EngineError
 from pic.engine.declare import scope, taints
+from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive.engine import Engine
 from pic.engine.outcome.agreement import Preview
 from pic.engine.outcome.events import Outcome, host_of
-from pic.engine.prepare.final_plan import FinalPlan
 
 # Each attempt starts the engine, and hundreds of new hosts may fail. After so many attempts, the
 # preview leaves out the hosts that the state does not have. The engine cannot remove those.
 ATTEMPTS_WITH_NEW_HOSTS = 3
 
 
-def preview(engine: Engine, final: FinalPlan, stale: Collection[str] = ()) -> Preview:
+def preview(engine: Engine, whole: EnginePass, stale: Collection[str] = ()) -> Preview:
     """Return what a deployment would do. This refuses nothing and changes nothing.
 
     Args:
         engine: The engine of the stack.
-        final: The plan.
+        whole: The pass that declares the whole plan.
         stale: The URNs that a deployment would still refresh first.
 
     Raises:
         PicError: The engine cannot do its work, for a reason other than single resources.
     """
     # A deployment removes these taints first, which a preview must not do.
-    tainted = taints.of(final)
-    attempts = _Attempts(engine, final)
+    tainted = taints.of(whole.context, whole.state)
+    attempts = _Attempts(engine, whole)
     attempts.skip(set(map(_key, tainted)))
     attempts.preview_stale(set(stale).difference(tainted))
     return attempts.preview_rest()
@@ -51,7 +51,7 @@ class _Attempts:
     """
 
     engine: Engine
-    final: FinalPlan
+    whole: EnginePass
     known: Outcome = field(default_factory=Outcome)
     left_out: set[tuple[str, str]] = field(default_factory=set)
     skipped: set[str] = field(default_factory=set)
@@ -98,8 +98,9 @@ class _Attempts:
         self.left_out.update(map(_key, urns))
 
     def _new_hosts(self) -> set[tuple[str, str]]:
-        new = {it.host for it in self.final.plan.resources} - self.final.state.resources.keys()
-        groups = scope.declarations(self.final)
+        context = self.whole.context
+        new = {it.host for it in context.plan.resources} - self.whole.state.resources.keys()
+        groups = scope.declarations(context)
         return {
             (group.token, it.name) for group in groups for it in group.resources if it.name in new
         }
@@ -109,7 +110,7 @@ class _Attempts:
         from pic.engine.drive import inline  # noqa: PLC0415 - a fifth of a second, for Pulumi
 
         targets, groups = set(map(_key, stale)), []
-        for group in scope.declarations(self.final):
+        for group in scope.declarations(self.whole.context):
             if targets:
                 chosen = [it for it in group.resources if (group.token, it.name) in targets]
             else:
@@ -117,7 +118,8 @@ class _Attempts:
                     it for it in group.resources if (group.token, it.name) not in self.left_out
                 ]
             groups.append(replace(group, resources=chosen))
-        program = inline.declaring(self.final, scope.Scope(frozenset(stale), groups, since=""))
+        only = scope.Scope(frozenset(stale), groups, since="")
+        program = inline.declaring(replace(self.whole, scope=only))
         if stale:
             return program.run(partial(self.engine.preview_refreshed, urns=stale))
         return program.run(self.engine.preview)

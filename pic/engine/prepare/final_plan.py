@@ -1,17 +1,16 @@
 """Makes the plan of a run final, with the state of its stack.
 
-`pic up`, `pic preview`, a plain `pulumi up` and the component all call `finalize`. The question at
-the terminal, the report and the engine take only its result, so they all see the same changes.
+`pic up`, `pic preview`, a plain `pulumi up` and the component all make a `FinalPlan`. The question
+at the terminal, the report and the engine take only that value, so they all see the same changes.
 """
 
 from collections.abc import Collection, Iterator
-from dataclasses import field, fields, replace
+from dataclasses import dataclass, replace
 from enum import Enum
 from typing import assert_never
 
 from pic.backend.state import StackState
 from pic.core.errors import RefusedError
-from pic.core.frozen import frozen
 from pic.engine.prepare import (
     forced_updates,
     kept_resources,
@@ -39,37 +38,61 @@ class RunMode(Enum):
     COMPONENT = "component"
 
 
-@frozen
-class FinalPlan(RunContext):
-    """A context that includes what the state knows, and is not planned again.
+@dataclass(frozen=True, init=False, eq=False, repr=False)
+class FinalPlan:
+    """A plan that includes what the state knows, with the guard's answer to it.
+
+    The constructor asks the guard, and takes no answer from its caller. So no final plan has
+    skipped the guard, and `dataclasses.replace` cannot make one.
 
     Attributes:
-        state: The state that it was planned with; an empty one without `has_state`.
-        refused: What the sources ask for, if the guard refuses that as a whole.
-        only_closes: Whether this is the plan of a refused run that still blocks hosts, or gives
-            them their first login. Any other refused plan is only for previews.
+        context: What the run has read, with the plan to deploy.
+        requested: The context with all changes that the sources ask for. It differs from `context`
+            only if `only_closes` is true.
+        state: The state that the plan was made with; an empty state without `has_state`.
+        is_refused: Whether the guard refuses the requested changes as a whole.
+        only_closes: Whether a refused run still blocks hosts, or gives them their first login. Any
+            other refused plan is only for previews.
     """
 
-    state: StackState = field(default_factory=StackState, repr=False)
-    has_state: bool = False
-    refused: RunContext | None = None
-    only_closes: bool = False
+    context: RunContext
+    requested: RunContext
+    state: StackState
+    has_state: bool
+    is_refused: bool
+    only_closes: bool
 
-    @classmethod
-    def of(cls, context: RunContext, state: StackState | None) -> "FinalPlan":
-        """Take a context as it is: for a destroy, or the preview of a refused run."""
-        values = {it.name: getattr(context, it.name) for it in fields(RunContext)}
-        return cls(**values, state=state or StackState(), has_state=state is not None)
+    def __init__(self, context: RunContext, state: StackState | None, mode: RunMode) -> None:
+        """Complete a plan from the state, and ask the guard about the result. This writes nothing.
 
-    @property
-    def requested(self) -> RunContext:
-        """What a review shows: the changes that the sources ask for, refused or not."""
-        return self.refused or self
+        Args:
+            context: What the run has read and planned.
+            state: None if the stack does not exist yet, or if plain Pulumi cannot read it.
+            mode: Who runs the engine.
+
+        Raises:
+            RefusedError: The stack was renamed, its register cannot move, or neither the register
+                nor the state was read.
+        """
+        context = _with_memory(context, state, mode)
+        requested = _fitted(context, state, mode)
+        closings = None
+        if guard.allows_closings(requested.changes, requested.settings):
+            closings = _closings(context, state, mode)
+        # A frozen dataclass rejects assignments, also in its constructor.
+        vars(self).update(
+            context=closings or requested,
+            requested=requested,
+            state=state or StackState(),
+            has_state=state is not None,
+            is_refused=bool(guard.refusals_of(requested.changes, requested.settings)),
+            only_closes=closings is not None,
+        )
 
     @property
     def may_deploy(self) -> bool:
         """Whether the guard lets the engine write this plan."""
-        return self.refused is None or self.only_closes
+        return not self.is_refused or self.only_closes
 
     def is_based_on(self, state: StackState | None) -> bool:
         """Say whether the state is still the one that this plan was made with."""
@@ -83,49 +106,32 @@ class FinalPlan(RunContext):
         Args:
             done: The hosts that the engine has written.
         """
-        if self.refused is None:
+        if not self.is_refused:
             return
-        closed = sorted(self.changes.names.intersection(done))
+        closed = sorted(self.context.changes.names.intersection(done))
         try:
-            guard.check(self.refused.changes, self.refused.settings, closed=closed)
+            guard.check(self.requested.changes, self.requested.settings, closed=closed)
         except RefusedError as error:
-            if not self.kept_register:
+            if not self.context.kept_register:
                 raise
             message = f"{error}\n{unread_register.NO_APPROVAL}"
             raise RefusedError(message, digest=error.digest, remedy=error.remedy) from error
 
 
-def finalize(context: RunContext, state: StackState | None, way: RunMode) -> FinalPlan:
-    """Complete a plan from the state, and ask the guard about the result. This writes nothing.
-
-    Args:
-        context: What the run has read and planned.
-        state: None if the stack does not exist yet, or if plain Pulumi's program cannot read it.
-        way: Who runs the engine.
-
-    Raises:
-        RefusedError: The stack was renamed, its register cannot move, or neither the register nor
-            the state was read.
-    """
-    context = _with_memory(context, state, way)
-    requested = _fitted(context, state, way)
-    if not guard.refusals_of(requested.changes, requested.settings):
-        return FinalPlan.of(requested, state)
-    if guard.allows_closings(requested.changes, requested.settings):
-        closings = _fitted(only_closings(context), state, way)
-        if state and way is RunMode.PIC:
-            # In the other ways the program fails, after which the engine deletes nothing.
-            closings = kept_resources.with_unplanned(closings, state)
-        if closings.changes:
-            return replace(FinalPlan.of(closings, state), refused=requested, only_closes=True)
-    return replace(FinalPlan.of(requested, state), refused=requested)
+def _closings(context: RunContext, state: StackState | None, mode: RunMode) -> RunContext | None:
+    """Return the context with only the new blocks and first logins; None if there are none."""
+    closings = _fitted(only_closings(context), state, mode)
+    if state and mode is RunMode.PIC:
+        # In the other modes the program fails, after which the engine deletes nothing.
+        closings = kept_resources.with_unplanned(closings, state)
+    return closings if closings.changes else None
 
 
-def _with_memory(context: RunContext, state: StackState | None, way: RunMode) -> RunContext:
+def _with_memory(context: RunContext, state: StackState | None, mode: RunMode) -> RunContext:
     """Let the state stand in for a register that is unread, lost or stale."""
     is_unread = unread_register.is_unread(context)
     if state is None:
-        if is_unread and way is RunMode.PULUMI:
+        if is_unread and mode is RunMode.PULUMI:
             raise unread_register.refusal(context.settings)
         return context
     if is_unread:
@@ -135,9 +141,9 @@ def _with_memory(context: RunContext, state: StackState | None, way: RunMode) ->
     return context
 
 
-def _fitted(context: RunContext, state: StackState | None, way: RunMode) -> RunContext:
+def _fitted(context: RunContext, state: StackState | None, mode: RunMode) -> RunContext:
     """Fit a plan to the engine, which compares it with the state and not with what is live."""
-    if state is None and way is RunMode.PULUMI:
+    if state is None and mode is RunMode.PULUMI:
         # A stack that runs a program exists. Its state is unread, which is not empty.
         return kept_resources.without_unread(context, StackState())
     context = with_own_records(context, state)
@@ -153,19 +159,19 @@ def _fitted(context: RunContext, state: StackState | None, way: RunMode) -> RunC
     context = forced_updates.with_locks(context, state)
     if unread_register.is_unread(context):
         context = unread_register.without_inferred(context, state)
-    context = kept_resources.withhold(context, state, refreshes=way is RunMode.PULUMI)
+    context = kept_resources.withhold(context, state, refreshes=mode is RunMode.PULUMI)
     context = forced_updates.with_repairs(context, state)
-    if way is not RunMode.PULUMI:
+    if mode is not RunMode.PULUMI:
         context = replace(context, reported_warnings=last_run.reported_warnings(state.outputs))
-    return _with_strays(context, state, way)
+    return _with_strays(context, state, mode)
 
 
-def _with_strays(context: RunContext, state: StackState, way: RunMode) -> RunContext:
+def _with_strays(context: RunContext, state: StackState, mode: RunMode) -> RunContext:
     """Provide for what has to go, and which the engine cannot delete since the state lacks it."""
     strays = repair.Strays.of(context.changes, state, context.settings)
     if not strays:
         return context
-    match way:
+    match mode:
         case RunMode.PIC:
             # A pass of its own imports them first.
             return context
@@ -179,7 +185,7 @@ def _with_strays(context: RunContext, state: StackState, way: RunMode) -> RunCon
             plan = next_register.with_records_left(context.plan, stored, strays.records)
             return replace(context, config=replace(context.config, remarks=remarks), plan=plan)
         case _:
-            assert_never(way)
+            assert_never(mode)
 
 
 def _may_lose_block(context: RunContext, state: StackState) -> Iterator[LiveResource]:

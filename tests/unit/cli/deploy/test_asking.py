@@ -12,6 +12,7 @@ import pytest
 
 from pic.engine.drive import driver
 from pic.engine.outcome.events import DeployResult, Outcome
+from pic.engine.prepare.final_plan import FinalPlan
 from pic.report.layout import blocks
 from pic.run.run_context import RunContext
 from tests.support.api import Api, fill_cluster, ingress, live_object
@@ -162,9 +163,9 @@ def deployed(monkeypatch: pytest.MonkeyPatch, root: Path, engines: UseEngine) ->
     situations: list[RunContext] = []
     up = driver.up
 
-    def spy(engine: FakeEngine, situation: RunContext, *rest: Any, **flags: Any) -> DeployResult:
-        situations.append(situation)
-        return up(engine, situation, *rest, **flags)
+    def spy(engine: FakeEngine, final: FinalPlan, *rest: Any, **flags: Any) -> DeployResult:
+        situations.append(final.context)
+        return up(engine, final, *rest, **flags)
 
     engines(FakeEngine(root, None))
     monkeypatch.setattr(driver, "up", spy)

@@ -32,7 +32,7 @@ def test_pic_up_removes_the_taint_and_deploys(tmp_path):
 def test_a_preview_leaves_the_taint_and_skips_the_host(tmp_path):
     engine = FakeEngine(tmp_path, {}, STATE)
 
-    assert preview(engine, driving.final(SITUATION, STATE)).skipped == {A}
+    assert preview(engine, driving.whole_pass(SITUATION, STATE)).skipped == {A}
     assert engine.log == [("preview", {B: ""})]
 
 
@@ -40,7 +40,7 @@ def test_a_program_declares_nothing_and_names_the_remedy(tmp_path):
     engine = FakeEngine(tmp_path, {}, STATE)
 
     with pytest.raises(EngineError) as raised:
-        declaring(driving.final(SITUATION, STATE)).run(engine.up)
+        declaring(driving.whole_pass(SITUATION, STATE)).run(engine.up)
 
     assert says(raised.value, A, "pulumi state untaint")
     assert engine.log == [("up", {})]

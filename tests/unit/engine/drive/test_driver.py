@@ -283,7 +283,7 @@ def test_a_preview_refuses_nothing_and_warns(tmp_path: Path) -> None:
     situation = make_situation((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),), STRICT)
     engine = FakeEngine(tmp_path, {})
 
-    assert preview(engine, driving.final(situation)).outcome == DONE
+    assert preview(engine, driving.whole_pass(situation)).outcome == DONE
     assert engine.log == [("preview", {A: ""})]
 
 

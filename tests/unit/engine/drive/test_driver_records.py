@@ -354,5 +354,5 @@ def test_a_run_with_records_takes_many_steps_at_once(
 ) -> None:
     situation = make_situation(records, *wanted)
 
-    assert inline.declaring(situation).parallel == parallel
+    assert inline.declaring(driving.whole_pass(situation)).parallel == parallel
     assert inline.releasing(situation).parallel == parallel

@@ -6,7 +6,7 @@ from pic.core.errors import EngineError
 from pic.engine.drive.preview import ATTEMPTS_WITH_NEW_HOSTS, preview
 from pic.engine.outcome.events import Outcome
 from tests.support.deployed import URN, A, B, C, make_situation, make_state, urn, wanted
-from tests.support.driving import final
+from tests.support.driving import whole_pass
 from tests.support.fakes import FakeEngine, unchanged_situation
 
 
@@ -15,7 +15,7 @@ def rejecting(operation, resource):
 
 
 def deployed(*hosts):
-    return final(unchanged_situation(*hosts), make_state(*map(wanted, hosts)))
+    return whole_pass(unchanged_situation(*hosts), make_state(*map(wanted, hosts)))
 
 
 def declared(engine):
@@ -54,7 +54,7 @@ def test_many_rejected_new_hosts_take_few_attempts(tmp_path):
     failures = [rejecting("create", urn(host)) for host in new[:ATTEMPTS_WITH_NEW_HOSTS]]
     engine = FakeEngine(tmp_path, {}, None, *failures)
 
-    answer = preview(engine, final(situation, make_state(wanted(A))))
+    answer = preview(engine, whole_pass(situation, make_state(wanted(A))))
 
     assert declared(engine)[ATTEMPTS_WITH_NEW_HOSTS:] == [[A]]
     assert answer.skipped == set(new)

@@ -208,7 +208,7 @@ def test_hosts_are_kept_as_the_state_has_them_while_pangolin_does_not_answer(
     publisher.server.die("a test")
     silent = publisher.situation()
 
-    kept = driving.final(silent, state).kept
+    kept = driving.final(silent, state).context.kept
 
     assert {name: [it.name for it in declared] for name, declared in kept.items()} == {
         "pangolin-api": [HOST]
@@ -293,7 +293,7 @@ def test_a_destruction_that_cannot_read_a_stray_starts_no_pass(publisher: Publis
 
 
 def test_a_run_in_which_a_host_fails_leaves_no_digest(publisher: Publisher) -> None:
-    program = inline.declaring(driving.final(publisher.situation()))
+    program = inline.declaring(driving.whole_pass(publisher.situation()))
 
     assert mocks.run(program).outputs["digest"]
     assert mocks.run(program, faults=mocks.Faults(fails=HOST)).outputs["digest"] == ""

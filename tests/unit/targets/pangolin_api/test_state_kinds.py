@@ -113,7 +113,7 @@ def test_private_hosts_stay_as_the_state_has_them_while_their_list_is_forbidden(
     publisher.ingresses(*asked, ingress("shop", OTHER))
     situation = publisher.situation()
 
-    complete = driving.final(situation, state)
+    complete = driving.final(situation, state).context
 
     (hosts,) = (it.resources for it in scope.declarations(complete) if it.token == PUBLIC_TYPE)
     assert [(it.name, it.inputs) for it in hosts] == [
@@ -131,7 +131,7 @@ def test_what_a_take_over_has_only_imported_is_forgotten_without_a_word(publishe
     imported = replace(state.resources[HOST], unclaimed=True)
     state = replace(state, resources={**state.resources, HOST: imported})
 
-    complete = driving.final(publisher.situation(), state)
+    complete = driving.final(publisher.situation(), state).context
 
     assert (dict(complete.kept), complete.config.remarks) == ({}, ())
     assert kept_resources.untaken(complete, state) == [URN + HOST]
@@ -179,7 +179,7 @@ def test_a_component_does_not_replace_a_private_host_that_it_cannot_list(publish
         "urn", children=[{**child, "inputs": state.resources[HOST].inputs}], state=state
     )
     publisher.server.forbid(private.LIST)
-    situation = driving.final(publisher.situation(), state)
+    situation = driving.final(publisher.situation(), state).context
 
     declared = repairing.counted(scope.declarations(situation), situation, past)
 
@@ -194,7 +194,7 @@ def test_a_repair_moves_a_resource_back_to_its_host_without_a_refresh(publisher)
     moved = {"subdomain": "store", "domainId": publisher.server.domain_id}
     publisher.server.ask("POST", f"/resource/{last.published}", moved)
 
-    (declared,) = scope.declarations(driving.final(situation, state))[-1].resources
+    (declared,) = scope.declarations(driving.final(situation, state).context)[-1].resources
 
     assert [*resource.differences(last.inputs, declared.inputs)] == [("repairs", False)]
     link = operations.SharedClient(lambda: publisher.client)
