@@ -280,11 +280,17 @@ class Weakening:
     """A host that loses login or block, or lets more visitors pass.
 
     Attributes:
+        resource: The planned resource of the host.
         field: `sso`, `blockAccess`, or what changes, such as `role Devs added`.
     """
 
-    host: str
+    resource: Resource
     field: str
+
+    @property
+    def host(self) -> str:
+        """The name of the host."""
+        return self.resource.host
 
 
 NO_RECORD_CHANGES = RecordChanges()
@@ -604,7 +610,7 @@ class _Comparison:
             if adopted := self.adopted.get(resource.key):
                 objects.append(adopted)
             for what in lost(resource, objects):
-                yield Weakening(resource.host, what)
+                yield Weakening(resource, what)
 
     def waiting(self) -> Iterator[Waiting]:
         by_key = {live.key: live for live in self.inventory.going}

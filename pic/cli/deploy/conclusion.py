@@ -19,11 +19,11 @@ from pic.core.errors import (
 from pic.engine.outcome.events import UNREGISTERED, DeployResult, Failure, Outcome, counts_as_text
 from pic.model.notices import Held, Level, Notice, Reason, acknowledging
 from pic.model.plan import LiveResource, Plan, record_id
-from pic.model.policy import AccessLevel
 from pic.planning.changes import Changes
+from pic.planning.classification import classify, newly_public
 from pic.planning.trail import FullTrail
 from pic.report.layout import blocks, groups
-from pic.report.plans import accounts, review
+from pic.report.plans import accounts
 from pic.report.plans import text as text_report
 from pic.report.plans.text import View
 from pic.run import plan_log, plan_steps, published_status, standby, write_record
@@ -331,8 +331,7 @@ def _print_warnings(output: Output, context: RunContext, warnings: Sequence[Noti
         warnings = [it for it in warnings if it not in context.plan.notices]
     if not (logs.is_enabled(logs.WARN) or screen.is_terminal(sys.stderr)):
         return
-    openings = review.openings(context.changes)
-    opened = {it.resource.host for it in openings if it.after is AccessLevel.PUBLIC}
+    opened = newly_public(classify(context.changes))
     view = View(verbose=output.options.verbose)
     # Like the log, the warnings must not end a run whose standard error is closed.
     with contextlib.suppress(OSError, ValueError):

@@ -19,10 +19,10 @@ from pic.model.policy import AccessLevel
 from pic.model.problems import ReadyState
 from pic.model.register import RegisterStatus
 from pic.model.serialise import Json, held_json
+from pic.planning.classification import WITHOUT_LOGIN
 from pic.planning.guard import refusals as guard
 from pic.report.plans import accounts, text
 from pic.report.plans.offers import Offer, offers_of
-from pic.report.plans.review import WITHOUT_LOGIN
 from pic.report.plans.text import View
 from pic.run.run_context import RunContext
 from pic.run.status_checks import records

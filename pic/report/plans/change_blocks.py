@@ -5,14 +5,14 @@ from dataclasses import field
 
 from pic.core.frozen import frozen
 from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Resource
-from pic.planning.changes import Changes, Move, Update
+from pic.planning.changes import Changes, Update
+from pic.planning.classification import Action, HostChange, classify
 from pic.report.layout import blocks
 from pic.report.layout.blocks import Block, sentence
 from pic.report.plans import ingress_words, tables
-from pic.report.plans.review import openings
 
 DNS = "DNS"
-_LOSSES = {"sso": "No longer requires a login.", "blockAccess": "No longer blocks access."}
+_LOSSES = {"login": "No longer requires a login.", "block": "No longer blocks access."}
 
 
 @frozen
@@ -33,69 +33,68 @@ class ChangeBlocks:
     objects: bool = False
 
     def blocks(self) -> list[Block]:
-        """Return what opens, then what is removed, then what is new or changes."""
-        changes = self.changes
-        opened = {it.resource.host: at for at, it in enumerate(openings(changes))}
-        lost: dict[str, list[str]] = {}
-        for it in changes.weakened:
-            line = _LOSSES.get(it.field, f"Lets more visitors in: {it.field}")
-            lost.setdefault(it.host, []).append(line)
-        moved, updated = (
-            [self._existing(it, lost.get(it.resource.host, ()), opened) for it in part]
-            for part in (changes.moved, changes.updated)
-        )
-        created = [self._created(it, lost.get(it.host, ()), opened) for it in changes.created]
-        # A host can also lose protection when it replaces an object that is being deleted.
-        listed = {it.name for it in (*moved, *updated, *created)}
-        rest = [Block("!", it, details=tuple(lost[it])) for it in lost if it not in listed]
-        risks = [
-            it for it in (*created, *updated, *moved, *rest) if it.name in opened or it.name in lost
-        ]
-        risky = {it.name for it in risks}
+        """Return the blocks: first the risks, then removals and moves, then the other changes."""
+        risks, removals, moves, others = [], [], [], []
+        for change in sorted(classify(self.changes), key=_openings_first):
+            block = self._block(change)
+            if change.opens or change.lost:
+                risks.append(block)
+            elif change.action is Action.REMOVE:
+                removals.append(block)
+            elif change.action is Action.MOVE:
+                moves.append(block)
+            else:
+                others.append(block)
         return [
-            *sorted(risks, key=lambda it: opened.get(it.name, len(opened))),
+            *risks,
             *map(_outside, self.outside),
-            *self._removed(),
-            *(it for it in moved if it.name not in risky),
+            *removals,
+            *self._collected(),
+            *moves,
             *self._removed_records(),
-            *(it for it in (*created, *updated) if it.name not in risky),
+            *others,
             *self._written_records(),
         ]
 
-    def _created(self, host: Resource, lost: Sequence[str], opened: Mapping[str, int]) -> Block:
-        is_brief = len(self.changes.created) > blocks.MANY and not self.verbose
-        details = (
-            *self._risks(host.host, lost),
-            *([] if is_brief else ingress_words.routes(host)),
-            *([] if is_brief else ingress_words.ways_in(host)),
-            *([f"access: {tables.access_of(host)}"] if host.held else []),
-            *self._object(host),
-        )
-        is_routine = host.host not in opened and not lost
-        label, source = _label(host, opened), ingress_words.source(host)
-        return Block("+", host.host, label, source, details, is_routine)
+    def _block(self, change: HostChange) -> Block:
+        host, live = change.subject, change.live
+        label, source = host.policy.label, ingress_words.source(host)
+        if isinstance(host, LiveResource):
+            why = "removed while its move is held" if change.awaits_move else change.why or source
+            return Block("-", host.host or tables.place(host), label, why, self._object(host))
+        if change.action is Action.KEEP:
+            return Block("!", host.host, details=tuple(_losses(change)))
 
-    def _existing(
-        self, change: Update | Move, lost: Sequence[str], opened: Mapping[str, int]
-    ) -> Block:
-        host, live = change.resource, change.live
-        before, after = live.policy.level, host.policy.level
-        details = (
-            *([f"access: {before} → {after}"] if before is not after else []),
-            # The line about its access has said that the login ends.
-            *self._risks(host.host, lost, said=host.host in opened),
-            *(self._updated(change) if isinstance(change, Update) else self._moved(change)),
-            *self._object(host),
-        )
-        is_risk = host.host in opened or bool(lost)
-        is_routine = isinstance(change, Update) and not (is_risk or live.offered)
-        label, source = _label(host, opened), ingress_words.source(host)
-        return Block("!" if is_risk else "~", host.host, label, source, details, is_routine)
+        is_risk = change.opens or bool(change.lost)
+        sign, is_routine = "!" if is_risk else "~", not is_risk
+        if live is None:
+            sign, details = "+", self._created(host)
+        elif change.update:
+            details = self._updated(change.update)
+            is_routine = is_routine and not live.offered
+        else:
+            details, is_routine = self._moved(host, live), False
+        if change.opens:
+            label = host.policy.level.upper()
+        lines = (*self._access(change), *details, *self._object(host))
+        return Block(sign, host.host, label, source, lines, is_routine)
 
-    def _risks(self, host: str, lost: Sequence[str], *, said: bool = False) -> Iterator[str]:
-        yield from (it for it in lost if not (said and it in _LOSSES.values()))
-        why = self.changes.weakenings.get(host) if lost else ""
-        yield from map(sentence, filter(None, (why, self.remarks.get(host))))
+    def _access(self, change: HostChange) -> Iterator[str]:
+        """Yield how the access of a host changes, and why."""
+        if change.before not in (None, change.after):
+            yield f"access: {change.before} → {change.after}"
+        yield from _losses(change)
+        if change.why:
+            yield sentence(change.why)
+        if remark := self.remarks.get(change.host):
+            yield sentence(remark)
+
+    def _created(self, host: Resource) -> Iterator[str]:
+        if self.verbose or len(self.changes.created) <= blocks.MANY:
+            yield from ingress_words.routes(host)
+            yield from ingress_words.ways_in(host)
+        if host.held:
+            yield f"access: {tables.access_of(host)}"
 
     def _updated(self, update: Update) -> Iterator[str]:
         if update.live.offered:
@@ -106,24 +105,18 @@ class ChangeBlocks:
         else:
             yield from ingress_words.differences(update)
 
-    def _moved(self, move: Move) -> Iterator[str]:
-        old, new = move.live.namespace, move.resource.namespace
+    def _moved(self, host: Resource, live: LiveResource) -> Iterator[str]:
+        old, new = live.namespace, host.namespace
         yield (
             f"namespace: {old} → {new}" if old != new else "The host is deleted and created again."
         )
-        yield from ingress_words.routes(move.resource)
-        yield from (f"old {it}" for it in self._object(move.live))
+        yield from ingress_words.routes(host)
+        yield from (f"old {it}" for it in self._object(live))
 
     def _object(self, host: Resource | LiveResource) -> tuple[str, ...]:
         return (f"object: {tables.place(host)}",) if self.objects else ()
 
-    def _removed(self) -> Iterator[Block]:
-        for live in self.changes.removed:
-            why = self.changes.departures.get(live.key) or ingress_words.source(live)
-            if ingress_words.awaits_move(self.changes, live):
-                why = "removed while its move is held"
-            name = live.host or tables.place(live)
-            yield Block("-", name, live.policy.label, why, self._object(live))
+    def _collected(self) -> Iterator[Block]:
         for entry in self.changes.collected:
             yield Block("-", entry.host, "deleted", details=(sentence(tables.collected(entry)),))
 
@@ -143,9 +136,21 @@ class ChangeBlocks:
             yield Block("~", it.record.host, DNS, what)
 
 
-def _label(host: Resource, opened: Mapping[str, int]) -> str:
-    """Return who can open a host, in capitals if it needs no login from now on."""
-    return host.policy.level.upper() if host.host in opened else host.policy.label
+def _openings_first(change: HostChange) -> int:
+    """Return a sort key that puts new ports first, and then the hosts that open."""
+    if not change.opens:
+        return 2
+    return 0 if change.subject.port else 1
+
+
+def _losses(change: HostChange) -> Iterator[str]:
+    """Yield a line for each protection that a host loses."""
+    for lost in change.lost:
+        if lost not in _LOSSES:
+            yield f"Lets more visitors in: {lost}"
+        # For a live host that opens, the line about its access already says this.
+        elif not (change.opens and change.live):
+            yield _LOSSES[lost]
 
 
 def _outside(exposure: OutsideExposure) -> Block:

@@ -8,10 +8,11 @@ from pic.core.frozen import frozen
 from pic.model.notices import Held, Verdict
 from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Resource, record_id
 from pic.model.policy import AccessLevel
-from pic.planning.changes import Move, Update
+from pic.planning.changes import Update
+from pic.planning.classification import Action, HostChange, opens_outside
 from pic.report.layout.blocks import counted, sentence
 from pic.report.plans import ingress_words, notice_blocks, summary, tables
-from pic.report.plans.review import Loss, Opening, Review
+from pic.report.plans.review import Review
 
 HOST, PORT, RECORD = "host", "port", "DNS record"
 _MOST_CLAUSES = 2
@@ -47,7 +48,6 @@ class Effect(Enum):
 
 
 _RANKS = {effect: rank for rank, effect in enumerate(Effect)}
-_OPENINGS = {AccessLevel.PUBLIC: Effect.PUBLIC, AccessLevel.RULES_ONLY: Effect.RULES_ONLY}
 
 
 @frozen
@@ -161,35 +161,41 @@ def _noun(name: str) -> str:
 
 
 def _hosts(review: Review) -> Iterator[Row]:
-    changes = review.changes
-    openings = {it.resource.host: it for it in review.openings}
-    losses = {it.host: it for it in review.losses}
-    for row in (
-        *map(_updated, changes.updated),
-        *map(_moved, changes.moved),
-        *map(_created, changes.created),
-    ):
-        yield _with_risks(row, openings.get(row.name), losses.pop(row.name, None))
-    # A host can also lose protection when it replaces an object that is being deleted.
-    for loss in losses.values():
-        row = Row(loss.host, loss.namespace, Effect.WEAKENED, "unknown", loss.after)
-        yield _with_risks(row, None, loss)
-    for live in changes.removed:
-        why = changes.departures.get(live.key) or ingress_words.source(live)
-        name, before = live.host or tables.place(live), live.policy.label
-        effect = Effect.VACATED if ingress_words.awaits_move(changes, live) else Effect.REMOVED
-        yield Row(name, live.namespace, effect, before, why=(why,), noun=_noun(live.host))
-    for entry in changes.collected:
+    # Among the rows with one effect, those of live hosts come first.
+    for change in sorted(review.hosts, key=lambda it: it.live is None):
+        row = _of_action(change)
+        if change.lost:
+            lost = [f"it loses its {it}" if it in ("login", "block") else it for it in change.lost]
+            row = replace(row, effect=Effect.WEAKENED, why=(*lost, change.why, *row.why))
+        if change.opens:
+            why = (*row.why, review.remarks.get(change.host, ""))
+            row = replace(row, effect=_opening(change.after), why=why)
+        yield row
+    for entry in review.changes.collected:
         yield Row(entry.host, entry.namespace, Effect.DELETED, why=(tables.collected(entry),))
 
 
-def _with_risks(row: Row, opening: Opening | None, loss: Loss | None) -> Row:
-    if loss:
-        lost = [f"it loses its {it}" if it in ("login", "block") else it for it in loss.lost]
-        row = replace(row, effect=Effect.WEAKENED, why=(*lost, loss.why, *row.why))
-    if opening:
-        row = replace(row, effect=_OPENINGS[opening.after], why=(*row.why, opening.remark))
-    return row
+def _opening(after: str | None) -> Effect:
+    """Return the effect of a change that opens a host, by the host's new access level."""
+    return Effect.PUBLIC if after == AccessLevel.PUBLIC else Effect.RULES_ONLY
+
+
+def _of_action(change: HostChange) -> Row:
+    """Return the row of a host, without what the host loses."""
+    host = change.subject
+    if isinstance(host, LiveResource):
+        effect = Effect.VACATED if change.awaits_move else Effect.REMOVED
+        name, why = host.host or tables.place(host), change.why or ingress_words.source(host)
+        return Row(
+            name, host.namespace, effect, host.policy.label, "", (why,), noun=_noun(host.host)
+        )
+    if change.action is Action.KEEP:
+        return Row(host.host, host.namespace, Effect.WEAKENED, "unknown", host.policy.level)
+    if change.update:
+        return _updated(change.update)
+    if change.live:
+        return _moved(host, change.live)
+    return _created(host)
 
 
 def _of_host(host: Resource, effect: Effect, before: str, *why: str) -> Row:
@@ -219,8 +225,7 @@ def _updated(update: Update) -> Row:
     return replace(_of_host(host, effect, live.policy.label, *why), details=tuple(differences))
 
 
-def _moved(move: Move) -> Row:
-    host, live = move.resource, move.live
+def _moved(host: Resource, live: LiveResource) -> Row:
     source = ingress_words.source(host)
     why = f"it moves from namespace {live.namespace} to {source}"
     if live.namespace == host.namespace:
@@ -231,15 +236,13 @@ def _moved(move: Move) -> Row:
 
 def _past_pic(exposure: OutsideExposure) -> Row:
     """Return the row of a PangolinResource that the branch itself writes."""
-    resource, effect = exposure.resource, Effect.PAST_PIC
-    before, after = _level(exposure.before), _level(resource)
+    before, after, effect = _level(exposure.before), _level(exposure.resource), Effect.PAST_PIC
     if exposure.change is OutsideChange.ADDED:
         before = ""
-    is_renamed = exposure.before is not None and exposure.before.host != exposure.host
     if exposure.change is OutsideChange.REMOVED:
         before, after, effect = after, "", Effect.REMOVED
-    elif resource and (is_renamed or before not in (AccessLevel.PUBLIC, after)):
-        effect = _OPENINGS.get(resource.policy.level, effect)
+    if opens_outside(exposure):
+        effect = _opening(after)
     place = f"{exposure.namespace}/{exposure.name}"
     why = (f"PangolinResource {place} is {exposure.change} outside pic", exposure.remark)
     return Row(exposure.host or place, exposure.namespace, effect, before, after, why)

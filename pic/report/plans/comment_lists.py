@@ -3,9 +3,8 @@
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from pic.core.frozen import frozen
-from pic.model.notices import Level, Notice, Reason
-from pic.model.plan import LiveResource, Resource
-from pic.model.policy import AccessLevel
+from pic.model.notices import Level, Notice
+from pic.planning.classification import Action, newly_public
 from pic.report.layout import groups
 from pic.report.layout.blocks import Block
 from pic.report.plans import change_blocks, notice_blocks, text
@@ -55,7 +54,7 @@ def kept(review: Review) -> BlockList:
 def notices(review: Review, level: Level) -> list[BlockList]:
     """Return the notices of a level as one list. Many are listed by reason, and then one by one."""
     chosen = [it for it in review.notices if it.level is level]
-    opened = {it.resource.host for it in review.openings if it.after is AccessLevel.PUBLIC}
+    opened = newly_public(review.hosts)
     if level is not Level.WARNING:
         return list(_notices(text.NOTES, chosen, opened, ()))
     served = [("", _STILL_SERVED)] if review.is_still_served else []
@@ -77,10 +76,7 @@ def _notices(
 
 def _changes(review: Review, shown: Sequence[Notice]) -> Iterator[BlockList]:
     """Yield the changes. Many harmless ones are folded, and a risk or a removal never is."""
-    warned = {it.host for it in shown if it.reason is Reason.FOREIGN_PROTECTION}
-    remarks = {
-        it.resource.host: it.remark for it in review.openings if it.resource.host not in warned
-    }
+    remarks = review.remarks_besides(shown)
     namespaces = _namespaces(review)
     blocks = change_blocks.ChangeBlocks(review.changes, remarks, review.outside).blocks()
     items = [(namespaces.get(it.name, ""), it) for it in blocks]
@@ -95,16 +91,13 @@ def _changes(review: Review, shown: Sequence[Notice]) -> Iterator[BlockList]:
 def _namespaces(review: Review) -> Mapping[str, str]:
     """Return the namespace of each host and DNS record that changes, as far as it is known."""
     changes = review.changes
+    changed = [it for it in review.hosts if it.action is not Action.KEEP]
+    # If a host has two resources, the one that stays names the namespace, so it comes last.
+    changed.sort(key=lambda it: it.action is not Action.REMOVE)
     records = (*changes.records.created, *(it.record for it in changes.records.updated))
-    hosts: tuple[Resource | LiveResource, ...] = (
-        *changes.created,
-        *changes.removed,
-        *(it.resource for it in changes.updated),
-        *(it.live for it in changes.moved),
-    )
     return {
         **{it.host: it.owners[0].namespace for it in records if it.owners},
         **{it.host: it.namespace for it in review.outside},
         **{it.host: it.namespace for it in changes.collected},
-        **{it.host: it.namespace for it in hosts},
+        **{it.host: (it.live or it.subject).namespace for it in changed},
     }

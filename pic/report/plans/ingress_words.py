@@ -7,11 +7,10 @@ from pic.core.text import visible
 from pic.model.access import LOCKS, NAMES
 from pic.model.backends import UNKNOWN_PORT, Backend
 from pic.model.ingress import Owner, services_at
-from pic.model.notices import Verdict
 from pic.model.pass_through import OPTIONS
 from pic.model.plan import LiveResource, Resource
 from pic.model.policy import AccessLevel
-from pic.planning.changes import Changes, FieldChange, Update
+from pic.planning.changes import FieldChange, Update
 from pic.report.layout import groups
 from pic.report.plans import tables
 
@@ -224,8 +223,3 @@ def shown_value(field: object) -> str:
     """Return the value of a field as one safe line."""
     value = tables.value(field)
     return ABSENT if value is None else visible(value)
-
-
-def awaits_move(changes: Changes, live: LiveResource) -> bool:
-    """Say whether a host is removed only because its move to another namespace is held."""
-    return any(it.host == live.host and it.verdict is Verdict.MOVED for it in changes.held)

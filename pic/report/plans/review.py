@@ -20,14 +20,14 @@ from pic.model.plan import (
     OutsideExposure,
     Plan,
     Record,
-    Resource,
     hosts_unread,
     read_failures_json,
     record_id,
 )
 from pic.model.policy import AccessLevel
 from pic.model.serialise import Json, held_json
-from pic.planning.changes import Changes, Move, RecordChanges, Update
+from pic.planning.changes import Changes, RecordChanges, Update
+from pic.planning.classification import HostChange, classify
 from pic.planning.guard.refusals import Refusal
 from pic.report.layout import groups
 from pic.report.plans import accounts
@@ -38,52 +38,7 @@ if TYPE_CHECKING:
 
 VERSION = 1
 
-_PROTECTION = {"sso": "login", "blockAccess": "block"}
 _PARTIAL = frozenset({Reason.NOT_RENDERED, Reason.FILE_SKIPPED, Reason.FILES_EXCLUDED})
-
-
-WITHOUT_LOGIN = (AccessLevel.PUBLIC, AccessLevel.RULES_ONLY)
-
-
-@frozen
-class Opening:
-    """A host that becomes public, or that only its rules protect from now on.
-
-    Attributes:
-        before: Who could open it before; None if the host is new.
-        remark: Why its author may not expect it, such as a login of another controller.
-    """
-
-    resource: Resource
-    before: AccessLevel | None
-    remark: str = ""
-
-    @property
-    def after(self) -> AccessLevel:
-        """Who can open it afterwards."""
-        return self.resource.policy.level
-
-    @property
-    def is_port(self) -> bool:
-        """Whether it is a TCP or UDP port, which nothing can protect."""
-        return self.resource.port is not None
-
-
-@frozen
-class Loss:
-    """A host that loses protection, or lets more visitors pass.
-
-    Attributes:
-        lost: `login`, `block`, and what lets more visitors pass, such as `role Devs added`.
-        after: Its new access.
-        why: What its Ingresses say; empty if pic does not know.
-    """
-
-    host: str
-    lost: tuple[str, ...]
-    after: AccessLevel
-    namespace: str = ""
-    why: str = ""
 
 
 @frozen
@@ -92,8 +47,8 @@ class Review:
 
     Attributes:
         project: Names the report, together with `stack`, so that a later report can replace it.
-        openings: Ports and then hosts that become public, sorted by host.
-        losses: Hosts that lose login or block, sorted by host.
+        hosts: The classified change of each host.
+        remarks: By host, the message about a protection of another controller that has no effect.
         notices: The notices to show, warnings first.
         hidden_notices: How many notices are not shown because they exist without the branch too;
             None without a branch, because then all are shown.
@@ -119,8 +74,8 @@ class Review:
     project: str
     stack: str
     changes: Changes
-    openings: tuple[Opening, ...] = ()
-    losses: tuple[Loss, ...] = ()
+    hosts: Sequence[HostChange] = ()
+    remarks: Mapping[str, str] = field(default_factory=dict)
     notices: tuple[Notice, ...] = ()
     hidden_notices: int | None = None
     refusals: tuple[Refusal, ...] = ()
@@ -138,6 +93,22 @@ class Review:
     caveat: str = ""
     changes_settings: bool = False
     perhaps_removed: tuple[str, ...] = ()
+
+    @property
+    def openings(self) -> list[HostChange]:
+        """The new ports, and then the hosts that no longer need a login, each sorted by name."""
+        opened = (it for it in self.hosts if it.opens)
+        return sorted(opened, key=lambda it: (not it.subject.port, it.host))
+
+    @property
+    def losses(self) -> list[HostChange]:
+        """The hosts that lose protection, sorted by name."""
+        return sorted((it for it in self.hosts if it.lost), key=lambda it: it.host)
+
+    def remarks_besides(self, shown: Iterable[Notice]) -> dict[str, str]:
+        """Return the remarks on hosts that open, except for hosts whose warning is shown anyway."""
+        hosts = {it.host for it in self.openings} - _remarks(shown).keys()
+        return {host: self.remarks.get(host, "") for host in hosts}
 
     @property
     def is_still_served(self) -> bool:
@@ -212,8 +183,8 @@ def build(
         ref.project,
         ref.stack,
         changes,
-        openings=tuple(_remarked(openings(changes), plan.notices)),
-        losses=tuple(_losses(plan, changes)),
+        hosts=classify(changes),
+        remarks=_remarks(plan.notices),
         notices=tuple(sorted(groups.besides(changes.held, plan.notices), key=_warnings_first)),
         refusals=tuple(refusals),
         stale_acknowledgement=_stale(acknowledgement, changes, refusals),
@@ -255,40 +226,9 @@ def _stale(acknowledgement: str, changes: Changes, refusals: Sequence[Refusal]) 
     return acknowledgement if helps and acknowledgement != changes.digest else ""
 
 
-def openings(changes: Changes) -> list[Opening]:
-    """Return what visitors can newly open without a login, be it by a rule; ports first."""
-    return sorted(_openings(changes), key=lambda it: not it.is_port)
-
-
-def _openings(changes: Changes) -> Iterator[Opening]:
-    for resource in changes.created:
-        if resource.policy.level in WITHOUT_LOGIN:
-            yield Opening(resource, None)
-    existing: list[Update | Move] = [*changes.updated, *changes.moved]
-    # A host that loses its block but keeps its login is no opening, only a loss.
-    for change in existing:
-        before, after = change.live.policy.level, change.resource.policy.level
-        if before not in (AccessLevel.PUBLIC, after) and after in WITHOUT_LOGIN:
-            yield Opening(change.resource, before)
-
-
-def _remarked(hosts: Iterable[Opening], notices: Iterable[Notice]) -> Iterator[Opening]:
-    """Yield the openings by host, each with what notices say about its protection."""
-    remarks = {it.host: it.message for it in notices if it.reason is Reason.FOREIGN_PROTECTION}
-    for opening in sorted(hosts, key=lambda it: (not it.is_port, it.resource.host)):
-        yield replace(opening, remark=remarks.get(opening.resource.host, ""))
-
-
-def _losses(plan: Plan, changes: Changes) -> Iterator[Loss]:
-    resources = {resource.host: resource for resource in plan.resources}
-    lost: dict[str, list[str]] = {}
-    for weakening in changes.weakened:
-        field = weakening.field
-        lost.setdefault(weakening.host, []).append(_PROTECTION.get(field, field))
-    for host in sorted(lost):
-        resource = resources[host]
-        why = changes.weakenings.get(host, "")
-        yield Loss(host, tuple(lost[host]), resource.policy.level, resource.namespace, why)
+def _remarks(notices: Iterable[Notice]) -> dict[str, str]:
+    """Return the message of each notice about another controller's protection, by host."""
+    return {it.host or "": it.message for it in notices if it.reason is Reason.FOREIGN_PROTECTION}
 
 
 def as_json(review: Review) -> Json:
@@ -339,10 +279,10 @@ def as_json(review: Review) -> Json:
         "heldCommand": review.held_command if changes.acknowledge_all else None,
         "public": [
             {
-                "host": opening.resource.host,
+                "host": opening.host,
                 "before": opening.before or "new",
                 **({} if opening.after is AccessLevel.PUBLIC else {"after": opening.after}),
-                "remark": opening.remark or None,
+                "remark": review.remarks.get(opening.host),
             }
             for opening in review.openings
         ],

@@ -95,8 +95,8 @@ def later_approval(review: Review) -> str:
 
 def _risks(review: Review) -> Iterator[str]:
     """Yield the counts that a reader must see, even if the blocks have left the screen."""
-    opened = Counter(it.after for it in review.openings if not it.is_port)
-    weakened = {it.host for it in review.losses} - {it.resource.host for it in review.openings}
+    opened = Counter(it.after for it in review.openings if not it.subject.port)
+    weakened = [it for it in review.losses if not it.opens]
     yield _many(len(review.openings) - opened.total(), "port becomes PUBLIC", "ports become PUBLIC")
     yield _many(opened[AccessLevel.PUBLIC], "host becomes PUBLIC", "hosts become PUBLIC")
     yield _many(

@@ -9,8 +9,8 @@ from pic.core.frozen import frozen
 from pic.core.text import table, visible
 from pic.model.notices import Held, Level, Notice, Reason, SourceAccount, acknowledging
 from pic.model.plan import OutsideExposure, Plan, ReadFailure, Record, Resource, hosts_unread
-from pic.model.policy import AccessLevel
 from pic.planning.changes import Changes
+from pic.planning.classification import newly_public
 from pic.report.advice import pages
 from pic.report.layout import blocks, groups
 from pic.report.layout.blocks import Block
@@ -293,14 +293,10 @@ def render_proposal(review: Review, view: View) -> str:
 def _warnings_and_changes(review: Review, view: View) -> str:
     warnings = [it for it in review.notices if it.level is Level.WARNING]
     shown = warnings if _is_each_shown(warnings, view) else ()
-    warned = {it.host for it in shown if it.reason is Reason.FOREIGN_PROTECTION}
-    opened = {it.resource.host for it in review.openings if it.after is AccessLevel.PUBLIC}
-    remarks = {
-        it.resource.host: it.remark for it in review.openings if it.resource.host not in warned
-    }
+    opened = newly_public(review.hosts)
     return _joined(
         render_warnings(warnings, view, opened, still_served=review.is_still_served),
-        render_changes(review.changes, remarks, review.outside, view),
+        render_changes(review.changes, review.remarks_besides(shown), review.outside, view),
     )
 
 

@@ -134,7 +134,7 @@ def test_of_two_objects_for_one_host_the_planned_one_stays() -> None:
 def test_a_host_that_loses_login_and_block_has_two_weakenings() -> None:
     changes = compared((live(A, sso=True, block=True),), (wanted(A),))
 
-    assert changes.weakened == (Weakening(A, "sso"), Weakening(A, "blockAccess"))
+    assert changes.weakened == (Weakening(wanted(A), "sso"), Weakening(wanted(A), "blockAccess"))
 
 
 def test_a_host_with_more_protection_is_not_weakened() -> None:
@@ -144,7 +144,7 @@ def test_a_host_with_more_protection_is_not_weakened() -> None:
 def test_a_host_that_moves_and_loses_login_is_weakened() -> None:
     changes = compared((live(A, sso=True),), (wanted(A, "team"),))
 
-    assert changes.weakened == (Weakening(A, "sso"),)
+    assert changes.weakened == (Weakening(wanted(A, "team"), "sso"),)
 
 
 def test_a_new_host_is_never_weakened() -> None:
@@ -306,7 +306,7 @@ def test_an_adopted_predecessor_that_loses_its_login_is_weakened() -> None:
 
     changes = compared((guarded,), (adopting,), Ownership(STACK, adopt=True))
 
-    assert changes.weakened == (Weakening(A, "sso"),)
+    assert changes.weakened == (Weakening(adopting, "sso"),)
 
 
 def test_an_object_to_adopt_that_no_longer_exists_is_created() -> None:
@@ -326,8 +326,8 @@ def test_the_digest_names_removals_and_its_earlier_form_also_moves_and_weakening
     base = compared((live(A),), ())
     moved = replace(base, moved=(Move(wanted(B, "team"), live(B)),))
     elsewhere = replace(base, moved=(Move(wanted(B, "team-2"), live(B)),))
-    weakened = replace(base, weakened=(Weakening(B, "sso"),))
-    unblocked = replace(base, weakened=(Weakening(B, "blockAccess"),))
+    weakened = replace(base, weakened=(Weakening(wanted(B), "sso"),))
+    unblocked = replace(base, weakened=(Weakening(wanted(B), "blockAccess"),))
     twin = replace(base, removed=(live(A), live(A, "prod-2")))
 
     variants = [

@@ -87,7 +87,7 @@ def test_23_a_name_waits_for_the_object_that_has_it() -> None:
 def test_23_a_host_does_not_lose_its_login_with_its_object() -> None:
     protected = replace(live(A), spec=Spec(http=HttpConfig(sso=True)))
 
-    assert compared((protected,), wanted(A)).weakened == (Weakening(A, "sso"),)
+    assert compared((protected,), wanted(A)).weakened == (Weakening(wanted(A), "sso"),)
 
 
 def test_23_only_what_is_or_becomes_ours_counts_as_going() -> None:

@@ -59,7 +59,7 @@ def everything() -> Review:
         updated=(Update(resource("changed.org"), live("changed.org"), (sso,)),),
         removed=(live("removed.org"),),
         moved=(Move(resource("moved.org", "team"), live("moved.org")),),
-        weakened=(Weakening("weak.org", "sso"),),
+        weakened=(Weakening(resource("weak.org"), "sso"),),
         held=(Held("held.org", Verdict.WEAKENED, "prod", "login", "public", "why", "0a"),),
         records=RecordChanges(
             created=(Record("born.lan", "192.0.2.1", ()),),

@@ -57,7 +57,7 @@ def test_an_empty_plan_for_an_empty_stack_is_allowed() -> None:
 
 
 def test_removals_moves_and_weakenings_alone_are_not_refused() -> None:
-    weakened = tuple(Weakening(live(number).host, "sso") for number in range(50))
+    weakened = tuple(Weakening(move(number).resource, "sso") for number in range(50))
     moved = tuple(move(number) for number in range(50, 99))
 
     guard.check(replace(removing(50, 100), moved=moved, weakened=weakened), DEFAULT)

@@ -58,7 +58,7 @@ def test_21_a_namespace_with_many_changes_hides_none_of_another_one_in_markdown(
         NONE,
         created=noisy,
         removed=(make_live(quiet),),
-        weakened=(Weakening(quiet.host, "sso"),),
+        weakened=(Weakening(quiet, "sso"),),
         records=RecordChanges(created=(record,)),
     )
 

@@ -14,7 +14,7 @@ from pic.core.text import visible
 from pic.forge import inert, offer
 from pic.model.backends import Backend
 from pic.model.notices import Ending, Notice, Reason, Ref, SourceAccount
-from pic.model.plan import LiveResource, Plan, Resource, Spec
+from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Spec
 from pic.planning.changes import Changes, FieldChange, Update
 from pic.planning.guard.refusals import Refusal
 from pic.report.layout import markup
@@ -117,12 +117,13 @@ def large(count: int) -> Review:
     """Return a review with that many removed, new and changed hosts, and as many notices."""
     resources = [resource(number) for number in range(count)]
     live = [LiveResource("prod", planned.name, "uid", planned.host) for planned in resources]
-    field = FieldChange("spec.name", "old", "new")
+    protected = [replace(it, spec=Spec(http=HttpConfig(sso=True))) for it in live]
+    field = FieldChange("spec.name", "prev", "new")
     changes = replace(
         NONE,
         removed=tuple(live),
         created=tuple(resources),
-        updated=tuple(Update(*both, (field,)) for both in zip(resources, live, strict=True)),
+        updated=tuple(Update(*both, (field,)) for both in zip(resources, protected, strict=True)),
     )
     notices = tuple(Notice(Reason.NO_RULES, WEB, f"message {number} |") for number in range(count))
     return build(PROD, Plan(notices=notices), changes)

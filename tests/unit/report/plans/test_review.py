@@ -16,7 +16,7 @@ from pic.planning.guard.refusals import Refusal
 from pic.report.plans import markdown as markdown_report
 from pic.report.plans import review
 from pic.report.plans import text as text_report
-from pic.report.plans.review import Loss, Opening, Review, StackRef
+from pic.report.plans.review import Review, StackRef
 from tests.support.wording import says
 
 PROD = StackRef("pic", "prod")
@@ -81,24 +81,27 @@ def test_hosts_become_public_when_new_moved_switched_on_or_no_longer_protected()
         ),
     )
 
-    assert review.build(PROD, Plan(), changes).openings == (
-        Opening(wanted("blocked"), AccessLevel.BLOCKED),
-        Opening(wanted("login"), AccessLevel.LOGIN),
-        Opening(wanted("moved", namespace="team"), AccessLevel.LOGIN),
-        Opening(wanted("new"), None),
-        Opening(wanted("off"), AccessLevel.OFF),
-    )
+    openings = review.build(PROD, Plan(), changes).openings
+
+    assert [(it.subject, it.before) for it in openings] == [
+        (wanted("blocked"), AccessLevel.BLOCKED),
+        (wanted("login"), AccessLevel.LOGIN),
+        (wanted("moved", namespace="team"), AccessLevel.LOGIN),
+        (wanted("new"), None),
+        (wanted("off"), AccessLevel.OFF),
+    ]
 
 
 def test_a_host_that_loses_login_and_block_is_one_loss() -> None:
-    weakened = (Weakening("b", "sso"), Weakening("a", "sso"), Weakening("b", "blockAccess"))
+    a, b = wanted("a", BLOCKED), wanted("b")
+    weakened = (Weakening(b, "sso"), Weakening(a, "sso"), Weakening(b, "blockAccess"))
 
-    plan = Plan((wanted("a", BLOCKED), wanted("b")))
+    losses = review.build(PROD, Plan(), replace(NONE, weakened=weakened)).losses
 
-    assert review.build(PROD, plan, replace(NONE, weakened=weakened)).losses == (
-        Loss("a", ("login",), AccessLevel.BLOCKED, "prod"),
-        Loss("b", ("login", "block"), AccessLevel.PUBLIC, "prod"),
-    )
+    assert [(it.subject, it.lost, it.after) for it in losses] == [
+        (a, ("login",), AccessLevel.BLOCKED),
+        (b, ("login", "block"), AccessLevel.PUBLIC),
+    ]
 
 
 NOTICES = (
@@ -197,11 +200,9 @@ def test_a_host_that_only_another_controller_protects_is_public_with_that_remark
         PROD, Plan(notices=(warning, other, replace(warning, host="was"))), changes
     )
 
-    assert built.openings == (
-        Opening(wanted("new"), None, "auth-url has no effect"),
-        Opening(wanted("other"), None),
-        Opening(wanted("was"), AccessLevel.LOGIN, "auth-url has no effect"),
-    )
+    remark = warning.message
+    assert built.remarks_besides(()) == {"new": remark, "other": "", "was": remark}
+    assert built.remarks_besides([warning]) == {"other": "", "was": remark}
     assert review.as_json(built)["public"] == [
         {"host": "new", "before": "new", "remark": "auth-url has no effect"},
         {"host": "other", "before": "new", "remark": None},

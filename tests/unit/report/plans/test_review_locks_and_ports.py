@@ -86,7 +86,7 @@ def test_a_host_becomes_public_only_if_no_lock_stays(password, after) -> None:
     before = live(resource(sso=True), found=by_hand)
 
     shown = reviewed(
-        planned, updated=(Update(planned, before, ()),), weakened=(Weakening(HOST, "sso"),)
+        planned, updated=(Update(planned, before, ()),), weakened=(Weakening(planned, "sso"),)
     )
 
     assert [loss.after for loss in shown.losses] == [after]

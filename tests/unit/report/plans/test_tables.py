@@ -36,7 +36,7 @@ def titles(sections: Iterable[Section]) -> list[str]:
 
 
 def reviewed(changes: Changes, *notices: Notice) -> Review:
-    return build(PROD, Plan((wanted("w"),), notices=notices), changes)
+    return build(PROD, Plan(notices=notices), changes)
 
 
 def counts(changes: Changes, *notices: Notice) -> str:
@@ -54,7 +54,7 @@ def test_counts_are_in_the_singular_and_in_the_plural() -> None:
         removed=(live("r"),),
         moved=(Move(wanted("m", "team"), live("m")),),
         updated=(Update(wanted("u"), live("u"), ()),),
-        weakened=(Weakening("w", "sso"),),
+        weakened=(Weakening(wanted("w"), "sso"),),
     )
     more = replace(one, created=(wanted("a"), wanted("b")))
 

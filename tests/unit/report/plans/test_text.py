@@ -85,9 +85,9 @@ def test_changes_are_in_the_order_public_removed_changed() -> None:
         removed=(live("gone.org"),),
         moved=(Move(replace(resource("m.org"), namespace="team"), live("m.org")),),
         weakened=(
-            Weakening("b.org", "sso"),
-            Weakening("c.org", "blockAccess"),
-            Weakening("c.org", "role a\x1b[2J added"),
+            Weakening(resource("b.org"), "sso"),
+            Weakening(resource("c.org"), "blockAccess"),
+            Weakening(resource("c.org"), "role a\x1b[2J added"),
         ),
     )
 

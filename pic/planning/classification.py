@@ -1,0 +1,128 @@
+"""Classifies each change of a host: its action, its access before and after, and what it loses.
+
+The terminal, the pull-request comment, the page and the JSON report all render this
+classification, so that they agree on which hosts become public. No I/O.
+"""
+
+from collections.abc import Iterable
+from enum import StrEnum
+
+from pic.core.frozen import frozen
+from pic.model.notices import Verdict
+from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Resource
+from pic.model.policy import AccessLevel
+from pic.planning.changes import Changes, Update
+
+WITHOUT_LOGIN = (AccessLevel.PUBLIC, AccessLevel.RULES_ONLY)
+# Digests name these two losses by their field, and reports by the protection.
+_PROTECTION = {"sso": "login", "blockAccess": "block"}
+
+
+class Action(StrEnum):
+    """What a deployment does to a host or a DNS record. The page shows the values.
+
+    KEEP: The host's resource stays as it is. The host still loses protection, because a second,
+        stricter resource for it is deleted.
+    """
+
+    CREATE = "new"
+    UPDATE = "changed"
+    MOVE = "moved"
+    REMOVE = "removed"
+    KEEP = "kept"
+
+
+@frozen
+class HostChange:
+    """The classified change of one host.
+
+    Attributes:
+        subject: The planned resource, or the live resource if the host is removed.
+        live: The live resource that is changed, moved or removed.
+        before: The access level of `live`; None without a live resource.
+        after: The planned access level; None if the host is removed.
+        opens: Whether visitors newly get in without a login.
+        lost: `login`, `block`, and whatever else admits more visitors, such as `role Devs added`.
+        why: Why the host is removed or loses protection; empty if pic does not know.
+        update: The differing fields, if the action is UPDATE.
+        awaits_move: Whether the host is removed only because its move is held.
+    """
+
+    action: Action
+    subject: Resource | LiveResource
+    live: LiveResource | None
+    before: AccessLevel | None
+    after: AccessLevel | None = None
+    opens: bool = False
+    lost: tuple[str, ...] = ()
+    why: str = ""
+    update: Update | None = None
+    awaits_move: bool = False
+
+    @property
+    def host(self) -> str:
+        """The name of the host, or of the port, such as `tcp:5432`."""
+        return self.subject.host
+
+
+def classify(changes: Changes) -> list[HostChange]:
+    """Return the change of each host, in this order: created, updated, moved, kept, removed."""
+    losses: dict[str, list[str]] = {}
+    for it in changes.weakened:
+        losses.setdefault(it.host, []).append(_PROTECTION.get(it.field, it.field))
+
+    def planned(
+        action: Action,
+        resource: Resource,
+        live: LiveResource | None = None,
+        update: Update | None = None,
+    ) -> HostChange:
+        before = live.policy.level if live else None
+        after = resource.policy.level
+        opens = action is not Action.KEEP and _opens(before, after)
+        lost = tuple(losses.pop(resource.host, ()))
+        why = changes.weakenings.get(resource.host, "") if lost else ""
+        return HostChange(action, resource, live, before, after, opens, lost, why, update)
+
+    found = [planned(Action.CREATE, it) for it in changes.created]
+    found += [planned(Action.UPDATE, it.resource, it.live, it) for it in changes.updated]
+    found += [planned(Action.MOVE, it.resource, it.live) for it in changes.moved]
+    for it in changes.weakened:
+        if it.host in losses:  # None of the changes above has taken the losses of this host.
+            found.append(planned(Action.KEEP, it.resource))
+
+    held_moves = {it.host for it in changes.held if it.verdict is Verdict.MOVED}
+    for live in changes.removed:
+        why = changes.departures.get(live.key, "")
+        awaits_move = live.host in held_moves
+        found.append(
+            HostChange(
+                Action.REMOVE, live, live, live.policy.level, why=why, awaits_move=awaits_move
+            )
+        )
+    return found
+
+
+def newly_public(hosts: Iterable[HostChange]) -> set[str]:
+    """Return the names of the hosts and ports that become public."""
+    return {it.host for it in hosts if it.opens and it.after is AccessLevel.PUBLIC}
+
+
+def opens_outside(exposure: OutsideExposure) -> bool:
+    """Say whether visitors newly get in without a login through a resource that pic does not own.
+
+    A resource that gets another host name counts as a new host.
+    """
+    if exposure.resource is None or exposure.change is OutsideChange.REMOVED:
+        return False
+    before = None
+    if exposure.before and exposure.before.host == exposure.host:
+        before = exposure.before.policy.level
+    return _opens(before, exposure.resource.policy.level)
+
+
+def _opens(before: AccessLevel | None, after: AccessLevel) -> bool:
+    """Say whether a host becomes public, or is protected only by its rules from now on."""
+    if before in (AccessLevel.PUBLIC, after):
+        return False
+    return after in WITHOUT_LOGIN
