@@ -5,8 +5,9 @@ from dataclasses import field
 
 from pic.core.frozen import frozen
 from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Resource
+from pic.model.policy import AccessLevel
 from pic.planning.changes import Changes, Update
-from pic.planning.classification import Action, HostChange, classify
+from pic.planning.classification import Action, HostChange, classify, opens_outside
 from pic.report.layout import blocks
 from pic.report.layout.blocks import Block, sentence
 from pic.report.plans import ingress_words, tables
@@ -155,20 +156,19 @@ def _losses(change: HostChange) -> Iterator[str]:
 
 def _outside(exposure: OutsideExposure) -> Block:
     """Return the block of a PangolinResource that the branch itself writes."""
-    is_removed = exposure.change is OutsideChange.REMOVED
-    access, before = (_level(it) for it in (exposure.resource, exposure.before))
-    details = (
-        f"This PangolinResource is {exposure.change} outside pic.",
-        *([f"access: {before} → {access}"] if exposure.change is OutsideChange.CHANGED else []),
-        *([sentence(exposure.remark)] if exposure.remark else []),
-    )
-    return Block(
-        "-" if is_removed else "!",
-        exposure.host or "(no host)",
-        access.upper() if access == "public" and not is_removed else access,
-        f"PangolinResource {exposure.namespace}/{exposure.name}",
-        details,
-    )
+    label, before = _level(exposure.resource), _level(exposure.before)
+    opens = opens_outside(exposure)
+    stays_public = label == AccessLevel.PUBLIC and not opens
+    details = [f"This PangolinResource is {exposure.change} outside pic."]
+    if exposure.change is OutsideChange.CHANGED and not stays_public:
+        details.append(f"access: {before} → {label}")
+    if exposure.remark:
+        details.append(sentence(exposure.remark))
+    if opens and label == AccessLevel.PUBLIC:
+        label = label.upper()
+    sign = "-" if exposure.change is OutsideChange.REMOVED else "!"
+    source = f"PangolinResource {exposure.namespace}/{exposure.name}"
+    return Block(sign, exposure.host or "(no host)", label, source, tuple(details))
 
 
 def _level(resource: LiveResource | None) -> str:

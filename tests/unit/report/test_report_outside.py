@@ -3,9 +3,11 @@
 from dataclasses import replace
 from typing import Any
 
+import pytest
+
 from pic.model.plan import HttpConfig, LiveResource, OutsideChange, OutsideExposure, Plan, Spec
 from pic.planning.changes import Changes
-from pic.report.plans import comment_lists, review
+from pic.report.plans import change_rows, comment_lists, review
 from pic.report.plans import text as text_report
 from pic.report.plans.review import Review, StackRef
 from tests.support.wording import says
@@ -53,6 +55,19 @@ def test_a_block_has_the_access_before_and_after() -> None:
         ("-", "blocked"),
     ]
     assert "access: blocked → public" in blocks[1].details
+
+
+@pytest.mark.parametrize(
+    ("before", "opens"),
+    [(PUBLIC, False), (BLOCKED, True), (live("b.org", HttpConfig()), True)],
+    ids=["stays public", "was blocked", "had another host"],
+)
+def test_the_terminal_and_the_comment_agree_on_whether_a_host_opens(before, opens) -> None:
+    shown = reviewed(OutsideExposure(CHANGED, "prod", "raw", PUBLIC, before))
+
+    [row], text = change_rows.rows(shown), text_report.render_review(shown)
+
+    assert (row.effect.opens, "PUBLIC" in text, "→ public" in text) == (opens, opens, opens)
 
 
 def test_the_json_has_null_for_what_cannot_be_read() -> None:
