@@ -1,9 +1,9 @@
 """Makes the digest of a change that needs an approval.
 
-A digest names the subject, the verdict, what the report shows, and the result: the namespace, the
-whole access, and the routes of a shared host. It also names the serial of the subject's entry in
-the register. An approval raises that serial, so a digest works once. Nothing of another host is in
-it, and nothing that a review cannot know.
+A digest is a hash of the subject, the verdict, what the report shows, and the result: the
+namespace, the whole access, and the routes of a shared host. It also covers the serial of the
+subject's entry in the register. An approval raises that serial, so a digest works once. It covers
+nothing of another host, and nothing that the review of a pull request cannot know.
 """
 
 from collections.abc import Callable, Collection, Mapping
@@ -37,7 +37,7 @@ class Digests:
         self._stack = request.snapshot.cluster_id, request.memory.ownership.stack
 
     def after(self, register: Register | None, used: Collection[str]) -> "Digests":
-        """Return the digests that are valid once a run has used some of those of a subject."""
+        """Return the digests for the next run, in which the subjects in `used` have new serials."""
         if register is None or not used:
             return self
         entries: dict[str, Entry] = {**register.hosts, **register.records}
@@ -50,7 +50,7 @@ class Digests:
         subject = change.subject
         if change.verdict in REMOVALS:
             # A block may reach the host while it waits, so its protection does not count.
-            result = [subject.namespace, _instance(subject)]
+            result = [subject.namespace, _removed_object(subject)]
         else:
             result = [change.difference, self._result(subject)]
         entry = self._entry(subject)
@@ -69,10 +69,11 @@ class Digests:
 
     def earlier_offer(self, offer: GuardedChange) -> str:
         """Return the digest that release 0.2 gave the warning about a shared host."""
-        strangers = offer.difference[1].split(", ")
-        return digest_of(*self._stack, offer.subject.id, offer.verdict, *strangers)
+        exposed_routes = offer.difference[1].split(", ")
+        return digest_of(*self._stack, offer.subject.id, offer.verdict, *exposed_routes)
 
     def _entry(self, subject: Subject) -> Entry:
+        """Return the register entry whose serial and time go into the digests of a subject."""
         if subject.id in self._entries:
             return self._entries[subject.id]
         if subject.live or subject.entry.since:
@@ -82,6 +83,7 @@ class Digests:
         return register.hosts.get(subject.id) or register.records.get(subject.id) or subject.entry
 
     def _result(self, subject: Subject) -> list[object]:
+        """Return what a digest covers of the plan: the namespace, access, routes or address."""
         planned = subject.planned
         if planned is None:
             return []
@@ -99,7 +101,8 @@ class Digests:
         return sorted(routes)
 
 
-def _instance(subject: Subject) -> object:
+def _removed_object(subject: Subject) -> object:
+    """Return what identifies a removed subject: the uid of a live host, or a record's address."""
     if isinstance(subject, HostSubject) and subject.live:
         return subject.live.uid
     return subject.place

@@ -1,8 +1,8 @@
 """Refuses a whole run where nothing can be judged host by host.
 
 That is so on another cluster, with the register of another stack, and where no host would survive.
-What is dangerous for one host alone is held instead (`pic.planning.guard.judge`). The digest
-of a refusal lifts only that refusal: every held change stays held. No digest allows another
+A change that is dangerous for one host alone is held instead (`pic.planning.guard.judge`). The
+digest of a refusal lifts only that refusal: every held change stays held. No digest allows another
 cluster.
 """
 
@@ -24,10 +24,11 @@ MAX_LISTED = 10
 
 @frozen
 class Refusal:
-    """One reason to refuse the changes.
+    """One reason to refuse a run.
 
     Attributes:
-        acknowledgeable: Whether an acknowledgement lets the changes through in spite of it.
+        acknowledgeable: Whether the digest of the run, given with `--acknowledge`, lifts the
+            refusal.
     """
 
     message: str
@@ -41,13 +42,13 @@ def check(
     *,
     closed: Sequence[str] = (),
 ) -> None:
-    """Allow the changes or refuse them.
+    """Raise an error if the guard refuses a run.
 
     Args:
         changes: What the run would do.
-        settings: The settings, which contain the limits and the acknowledgement.
+        settings: Has the limits and the digests that the run was given.
         approval: Returns the command that approves a digest.
-        closed: The hosts that the run has closed in spite of the refusal.
+        closed: The hosts that the run has given a block or a login in spite of the refusal.
 
     Raises:
         RefusedError: The guard refuses. The message has every reason, its numbers and the next
@@ -59,24 +60,28 @@ def check(
 
 
 def refusals_of(changes: Changes, settings: Settings) -> list[Refusal]:
-    """Return every reason to refuse the changes that is not acknowledged."""
-    refusals = [*_identity(changes.cluster_id, settings), *_stack(changes), *_losses(changes)]
-    return _unacknowledged(refusals, changes, settings)
+    """Return every reason to refuse a run, except those that its digest has lifted."""
+    refusals = [
+        *_wrong_cluster(changes.cluster_id, settings),
+        *_wrong_stack(changes),
+        *_nothing_survives(changes),
+    ]
+    return _unapproved(refusals, changes, settings)
 
 
 def allows_closings(changes: Changes, settings: Settings) -> bool:
-    """Say whether a run is refused only for removing everything, so that it may close hosts."""
+    """Say whether a run is refused only for removing everything, so it may still add protection."""
     refusals = refusals_of(changes, settings)
     return bool(refusals) and all(it.acknowledgeable for it in refusals)
 
 
 def check_unplanned(changes: Changes, removed: Sequence[LiveResource], settings: Settings) -> None:
-    """Refuse what the engine would remove beyond the plan, if it is too much for one run.
+    """Refuse a run if the engine would remove too many hosts that the plan does not remove.
 
     Args:
-        changes: What the plan would do, and in `removed` also what the engine would.
-        removed: What the engine would remove beyond the plan.
-        settings: The settings, which contain the limits and the acknowledgement.
+        changes: What the plan would do. Its `removed` includes the engine's removals.
+        removed: The hosts that only the engine would remove.
+        settings: Has the limits and the digests that the run was given.
 
     Raises:
         RefusedError: The guard refuses.
@@ -92,14 +97,15 @@ def check_unplanned(changes: Changes, removed: Sequence[LiveResource], settings:
     )
     # The digest that has lifted a refusal of the plan must not lift this one too.
     changes = replace(changes, no_host_survives=False, no_record_survives=False)
-    if refusals := _unacknowledged([Refusal(text)], changes, settings):
+    if refusals := _unapproved([Refusal(text)], changes, settings):
         # The next run needs the digests of this one again.
         both = Approve(",".join(filter(None, (settings.acknowledge, changes.digest))))
         text = _message(refusals, settings, wording.approval(both.digest))
         raise _error(text, refusals, changes, both)
 
 
-def _unacknowledged(refusals: list[Refusal], changes: Changes, settings: Settings) -> list[Refusal]:
+def _unapproved(refusals: list[Refusal], changes: Changes, settings: Settings) -> list[Refusal]:
+    """Return the refusals that remain, given the digests in `pic:acknowledge`."""
     given = settings.acknowledge.split(",")
     if changes.digest in given or changes.earlier_digest in given:
         return [refusal for refusal in refusals if not refusal.acknowledgeable]
@@ -109,6 +115,7 @@ def _unacknowledged(refusals: list[Refusal], changes: Changes, settings: Setting
 def _error(
     text: str, refusals: Sequence[Refusal], changes: Changes, remedy: Approve
 ) -> RefusedError:
+    """Return the error for some refusals, with the digest only if an approval lifts them all."""
     if all(refusal.acknowledgeable for refusal in refusals):
         return RefusedError(text, digest=changes.digest, remedy=remedy)
     return RefusedError(text)
@@ -117,7 +124,7 @@ def _error(
 def _message(
     refusals: Sequence[Refusal], settings: Settings, command: str, closed: Sequence[str] = ()
 ) -> str:
-    """Return the whole refusal, with the command if an approval helps."""
+    """Return the text of all refusals, which ends with the command if an approval lifts them."""
     lines = [refusal.message for refusal in refusals]
     if not all(refusal.acknowledgeable for refusal in refusals):
         return "\n".join([*lines, "Nothing was changed."])
@@ -146,13 +153,14 @@ def check_cluster(cluster_id: str, settings: Settings, place: str = "") -> None:
         RefusedError: The cluster is not the one of `pic:clusterId`.
     """
     leading = f"The {place}. " if place else ""
-    for refusal in _identity(cluster_id, settings):
+    for refusal in _wrong_cluster(cluster_id, settings):
         raise RefusedError(f"{refusal.message}\n{leading}Nothing was changed.")
 
 
-def _identity(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
+def _wrong_cluster(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
+    """Yield a refusal if the cluster that was read is not the one in `pic:clusterId`."""
     # On a wrong cluster, every object of the stack is missing. An engine that compares its state
-    # with that cluster ends with an empty state, so no acknowledgement allows it.
+    # with that cluster ends with an empty state, so no approval allows it.
     if settings.cluster_id and settings.cluster_id != cluster_id:
         choice = f"{wording.setting('context')} and KUBECONFIG"
         if wording.is_component():
@@ -165,7 +173,8 @@ def _identity(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
         )
 
 
-def _stack(changes: Changes) -> Iterator[Refusal]:
+def _wrong_stack(changes: Changes) -> Iterator[Refusal]:
+    """Yield a refusal if another stack has this register or marker, or the namespace is missing."""
     if changes.other_stack_id:
         yield Refusal(
             "The register of this stack was written by a stack with the same name and the id"
@@ -193,7 +202,8 @@ def _stack(changes: Changes) -> Iterator[Refusal]:
         )
 
 
-def _losses(changes: Changes) -> Iterator[Refusal]:
+def _nothing_survives(changes: Changes) -> Iterator[Refusal]:
+    """Yield a refusal if the run would remove all hosts, and another for all DNS records."""
     # A wrong class, namespace or cluster usually causes such a plan, so no limit allows it.
     hosts, records = changes.parts
     for lost, part in (
@@ -203,10 +213,10 @@ def _losses(changes: Changes) -> Iterator[Refusal]:
         if lost:
             noun = part.noun
             count = part.live_count
-            subject = f"The only live {noun.one}" if count == 1 else f"All {count} live {noun.many}"
+            what = f"The only live {noun.one}" if count == 1 else f"All {count} live {noun.many}"
             if changes.held and len(part.removals) < count:
-                subject = f"All {noun.many} that pic has seen with a source"
-            yield Refusal(f"{subject} would be removed: {_listed(part.removals)}.")
+                what = f"All {noun.many} that pic has seen with a source"
+            yield Refusal(f"{what} would be removed: {_listed(part.removals)}.")
 
 
 def _listed(names: Sequence[str]) -> str:

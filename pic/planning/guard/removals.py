@@ -1,7 +1,7 @@
-"""Counts what pic removes over a window of time, in each namespace and in all of them.
+"""Applies the limit on removals, over a window of time, to each namespace and to all of them.
 
 Removals that come one by one count like removals that come at once. One namespace cannot use up
-what the others may remove: it counts for all at most up to its own limit.
+what the others may remove, because it counts towards the total only up to its own limit.
 """
 
 from collections import Counter
@@ -26,13 +26,15 @@ def beyond_limits(
     memory: Memory,
     live: Mapping[str, int],
 ) -> list[Removal]:
-    """Return the removals that no limit lets through.
+    """Return the removals to hold: those of each namespace over its limit, or all of them.
+
+    All are held if the total of the namespaces is over the limit too.
 
     Args:
-        removals: What pic would remove now.
-        entries: What the register remembers of the same kind of things.
+        removals: The hosts, or else the DNS records, that pic would remove now.
+        entries: The register's entries of the same kind.
         memory: Has the limits and the time.
-        live: How many things each namespace has live, which counts before the first register.
+        live: How many of that kind each namespace has live, which counts before the first register.
     """
     names = {removal.name for removal in removals}
     earlier = Counter(
@@ -45,11 +47,10 @@ def beyond_limits(
         for namespace in {*now, *earlier}
     }
     over = {name for name in now if now[name] + earlier[name] > limits[name]}
-    passing = [removal for removal in removals if removal.namespace not in over]
     total = sum(
         min(earlier[name] + (0 if name in over else now[name]), limits[name]) for name in limits
     )
-    if total > memory.limits.removals(max(sizes.total(), sum(live.values()))) and passing:
+    if total > memory.limits.removals(max(sizes.total(), sum(live.values()))):
         return list(removals)
     return [removal for removal in removals if removal.namespace in over]
 
@@ -57,7 +58,7 @@ def beyond_limits(
 def counted(
     entries: Iterable[HostEntry | RecordEntry], memory: Memory
 ) -> list[HostEntry | RecordEntry]:
-    """Return the entries whose removal still counts: pic did it within the window."""
+    """Return the entries that pic has removed within `pic:removalWindow` and that limits count."""
     window = memory.limits.settings.removal_window
     return [
         entry

@@ -27,7 +27,7 @@ class Resolution(StrEnum):
 
 @frozen
 class Conflict(Generic[Entry]):
-    """A host or a record that this stack and a rival have both created."""
+    """A host or a DNS record that this stack and another stack have both created."""
 
     own: Entry
     other: OtherStackEntry[Entry]
@@ -40,13 +40,13 @@ class Conflict(Generic[Entry]):
 
 
 def holder(others: Iterable[OtherStackEntry[Entry]]) -> OtherStackEntry[Entry] | None:
-    """Return the oldest entry of another stack that still has the name."""
+    """Return the first of the other stacks' entries that is not gone; None if all are gone."""
     return next((it for it in others if not it.entry.gone), None)
 
 
-def was_first(own: Entry | None, rival: OtherStackEntry[Entry], memory: Memory) -> bool:
-    """Say whether this stack still has a name, and registered it before a rival did."""
-    return bool(own and not own.gone and not rival.precedes(own, memory.ownership.stack))
+def was_first(own: Entry | None, other: OtherStackEntry[Entry], memory: Memory) -> bool:
+    """Say whether this stack still has a host or record, and registered it before the other."""
+    return bool(own and not own.gone and not other.precedes(own, memory.ownership.stack))
 
 
 def current(
@@ -55,46 +55,55 @@ def current(
     memory: Memory,
     is_live: Callable[[OtherStackEntry[Entry]], bool],
 ) -> Conflict[Entry] | None:
-    """Return the conflict over a name that is live for this stack and for another one.
+    """Return the conflict over a host or record that is live in two stacks; None if there is none.
 
     Args:
-        own: Our entry as it is stored, since only what both stacks can read may decide.
+        own: This stack's entry as it is stored, since only what both stacks can read may decide.
         others: The entries of the other stacks, the oldest first.
-        memory: Names this stack.
+        memory: Has the name of this stack.
         is_live: Says whether the object or the record of another stack's entry exists.
     """
     # The loser's entry goes before its object does, and the deletion may have failed.
     if own is None or (own.gone and not has_yielded(own)):
         return None
-    # A damaged entry has no time, and displaces nothing.
-    rival = holder(it for it in others if it.alike and it.entry.since and is_live(it))
-    if rival is None:
+    # A damaged entry has no time, so it cannot win.
+    other = holder(it for it in others if it.is_same_target and it.entry.since and is_live(it))
+    if other is None:
         return None
-    is_lost = rival.precedes(own, memory.ownership.stack)
-    return Conflict(own, rival, Resolution.LOST if is_lost else Resolution.WON)
+    is_lost = other.precedes(own, memory.ownership.stack)
+    return Conflict(own, other, Resolution.LOST if is_lost else Resolution.WON)
 
 
 def recent(
     own: Entry, others: Iterable[OtherStackEntry[Entry]], memory: Memory
 ) -> Conflict[Entry] | None:
-    """Return a conflict that the rival has ended lately, by removing what it had created."""
+    """Return a conflict that another stack has lately ended by removing its copy; else None."""
     gone = (it for it in others if memory.is_recent(it.entry.gone))
-    rival = next((it for it in gone if _overlapped(it.entry, own)), None)
-    return Conflict(own, rival, Resolution.OVER) if rival else None
+    other = next((it for it in gone if _overlapped(it.entry, own)), None)
+    return Conflict(own, other, Resolution.OVER) if other else None
 
 
-def _overlapped(gone: Entry, own: Entry) -> bool:
-    """Say whether another stack had a name while this stack had it too."""
-    if moment(own.since) > moment(gone.gone):
+def _overlapped(removed: Entry, own: Entry) -> bool:
+    """Say whether the removed entry of another stack was in conflict with this stack's entry."""
+    own_start, other_end = moment(own.since), moment(removed.gone)
+    if own_start > other_end:
         return False
-    is_within = moment(gone.since) < moment(own.since) < moment(gone.gone)
-    return has_yielded(gone) or (is_within and gone.namespace != own.namespace)
+    if has_yielded(removed):
+        return True
+    # Within one namespace, the host has only passed from one stack to the other.
+    return moment(removed.since) < own_start < other_end and removed.namespace != own.namespace
 
 
 def of_record(
     name: str, foreign: Sequence[LiveRecord], memory: Memory
 ) -> Conflict[RecordEntry] | None:
-    """Return the conflict over a live record of ours, given the foreign records with its id."""
+    """Return the conflict over a live DNS record of this stack; None if there is none.
+
+    Args:
+        name: The id of the record.
+        foreign: The live records with that id that are not this stack's.
+        memory: Has the registers.
+    """
     addresses = {it.ip for it in foreign}
     others = memory.other_records(name) if foreign else ()
     own = memory.stored.records.get(name)

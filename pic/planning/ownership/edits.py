@@ -22,7 +22,11 @@ _DEFAULT_PRIORITY = 100
 
 
 def has_edited_targets(live: LiveResource, entry: HostEntry) -> bool:
-    """Say whether the targets differ from those that pic last deployed; False if it cannot tell."""
+    """Say whether a host's live targets differ from what pic last deployed; False if unknown.
+
+    The register has only a hash of the deployed resource, `HostEntry.form`, and Pangolin fills in
+    defaults. So this tries each declaration that could have led to the live targets.
+    """
     deployed = serialise.deployed_form(entry.form)
     if not (deployed and live.published) or live.routing.basis is not Basis.READ:
         return False
@@ -30,28 +34,37 @@ def has_edited_targets(live: LiveResource, entry: HostEntry) -> bool:
     if len(checks) > _MOST_CHECKS:
         return False
     found = live.spec.targets
-    plain = [replace(it, priority=None) if it.priority == _DEFAULT_PRIORITY else it for it in found]
-    for spelled, origins in product((plain, found), product(*map(_origins, checks))):
-        asked = dict(zip(checks, origins, strict=True))
-        targets = [replace(it, health=it.health and asked[it.health]) for it in spelled]
+    without_default = [
+        replace(it, priority=None) if it.priority == _DEFAULT_PRIORITY else it for it in found
+    ]
+    for variant, declared_checks in product(
+        (without_default, found), product(*map(_possible_declarations, checks))
+    ):
+        asked = dict(zip(checks, declared_checks, strict=True))
+        targets = [replace(it, health=it.health and asked[it.health]) for it in variant]
         spec = replace(live.spec, targets=tuple(targets), access=entry.access)
         if serialise.form(spec) == deployed:
             return False
     return True
 
 
-def _origins(check: HealthCheck) -> set[HealthCheck | None]:
-    """Return what pic may have asked for. Pangolin fills in defaults, and others may add checks."""
+def _possible_declarations(check: HealthCheck) -> set[HealthCheck | None]:
+    """Return each health check that pic may have declared where Pangolin now shows this one.
+
+    Pangolin fills in defaults. None stands for a check that someone else has added.
+    """
     numbers = product((check.interval, None), (check.status, None))
     return {None, *(replace(check, interval=seconds, status=code) for seconds, code in numbers)}
 
 
 def without_added_members(access: Access, deployed: Access) -> Access:
-    """Return a live host's access without those whom someone has added to the lists of pic."""
+    """Return a live host's access without the roles, users and emails that pic did not deploy."""
     lists: dict[str, Any] = {}
     for part in (*MEMBERS, Part.EMAILS):
-        has, had = getattr(access, part), getattr(deployed, part)
-        if has and had:
+        live_members, deployed_members = getattr(access, part), getattr(deployed, part)
+        if live_members and deployed_members:
             # The register takes an empty list for one that pic does not manage.
-            lists[part.value] = tuple(it for it in has if it in had) or had
+            lists[part.value] = (
+                tuple(it for it in live_members if it in deployed_members) or deployed_members
+            )
     return replace(access, **lists)

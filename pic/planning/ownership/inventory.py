@@ -1,4 +1,4 @@
-"""Looks live objects up, declares one as it is, and reports those that a plan repairs or leaves."""
+"""Looks up live objects by host or owner, and turns a live object into its own declaration."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
@@ -21,10 +21,16 @@ _OURS = (OwnerKind.OURS, OwnerKind.STRIPPED)
 
 
 class Inventory:
-    """Looks up live objects by host, owner and name.
+    """The live objects of a run, grouped by who owns them (`OwnerKind`) and by host.
 
-    An object that Kubernetes is deleting counts as gone, if it was ours or could be taken over.
-    Only `going`, `going_for` and `owned_by` return it, and `owner_kinds` does not have it.
+    "Ours" means this stack's. The earlier stack is the one in `pic:adoptFrom`, and the predecessor
+    is the Go controller. An object that Kubernetes is deleting counts as gone, if it was ours or
+    could be taken over. Only `going`, `going_for`, `candidates` and `owned_by` return such an
+    object.
+
+    Attributes:
+        adopt: Whether objects of the predecessor may be taken over.
+        owner_kinds: Who owns each object, by namespace and name.
     """
 
     def __init__(self, live: Iterable[LiveResource], memory: Memory) -> None:
@@ -43,6 +49,7 @@ class Inventory:
             self._add(memory.as_made(resource) if kind in USABLE else resource, kind)
 
     def _add(self, live: LiveResource, kind: OwnerKind) -> None:
+        """Put a live object into the indexes for its kind of owner."""
         if live.going and (kind in USABLE or (self.adopt and kind is OwnerKind.PREDECESSOR)):
             self._going[live.host].append(live)
             self._with_owners.append(live)
@@ -62,7 +69,7 @@ class Inventory:
 
     @cached_property
     def _owned(self) -> Mapping[tuple[str, str], list[LiveResource]]:
-        """The objects by the keys of their owners, which few plans ask for."""
+        """The live objects by the key of each source that owns them. Few plans need this index."""
         owned = defaultdict(list)
         for live in (it for it in self._with_owners if it.host):
             # With pic:ownerReferences false, only the label names an owner: the oldest Ingress.
@@ -95,16 +102,16 @@ class Inventory:
         return self._going.get(host, [])
 
     def remembered(self, host: str, namespace: str) -> HostEntry | None:
-        """Return the entry of a host that a namespace has by the register, unless it is gone."""
+        """Return the register's entry of a host, if the namespace has the host now; else None."""
         entry = self._memory.entry(host)
         return entry if entry and entry.namespace == namespace and not entry.gone else None
 
     def is_confirmed(self, host: str) -> bool:
-        """Say whether the entry of a host is a fact, as `Memory.is_confirmed` does."""
+        """Say whether the last write of a host is known to be complete."""
         return self._memory.is_confirmed(host)
 
     def access_to_clear(self, host: str) -> Access:
-        """Return the same as `Memory.access_to_clear`."""
+        """Return an empty value for each part of access that an unconfirmed write was to clear."""
         return self._memory.access_to_clear(host)
 
     def remembered_tunnel(self, host: str, namespace: str) -> TunnelRef | None:
@@ -113,7 +120,7 @@ class Inventory:
         return TunnelRef.of_entry(entry) if entry and entry.namespace == namespace else None
 
     def remembered_access(self, host: str) -> Access:
-        """Return what pic has set of access as code for a host, as far as it remembers."""
+        """Return the access that pic has set for a host, even if the host's entry has expired."""
         entry = self._memory.entry(host) or self._memory.register.hosts.get(host)
         return entry.access if entry else NO_ACCESS
 
@@ -136,7 +143,7 @@ class Inventory:
         return self._owned.get((ingress[0], f"{kind}{slash}{names.label_value(name)}"), [])
 
     def blocking(self, host: str, adopted: LiveResource | None) -> LiveResource | None:
-        """Return an object for a host that pic may not change, so that it blocks the host, or None.
+        """Return an object that has a host and that pic may not change; None if the host is free.
 
         Args:
             host: The public host.
@@ -145,18 +152,19 @@ class Inventory:
         if not (host in self._foreign or host in self._predecessors or host in self._earlier):
             return None
         predecessors = () if self.adopt else self.predecessors_for(host)
-        foreign = [*self._foreign.get(host, ()), *predecessors]
-        return next(iter(foreign), None) or self.unadopted_for(host, adopted)
+        foreign: list[LiveResource] = [*self._foreign.get(host, ()), *predecessors]
+        return foreign[0] if foreign else self.unadopted_for(host, adopted)
 
     def stack_of(self, key: tuple[str, str]) -> str:
         """Return how a message names the stack of a foreign object, as far as its labels tell."""
         live = self._foreign_by_key.get(key)
-        return (live and _stack(live, self._memory.ownership.stack)) or "another stack"
+        return (live and _stack_in_words(live, self._memory.ownership.stack)) or "another stack"
 
     def earlier_name(self, key: tuple[str, str]) -> str:
-        """Return the name of the stack of a foreign object, if ours may have had that name."""
-        is_of_stack = self.owner_kinds.get(key) is OwnerKind.OTHER_STACK
-        live = self._foreign_by_key.get(key) if is_of_stack else None
+        """Return the stack name on a foreign object if that may be our former name; else empty."""
+        if self.owner_kinds.get(key) is not OwnerKind.OTHER_STACK:
+            return ""
+        live = self._foreign_by_key.get(key)
         return self._memory.earlier_name(live) if live else ""
 
     def of_other_stacks(self, host: str) -> list[LiveResource]:
@@ -188,9 +196,9 @@ class Inventory:
         ]
 
     def candidates(self, host: str, claimants: Iterable[Ingress]) -> list[LiveResource]:
-        """Return the objects by which a namespace may have a host already."""
-        # An object that is going leaves its host to its namespace, or a deletion would be a way to
-        # take the host of another namespace.
+        """Return the objects that show which namespace has a host: ours, adoptable or going."""
+        # An object that is being deleted still reserves its host. Otherwise a deletion would be a
+        # way to take the host of another namespace.
         return [*self.ours_for(host), *self.adoptable(host, claimants), *self.going_for(host)]
 
     def taken_over(self, host: str, key: tuple[str, str]) -> list[LiveResource]:
@@ -201,23 +209,27 @@ class Inventory:
             key: Namespace and name of the planned object.
         """
         candidates = [*self._earlier.get(host, ()), *self.predecessors_for(host)]
-        return candidates and [live for live in candidates if live.key == key]
+        return [live for live in candidates if live.key == key]
 
     def unadopted_for(self, host: str, adopted: LiveResource | None) -> LiveResource | None:
-        """Return an object for a host that should be taken over but is not the adopted one."""
+        """Return another object than `adopted` that pic should take over for a host, or None."""
         predecessors = self.predecessors_for(host) if self.adopt else []
         candidates = [*self._earlier.get(host, ()), *predecessors]
         return next((live for live in candidates if live != adopted), None)
 
 
-def _stack(live: LiveResource, ours: str) -> str:
-    label, stack_id = (live.labels.get(it, "") for it in (names.STACK_LABEL, names.STACK_ID_LABEL))
-    # A stack that was made a second time, elsewhere, has the same name as ours.
-    same = f"another stack with the name {label} and the id {stack_id}"
-    return same if label == ours else label and f"stack {label}"
+def _stack_in_words(live: LiveResource, own_label: str) -> str:
+    """Return how a message names the stack of an object; empty if it has no stack label."""
+    label = live.labels.get(names.STACK_LABEL, "")
+    if label == own_label:
+        # A stack that was made a second time, elsewhere, has the same name as ours.
+        stack_id = live.labels.get(names.STACK_ID_LABEL, "")
+        return f"another stack with the name {label} and the id {stack_id}"
+    return label and f"stack {label}"
 
 
 def _by_key(by_host: Mapping[str, list[LiveResource]]) -> tuple[LiveResource, ...]:
+    """Return the objects of all hosts, sorted by namespace and name."""
     lives = (live for same_host in by_host.values() for live in same_host)
     return tuple(sorted(lives, key=_KEY))
 
@@ -246,7 +258,7 @@ def live_form(live: LiveResource) -> Resource:
 
 
 def held_spec(live: LiveResource) -> Spec:
-    """Return what a held object declares: the live fields that pic owns.
+    """Return the spec that keeps a live object as it is: the live fields that pic owns.
 
     Defaults of the CRD are left out, and so is what other field managers wrote. To declare those
     would make pic their owner.

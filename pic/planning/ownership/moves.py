@@ -14,7 +14,7 @@ from pic.planning.ownership.memory import Memory
 
 
 def changes_owners(entry: HostEntry, resource: Resource) -> bool:
-    """Say whether a resource would give a host to namespaces of which none owns it now."""
+    """Say whether a planned resource would take a host away from all its present owners."""
     if resource.held and resource.namespace == entry.namespace:
         return False
     if not entry.owners:
@@ -23,22 +23,31 @@ def changes_owners(entry: HostEntry, resource: Resource) -> bool:
 
 
 def is_move(entry: HostEntry, resource: Resource) -> bool:
-    """Say whether a host would get other owners, or its object another namespace."""
+    """Say whether a planned resource gives a host other owners, or its object another namespace."""
     if resource.namespace != entry.namespace:
         return True
     return bool(entry.tenants or resource.tenants) and changes_owners(entry, resource)
 
 
 def recorded(resource: Resource, lives: Sequence[LiveResource], memory: Memory) -> LastMove | None:
-    """Return the move that a run begins or continues for a host; None for none."""
+    """Return the move to note in a host's entry: one that this run begins, or an unfinished one.
+
+    Args:
+        resource: The planned host.
+        lives: This stack's live resources for the host.
+        memory: Has the host's entry.
+
+    Returns:
+        None if the host does not move, or is an object of an operator.
+    """
     if not lives or not lives[0].published:
         return None
     live, entry = lives[0], memory.register.hosts.get(resource.host)
     if memory.is_inferred(resource.host):
         entry = None
-    ending = tuple(sorted(_backends(live.spec) - _backends(resource.spec)))
+    old_backends = tuple(sorted(_backends(live.spec) - _backends(resource.spec)))
     if live.namespace != resource.namespace or (entry and changes_owners(entry, resource)):
-        return LastMove(live.namespace, ending)
+        return LastMove(live.namespace, old_backends)
     if entry is None or entry.last_move is None:
         return None
     if not is_unfinished(entry, live, is_confirmed=memory.is_confirmed(entry.host)):
@@ -46,8 +55,8 @@ def recorded(resource: Resource, lives: Sequence[LiveResource], memory: Memory) 
     if resource.held:
         return entry.last_move
     # The new namespace may have asked for one of the old backends since.
-    former = set(entry.last_move.backends) - _backends(resource.spec)
-    return replace(entry.last_move, backends=tuple(sorted(former)))
+    remaining = set(entry.last_move.backends) - _backends(resource.spec)
+    return replace(entry.last_move, backends=tuple(sorted(remaining)))
 
 
 def is_unfinished(entry: HostEntry, live: LiveResource | None, *, is_confirmed: bool) -> bool:
@@ -58,18 +67,22 @@ def is_unfinished(entry: HostEntry, live: LiveResource | None, *, is_confirmed: 
 
 
 def has_former_backend(entry: HostEntry, live: LiveResource | None) -> bool:
-    """Say whether a host leads to a backend that its move was to end."""
+    """Say whether a moved host still leads to a backend of its former namespace."""
     if entry.last_move is None or live is None:
         return False
     return not _backends(live.spec).isdisjoint(entry.last_move.backends)
 
 
 def without_idle_write(new: HostEntry, old: HostEntry | None) -> HostEntry:
-    """Return the old entry if the new one only drops a finished move, which is worth no run."""
+    """Return the new entry, or the old one if they differ only by a finished move.
+
+    To forget a finished move is not worth a deployment.
+    """
     if old and old.last_move and new == replace(old, last_move=None):
         return old
     return new
 
 
 def _backends(spec: Spec) -> set[str]:
+    """Return the backends of a resource, each as `address:port`."""
     return {f"{target.ip}:{target.port}" for target in spec.targets}

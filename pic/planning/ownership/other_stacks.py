@@ -23,21 +23,22 @@ class OtherStackEntry(Generic[Entry]):
 
     Attributes:
         stack: The label of that stack.
-        alike: Whether it surely is in the same system as ours. Nothing says which Pangolin an
-            operator serves, so beside the Integration API its hosts count, but displace none.
+        is_same_target: Whether both stacks surely deploy to the same system. Nothing says which
+            Pangolin an operator serves. So if only one stack uses the Integration API, the entry
+            reserves its host, but never makes this stack remove a live one.
     """
 
     stack: str
     entry: Entry
-    alike: bool = True
+    is_same_target: bool = True
 
     @property
     def rank(self) -> tuple[datetime, str]:
-        """Of two stacks that both have a host, the lower one keeps it."""
+        """The sort key of the entry. Of two stacks with one host, the lower rank keeps the host."""
         return moment(self.entry.since), self.stack
 
     def precedes(self, own: Entry, stack: str) -> bool:
-        """Say whether it wins against the entry of a stack. That stack computes the opposite."""
+        """Say whether this entry wins against the entry `own` of the stack with the given label."""
         return self.rank < (moment(own.since), stack)
 
 
@@ -50,18 +51,18 @@ class OtherStacks:
     settings: Settings
 
     def hosts(self, host: str) -> list[OtherStackEntry[HostEntry]]:
-        """Return the entries of a host, but for those in another Pangolin, by their rank."""
+        """Return the other stacks' entries of a host, by rank. Another Pangolin does not count."""
         found, settings = [], self.settings
         for stack, register in self.registers:
             if (entry := register.hosts.get(host)) and self._bucket(register, host):
                 known, own = register.known, (settings.pangolin_url, settings.pangolin_org)
                 if not (known and settings.capabilities.direct) or (known.url, known.org) == own:
-                    alike = bool(known or entry.form) == settings.capabilities.direct
-                    found.append(OtherStackEntry(stack, entry, alike))
+                    is_same_target = bool(known or entry.form) == settings.capabilities.direct
+                    found.append(OtherStackEntry(stack, entry, is_same_target))
         return sorted(found, key=lambda it: it.rank)
 
     def records(self, record: str) -> list[OtherStackEntry[RecordEntry]]:
-        """Return the entries of a record in our Pi-hole, by their rank."""
+        """Return the other stacks' entries of a DNS record in this stack's Pi-hole, by rank."""
         found = [
             OtherStackEntry(stack, entry)
             for stack, register in self.registers
@@ -73,7 +74,7 @@ class OtherStacks:
         return sorted(found, key=lambda it: it.rank)
 
     def with_id(self, stack_id: str, host: str) -> str:
-        """Return the stack with an id that has a host; empty if there is none."""
+        """Return the label of the stack that has both the id and the host; empty if none has."""
         for stack, register in reversed(self.registers):
             entry = register.hosts.get(host)
             bucket = register.buckets.get(bucket_of(host)) if entry and not entry.gone else None
@@ -81,14 +82,14 @@ class OtherStacks:
                 return stack
         return ""
 
-    def lists(self, theirs: OtherStackEntry[HostEntry]) -> bool:
-        """Say whether this stack reads the place where the resource of an entry would be."""
+    def lists(self, other: OtherStackEntry[HostEntry]) -> bool:
+        """Say whether this stack would see the resource of another stack's entry, if it existed."""
         listed = self.settings.namespaces
-        in_pangolin = theirs.alike and self.settings.capabilities.direct
-        return in_pangolin or not listed or theirs.entry.namespace in listed
+        in_pangolin = other.is_same_target and self.settings.capabilities.direct
+        return in_pangolin or not listed or other.entry.namespace in listed
 
     def _bucket(self, register: Register, host: str) -> Bucket | None:
-        """Return the bucket of a host, unless it is from another cluster, as by a backup."""
+        """Return the bucket with a host's entry; None if it was restored from another cluster."""
         bucket = register.buckets.get(bucket_of(host))
         return bucket if bucket and bucket.cluster_id in ("", self.cluster_id) else None
 
@@ -96,7 +97,7 @@ class OtherStacks:
 def other_stacks_of(
     snapshot: Snapshot, own: Collection[str], settings: Settings
 ) -> OtherStacks | None:
-    """Return the stacks besides those with some labels; None if there is none."""
+    """Return the registers of all stacks whose label is not in `own`; None if there are none."""
     registers = snapshot.registers or {}
     others = tuple((stack, registers[stack]) for stack in sorted(registers) if stack not in own)
     return OtherStacks(others, snapshot.cluster_id, settings) if others else None
@@ -105,8 +106,8 @@ def other_stacks_of(
 def has_yielded(entry: HostEntry | RecordEntry) -> bool:
     """Say whether a stack removed a host or a record because another stack had it first.
 
-    The register has no field for that. A host has then moved from its own namespace, and a record
-    is gone by its owner, which it is for no other reason.
+    The register has no field for that, and uses values that occur in no other case. A host is noted
+    as moved from its own namespace, and a record as removed by its owner.
     """
     if isinstance(entry, RecordEntry):
         return entry.gone_by is GoneBy.OWNER

@@ -1,4 +1,9 @@
-"""Finishes what an unconfirmed write was to end, and finds locks that are not as pic wrote them."""
+"""Finishes writes to Pangolin that a run may have left incomplete, and finds changed locks.
+
+A lock is a password, a PIN or basic authentication. pic writes the register before the host, so
+after a failure the entry no longer has the access that the write was to remove. The record of
+writes (`pic.model.writes`) still names that access.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -13,40 +18,43 @@ BY_OTHERS, UNCONFIRMED = "set by others", "unconfirmed"
 
 
 def uncleared_access(resource: Resource, live: LiveResource, memory: Memory) -> Access:
-    """Return what an unconfirmed write was to end, unless it is gone or the resource names it."""
-    ended = memory.access_to_clear(resource.host)
-    if ended is NO_ACCESS:
-        return ended
+    """Return an empty value for each part of access that an unconfirmed write has yet to clear.
+
+    A part is left out if the live host has lost it already, or the planned resource sets it again.
+    """
+    to_clear = memory.access_to_clear(resource.host)
+    if to_clear is NO_ACCESS:
+        return to_clear
     locks = live.policy.locks
     is_gone = {"private": live.published.public, **{it: it not in locks for it in LOCKS}}
     gone: dict[str, Any] = {name: None for name in is_gone if is_gone[name]}
-    return replace(ended, **gone).without_parts_of(resource.spec.access)
+    return replace(to_clear, **gone).without_parts_of(resource.spec.access)
 
 
 def with_access_cleared(
     resources: Sequence[Resource], snapshot: Snapshot, memory: Memory
 ) -> Iterator[Resource]:
-    """Yield the resources, each with an empty value for its `uncleared_access`."""
+    """Yield the planned resources, each declaring its `uncleared_access` as empty."""
     lives = {it.key: it for it in snapshot.live if it.published}
     for resource in resources:
         live = lives.get(resource.key)
-        ended = uncleared_access(resource, live, memory) if live else NO_ACCESS
-        if ended is NO_ACCESS:
+        to_clear = uncleared_access(resource, live, memory) if live else NO_ACCESS
+        if to_clear is NO_ACCESS:
             yield resource
             continue
         targets = resource.spec.targets
-        if ended.checked is not None:
+        if to_clear.checked is not None:
             targets = tuple(it if it.health else replace(it, health=CHECK_OFF) for it in targets)
-        access = resource.spec.access.over(ended)
+        access = resource.spec.access.over(to_clear)
         yield replace(resource, spec=replace(resource.spec, access=access, targets=targets))
 
 
 def unverified_locks(
     resource: Resource, live: LiveResource, memory: Memory
 ) -> Iterator[tuple[str, str]]:
-    """Yield each lock of which nothing proves that it has the value of its Secret, and why.
+    """Yield each lock of a host that may not have the value of its Secret, and the reason.
 
-    Pangolin shows of a lock only its id, which each write changes.
+    Pangolin shows only the id of a lock, and each write changes that id.
     """
     written = memory.writes.lock_ids.get(live.published, {})
     for lock in resource.spec.access.locks:

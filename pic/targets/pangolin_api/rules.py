@@ -167,7 +167,7 @@ class ApiRules(HostRules):
         """Return what to do about a resource of another stack, which may be abandoned."""
         host = applicant.host
         others = self._memory.other_entries(host) if self._memory else ()
-        stack = next((it.stack for it in others if it.alike and not it.entry.gone), "")
+        stack = next((it.stack for it in others if it.is_same_target and not it.entry.gone), "")
         maker = f"stack {stack}" if stack else "another stack of pic"
         way_out = f"{maker} created it. Remove the host from that stack"
         last = self._memory.last_entry(host) if self._memory else None
