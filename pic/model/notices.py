@@ -83,7 +83,6 @@ class Notice:
         annotation: The annotation that cannot be used; empty where none is to blame.
         urgent: Whether it is a warning although its reason usually needs no action.
         hosts: For a notice about a whole Ingress: the hosts of its rules, as written.
-        unread: Why pic could not read a list of Pangolin, if that is the cause.
         misplaced: The annotations of other objects that it reports.
         remedy: The step that the message advises, for code that must know it.
         is_still_open: Whether it says that its host is public, although protection is asked for.
@@ -99,7 +98,6 @@ class Notice:
     hosts: tuple[str, ...] = field(default=(), compare=False)
     remedy: Remedy | None = None
     is_still_open: bool = False
-    unread: str = field(default="", compare=False)
     misplaced: tuple[Misplaced, ...] = field(default=(), compare=False)
 
     @property

@@ -1,84 +1,101 @@
-"""Decides what should exist: combines the parts that each target plans into one plan.
+"""Plans what should exist, as a line of frozen values. Each step takes the value before it.
 
-Planning is a pure function of its request: it reads no clock and does no I/O. So the same request
-gives the same plan, byte for byte, and one plan serves the preview, the guard and the run.
+    PlanRequest ──▶ Claims ──▶ Desired ──▶ Plan
+            claiming   resources     judge
+
+A target of hosts takes the first two steps through `desired_hosts`. Pi-hole takes the same steps
+for DNS records, in the package `dns`. `decide` takes the last step for all targets together.
+
+The steps get a `NoticeLog`, which has no method that reads. So no decision depends on the log.
+
+Planning reads no clock and does no I/O. Equal requests give equal resources, records, holds and
+registers. The words of messages also depend on how the user runs pic (`pic.core.wording`).
 """
 
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import Protocol
 
-from pic.core import wording
-from pic.model.notices import Notice, Reason, Ref, SourceAccount
 from pic.model.plan import Plan
 from pic.planning import read_failures
+from pic.planning.desired import Desired
 from pic.planning.explain import accounting
 from pic.planning.guard import judge, register_capacity
-from pic.planning.hosts import abilities, api_host
+from pic.planning.hosts import abilities, api_host, claiming, resources
+from pic.planning.hosts.rules import HostRules
 from pic.planning.ownership import next_register, rebuild
-from pic.planning.ownership.memory import Planner, PlanRequest
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import files, secret_names, unreadable, unused
+from pic.planning.sources.foreign import backends
 from pic.planning.trail import FullTrail, NoticeLog, Trail
 
 
-def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None = None) -> Plan:
-    """Return one plan with the parts of all planners and their notices, sorted.
+class Planner(Protocol):
+    """Plans one part of what should exist. Every target is a planner."""
 
-    Without a stack, the plan is only a translation of files, so no guard judges it.
+    def plan(self, request: PlanRequest, notices: NoticeLog) -> Desired:
+        """Return the desired state of this target."""
+
+    def finish(
+        self, request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog
+    ) -> Plan:
+        """Return the judged plan with this target's register data, and log its last notices."""
+
+
+def desired_hosts(request: PlanRequest, rules: HostRules, log: NoticeLog) -> Desired:
+    """Return the hosts and ports that the sources ask for."""
+    if request.snapshot.silent:
+        return Desired()  # Pangolin has not answered, so its hosts stay as they are.
+    request = replace(request, snapshot=backends.guarded(request.snapshot))
+    inventory = Inventory(request.snapshot.live, request.memory)
+    claims = claiming.claims_of(request, rules, inventory, log)
+    return resources.desired(claims, request, rules, inventory, log)
+
+
+def decide(
+    request: PlanRequest, planners: Sequence[Planner], log: NoticeLog
+) -> tuple[Desired, Plan]:
+    """Return the desired state of all targets, and the plan that the guard makes of it."""
+    snapshot, settings = request.snapshot, request.settings
+    log.put(*unused.missing_namespaces(snapshot, settings))
+    log.put(*files.notices(snapshot.files), *api_host.notices(request))
+
+    desired = Desired()
+    for planner in planners:
+        desired |= planner.plan(request, log)
+    plan = Plan(desired.resources, desired.records)
+    unused.report(snapshot, settings, desired.ignored, log)
+    log.put(*unreadable.notices(snapshot, settings, plan), *secret_names.notices(snapshot, plan))
+
+    # Without a stack, the plan is only a translation of files, so no guard judges it.
+    if request.memory.ownership.stack:
+        desired = register_capacity.fitted(request, desired, log)
+        plan = judge.judge(request, desired, log)
+        next_register.report(request, log)
+        rebuild.report(request, desired, plan, log)
+
+    for planner in planners:
+        plan = planner.finish(request, desired, plan, log)
+    return desired, abilities.with_rule_warnings(plan, desired, log)
+
+
+def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None = None) -> Plan:
+    """Return the decided plan together with its notices and explanations.
 
     Args:
         request: What the plan depends on.
-        planners: What plans each part.
-        trail: Gets the decisions. Only with a `FullTrail` does the plan account for every Ingress.
+        planners: The active targets.
+        trail: Gets the decisions. Only with a `FullTrail` does the plan account for every source.
     """
-    notices = NoticeLog(trail)
-    for namespace in request.snapshot.namespaces or ():
-        # The guard speaks of the namespace of the register.
-        if not namespace.exists and namespace.name in request.settings.namespaces:
-            about = Ref("Namespace", "", namespace.name)
-            message = (
-                f"{wording.setting('namespaces')} lists this namespace, but the cluster does not"
-                " have it"
-            )
-            notices.put(Notice(Reason.NAMESPACE_NOT_FOUND, about, message))
-    for notice in (*files.notices(request.snapshot.files), *api_host.notices(request)):
-        notices.put(notice)
-    parts = [planner.plan(request, notices) for planner in planners]
-    plan = Plan(
-        resources=tuple(resource for part in parts for resource in part.resources),
-        records=tuple(record for part in parts for record in part.records),
-    )
-    snapshot, settings = request.snapshot, request.settings
-    for notice in (
-        *unreadable.notices(snapshot, settings, plan),
-        *secret_names.notices(snapshot, plan),
-        *unused.notices(snapshot, settings, notices.trail, notices.sorted()),
-    ):
-        notices.put(notice)
-    if request.memory.ownership.stack:
-        plan = judge.judge(request, register_capacity.fitted(request, plan, notices), notices)
-        next_register.report(request, notices)
-        rebuild.report(request, plan, notices)
-    for planner in planners:
-        plan = planner.finish(request, plan, notices)
-    skipped = list(abilities.skipped_logins(plan.resources, notices.trail))
-    for notice in (*abilities.evadable(plan.resources, notices.trail), *skipped):
-        notices.put(notice)
-    kept, told = notices.trail, notices.sorted()
+    log = trail or Trail()
+    desired, plan = decide(request, planners, log)
+    log.desired = desired
     return replace(
         plan,
-        notices=told,
-        held=tuple(abilities.with_skipped_logins(plan.held, skipped)),
-        unread=read_failures.of(request.snapshot, told),
-        sources=_sources(request, plan, kept),
-        departures={key: str(why) for key, why in kept.departures.items()},
-        weakenings={host: str(why) for host, why in kept.weakenings.items()},
+        notices=log.sorted(),
+        unread=read_failures.of(request.snapshot, desired.unread_lists),
+        sources=accounting.sources(request, plan, log) if isinstance(log, FullTrail) else (),
+        departures={key: str(cause) for key, cause in desired.departures.items()},
+        weakenings={host: str(cause) for host, cause in desired.weakenings.items()},
     )
-
-
-def _sources(request: PlanRequest, plan: Plan, trail: Trail) -> tuple[SourceAccount, ...]:
-    # Without an answer of Pangolin itself, no Ingress was looked at.
-    if not isinstance(trail, FullTrail) or request.snapshot.silent:
-        return ()
-    rows = accounting.sources(request.snapshot, plan, trail)
-    others = unused.rows(request.snapshot, request.settings)
-    return tuple(sorted((*rows, *others), key=lambda row: row.about))

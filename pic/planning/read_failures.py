@@ -3,22 +3,20 @@
 from collections.abc import Iterator, Sequence
 
 from pic.core.errors import PangolinError
-from pic.model.notices import Notice
 from pic.model.plan import ReadFailure, Snapshot
 from pic.settings.parse import TargetName
 
 
-def of(snapshot: Snapshot, notices: Sequence[Notice] = ()) -> tuple[ReadFailure, ...]:
+def of(snapshot: Snapshot, unread_lists: Sequence[str] = ()) -> tuple[ReadFailure, ...]:
     """Return the targets that were not read, or only in part."""
-    return tuple(_failures(snapshot, notices))
+    return tuple(_failures(snapshot, unread_lists))
 
 
-def _failures(snapshot: Snapshot, notices: Sequence[Notice]) -> Iterator[ReadFailure]:
+def _failures(snapshot: Snapshot, unread_lists: Sequence[str]) -> Iterator[ReadFailure]:
     if not snapshot.silent and (published := snapshot.published):
         # A list that no host of this stack needs is not missed.
-        needed = (it.unread for it in notices if it.unread)
         problems = (it.problem for it in published.readings.values() if it.problem)
-        if why := next(iter((*problems, *needed)), ""):
+        if why := next(iter((*problems, *unread_lists)), ""):
             error = PangolinError(f"pic has not read all of Pangolin: {why}")
             yield ReadFailure(str(TargetName.PANGOLIN_API), error, partly=True)
     for target, unread in sorted(snapshot.unread.items()):

@@ -57,7 +57,7 @@ def outlook(before: Packed, after: Packed, settings: Settings) -> Outlook:
     except MalformedError:
         return Outlook.UNKNOWN
     were, are = (
-        [it.ingress for it in selection.select(_parsed(packed), classes, settings, NoticeLog())]
+        [it.ingress for it in selection.select(_parsed(packed), classes, settings, NoticeLog())[0]]
         for packed in (old, new)
     )
     if _requests(were) == _requests(are):

@@ -12,12 +12,14 @@ import pytest
 
 from dev.fuzz import GATEWAYS
 from pic.model import serialise
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.memory import Ownership, PlanRequest, recall
+from pic.planning.plan import build, decide
+from pic.planning.trail import FullTrail, NoticeLog
 from pic.run.stack_config import OFFLINE_STACK, stack_label
 from pic.settings.parse import parse
 from pic.snapshot import assemble
 from pic.snapshot.files.branch import offline_snapshot
-from pic.targets.registry import build_plan
+from pic.targets.registry import active, build_plan, set_apart
 from tests.support.scenarios import SCENARIOS, Scenario, load, raw_snapshot, with_secrets
 from tests.support.wording import says
 
@@ -26,7 +28,7 @@ EXAMPLES = HERE.parent.parent / "dev" / "examples"
 Json = dict[str, Any]
 
 
-def planned(scenario: Scenario) -> Json:
+def request_of(scenario: Scenario) -> PlanRequest:
     settings, _ = parse(scenario.get("settings", {}), {})
     stack = scenario.get("stack")
     label = stack_label(stack or OFFLINE_STACK)
@@ -38,7 +40,13 @@ def planned(scenario: Scenario) -> Json:
         stack_id=settings.stack_id,
     )
     snapshot = with_secrets(assemble.snapshot(raw_snapshot(scenario)), scenario, settings)
-    return json.loads(json.dumps(serialise.plan(build_plan(snapshot, settings, label, ownership))))
+    snapshot = set_apart(snapshot, settings)
+    return PlanRequest(snapshot, settings, label, recall(snapshot, ownership, settings))
+
+
+def planned(scenario: Scenario) -> Json:
+    request = request_of(scenario)
+    return json.loads(json.dumps(serialise.plan(build(request, active(request.settings)))))
 
 
 def facts(notice: Json) -> Json:
@@ -86,3 +94,13 @@ def test_the_plan_of_an_example_is_the_expected_one(folder: Path) -> None:
 
     expected = json.loads((HERE / "examples" / f"{folder.name}.json").read_text(encoding="utf-8"))
     check(json.loads(json.dumps(serialise.plan(plan))), expected, folder.name)
+
+
+def test_a_log_that_discards_everything_changes_no_decision() -> None:
+    for path in SCENARIOS:
+        request = request_of(load(path))
+        planners = active(request.settings)
+
+        unlogged = decide(request, planners, NoticeLog())
+
+        assert unlogged == decide(request, planners, FullTrail()), path.stem

@@ -5,8 +5,8 @@ record goes to the oldest Ingress. A record that another client made stays untou
 `pic:piholeTakeOver` is set: docs/pihole.md#which-records-belong-to-pic has the cases.
 """
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import NamedTuple, assert_never
+from collections.abc import Iterable, Iterator, Sequence
+from typing import assert_never
 
 from pic.core import wording
 from pic.core.remedies import Deploy
@@ -15,10 +15,12 @@ from pic.model.names import SOURCE_KINDS
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Family, LiveRecord, Maker, Record, Snapshot, record_id
 from pic.model.register import RegisterStatus
+from pic.planning.desired import Desired, Refusal
 from pic.planning.dns import stack_conflicts
 from pic.planning.dns.addresses import Statuses
 from pic.planning.dns.requests import (
     DnsRequest,
+    DnsRequests,
     hides_hosts,
     lacks_listeners,
     report_misplaced,
@@ -113,26 +115,10 @@ def foreign_problem(  # noqa: PLR0913 - the last two are optional
 HostFamily = tuple[str, Family]
 
 
-class _Context(NamedTuple):
-    """What the plan of every host needs.
-
-    Attributes:
-        is_read: Whether Pi-hole returned its records.
-        shadows: What Pi-hole answers for a host in place of its record, by host.
-    """
-
-    live: "_Live"
-    is_read: bool
-    shadows: Mapping[str, str]
-    settings: Settings
-    notices: NoticeLog
-    memory: Memory | None
-
-
 def plan(
     snapshot: Snapshot, settings: Settings, notices: NoticeLog, memory: Memory | None = None
-) -> tuple[Record, ...]:
-    """Return one record for each host and address family, sorted.
+) -> Desired:
+    """Return one record for each host and address family, sorted, and why others are refused.
 
     While a request cannot be read, the live record of ours is held: declared again as it is.
     """
@@ -140,29 +126,13 @@ def plan(
         notices.put(_unanswered(snapshot.unanswered.url, str(snapshot.unanswered.error)))
     for gateway in snapshot.gateways:
         report_misplaced(gateway.head, notices)
-    live = _Live(snapshot.records or ())
-    by_host: dict[str, list[DnsRequest]] = {}
-    for request in requests_of_all(snapshot, settings, notices):
-        by_host.setdefault(request.host, []).append(request)
-    is_read = snapshot.records is not None
-    context = _Context(live, is_read, snapshot.shadows, settings, notices, memory)
-    records = [
-        record
-        for requests in by_host.values()
-        for record in _records(_incumbents_first(requests, memory), context)
-    ]
-    records += [
-        Record(record.host, record.ip, (), held=True)
-        for record in perhaps_wanted(live.all_of_ours(), snapshot, memory)
-        if record.host not in by_host and not record.doubt
-    ]
-    return tuple(sorted(records, key=lambda record: (*record.key, record.ip)))
+    requests = requests_of_all(snapshot, settings, notices)
+    return _RecordPlanner(snapshot, settings, notices, memory).desired(requests)
 
 
-def perhaps_wanted(
-    records: Iterable[LiveRecord], snapshot: Snapshot, memory: Memory | None
-) -> Iterator[LiveRecord]:
-    """Yield the records that may belong to an Ingress of which pic cannot read the hosts."""
+def perhaps_wanted(snapshot: Snapshot, memory: Memory | None) -> Iterator[LiveRecord]:
+    """Yield the live records that may belong to a source whose hosts pic cannot read."""
+    records = snapshot.records or ()
     if any(unreadable.kind in SOURCE_KINDS for unreadable in snapshot.unreadable):
         yield from records
         return
@@ -231,64 +201,121 @@ class _Live:
         return self._others.get(key, [])
 
 
-def _records(requests: Sequence[DnsRequest], context: _Context) -> Iterator[Record]:
-    """Yield the records of a host; its oldest Ingress with readable or live addresses decides."""
-    ours = context.live.ours(requests[0].host)
-    requests = list(_present(requests, context)) if context.is_read and not ours else requests
-    first = next((request for request in requests if request.addresses is not None or ours), None)
-    _record_problems(requests, context.notices)
-    if first is None:
-        return
-    # A record keeps its address while the proxy has it, so a node that returns changes nothing.
-    first = first.preferring(_current(first.host, context))
-    held = first.addresses is None
-    addresses = tuple(record.ip for record in ours) if first.addresses is None else first.addresses
-    requests = [request.preferring(addresses) for request in requests]
-    # Several Ingresses own a record together if they request the same addresses.
-    agreeing = [
-        request for request in requests if request.addresses in (first.addresses, addresses)
-    ]
-    owners = tuple(dict.fromkeys(request.owner for request in agreeing))
-    for request in requests:
-        if request.addresses is not None and request not in agreeing:
-            problem = _conflict(request, first.ingress)
-            context.notices.refuse_record(request.ingress, request.host, problem)
-    if shadow := context.shadows.get(first.host):
-        message = f"Pi-hole answers {first.host} with {shadow}, so pic's record has no effect"
-        problem = Problem(Reason.RECORD_SHADOWED, message, first.host)
-        context.notices.add(first.ingress, problem)
-    for address in addresses:
-        record = Record(first.host, address, owners, held=held, proxy=first.proxy_at(address))
-        if _may_declare(record, first.ingress, context):
-            yield record
+class _RecordPlanner:
+    """Turns the requests into the desired records. It serves one call of `plan`."""
 
+    def __init__(
+        self, snapshot: Snapshot, settings: Settings, notices: NoticeLog, memory: Memory | None
+    ) -> None:
+        self._snapshot, self._settings = snapshot, settings
+        self._notices, self._memory = notices, memory
+        self._live, self._is_read = _Live(snapshot.records or ()), snapshot.records is not None
+        self._refused: list[Refusal] = []
+        self._foreign: set[str] = set()
 
-def _current(host: str, context: _Context) -> list[str]:
-    """Return the addresses of our records of a host: the live ones, or else the remembered ones."""
-    ours = context.live.ours(host)
-    if ours or context.memory is None:
-        return [record.ip for record in ours]
-    entries = (context.memory.record(f"{host}/{family}") for family in Family)
-    return [entry.ip for entry in entries if entry]
+    def desired(self, requests: DnsRequests) -> Desired:
+        """Return the records, with those live ones that an unreadable source may still want."""
+        by_host: dict[str, list[DnsRequest]] = {}
+        for request in requests.requests:
+            by_host.setdefault(request.host, []).append(request)
+        records: list[Record] = []
+        for of_host in by_host.values():
+            records += self._records(_incumbents_first(of_host, self._memory))
+        wanted = set(map(record_id, perhaps_wanted(self._snapshot, self._memory)))
+        for live in self._live.all_of_ours():
+            if record_id(live) in wanted and live.host not in by_host and not live.doubt:
+                records.append(Record(live.host, live.ip, (), held=True))
+        lost = (it.host for it in self._refused if it.problem.reason is Reason.HOST_CONFLICT)
+        return Desired(
+            records=tuple(sorted(records, key=lambda record: (*record.key, record.ip))),
+            refused_records=(*requests.refused, *self._refused),
+            conflicts=frozenset(lost),
+            foreign_records=frozenset(self._foreign),
+            perhaps_wanted=frozenset(wanted),
+        )
 
+    def _records(self, requests: Sequence[DnsRequest]) -> Iterator[Record]:
+        """Yield the records of a host. The first request with usable addresses decides."""
+        host = requests[0].host
+        ours = self._live.ours(host)
+        if self._is_read and not ours:
+            requests = list(self._without_deleted(requests))
+        self._refused += (Refusal(it.ingress, host, it.problem) for it in requests if it.problem)
+        first = next((it for it in requests if it.addresses is not None or ours), None)
+        if first is None:
+            return
+        # A record keeps its address while the proxy has it, so a node that returns changes nothing.
+        first = first.preferring(self._current_addresses(host))
+        held = first.addresses is None
+        addresses = tuple(it.ip for it in ours) if first.addresses is None else first.addresses
+        requests = [request.preferring(addresses) for request in requests]
+        # Several Ingresses own a record together if they request the same addresses.
+        agreeing = [it for it in requests if it.addresses in (first.addresses, addresses)]
+        owners = tuple(dict.fromkeys(request.owner for request in agreeing))
+        for request in requests:
+            if request.addresses is not None and request not in agreeing:
+                self._refuse(request.ingress, host, _conflict(request, first.ingress))
+        if shadow := self._snapshot.shadows.get(host):
+            message = f"Pi-hole answers {host} with {shadow}, so pic's record has no effect"
+            self._notices.add(first.ingress, Problem(Reason.RECORD_SHADOWED, message, host))
+        for address in addresses:
+            record = Record(host, address, owners, held=held, proxy=first.proxy_at(address))
+            if self._may_declare(record, first.ingress):
+                yield record
 
-def _record_problems(requests: Iterable[DnsRequest], notices: NoticeLog) -> None:
-    for request in requests:
-        if request.problem:
-            notices.trail.refuse_record(request.ingress, request.host, request.problem)
+    def _refuse(self, ingress: Ingress, host: str, problem: Problem) -> None:
+        self._refused.append(Refusal(ingress, host, problem))
+        self._notices.add(ingress, problem)
 
+    def _current_addresses(self, host: str) -> list[str]:
+        """Return the addresses of our records of a host: the live ones, else the remembered."""
+        ours = self._live.ours(host)
+        if ours or self._memory is None:
+            return [record.ip for record in ours]
+        entries = (self._memory.record(f"{host}/{family}") for family in Family)
+        return [entry.ip for entry in entries if entry]
 
-def _present(requests: Iterable[DnsRequest], context: _Context) -> Iterator[DnsRequest]:
-    """Yield the requests of Ingresses that Kubernetes is not deleting, and report the others."""
-    for request in requests:
-        if going := request.ingress.going:
-            effect = f"pic creates no DNS record for {request.host}"
-            notice = deletions.source_notice(request.ingress, going, request.host, effect, "")
-            context.notices.put(notice)
-            problem = Problem(notice.reason, notice.message)
-            context.notices.trail.refuse_record(request.ingress, request.host, problem)
-        else:
-            yield request
+    def _without_deleted(self, requests: Iterable[DnsRequest]) -> Iterator[DnsRequest]:
+        """Yield the requests of sources that Kubernetes is not deleting, and refuse the others."""
+        for request in requests:
+            ingress, host = request.ingress, request.host
+            if ingress.going:
+                effect = f"pic creates no DNS record for {host}"
+                notice = deletions.source_notice(ingress, ingress.going, host, effect, "")
+                self._notices.put(notice)
+                self._refused.append(Refusal(ingress, host, Problem(notice.reason, notice.message)))
+            else:
+                yield request
+
+    def _may_declare(self, record: Record, ingress: Ingress) -> bool:
+        """Say whether a record can be declared, and report the records that other clients made."""
+        others = self._live.others(record.key)
+        ours, memory = self._live.is_ours(record.key), self._memory
+        if memory and memory.other_stacks and self._is_read:
+            of_stack = stack_conflicts.problem(record, others, memory, is_live=ours)
+            if of_stack and of_stack.reason is Reason.HOST_CONFLICT:
+                self._refuse(ingress, record.host, of_stack)
+                return False
+            if of_stack:
+                self._notices.add(ingress, of_stack)
+                return True
+        if record.held or not others:
+            return True
+        if memory and _had_other_id(record, others, memory):
+            return True
+        shadowed = record.host in self._snapshot.shadows
+        holder = conflicts.holder(memory.other_records(record_id(record))) if memory else None
+        stack = holder.stack if holder else ""
+        problem = foreign_problem(
+            record, others, self._settings, ours=ours, shadowed=shadowed, stack=stack
+        )
+        self._notices.add(ingress, problem)
+        if problem.reason is Reason.RECORD_TAKEN_OVER:
+            return True
+        self._foreign.add(record.host)
+        if not ours:
+            self._refused.append(Refusal(ingress, record.host, problem))
+        return ours
 
 
 def _conflict(request: DnsRequest, older: Ingress) -> Problem:
@@ -297,35 +324,6 @@ def _conflict(request: DnsRequest, older: Ingress) -> Problem:
         " had it first and requests another address"
     )
     return Problem(Reason.HOST_CONFLICT, message, request.host)
-
-
-def _may_declare(record: Record, ingress: Ingress, context: _Context) -> bool:
-    """Say whether a record can be declared, and report the records that other clients made."""
-    others = context.live.others(record.key)
-    ours, memory = context.live.is_ours(record.key), context.memory
-    if memory and memory.other_stacks and context.is_read:
-        of_stack = stack_conflicts.problem(record, others, memory, is_live=ours)
-        if of_stack and of_stack.reason is Reason.HOST_CONFLICT:
-            context.notices.refuse_record(ingress, record.host, of_stack)
-            return False
-        if of_stack:
-            context.notices.add(ingress, of_stack)
-            return True
-    if record.held or not others:
-        return True
-    if memory and _had_other_id(record, others, memory):
-        return True
-    shadowed = record.host in context.shadows
-    holder = conflicts.holder(memory.other_records(record_id(record))) if memory else None
-    stack = holder.stack if holder else ""
-    problem = foreign_problem(
-        record, others, context.settings, ours=ours, shadowed=shadowed, stack=stack
-    )
-    may = ours or problem.reason is Reason.RECORD_TAKEN_OVER
-    context.notices.add(ingress, problem)
-    if not may:
-        context.notices.trail.refuse_record(ingress, record.host, problem)
-    return may
 
 
 def _had_other_id(record: Record, others: Sequence[LiveRecord], memory: Memory) -> bool:

@@ -20,6 +20,7 @@ from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise
 from pic.model.notices import Reason
 from pic.model.plan import Family, LiveRecord, Snapshot
 from pic.model.servers import name_in
+from pic.planning.desired import Refusal
 from pic.planning.dns.addresses import NoAddressError, ProxyAddresses, Statuses
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import MOST_SHOWN, Key, Switch
@@ -204,7 +205,9 @@ class DnsRequest:
 
 def requested_hosts(snapshot: Snapshot, settings: Settings) -> frozenset[str]:
     """Return the hosts that Ingresses request records for, including unreadable requests."""
-    return frozenset(request.host for request in requests_of_all(snapshot, settings, NoticeLog()))
+    return frozenset(
+        request.host for request in requests_of_all(snapshot, settings, NoticeLog()).requests
+    )
 
 
 class AnnotatedRequests(NamedTuple):
@@ -229,82 +232,76 @@ def annotated_requests(snapshot: Snapshot, settings: Settings) -> AnnotatedReque
     """
     annotated = managed_hosts(snapshot.ingresses)
     addresses: dict[str, list[tuple[str, ...] | None]] = {}
-    for request in requests_of_all(snapshot, settings, NoticeLog()):
+    for request in requests_of_all(snapshot, settings, NoticeLog()).requests:
         if request.host in annotated or not settings.pihole_annotate:
             addresses.setdefault(request.host, []).append(request.acceptable)
     return AnnotatedRequests(addresses)
 
 
-def requests_of_all(
-    snapshot: Snapshot, settings: Settings, notices: NoticeLog
-) -> Iterator[DnsRequest]:
-    """Yield the requests of all Ingresses, the oldest Ingress first."""
+class DnsRequests(NamedTuple):
+    """What all sources request of Pi-hole.
+
+    Attributes:
+        requests: Those of the oldest source come first.
+        refused: The hosts that a source names, but may not request.
+    """
+
+    requests: Sequence[DnsRequest]
+    refused: Sequence[Refusal]
+
+
+def requests_of_all(snapshot: Snapshot, settings: Settings, notices: NoticeLog) -> DnsRequests:
+    """Return the DNS records that the sources request, whoever gets them in the end."""
     statuses = Statuses(snapshot, settings)
-    of_hosts = (ingress for ingress in snapshot.ingresses if ingress.kind in SOURCE_KINDS)
-    for ingress in sorted(of_hosts, key=lambda ingress: ingress.age):
-        yield from _requests_of(ingress, statuses, settings, notices)
+    sources = (ingress for ingress in snapshot.ingresses if ingress.kind in SOURCE_KINDS)
+    requests, refused = [], []
+    for ingress in sorted(sources, key=lambda ingress: ingress.age):
+        for found in _requests_of(ingress, statuses, settings, notices):
+            if isinstance(found, Refusal):
+                notices.add(ingress, found.problem)
+                refused.append(found)
+            else:
+                notices.keep(ingress.key, DnsName(found.host))
+                requests.append(found)
+    return DnsRequests(requests, refused)
 
 
 def _requests_of(
     ingress: Ingress, statuses: Statuses, settings: Settings, notices: NoticeLog
-) -> Iterator[DnsRequest]:
-    register, unreadable = annotations.switch(ingress.annotations, REGISTER), _HIDDEN
-    if register is Switch.UNREADABLE:
-        shown = str(ingress.annotations[REGISTER])[:80]
-        message = (
-            f"{REGISTER} is {shown!r}, but must be true or false. Until it is corrected, {HELD}"
-        )
-        unreadable = Problem(Reason.INVALID_ANNOTATION, message, annotation=REGISTER)
-        notices.add(ingress, unreadable)
+) -> Iterator[DnsRequest | Refusal]:
+    """Yield a request or a refusal for each host for which a source wants DNS records."""
+    register = annotations.switch(ingress.annotations, REGISTER)
+    unreadable = _report_unreadable(ingress, notices) if register is Switch.UNREADABLE else _HIDDEN
     if selection.ignored(ingress):
         return
     hidden = report_look_alikes(ingress, notices, registered=register is Switch.ON)
     if register not in (Switch.ON, Switch.UNREADABLE):
         return
-    for problem in annotations.slips(ingress):
-        notices.add(ingress, problem)
-    if register is Switch.UNREADABLE or hidden:
-        # Problems with its hosts do not matter while it is unclear which records it requests.
-        wanted: tuple[str, ...] | Problem | None = unreadable
-        requested = dict.fromkeys(_hosts(ingress, statuses, settings, NoticeLog()))
-    else:
+    notices.add(ingress, *annotations.slips(ingress))
+    hosts, refused = _hosts(ingress, statuses, settings)
+    # Problems with its hosts do not matter while it is unclear which records it requests.
+    wanted: tuple[str, ...] | Problem | None = unreadable
+    if register is Switch.ON and not hidden:
         wanted = _addresses(ingress, settings, notices)
-        requested = _usable(ingress, statuses, settings, notices)
-    for host in requested:
-        if _is_allowed(host, ingress, settings, notices):
-            request = (
-                _request(host, wanted, ingress)
-                if wanted
-                else _from_status(host, ingress, statuses, settings, notices)
-            )
-            notices.trail.keep(request.ingress.key, DnsName(request.host))
-            yield request
+        yield from refused
+    for host in hosts:
+        if forbidden := selection.policy_refusal(host, ingress.namespace, settings):
+            yield Refusal(ingress, host, forbidden)
+        elif isinstance(wanted, Problem):
+            yield DnsRequest(host, None, ingress, wanted)
+        elif wanted:
+            yield DnsRequest(host, wanted, ingress)
+        else:
+            yield _from_status(host, ingress, statuses, settings, notices)
 
 
-def _request(host: str, wanted: tuple[str, ...] | Problem, ingress: Ingress) -> DnsRequest:
-    if isinstance(wanted, Problem):
-        return DnsRequest(host, None, ingress, wanted)
-    return DnsRequest(host, wanted, ingress)
-
-
-def _is_allowed(host: str, ingress: Ingress, settings: Settings, notices: NoticeLog) -> bool:
-    problem = selection.policy_refusal(host, ingress.namespace, settings)
-    if problem:
-        notices.refuse_record(ingress, host, problem)
-    return problem is None
-
-
-def _usable(
-    ingress: Ingress, statuses: Statuses, settings: Settings, notices: NoticeLog
-) -> dict[str, None]:
-    usable = dict.fromkeys(_hosts(ingress, statuses, settings, notices))
-    if not usable and not lacks_listeners(ingress, statuses):
-        message = (
-            "DNS records are requested, but there is no usable host. Set the host of a rule, or"
-            f" {HOSTS}"
-        )
-        notices.refuse_record(ingress, "", Problem(Reason.NO_HOSTS, message))
-    return usable
+def _report_unreadable(ingress: Ingress, notices: NoticeLog) -> Problem:
+    """Report and return that the annotation `register` is neither true nor false."""
+    shown = str(ingress.annotations[REGISTER])[:80]
+    message = f"{REGISTER} is {shown!r}, but must be true or false. Until it is corrected, {HELD}"
+    problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=REGISTER)
+    notices.add(ingress, problem)
+    return problem
 
 
 def _inherits_hosts(ingress: Ingress) -> bool:
@@ -322,26 +319,31 @@ def lacks_listeners(ingress: Ingress, statuses: Statuses) -> bool:
     return False
 
 
-def _names(ingress: Ingress, statuses: Statuses, notices: NoticeLog) -> Sequence[str]:
+def _names(ingress: Ingress, statuses: Statuses) -> Sequence[str]:
+    """Return the names for which a source wants DNS records, as they are written.
+
+    Raises:
+        NoAddressError: A route has no hostname of its own, and pic cannot find its listeners.
+    """
     if (listed := ingress.annotations.get(HOSTS)) is not None:
         return lists.items(listed)
-    if not _inherits_hosts(ingress):
-        return ingress.hosts
+    return statuses.inherited_hosts(ingress) if _inherits_hosts(ingress) else ingress.hosts
+
+
+def _hosts(
+    ingress: Ingress, statuses: Statuses, settings: Settings
+) -> tuple[Collection[str], list[Refusal]]:
+    """Return the hosts of a source that may have a DNS record, and why the others may not."""
     try:
-        return statuses.inherited_hosts(ingress)
+        written = _names(ingress, statuses)
     except NoAddressError as error:
         message = (
             f"the route has no hostname of its own, and {error}, so {HELD}. Set spec.hostnames, or"
             f" {HOSTS}"
         )
-        notices.refuse_record(ingress, "", Problem(Reason.NO_HOSTS, message))
-        return ()
-
-
-def _hosts(
-    ingress: Ingress, statuses: Statuses, settings: Settings, notices: NoticeLog
-) -> Iterator[str]:
-    for name in map(str.strip, _names(ingress, statuses, notices)):
+        return (), [Refusal(ingress, "", Problem(Reason.NO_HOSTS, message))]
+    hosts, refused = [], []
+    for name in map(str.strip, written):
         if name in ("", "_"):
             continue
         try:
@@ -355,9 +357,16 @@ def _hosts(
         if problem:
             shown = name[:253]
             message = f"{shown} gets no DNS record: {problem}"
-            notices.refuse_record(ingress, shown, Problem(Reason.INVALID_HOST, message, shown))
+            refused.append(Refusal(ingress, shown, Problem(Reason.INVALID_HOST, message, shown)))
         else:
-            yield host
+            hosts.append(host)
+    if not hosts:
+        message = (
+            "DNS records are requested, but there is no usable host. Set the host of a rule, or"
+            f" {HOSTS}"
+        )
+        refused.append(Refusal(ingress, "", Problem(Reason.NO_HOSTS, message)))
+    return dict.fromkeys(hosts), refused
 
 
 def _addresses(

@@ -20,10 +20,13 @@ from pic.model.notices import (
     Stop,
     best,
 )
-from pic.model.plan import Plan, Record, Resource, Snapshot, Unreadable, record_id
+from pic.model.plan import Plan, Record, Resource, Unreadable, record_id
+from pic.planning.desired import by_source
 from pic.planning.hosts.claims import Claim
+from pic.planning.ownership.memory import PlanRequest
+from pic.planning.sources import unused
 from pic.planning.sources.selection import Selected
-from pic.planning.trail import DnsName, FullTrail, Key
+from pic.planning.trail import DnsName, FullTrail, Key, ReachedThrough
 
 # pic leaves these to another Ingress: nothing is wrong with them.
 _IGNORED = frozenset({Reason.SOLVER_IGNORED, Reason.CANARY_IGNORED})
@@ -31,8 +34,11 @@ _NOTHING = Stop(Reason.NO_HOSTS, "it asks for no host")
 _NO_RECORDS = Stop(Ignored.NO_RECORDS, f"it has no annotation {DNS_REGISTER} that is true")
 
 
-def sources(snapshot: Snapshot, plan: Plan, trail: FullTrail) -> tuple[SourceAccount, ...]:
+def sources(request: PlanRequest, plan: Plan, trail: FullTrail) -> tuple[SourceAccount, ...]:
     """Return a row for each Ingress, sorted by namespace and name."""
+    snapshot = request.snapshot
+    if snapshot.silent:
+        return ()  # Pangolin has not answered, so planning has looked at no source.
     accountant = Accountant(plan, trail)
     rows = [
         *map(accountant.row, snapshot.ingresses),
@@ -41,6 +47,7 @@ def sources(snapshot: Snapshot, plan: Plan, trail: FullTrail) -> tuple[SourceAcc
             for ingress in snapshot.unreadable
             if ingress.kind in ASKING_KINDS
         ),
+        *unused.rows(snapshot, request.settings),
     ]
     return tuple(sorted(rows, key=lambda row: row.about))
 
@@ -49,7 +56,9 @@ class Accountant:
     """Looks up what the plan has for each host, and what the trail says about it."""
 
     def __init__(self, plan: Plan, trail: FullTrail) -> None:
-        self._trail = trail
+        self._trail, self._desired = trail, trail.desired
+        self._refused_hosts = by_source(trail.desired.refused_hosts)
+        self._refused_records = by_source(trail.desired.refused_records)
         self._resources: Mapping[str, Resource] = {it.host: it for it in plan.resources}
         self._held: Mapping[str, Held] = {it.host: it for it in plan.held}
         self._records: dict[str, list[Record]] = defaultdict(list)
@@ -64,8 +73,10 @@ class Accountant:
             return _of_hosts(about, fates, ingress.origin)
         if fates := tuple(self._record_fates(key)):
             return _of_hosts(about, fates, ingress.origin)
-        stop = self._trail.ignored.get(key, _NO_RECORDS)
-        return SourceAccount(about, Ending.IGNORED, stop, origin=ingress.origin)
+        stop = self._desired.ignored.get(key)
+        if stop and (reached := self._trail.every(ReachedThrough, key)):
+            stop = Stop(Reason.HOST_SHARED, f"{reached[0].text}, although {stop.message}")
+        return SourceAccount(about, Ending.IGNORED, stop or _NO_RECORDS, origin=ingress.origin)
 
     def unreadable(self, ingress: Unreadable) -> SourceAccount:
         """Return the row of an Ingress that cannot be read: what it has live is held."""
@@ -76,7 +87,7 @@ class Accountant:
 
     def fates(self, key: Key) -> Iterator[HostFate]:
         """Yield what became of each host of an Ingress, each of them once."""
-        refused = self._trail.refused.get(key, {})
+        refused = self._refused_hosts.get(key, {})
         for host, stop in refused.items():
             ending = Ending.IGNORED if stop.reason in _IGNORED else Ending.REFUSED
             yield HostFate(host, ending, stop)
@@ -87,7 +98,7 @@ class Accountant:
 
     def _record_fates(self, key: Key) -> Iterator[HostFate]:
         """Yield what became of each host for which an Ingress requests DNS records."""
-        refused = self._trail.refused_records.get(key, {})
+        refused = self._refused_records.get(key, {})
         requested = (request.host for request in self._trail.every(DnsName, key))
         for host in dict.fromkeys((*refused, *requested)):
             records = self._records.get(host, ())
@@ -101,7 +112,7 @@ class Accountant:
             yield HostFate(host, Ending.HELD if is_held else Ending.REFUSED, stop, is_kept)
 
     def _fate(self, host: str, ingress: Ingress) -> HostFate:
-        stop = self._trail.stop_of(host)
+        stop = self._desired.obstacles.get(host, NO_STOP)
         resource = self._resources.get(host)
         if held := self._held.get(host):
             return HostFate(host, Ending.HELD, Stop(held.verdict, held.reason))

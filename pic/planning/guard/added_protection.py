@@ -18,12 +18,13 @@ from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
 from pic.model.policy import LOGINS, AccessPolicy, Part
 from pic.model.widening import widenings
+from pic.planning.desired import Desired, by_source
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subjects import HostSubject, HostSubjects
 from pic.planning.hosts import access_merge, weakening
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, locks, selection
-from pic.planning.trail import Key, Trail
+from pic.planning.trail import Key
 
 
 def add(
@@ -31,7 +32,7 @@ def add(
     request: PlanRequest,
     hosts: HostSubjects,
     asked: Mapping[str, Resource],
-    trail: Trail,
+    desired: Desired,
 ) -> None:
     """Close the kept hosts of a draft as far as their sources and Gateways ask for it.
 
@@ -40,9 +41,9 @@ def add(
         request: What the plan is made for.
         hosts: The hosts of the plan.
         asked: The resources that were planned from the sources that count, by host.
-        trail: The decisions of the plan.
+        desired: Has the hosts that each source was refused.
     """
-    owners = _Owners(request, trail)
+    owners = _Owners(request, desired)
     for kept in [it for it in draft.resources.values() if it.held and not it.port]:
         host = hosts.live(kept.host)
         if host is None or host.live is None or host.id in draft.withheld:
@@ -99,8 +100,8 @@ def _wish(
 class _Owners:
     """Finds the objects that may close a live host."""
 
-    def __init__(self, request: PlanRequest, trail: Trail) -> None:
-        self._snapshot, self._settings, self._trail = request.snapshot, request.settings, trail
+    def __init__(self, request: PlanRequest, desired: Desired) -> None:
+        self._snapshot, self._settings, self._desired = request.snapshot, request.settings, desired
         self._memory = request.memory
         heads = (it.head for it in request.snapshot.gateways if not it.parent)
         self._gateways = {str(it.about): it for it in heads}
@@ -157,9 +158,9 @@ class _Owners:
 
     @cached_property
     def _naming(self) -> Mapping[str, list[Ingress]]:
-        found = defaultdict(list)
+        found, refused = defaultdict(list), by_source(self._desired.refused_hosts)
         for key, source in self._sources.items():
-            named = set(self._trail.refused.get(key, ()))
+            named = set(refused.get(key, ()))
             if not annotations.read(source.annotations).moves:
                 named.update(map(names.normalised, source.hosts))
             for host in named:

@@ -5,10 +5,11 @@ from collections.abc import Sequence
 from pic.model.notices import Notice, Reason, Ref, Verdict, digest_of_all
 from pic.model.plan import Plan, record_id
 from pic.planning.changes import Changes, between
+from pic.planning.desired import Desired
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.subjects import GuardedChange
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.trail import NoticeLog, Trail
+from pic.planning.trail import NoticeLog
 
 SETTING = Ref("Setting", "", "acknowledge")
 
@@ -19,14 +20,14 @@ class Approvals:
     Args:
         request: What the plan is made for.
         digests: Names the changes.
-        trail: Has the digests that planning has used.
+        desired: Has the digests that planning has used.
     """
 
-    def __init__(self, request: PlanRequest, digests: Digests, trail: Trail) -> None:
-        self._request, self._digests, self._handovers = request, digests, trail.handovers
+    def __init__(self, request: PlanRequest, digests: Digests, desired: Desired) -> None:
+        self._request, self._digests, self._handovers = request, digests, desired.handovers
         self._given = set(request.settings.acknowledge.split(",")) - {""}
-        joins = (it.values() for it in trail.joins.values())
-        self._unused = self._given.difference(trail.handovers.values(), *joins)
+        joins = (it.values() for it in desired.joins.values())
+        self._unused = self._given.difference(desired.handovers.values(), *joins)
 
     def of_held(self, changes: Sequence[GuardedChange]) -> list[GuardedChange]:
         """Return the changes that are approved by their own digest, or by the one for all."""
@@ -51,12 +52,12 @@ class Approvals:
         return [it for it in offers if self._use(digests.of(it), digests.earlier_offer(it))]
 
     def of_first_release(
-        self, changes: Sequence[GuardedChange], asked: Plan
+        self, changes: Sequence[GuardedChange], desired: Desired
     ) -> list[GuardedChange]:
         """Return what a digest of the first release approves, which named a whole run."""
         if not self._unused:
             return []
-        run = self._changes(asked)
+        run = self._changes(Plan(desired.resources, desired.records))
         removed = {it.host for it in run.removed} | set(map(record_id, run.records.removed))
         named = {
             Verdict.REMOVED: removed,

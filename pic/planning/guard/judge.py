@@ -13,10 +13,11 @@ from typing import TYPE_CHECKING
 
 from pic.core.frozen import frozen
 from pic.model import unmanaged
-from pic.model.notices import Held, Notice, Reason, Verdict
+from pic.model.notices import NO_STOP, Held, Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Plan, Resource, record_id
 from pic.model.policy import OPEN
 from pic.model.register import GoneBy, Register, moment, timestamp
+from pic.planning.desired import Desired
 from pic.planning.guard import added_protection, hold_marks, refused_run, removals, widened_hosts
 from pic.planning.guard.approvals import SETTING, Approvals
 from pic.planning.guard.digests import Digests
@@ -42,9 +43,9 @@ if TYPE_CHECKING:
 _WITHHELD = ". pic cannot keep the old protection, so the host is {} until you approve"
 
 
-def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
-    """Return the plan with what needs an acknowledgement as it is, and with the next register."""
-    guard = _Guard(request, plan, notices)
+def judge(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Plan:
+    """Return the plan: the desired state without the changes that wait, and the next register."""
+    guard = _Guard(request, desired, notices)
     decision = guard.decide()
     draft = guard.declare(decision)
     register = guard.remember(decision, draft)
@@ -70,22 +71,21 @@ class _Decision:
 class _Guard:
     """The steps of `judge`, and what they share."""
 
-    def __init__(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> None:
-        self._request, self._plan, self._notices = request, plan, notices
-        self._trail = trail = notices.trail
+    def __init__(self, request: PlanRequest, desired: Desired, notices: NoticeLog) -> None:
+        self._request, self._desired, self._notices = request, desired, notices
         self._inventory = Inventory(request.snapshot.live, request.memory)
-        self._asked = {resource.host: resource for resource in plan.resources}
-        unmoved = _unmoved(trail.handovers, self._asked, self._inventory, notices)
+        self._asked = {resource.host: resource for resource in desired.resources}
+        unmoved = _unmoved(desired, self._asked, self._inventory, notices)
         # A host keeps its old way while the new one cannot be planned.
-        for host in sorted(trail.rerouted - self._asked.keys()):
+        for host in sorted(desired.rerouted - self._asked.keys()):
             if lives := self._inventory.ours_for(host):
                 unmoved[host] = live_form(lives[0])
         self._hosts = HostSubjects(request, self._inventory, self._asked | unmoved)
-        records = {record_id(record): record for record in plan.records}
-        self._records = RecordSubjects(request, records, trail.perhaps_wanted)
-        self._sharing = _sharing(request, self._hosts, notices)
+        records = {record_id(record): record for record in desired.records}
+        self._records = RecordSubjects(request, records, desired.perhaps_wanted)
+        self._sharing = _sharing(request, self._hosts, desired, notices)
         self._digests = Digests(request, self._sharing.routes if self._sharing else None)
-        self._approvals = Approvals(request, self._digests, trail)
+        self._approvals = Approvals(request, self._digests, desired)
 
     def decide(self) -> _Decision:
         """Find what needs an approval, and which of it the digests of this run approve."""
@@ -95,7 +95,7 @@ class _Guard:
         found = [*of_hosts.changes, *of_records.changes, *shared]
         passing = self._approvals.of_held(found) + self._approvals.of_offers(offers)
         if not (of_hosts.nothing_survives or of_records.nothing_survives):
-            passing += self._approvals.of_first_release(found, self._plan)
+            passing += self._approvals.of_first_release(found, self._desired)
         if moved := ids_of(it for it in passing if it.vacates):
             # What may move is not removed, so it does not count against the other removals.
             of_hosts, of_records = self._verdicts(moved)
@@ -106,8 +106,8 @@ class _Guard:
 
     def _verdicts(self, moved: Collection[str] = ()) -> tuple[Verdicts, Verdicts]:
         return (
-            Verdicts(self._request, self._hosts, self._trail, moved),
-            Verdicts(self._request, self._records, self._trail, moved),
+            Verdicts(self._request, self._hosts, self._desired, moved),
+            Verdicts(self._request, self._records, self._desired, moved),
         )
 
     def declare(self, decision: _Decision) -> PlanBuilder:
@@ -116,8 +116,8 @@ class _Guard:
         draft = PlanBuilder(dict(hosts.planned), dict(self._records.planned))
         draft.hold(decision.waiting)
         if request.closes_only:
-            refused_run.restrict(draft, request, hosts, self._trail)
-        added_protection.add(draft, request, hosts, self._asked, self._trail)
+            refused_run.restrict(draft, request, hosts, self._desired)
+        added_protection.add(draft, request, hosts, self._asked, self._desired)
         draft.block_unfinished_moves(hosts, notices)
         if self._sharing:
             self._sharing.settle(draft, decision.passing)
@@ -139,9 +139,9 @@ class _Guard:
         shown, used = ids_of([*decision.waiting, *decision.offers]), self._used(decision)
         registrar = replace(
             _registrar(replace(request, memory=memory), self._inventory, shown, used),
-            moved_from=self._trail.moved_from,
-            gateways=self._trail.gateways,
-            joins=self._trail.joins,
+            moved_from=self._desired.moved_from,
+            gateways=self._desired.gateways,
+            joins=self._desired.joins,
             withheld=draft.withheld,
             untouched=draft.untouched,
             leaving=hosts.leaving(draft.resources),
@@ -152,7 +152,7 @@ class _Guard:
 
     def _used(self, decision: _Decision) -> set[str]:
         """Return the subjects of which this run uses a digest."""
-        return ids_of(decision.passing) | self._trail.joins.keys()
+        return ids_of(decision.passing) | self._desired.joins.keys()
 
     def report(self, decision: _Decision, draft: PlanBuilder, register: Register | None) -> Plan:
         """Add the notices, and return the judged plan."""
@@ -182,14 +182,16 @@ class _Guard:
         return judged
 
 
-def _sharing(request: PlanRequest, hosts: HostSubjects, notices: NoticeLog) -> "Sharing | None":
+def _sharing(
+    request: PlanRequest, hosts: HostSubjects, desired: Desired, notices: NoticeLog
+) -> "Sharing | None":
     # The settings may just have lost the proxy that a host still leads to.
     had_proxies = any(it.proxy or it.tenants for it in hosts.entries)
     if not (request.settings.has_proxies or had_proxies):
         return None
     from pic.planning.guard.proxies.sharing import Sharing  # noqa: PLC0415 - few runs need it
 
-    return Sharing(request, hosts, notices)
+    return Sharing(request, hosts, desired, notices)
 
 
 def _held(change: GuardedChange, digest: str) -> Held:
@@ -245,15 +247,15 @@ def _with_unmanaged(resource: Resource, hosts: HostSubjects) -> Resource:
 
 
 def _unmoved(
-    taken: Mapping[str, str],
+    desired: Desired,
     resources: Mapping[str, Resource],
     inventory: Inventory,
     notices: NoticeLog,
 ) -> dict[str, Resource]:
     """Return the hosts that stay as they are, since their new namespace cannot expose them."""
-    staying = {}
+    taken, staying = desired.handovers, {}
     for host in sorted(taken.keys() - resources.keys()):
-        why = notices.trail.stop_of(host).message
+        why = desired.obstacles.get(host, NO_STOP).message
         message = (
             f"{taken[host]} does not move {host}, because the new namespace cannot expose the"
             f" host: {why}"

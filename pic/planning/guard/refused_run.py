@@ -4,16 +4,18 @@ from dataclasses import replace
 
 from pic.model.plan import Plan, Record, record_id
 from pic.planning.changes import between
+from pic.planning.desired import Desired
 from pic.planning.guard import added_protection
 from pic.planning.guard.holds import Hold, PlanBuilder, as_it_is
 from pic.planning.guard.subjects import HostSubject, HostSubjects
 from pic.planning.ownership import change_reasons
 from pic.planning.ownership.inventory import live_form
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.trail import Trail
 
 
-def restrict(draft: PlanBuilder, request: PlanRequest, hosts: HostSubjects, trail: Trail) -> None:
+def restrict(
+    draft: PlanBuilder, request: PlanRequest, hosts: HostSubjects, desired: Desired
+) -> None:
     """Keep each live host and record as it is, but for blocks and first logins. Create nothing."""
     changing, register = _changing(draft, request), request.memory.register
     for name in {*draft.resources, *draft.withheld, *register.hosts, *hosts.live_ids} - {""}:
@@ -21,7 +23,7 @@ def restrict(draft: PlanBuilder, request: PlanRequest, hosts: HostSubjects, trai
         if host is None:
             draft.put(name, Hold(None))
             draft.untouched.add(name)
-        elif host.live and (host.namespace, name) in trail.closed_ports:
+        elif host.live and (host.namespace, name) in desired.closed_ports:
             # Pangolin has no block for a port, and a refused run deletes nothing.
             port = live_form(host.live)
             draft.put(name, Hold(replace(port, spec=replace(port.spec, enabled=False))))

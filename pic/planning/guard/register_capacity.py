@@ -10,14 +10,14 @@ from dataclasses import replace
 from pic.model import bucket_data, unmanaged
 from pic.model.access import NO_ACCESS, as_json
 from pic.model.notices import Reason
-from pic.model.plan import Plan, Record, Resource, record_id
+from pic.model.plan import Record, Resource, record_id
 from pic.model.policy import OPEN
 from pic.model.register import Bucket, HostEntry, RecordEntry, bucket_of
-from pic.planning.hosts.claims import Contest
+from pic.planning.desired import Desired, Refusal
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import RegisterBuilder
-from pic.planning.trail import FullTrail, NoticeLog, Problem
+from pic.planning.trail import NoticeLog, Problem
 
 Entry = HostEntry | RecordEntry
 # An entry as it would be, and as it stays if there is no room.
@@ -29,32 +29,39 @@ _RESERVE = 100
 _LONGEST_PLAIN = 1_500  # an entry with the longest names, and without access
 
 
-def fitted(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
-    """Return a plan whose hosts and records fit into the register."""
-    if not _may_be_full(request, plan):
-        return plan
+def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desired:
+    """Return a desired state whose hosts and records fit into the register."""
+    if not _may_be_full(request, desired):
+        return desired
     memory = request.memory
     inventory = Inventory(request.snapshot.live, memory)
-    resources = {it.host: it for it in plan.resources}
-    records = {record_id(it): it for it in plan.records}
+    resources = {it.host: it for it in desired.resources}
+    records = {record_id(it): it for it in desired.records}
     registrar = RegisterBuilder(
         memory, inventory, request.settings, request.snapshot.cluster_id, {}
     )
-    register = replace(registrar, gateways=notices.trail.gateways).register(resources, records, {})
+    register = replace(registrar, gateways=desired.gateways).register(resources, records, {})
     ingresses = {it.key: it for it in request.snapshot.ingresses}
+    obstacles, refused = dict(desired.obstacles), list(desired.refused_records)
     for entries in register.by_bucket().values() if register else ():
         for entry, old in _left_out(*_divided(request, inventory, entries, resources)):
             problem = Problem(Reason.REGISTER_FULL, _message(entry), entry.host, urgent=True)
             if isinstance(entry, HostEntry):
                 owners = _hold_host(resources, entry.host, old, inventory).owners
-                _explain(notices, entry.host, problem)
+                obstacles.setdefault(entry.host, problem.stop)
             else:
                 owners = _hold_record(records, entry.record, old).owners
             for ingress in filter(None, (ingresses.get(it.about.key) for it in owners)):
                 notices.add(ingress, problem)
                 if isinstance(entry, RecordEntry):
-                    notices.trail.refuse_record(ingress, entry.host, problem)
-    return replace(plan, resources=tuple(resources.values()), records=tuple(records.values()))
+                    refused.append(Refusal(ingress, entry.host, problem))
+    return replace(
+        desired,
+        resources=tuple(resources.values()),
+        records=tuple(records.values()),
+        obstacles=obstacles,
+        refused_records=tuple(refused),
+    )
 
 
 def _hold_host(
@@ -79,20 +86,15 @@ def _hold_record(records: dict[str, Record], name: str, old: Entry | None) -> Re
     return wanted
 
 
-def _explain(notices: NoticeLog, host: str, problem: Problem) -> None:
-    if isinstance(notices.trail, FullTrail) and (contest := notices.trail.last(Contest, host)):
-        notices.trail.stop(contest.host, contest.claimants, problem.reason, problem.message)
-
-
-def _may_be_full(request: PlanRequest, plan: Plan) -> bool:
+def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
     """Say whether a bucket is worth measuring; most runs need not plan the register twice."""
     old = request.memory.register
-    hosts = Counter(map(bucket_of, {*old.hosts, *(it.host for it in plan.resources)}))
+    hosts = Counter(map(bucket_of, {*old.hosts, *(it.host for it in desired.resources)}))
     buckets = Counter({digit: count * _LONGEST_PLAIN for digit, count in hosts.items()})
     longer: Counter[str] = Counter()
     for host, access, tenants in (
         *[(it.host, it.access, (*it.tenants, *it.shared)) for it in old.hosts.values()],
-        *[(it.host, it.spec.access, it.tenants) for it in plan.resources],
+        *[(it.host, it.spec.access, it.tenants) for it in desired.resources],
     ):
         if access is not NO_ACCESS or tenants:
             more = len(bucket_data.encoded(as_json(access))) + 64 * len(tenants)
@@ -102,7 +104,7 @@ def _may_be_full(request: PlanRequest, plan: Plan) -> bool:
             longer[host] += len(bucket_data.encoded(unmanaged.as_json(entry.unmanaged)))
     for host, more in longer.items():
         buckets[bucket_of(host)] += more
-    for name in {*old.records, *map(record_id, plan.records)}:
+    for name in {*old.records, *map(record_id, desired.records)}:
         buckets[bucket_of(name.rpartition("/")[0])] += _LONGEST_PLAIN // 2
     return any(size > _SHARED for size in buckets.values())
 

@@ -7,6 +7,7 @@ from pic.core import wording
 from pic.model.notices import Verdict
 from pic.model.policy import OPEN, Part
 from pic.model.widening import widenings
+from pic.planning.desired import Desired
 from pic.planning.guard import hold_marks, removals, server_names, widened_hosts
 from pic.planning.guard.removals import Removal
 from pic.planning.guard.subjects import (
@@ -20,7 +21,6 @@ from pic.planning.guard.subjects import (
 )
 from pic.planning.hosts import api_host
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.trail import Trail
 from pic.settings.ports import allows
 
 _AWAITED = (
@@ -43,10 +43,10 @@ class Verdicts:
         self,
         request: PlanRequest,
         subjects: HostSubjects | RecordSubjects,
-        trail: Trail,
+        desired: Desired,
         permitted: Collection[str] = (),
     ) -> None:
-        self._request, self._trail = request, trail
+        self._request, self._desired = request, desired
         self._subjects, self._limits = subjects, request.memory.limits
         self._moves = self._beyond(self._moved(), self._limits.moves)
         self._vacating = ids_of(it for it in self._moves if it.vacates)
@@ -105,7 +105,7 @@ class Verdicts:
         port, policy = subject.port, self._request.settings.port_policy
         if port is None or not subject.namespace:
             return False
-        is_protected = (subject.namespace, subject.id) in self._trail.closed_ports
+        is_protected = (subject.namespace, subject.id) in self._desired.closed_ports
         return is_protected or not allows(policy, subject.namespace, port)
 
     def _is_api(self, subject: Subject) -> bool:
@@ -144,7 +144,7 @@ class Verdicts:
         protected = sum(bool(widenings(it.policy, OPEN)) for it in entries)
         held = self._beyond(changes, self._limits.weakened(protected))
         # The digest of a move has shown the access in the new namespace.
-        decided = ids_of(held) | self._trail.handovers.keys()
+        decided = ids_of(held) | self._desired.handovers.keys()
         self.opened = [it for it in changes if it.subject.id not in decided]
         return held
 
@@ -158,7 +158,7 @@ class Verdicts:
     def _retargeted(self) -> Iterator[GuardedChange]:
         # The approval of a move covers the backends of the new namespace.
         moving = ids_of(it for it in self._moves if not it.foreign_locks)
-        moving |= self._trail.handovers.keys()
+        moving |= self._desired.handovers.keys()
         for subject in self._subjects.known.values():
             if subject.id not in moving and (addresses := subject.other_address()):
                 shown = (
@@ -190,7 +190,7 @@ class Verdicts:
         too_many = set(removals.beyond_limits(going, present, memory, counts))
         for removal in going:
             subject = counted[removal.name]
-            why = self._trail.departures.get(subject.live.key) if subject.live else None
+            why = self._desired.departures.get(subject.live.key) if subject.live else None
             reason = f"{why.text}, but {subjects.why_removed()}" if why else subjects.why_removed()
             change = _removal(Verdict.REMOVED, subject, reason)
             if removal in beyond:

@@ -6,16 +6,17 @@ from typing import Any
 
 from pic.core.frozen import frozen
 from pic.model.access import ALLOW, DENY, AccessRule
-from pic.model.notices import Held, Notice, Reason, Ref, Verdict
+from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.operators import Schema
 from pic.model.pass_through import Option
-from pic.model.plan import Resource
+from pic.model.plan import Plan, Resource
 from pic.model.policy import is_evadable, reached
+from pic.planning.desired import Desired
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import NAMES, PASSING, PREFIX
-from pic.planning.trail import NoticeLog, Problem, Trail
+from pic.planning.trail import NoticeLog, Problem
 
 # What an Ingress asks for each of its paths, and so never disagrees on.
 _PATHS = {
@@ -43,7 +44,20 @@ def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim
             )
 
 
-def evadable(resources: Sequence[Resource], trail: Trail) -> Iterator[Notice]:
+def with_rule_warnings(plan: Plan, desired: Desired, notices: NoticeLog) -> Plan:
+    """Warn of rules that let visitors past, and return a plan whose holds promise no such login."""
+    skipped = list(_skipped_logins(plan.resources, desired))
+    notices.put(*_evadable(plan.resources, desired), *skipped)
+    hosts, held = {it.host for it in skipped}, []
+    for it in plan.held:
+        if it.host in hosts and it.verdict is Verdict.WEAKENED:
+            held.append(replace(it, meanwhile="stays as it is, and a rule skips its login"))
+        else:
+            held.append(it)
+    return replace(plan, held=tuple(held))
+
+
+def _evadable(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
     """Yield a warning for each host that relies on a rule which Pangolin does not always apply."""
     for it in resources:
         if (it.spec.access.rules or it.unmanaged.rules) and is_evadable(it.policy):
@@ -53,10 +67,10 @@ def evadable(resources: Sequence[Resource], trail: Trail) -> Iterator[Notice]:
                 f" a very long path. {add} the rules deny cidr 0.0.0.0/0 and deny cidr ::/0"
                 " below it"
             )
-            yield Notice(Reason.PATH_RULE_EVADABLE, _source(it, trail), message, it.host)
+            yield Notice(Reason.PATH_RULE_EVADABLE, _source(it, desired), message, it.host)
 
 
-def skipped_logins(resources: Sequence[Resource], trail: Trail) -> Iterator[Notice]:
+def _skipped_logins(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
     """Yield a warning for each host whose login a rule from the dashboard skips."""
     for it in resources:
         # A shared policy has a warning of its own.
@@ -69,7 +83,7 @@ def skipped_logins(resources: Sequence[Resource], trail: Trail) -> Iterator[Noti
                 f"a rule that pic did not set skips the login ({', '.join(map(str, rules))})."
                 f" {advice_on_skipping(rules)}"
             )
-            yield Notice(Reason.LOGIN_SKIPPED, _source(it, trail), message, it.host)
+            yield Notice(Reason.LOGIN_SKIPPED, _source(it, desired), message, it.host)
 
 
 def advice_on_skipping(rules: Sequence[AccessRule]) -> str:
@@ -80,18 +94,8 @@ def advice_on_skipping(rules: Sequence[AccessRule]) -> str:
     return f"{advice}, or add it to the annotation {PREFIX}rules"
 
 
-def with_skipped_logins(held: Sequence[Held], warnings: Sequence[Notice]) -> Iterator[Held]:
-    """Yield the held changes, none of which promises a login that a rule skips."""
-    skipped = {it.host for it in warnings}
-    for it in held:
-        if it.host in skipped and it.verdict is Verdict.WEAKENED:
-            yield replace(it, meanwhile="stays as it is, and a rule skips its login")
-        else:
-            yield it
-
-
-def _source(resource: Resource, trail: Trail) -> Ref:
-    sources = [*trail.behind_proxy.get(resource.host, ()), *(it.about for it in resource.owners)]
+def _source(resource: Resource, desired: Desired) -> Ref:
+    sources = [*desired.behind_proxy.get(resource.host, ()), *(it.about for it in resource.owners)]
     return sources[0] if sources else Ref("Host", "", resource.host)
 
 

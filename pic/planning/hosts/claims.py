@@ -5,19 +5,21 @@ it. `pic.planning.hosts.contests` decides who gets a host that several Ingresses
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from enum import StrEnum
 from typing import NamedTuple
 
 from pic.core.frozen import frozen
+from pic.core.remedies import Remedy
 from pic.model import names
 from pic.model.access import NO_ACCESS
 from pic.model.ingress import Ingress, IngressPath, Rule
-from pic.model.notices import Reason
+from pic.model.notices import Reason, Stop
 from pic.model.operators import Organization
 from pic.model.plan import LiveResource, TunnelRef, Unreadable
 from pic.model.ports import HostOrPort
+from pic.planning.desired import Refusal
 from pic.planning.hosts import api_host
 from pic.planning.hosts.rules import Applicant, HostRules, ResolvedTunnel
 from pic.planning.ownership.inventory import Inventory, declared_tunnel
@@ -134,18 +136,51 @@ class Claim(HostOrPort):
 
 
 @frozen
+class Claims:
+    """What all sources ask for. The other attributes are as in `Desired`.
+
+    Attributes:
+        of_hosts: The claims on public hosts.
+        of_ports: The claims of Services on TCP and UDP ports.
+        refused: The hosts and ports that a source names but may not claim.
+    """
+
+    of_hosts: Sequence[Claim]
+    of_ports: Sequence[Claim]
+    ignored: Mapping[Key, Stop]
+    refused: tuple[Refusal, ...]
+    gateways: Mapping[Key, set[str]]
+    closed_ports: frozenset[Key]
+
+
+@frozen
 class Contest(HostOrPort):
     """A public host with the claims of the namespace that gets it, the oldest first.
 
     Attributes:
+        claims: Empty if another stack has the host.
         live: Our object for this host in that namespace; None if the host is new there.
         tenants: The namespaces that own the host, if it leads through a Gateway.
+        refused: Why each of the other claims has lost.
+        handover: The digest that approves the move of the host to that namespace; else empty.
+        moved_from: The namespace that lost the host by such a move, and still asks for it.
+        joins: Each namespace that becomes a further owner, with the digest that approves that.
+        has_guests: Whether a namespace has a route for the host and is no owner.
+        is_rerouted: Whether the object changes its namespace, because the Gateway changes.
+        refused_gateways: The Gateways that only refused claims lead through.
     """
 
     host: str
     claims: tuple[Claim, ...]
-    live: LiveResource | None
+    live: LiveResource | None = None
     tenants: tuple[str, ...] = ()
+    refused: tuple[Refusal, ...] = ()
+    handover: str = ""
+    moved_from: str = ""
+    joins: tuple[tuple[str, str], ...] = ()
+    has_guests: bool = False
+    is_rerouted: bool = False
+    refused_gateways: frozenset[str] = frozenset()
 
     @property
     def is_plain(self) -> bool:
@@ -156,10 +191,14 @@ class Contest(HostOrPort):
                 return False
         return True
 
-    @property
-    def claimants(self) -> frozenset[Key]:
-        """The keys of the Ingresses that claim it."""
-        return frozenset(claim.ingress.key for claim in self.claims)
+    def refusing(
+        self, losers: Iterable[Claim], message: str, remedy: Remedy | None = None
+    ) -> "Contest":
+        """Return the host without some claims, which are refused because it has another owner."""
+        problem = Problem(Reason.HOST_CONFLICT, message, self.host, remedy=remedy)
+        refused = {id(it): Refusal(it.ingress, self.host, problem) for it in losers}
+        claims = tuple(it for it in self.claims if id(it) not in refused)
+        return replace(self, claims=claims, refused=(*self.refused, *refused.values()))
 
     def blocked_by(self, problem: Problem, notices: NoticeLog) -> "Contest":
         """Return the same with all claims blocked, and tell those that were not."""
@@ -171,11 +210,12 @@ class Contest(HostOrPort):
         return replace(self, claims=tuple(claims))
 
 
-class Claims:
-    """Finds the claims of Ingresses.
+class ClaimReader:
+    """Finds the claims of sources. It serves one call of `claiming.claims_of`.
 
     Attributes:
         claimants: A source that has claimed a host so far, by its namespace and the host.
+        ignored: As in `Claims` so far, like `refused`, `gateways` and `closed_ports`.
     """
 
     def __init__(
@@ -188,8 +228,21 @@ class Claims:
         self._rules, self._live_keep = rules, rules.live_keep
         self._inventory = inventory
         self._settings, self._api_host = settings, api_host.of(settings)
-        self._notices, self._trail = notices, notices.trail
+        self._notices = notices
         self.claimants: dict[tuple[str, str], Ingress] = {}
+        self.ignored: dict[Key, Stop] = {}
+        self.refused: list[Refusal] = []
+        self.gateways: dict[Key, set[str]] = defaultdict(set)
+        self.closed_ports: set[Key] = set()
+
+    def result(self, of_hosts: Sequence[Claim], of_ports: Sequence[Claim]) -> Claims:
+        """Return the claims together with what was ignored or refused on the way."""
+        refused, closed_ports = tuple(self.refused), frozenset(self.closed_ports)
+        return Claims(of_hosts, of_ports, self.ignored, refused, self.gateways, closed_ports)
+
+    def _refuse(self, ingress: Ingress, host: str, problem: Problem) -> None:
+        self.refused.append(Refusal(ingress, host, problem))
+        self._notices.add(ingress, problem)
 
     def of(self, selected: Selected) -> Iterator[Claim]:
         """Yield the claims of an Ingress that `pic:hostPolicy` allows."""
@@ -218,9 +271,9 @@ class Claims:
 
     def _keeps(self, claim: Claim) -> bool:
         """Record a claim, and say whether it is allowed."""
-        self._trail.keep(claim.ingress.key, claim)
+        self._notices.keep(claim.ingress.key, claim)
         if self._api_host and claim.host == self._api_host:
-            self._notices.refuse(claim.ingress, claim.host, api_host.refusal(claim.host))
+            self._refuse(claim.ingress, claim.host, api_host.refusal(claim.host))
             return False
         return self._settings.host_policy is None or self._allowed(claim)
 
@@ -243,8 +296,7 @@ class Claims:
             return
         # Without live hosts there is nothing that could stay as it is.
         if not self._owned(selected.ingress):
-            for host in by_host:
-                self._trail.refuse(selected.ingress, host, problem)
+            self.refused += (Refusal(selected.ingress, host, problem) for host in by_host)
         yield from self._held(selected.ingress, selected.options, problem)
 
     def _hosts_problem(self, selected: Selected, count: int) -> Problem | None:
@@ -278,7 +330,7 @@ class Claims:
             if paths or not rule.paths:
                 by_host[host] += paths
         if not ingress.rules:
-            self._notices.refuse(ingress, "", _no_rules(ingress))
+            self._refuse(ingress, "", _no_rules(ingress))
         return by_host
 
     def _host(self, ingress: Ingress, rule: Rule) -> str | None:
@@ -286,14 +338,14 @@ class Claims:
         # `_` is how nginx configurations write "any host".
         if rule.host in ("", "_"):
             message = "a rule without a host is skipped. Set the host of the rule"
-            self._notices.refuse(ingress, "", Problem(Reason.EMPTY_HOST, message))
+            self._refuse(ingress, "", Problem(Reason.EMPTY_HOST, message))
             return None
         try:
             return names.public(rule.host)
         except names.UnusableHostError as error:
             # 253 characters are the most that a host name may have.
             host = rule.host[:253]
-            self._notices.refuse(ingress, host, _not_exposed(host, error))
+            self._refuse(ingress, host, _not_exposed(host, error))
             return None
 
     def _without_solvers(self, ingress: Ingress, host: str, rule: Rule) -> list[IngressPath]:
@@ -316,7 +368,7 @@ class Claims:
         try:
             public = public_host(domain, subdomain) if options.moves else host
         except names.UnusableHostError as error:
-            self._notices.refuse(ingress, host, _not_exposed(host, error))
+            self._refuse(ingress, host, _not_exposed(host, error))
             return
         # If annotations move a host, the result depends on the base domain. While that domain is
         # uncertain, the result may be wrong, so the live hosts stay.
@@ -394,7 +446,7 @@ class Claims:
     def _allowed(self, claim: Claim) -> bool:
         problem = selection.policy_refusal(claim.host, claim.ingress.namespace, self._settings)
         if problem:
-            self._notices.refuse(claim.ingress, claim.host, problem)
+            self._refuse(claim.ingress, claim.host, problem)
         return problem is None
 
 

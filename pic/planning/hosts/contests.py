@@ -8,14 +8,15 @@ acknowledgement can (`offers_of`). Behind a Gateway, several namespaces share on
 """
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.remedies import Approve
 from pic.model import unmanaged
-from pic.model.notices import Reason, Verdict, digest_of
+from pic.model.ingress import Ingress
+from pic.model.notices import Verdict, digest_of
 from pic.model.plan import LiveResource
 from pic.model.policy import OPEN, AccessPolicy, declared
 from pic.model.register import HostEntry
@@ -23,13 +24,14 @@ from pic.planning.hosts import access_merge, protections, stack_conflicts, weake
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
-from pic.planning.trail import NoticeLog, Problem
+from pic.planning.trail import Key, NoticeLog
 
 # An offer is no held change: it is a digest in the notice of the claim that loses. So such a claim
 # changes nothing and lets no run end with 8, and a tenant gains nothing by it.
 
 # In place of an offer to move it back, which would read like a change that waits.
 FINISH = "The host has moved there from this namespace. Remove the host here to finish the move"
+_OWNS = "its namespace already owns the host"
 # Digests are made of it.
 _MOVE = "from {} ({}) to {} ({})"
 
@@ -70,9 +72,7 @@ def offers_of(
     entry: HostEntry, claims: Sequence[Claim], memory: Memory, live: LiveResource | None = None
 ) -> Iterator[MoveOffer]:
     """Yield an offer for each other namespace whose claims can be read, the oldest first."""
-    by_home: dict[str, list[Claim]] = {}
-    for claim in claims:
-        by_home.setdefault(claim.ingress.home, []).append(claim)
+    by_home = _by_home(claims)
     if by_home.pop(entry.namespace, None) is None:
         # Its namespace has given the host up, so the guard holds the move.
         return
@@ -117,20 +117,56 @@ def _asked(claims: Sequence[Claim], *, by_default: bool) -> AccessPolicy:
 
 
 def settle(
-    claims: Iterable[Claim], inventory: Inventory, memory: Memory, notices: NoticeLog
+    claims: Iterable[Claim],
+    inventory: Inventory,
+    memory: Memory,
+    notices: NoticeLog,
+    detached: Collection[Key] = (),
 ) -> Iterator[Contest]:
-    """Yield one contest for each host, sorted by host; the losers get a notice."""
+    """Yield each claimed host with the claims that get it, sorted by host.
+
+    Args:
+        claims: The claims of all sources.
+        inventory: The live objects.
+        memory: Has the register.
+        notices: Gets a notice for each claim that loses.
+        detached: Namespace and hostname of each route that its Gateway does not accept.
+    """
     by_host: dict[str, list[Claim]] = defaultdict(list)
     for claim in claims:
         by_host[claim.host].append(claim)
     made_for = {_wanted_key(claim): host for host in by_host for claim in by_host[host]}
+    settler = _Settler(inventory, memory, notices, detached, made_for)
     for host in sorted(by_host):
-        contenders, entry = by_host[host], memory.entry(host)
-        if is_shared := len(contenders) > 1:
-            contenders.sort(key=lambda claim: claim.ingress.age)
-            contenders = _defended(contenders, inventory, memory, notices)
-            contenders = list(_without_intruders(contenders, notices))
-        claimants = [claim.ingress for claim in contenders]
+        contest = settler.settled(host, by_host[host])
+        for refusal in contest.refused:
+            notices.add(refusal.ingress, refusal.problem)
+        yield contest
+
+
+@frozen
+class _Settler:
+    """Settles one host at a time. The other attributes are the arguments of `settle`.
+
+    Attributes:
+        made_for: The host of each claim, by the namespace and name that a new object would get.
+    """
+
+    inventory: Inventory
+    memory: Memory
+    notices: NoticeLog
+    detached: Collection[Key]
+    made_for: Mapping[Key, str]
+
+    def settled(self, host: str, claims: list[Claim]) -> Contest:
+        """Return a host with the claims that get it, and with its live object."""
+        inventory, memory = self.inventory, self.memory
+        if is_shared := len(claims) > 1:
+            claims.sort(key=lambda claim: claim.ingress.age)
+        contest, entry = Contest(host, tuple(claims)), memory.entry(host)
+        if is_shared:
+            contest = _without_intruders(_defended(contest, inventory, memory))
+        claimants = [claim.ingress for claim in contest.claims]
         # Reversed, so that of several objects in a namespace the first one stays: ours come before
         # those to adopt, and both before those that are going.
         incumbents = {
@@ -138,26 +174,28 @@ def settle(
             for live in reversed(inventory.candidates(host, claimants))
             # The name of an object may show that pic made it for another claimed host. Then a user
             # has edited its host, and it is no incumbent here.
-            if made_for.get(live.key, host) == host
+            if self.made_for.get(live.key, host) == host
         }
-        if memory.other_stacks and contenders:
+        if memory.other_stacks:
             is_live = any(not live.going for live in incumbents.values())
-            contenders = stack_conflicts.remaining(
-                contenders, inventory, memory, notices, is_live=is_live
+            contest = stack_conflicts.remaining(
+                contest, inventory, memory, self.notices, is_live=is_live
             )
-            if not contenders:
-                continue
+        contenders = contest.claims
+        if not contenders:
+            return contest
+        known = entry if entry and _is_known(entry, incumbents, inventory) else None
         if is_shared:
-            contest = _of_several(contenders, incumbents, inventory, memory, notices)
-        else:
-            contest = _contest(contenders, claimants[0].home, incumbents)
+            contest = _of_several(contest, known, incumbents, memory)
+        live = incumbents.get(contest.claims[0].ingress.home)
+        if live and not live.going:
+            contest = replace(contest, live=live)
         if (entry and entry.tenants) or any(it.gateway for it in claimants):
             from pic.planning.hosts.gateway import tenancy  # noqa: PLC0415 - few runs need it
 
-            known = entry if entry and _is_known(entry, incumbents, inventory) else None
-            contest = tenancy.settled(contest, known, memory, notices)
-            contest = tenancy.closed_by_owners(contest, contenders)
-        yield contest
+            contest = tenancy.settled(contest, known, memory, self.detached, self.notices)
+            return tenancy.closed_by_owners(contest, contenders)
+        return contest
 
 
 def _is_known(
@@ -169,115 +207,97 @@ def _is_known(
 
 
 def _of_several(
-    contenders: Sequence[Claim],
+    contest: Contest,
+    entry: HostEntry | None,
     incumbents: Mapping[str, LiveResource],
-    inventory: Inventory,
     memory: Memory,
-    notices: NoticeLog,
 ) -> Contest:
-    host = contenders[0].host
-    entry, given = memory.entry(host), memory.limits.settings.acknowledge.split(",")
-    known = entry and _is_known(entry, incumbents, inventory)
-    if entry and known and (entry.tenants or any(it.ingress.gateway for it in contenders)):
-        homes = [it.ingress.home for it in contenders if it.is_of(entry.owners)]
+    """Return a host with the claims of the one namespace that gets it."""
+    if entry is None:
+        return _by_precedence(contest, incumbents, "", {})
+    claims = contest.claims
+    if entry.tenants or any(it.ingress.gateway for it in claims):
+        homes = [it.ingress.home for it in claims if it.is_of(entry.owners)]
         if entry.owners and entry.namespace not in homes:
             # The owners have left the place of the object, so a claim there has no precedence.
-            contest = _decide(contenders, {}, homes[0] if homes else "", {}, notices)
-            return _contest(contenders, contest.claims[0].ingress.home, incumbents)
-    first = entry.namespace if entry and known else ""
-    offers = (
-        list(offers_of(entry, contenders, memory, incumbents.get(first))) if entry and known else []
-    )
-    left = entry.moved_from if entry else ""
+            return _by_precedence(contest, (), homes[0] if homes else "", {})
+    offers = list(offers_of(entry, claims, memory, incumbents.get(entry.namespace)))
     advice = {it.namespace: it.advice for it in offers}
-    offers += [replace(it, digest=it.earlier) for it in offers]
-    if taken := next((it for it in offers if it.digest in given), None):
-        notices.trail.handovers[host] = taken.digest
-        notices.trail.moved_from[host] = first
-        return _hand_over(contenders, incumbents, taken, notices)
-    if advice and any(claim.ingress.home == left for claim in contenders):
-        notices.trail.moved_from[host] = left
-        advice[left] = ConflictAdvice(FINISH)
-    return _decide(contenders, incumbents, first, advice, notices)
+    for offer in (*offers, *(replace(it, digest=it.earlier) for it in offers)):
+        if _is_approved(offer, memory):
+            winners = [it for it in claims if it.ingress.home == offer.namespace]
+            return replace(_handed_over(contest, winners, offer), moved_from=entry.namespace)
+    if advice and any(claim.ingress.home == entry.moved_from for claim in claims):
+        contest = replace(contest, moved_from=entry.moved_from)
+        advice[entry.moved_from] = ConflictAdvice(FINISH)
+    return _by_precedence(contest, incumbents, entry.namespace, advice)
 
 
-def _defended(
-    claims: list[Claim], inventory: Inventory, memory: Memory, notices: NoticeLog
-) -> list[Claim]:
+def _is_approved(offer: MoveOffer, memory: Memory) -> bool:
+    return offer.digest in memory.limits.settings.acknowledge.split(",")
+
+
+def _defended(contest: Contest, inventory: Inventory, memory: Memory) -> Contest:
     """Refuse the Ingresses of a Gateway's namespace that ask for a host of its tenants."""
-    entry = memory.entry(claims[0].host)
-    if entry is None or not entry.tenants:
-        return claims
-    host, place = entry.host, entry.namespace
+    host, claims, entry = contest.host, contest.claims, memory.entry(contest.host)
+    if entry is None or not entry.tenants or entry.namespace in entry.tenants:
+        return contest
     owner = next((it.ingress for it in claims if it.is_of(entry.tenants)), None)
-    direct = [it for it in claims if not it.ingress.gateway and it.ingress.namespace == place]
-    if owner is None or not direct or place in entry.tenants:
-        return claims
-    message = f"{host} belongs to {owner.about.title}, because its namespace already owns the host"
+    direct = [
+        it for it in claims if not it.ingress.gateway and it.ingress.namespace == entry.namespace
+    ]
+    if owner is None or not direct:
+        return contest
     offer = _offer(entry, direct, memory, next(iter(inventory.ours_for(host)), None))
-    if offer and offer.digest in memory.limits.settings.acknowledge.split(","):
-        notices.trail.handovers[host] = offer.digest
-        winner, why = direct[0].ingress, f"the move was approved with {offer.digest}"
-        for claim in claims:
-            if claim not in direct:
-                _refuse(claim, f"{host} belongs to {winner.about.title}, because {why}", notices)
-        return direct
-    for claim in direct:
-        _refuse(claim, message, notices, offer.advice if offer else None)
-    return [it for it in claims if it not in direct]
+    if offer and _is_approved(offer, memory):
+        return _handed_over(contest, direct, offer)
+    return _refusing(contest, direct, owner, _OWNS, offer.advice if offer else None)
 
 
-def _without_intruders(claims: Sequence[Claim], notices: NoticeLog) -> Iterator[Claim]:
+def _without_intruders(contest: Contest) -> Contest:
     """Refuse routes that would join, through a Gateway, a host of the Gateway's own namespace."""
-    direct = {it.ingress.namespace: it.ingress for it in claims if not it.ingress.gateway}
+    direct = {it.ingress.namespace: it.ingress for it in contest.claims if not it.ingress.gateway}
+    for home, claims in _by_home(contest.claims).items():
+        intruders = [it for it in claims if it.ingress.namespace != home]
+        if intruders and home in direct:
+            why = "the Gateway is in that namespace"
+            contest = _refusing(contest, intruders, direct[home], why)
+    return contest
+
+
+def _by_home(claims: Iterable[Claim]) -> dict[str, list[Claim]]:
+    """Group claims by the namespace in which the object of the host would be."""
+    by_home = defaultdict(list)
     for claim in claims:
-        source, host = claim.ingress, claim.host
-        if source.home != source.namespace and (owner := direct.get(source.home)):
-            message = (
-                f"{host} belongs to {owner.about.title}, because the Gateway is in that namespace"
-            )
-            _refuse(claim, message, notices)
-        else:
-            yield claim
+        by_home[claim.ingress.home].append(claim)
+    return by_home
 
 
 def _wanted_key(claim: Claim) -> tuple[str, str]:
     return claim.ingress.home, claim.object_name
 
 
-def _hand_over(
-    claims: Sequence[Claim],
-    incumbents: Mapping[str, LiveResource],
-    offer: MoveOffer,
-    notices: NoticeLog,
-) -> Contest:
-    winner = next(it.ingress for it in claims if it.ingress.home == offer.namespace)
+def _handed_over(contest: Contest, winners: Sequence[Claim], offer: MoveOffer) -> Contest:
+    """Return a host with only the claims to which an approved offer moves it."""
+    losers = [it for it in contest.claims if it not in winners]
     why = f"the move was approved with {offer.digest}"
-    message = f"{claims[0].host} belongs to {winner.about.title}, because {why}"
-    for claim in claims:
-        if claim.ingress.home != winner.home:
-            _refuse(claim, message, notices)
-    return _contest(claims, winner.home, incumbents)
+    return replace(_refusing(contest, losers, winners[0].ingress, why), handover=offer.digest)
 
 
-def _decide(
-    claims: Sequence[Claim],
-    incumbents: Mapping[str, LiveResource],
-    first: str,
-    advice: Mapping[str, ConflictAdvice],
-    notices: NoticeLog,
+def _by_precedence(
+    contest: Contest, incumbents: Collection[str], first: str, advice: Mapping[str, ConflictAdvice]
 ) -> Contest:
-    """Give the host to the oldest claim of an incumbent's namespace, else to the oldest of all.
+    """Give the host to the oldest claim of a namespace that has it, else to the oldest of all.
 
     An Ingress that is being deleted comes last.
 
     Args:
-        claims: All claims, the oldest first.
-        incumbents: Our live objects for the host, by their namespace.
+        contest: The host with all its claims, the oldest first.
+        incumbents: The namespaces in which this stack has a live object for the host.
         first: The namespace that has the host by the register; empty for none.
         advice: What the claims of a namespace that loses can do, by namespace.
-        notices: Gets a notice for each claim that loses.
     """
+    claims = contest.claims
 
     def owns(claim: Claim) -> bool:
         namespace = claim.ingress.home
@@ -293,26 +313,24 @@ def _decide(
     winner = ranked[0].ingress
     # Ingresses in files have no age.
     precedes = f"that {winner.kind} is older" if winner.created else "its name sorts first"
-    why = "its namespace already owns the host" if owns(ranked[0]) else precedes
+    why = _OWNS if owns(ranked[0]) else precedes
     if not owns(ranked[0]) and winner.age > min(claim.ingress.age for claim in claims):
         why = "the older Ingress is being deleted"
-    message = f"{claims[0].host} belongs to {winner.about.title}, because {why}"
-    for claim in claims:
-        if claim.ingress.home != winner.home:
-            _refuse(claim, message, notices, advice.get(claim.ingress.home))
-    return _contest(claims, winner.home, incumbents)
+    for home, losers in _by_home(claims).items():
+        if home != winner.home:
+            contest = _refusing(contest, losers, winner, why, advice.get(home))
+    return contest
 
 
-def _refuse(
-    claim: Claim, message: str, notices: NoticeLog, advice: ConflictAdvice | None = None
-) -> None:
-    problem = Problem(Reason.HOST_CONFLICT, message, claim.host)
-    if advice:
-        problem = replace(problem, message=f"{message}. {advice.text}", remedy=advice.remedy)
-    notices.refuse(claim.ingress, claim.host, problem)
-
-
-def _contest(claims: Sequence[Claim], home: str, incumbents: Mapping[str, LiveResource]) -> Contest:
-    winners = tuple([claim for claim in claims if claim.ingress.home == home])
-    live = incumbents.get(home)
-    return Contest(claims[0].host, winners, None if live is None or live.going else live)
+def _refusing(
+    contest: Contest,
+    losers: Iterable[Claim],
+    owner: Ingress,
+    why: str,
+    advice: ConflictAdvice | None = None,
+) -> Contest:
+    """Return a host without some claims, which are told who owns the host and why."""
+    message = f"{contest.host} belongs to {owner.about.title}, because {why}"
+    if advice is None:
+        return contest.refusing(losers, message)
+    return contest.refusing(losers, f"{message}. {advice.text}", advice.remedy)

@@ -7,7 +7,7 @@ it again as it is. Or the plan has no resource for the host, and its live object
 Holding needs a declaration, because the engine deletes what a program leaves out.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
@@ -23,6 +23,7 @@ from pic.model.operators import Schema
 from pic.model.plan import HttpConfig, LiveResource, Resource, Spec, TunnelRef
 from pic.model.policy import AccessLevel, declared
 from pic.model.widening import restrict, widenings
+from pic.planning.desired import RequestedAccess
 from pic.planning.hosts import abilities, access_merge, logins, private, routes, unplaced, weakening
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.routes import Resolver, Route, Routes
@@ -31,7 +32,7 @@ from pic.planning.ownership.inventory import Inventory, held_spec
 from pic.planning.ownership.memory import OwnerKind
 from pic.planning.sources import deletions, locks
 from pic.planning.sources.foreign import reading
-from pic.planning.trail import NoticeLog, Problem, Wish
+from pic.planning.trail import NoticeLog, Problem
 from pic.settings.parse import ForeignProtection, PathRouting, Settings
 
 if TYPE_CHECKING:
@@ -66,6 +67,28 @@ _BLOCKING = frozenset(
 
 
 @frozen
+class MergedHost:
+    """What the claims on one host amount to.
+
+    Attributes:
+        resource: None if the host should not exist.
+        obstacles: Why the host is held or has no resource. The first one is the decisive one.
+        requested: The protection that the claims ask for; None if the host is not live.
+        is_behind_proxy: Whether the host leads to an ingress controller or a Gateway.
+    """
+
+    contest: Contest
+    resource: Resource | None = None
+    obstacles: Sequence[Problem] = ()
+    requested: RequestedAccess | None = None
+    is_behind_proxy: bool = False
+
+    def stopped_by(self, problem: Problem, resource: Resource | None) -> "MergedHost":
+        """Return the host with one more obstacle, and with the resource that it gets instead."""
+        return replace(self, resource=resource, obstacles=(*self.obstacles, problem))
+
+
+@frozen
 class Merger:
     """Builds the resource of a contest; the attributes are what all contests share.
 
@@ -87,42 +110,43 @@ class Merger:
     on_cluster: bool = True
     exposure: "ProxyExposure | None" = None
 
-    def resource(self, contest: Contest) -> Resource | None:
-        """Return what should exist for a host; None for nothing."""
+    def merged(self, contest: Contest) -> MergedHost:
+        """Return the resource that should exist for a host, or why there is none."""
         contest = unplaced.checked(contest, self.inventory, self.settings, self.notices)
-        self.notices.trail.keep(contest.host, contest)
+        self.notices.keep(contest.host, contest)
         is_plain = contest.is_plain
         if not is_plain:
             contest = abilities.Can(self.schema, self.rules, self.notices).say(contest)
         if self.settings.default_login:
             contest = logins.with_default(contest, self.inventory)
-        if is_plain:
-            self._note_wish(contest, NO_ACCESS, ())
-            resource = self._exposed(contest, NO_ACCESS)
-            # What is held may have a lock from before.
-            if resource and resource.held:
-                logins.report(contest, (), resource, self.inventory, self.notices)
-            return resource
         flaws: Sequence[logins.Flaw] = ()
-        if self.schema.access:
+        if not is_plain and self.schema.access:
             checker = logins.Logins(self.rules.secrets, self.inventory, self.settings)
             contest, flaws = checker.checked(contest)
             self._warn_of_values(contest)
-        access = self._access(contest)
-        self._note_wish(contest, access, flaws)
-        resource = self._exposed(contest, access)
-        logins.report(contest, flaws, resource, self.inventory, self.notices)
-        return resource and self._without_unguarded(contest, resource)
+        access = NO_ACCESS if is_plain else self._access(contest)
+        resource, obstacles = self._wanted(contest, access)
+        merged = MergedHost(contest, resource, obstacles, self._requested(contest, access, flaws))
+        if self.exposure:
+            merged = self.exposure.checked(merged)
+        # A plain host that is held may have a password from before.
+        if not is_plain or (merged.resource and merged.resource.held):
+            logins.report(contest, flaws, merged.resource, self.inventory, self.notices)
+        return merged if is_plain else self._without_unguarded(merged)
 
     def _warn_of_values(self, contest: Contest) -> None:
         for claim in contest.claims:
-            for problem in locks.warnings(claim.options.access, self.rules.secrets, contest.host):
-                self.notices.add(claim.ingress, problem)
+            self.notices.add(
+                claim.ingress,
+                *locks.warnings(claim.options.access, self.rules.secrets, contest.host),
+            )
 
-    def _note_wish(self, contest: Contest, access: Access, flaws: Sequence[logins.Flaw]) -> None:
-        """Record what is asked of a live host. The plan of a kept or held one does not say it."""
+    def _requested(
+        self, contest: Contest, access: Access, flaws: Sequence[logins.Flaw]
+    ) -> RequestedAccess | None:
+        """Return what the claims ask of a live host. The resource of a held host does not say."""
         if contest.live is None:
-            return
+            return None
         options = [claim.options for claim in contest.claims]
         obstacles = [problem.stop for _, problem in flaws]
         obstacles += [it.unusable.stop for it in options if it.unclear and it.unusable]
@@ -135,25 +159,22 @@ class Merger:
         if not any(claim.blocked for claim in contest.claims):
             access = access.ending(self._before(contest, access))
         policy = declared(access, sso=sso, blocked=any(map(_BLOCKS, options)))
-        self.notices.trail.wishes[contest.live.key] = Wish(policy, tuple(obstacles))
+        return RequestedAccess(policy, tuple(obstacles))
 
-    def _exposed(self, contest: Contest, access: Access) -> Resource | None:
-        resource = self._wanted(contest, access)
-        return self.exposure.planned(contest, resource) if self.exposure else resource
-
-    def _without_unguarded(self, contest: Contest, resource: Resource) -> Resource | None:
+    def _without_unguarded(self, merged: MergedHost) -> MergedHost:
         """Report what only another controller protects, and with `hold` add none of it."""
+        contest, resource = merged.contest, merged.resource
         claims = [claim for claim in contest.claims if claim.options.unguarded]
-        if not claims or resource.spec.policy.level is not _PUBLIC:
-            return resource
+        if resource is None or not claims or resource.spec.policy.level is not _PUBLIC:
+            return merged
         waiting = {claim.ingress.key for claim in self._withheld(contest, claims, resource)}
         for claim in claims:
             hold, is_live = claim.ingress.key in waiting, contest.live is not None
             problem = reading.unprotected(contest.host, claim.options, hold=hold, is_live=is_live)
             self.notices.add(claim.ingress, problem)
             if hold:
-                self._stop(contest, problem)
-        return self._held(contest) if waiting else resource
+                merged = merged.stopped_by(problem, self._held(contest))
+        return merged
 
     def _withheld(
         self, contest: Contest, claims: Sequence[Claim], resource: Resource
@@ -173,39 +194,36 @@ class Merger:
         routing = self._routes(contest.host, serving)
         return joining.among(claims, routing.routes, resource.spec, contest.live)
 
-    def _wanted(self, contest: Contest, access: Access) -> Resource | None:
+    def _wanted(self, contest: Contest, access: Access) -> tuple[Resource | None, list[Problem]]:
+        """Return the resource of a host, and the problems for which it is held or missing."""
         # This check comes first, so that it is reported even where something else holds the host.
         is_expressible = access is NO_ACCESS and self.schema.protection
-        unprotected = not is_expressible and self._unprotected(contest)
-        self._report_going(contest)
+        unsupported = [] if is_expressible else list(self._unsupported_protection(contest))
+        obstacles = [*unsupported, *self._deletions(contest)]
         claims = [claim for claim in contest.claims if not _waits(claim, contest.live)]
+        blocked = [claim.blocked for claim in contest.claims if claim.blocked]
         # One blocked claim holds a live host, even if other Ingresses of the host can be read. A
         # resource without that claim would lose its paths.
-        waits = len(claims) < len(contest.claims)
-        if not claims or (waits and contest.live and any(it.blocked for it in contest.claims)):
-            for claim in contest.claims:
-                if claim.blocked:
-                    self._stop(contest, claim.blocked)
-            return self._held(contest)
+        if not claims or (blocked and contest.live):
+            return self._held(contest), obstacles + blocked
         head = claims[0]
         self._report_options(contest.host, claims)
-        tunnel = self._tunnel(contest, head)
+        tunnel = self._tunnel(head)
         routing = self._routes(contest.host, claims)
         name = contest.live.name if contest.live else head.object_name
-        if tunnel is None or self._obstructed(contest, head, name, access) or unprotected:
-            return self._held(contest)
+        if isinstance(head.tunnel, Problem):
+            obstacles.append(head.tunnel)
+        problems = self._obstacles(contest, head, name, access) if tunnel else []
+        if tunnel is None or problems or unsupported:
+            return self._held(contest), obstacles + problems
         if not routing.routes or routing.lacks_rule or (contest.live and routing.flaws & HOLDING):
-            self._stop(contest, _decisive(routing))
-            return None if routing.flaws <= DELETING else self._held(contest)
+            resource = None if routing.flaws <= DELETING else self._held(contest)
+            return resource, [*obstacles, _decisive(routing)]
         spec = self._spec(contest, head, tunnel, routing, access)
         if spec.access.private and (problem := private.beyond(spec.access, spec.targets)):
             self.notices.add(head.ingress, replace(problem, host=contest.host))
-            self._stop(contest, problem)
-            return self._held(contest)
-        return self._resource(contest, claims, spec, name)
-
-    def _stop(self, contest: Contest, problem: Problem) -> None:
-        self.notices.trail.stop(contest.host, contest.claimants, problem.reason, problem.message)
+            return self._held(contest), [*obstacles, problem]
+        return self._resource(contest, claims, spec, name), obstacles
 
     @property
     def _crd(self) -> str:
@@ -319,18 +337,17 @@ class Merger:
         )
         return sso, any(map(_BLOCKS, options))
 
-    def _obstructed(self, contest: Contest, head: Claim, name: str, access: Access) -> bool:
-        """Say whether the host cannot be declared now, and report why."""
-        problems = (
+    def _obstacles(self, contest: Contest, head: Claim, name: str, access: Access) -> list[Problem]:
+        """Report and return why the target cannot take the host now."""
+        checks = (
             self._claimed_elsewhere(contest, head, name),
             self._unverified(contest, head),
             None if access is NO_ACCESS else self.rules.unknown_member(access, contest.host),
             self._apex(head),
         )
-        for problem in filter(None, problems):
-            self.notices.add(head.ingress, problem)
-            self._stop(contest, problem)
-        return any(problems)
+        problems = list(filter(None, checks))
+        self.notices.add(head.ingress, *problems)
+        return problems
 
     def _claimed_elsewhere(self, contest: Contest, head: Claim, name: str) -> Problem | None:
         # Pangolin knows each public host once, so two objects for it would overwrite each other.
@@ -391,8 +408,8 @@ class Merger:
         )
         return Problem(Reason.APEX_UNSUPPORTED, message, head.host)
 
-    def _report_going(self, contest: Contest) -> None:
-        """Report the Ingresses of a host that Kubernetes is deleting."""
+    def _deletions(self, contest: Contest) -> Iterator[Problem]:
+        """Report the sources that Kubernetes is deleting, and yield why their claims wait."""
         for claim in contest.claims:
             ingress = claim.ingress
             if going := ingress.going:
@@ -403,12 +420,10 @@ class Merger:
                 notice = deletions.source_notice(ingress, going, contest.host, effect, now)
                 self.notices.put(notice)
                 if _waits(claim, contest.live):
-                    self.notices.trail.stop(
-                        contest.host, contest.claimants, notice.reason, notice.message
-                    )
+                    yield Problem(notice.reason, notice.message)
 
-    def _unprotected(self, contest: Contest) -> bool:
-        """Say whether claims ask for protection that cannot be expressed, and report them."""
+    def _unsupported_protection(self, contest: Contest) -> Iterator[Problem]:
+        """Report and yield each protection that a claim asks for and the target cannot set."""
         asking = list(abilities.unsupported(contest.claims, self.schema))
         if not self.schema.protection:
             message = (
@@ -420,8 +435,7 @@ class Merger:
         for claim, message in asking:
             problem = Problem(Reason.PROTECTION_UNSUPPORTED, message, contest.host)
             self.notices.add(claim.ingress, problem)
-            self._stop(contest, problem)
-        return bool(asking)
+            yield problem
 
     def _report_options(self, host: str, claims: Sequence[Claim]) -> None:
         """Report where the Ingresses of a host disagree, and which of them block all access."""
@@ -434,11 +448,10 @@ class Merger:
             if claim.options.block_access:
                 self.notices.add(claim.ingress, Problem(Reason.BLOCK_ACCESS, message))
 
-    def _tunnel(self, contest: Contest, head: Claim) -> TunnelRef | None:
+    def _tunnel(self, head: Claim) -> TunnelRef | None:
         tunnel = head.tunnel
         if isinstance(tunnel, Problem):
             self.notices.add(head.ingress, tunnel)
-            self._stop(contest, tunnel)
         elif tunnel and tunnel.doubt:
             self.notices.add(head.ingress, tunnel.doubt)
         elif tunnel and tunnel.waiting:
@@ -448,7 +461,7 @@ class Merger:
 
     def _routes(self, host: str, claims: Sequence[Claim]) -> Routes:
         routing = Routes(host, self.resolver, self.notices)
-        self.notices.trail.keep(routing.host, routing)
+        self.notices.keep(host, routing)
         for claim in claims:
             routing.add(claim)
         # This loop comes second, because a root path of any Ingress wins over every default

@@ -1,69 +1,65 @@
-"""Plans the PangolinResources: one for each public host that a selected Ingress claims.
+"""Turns the claims into the desired state, which is the second step of planning hosts.
 
-Each step is a module of this package. `selection` decides which Ingresses count. `claims` finds the
-public hosts that they claim, and decides who gets a contested one. `merge` combines all claims on a
-host into one resource. What differs between targets, they ask `rules`. `ports` adds the
-public ports of Services.
+`contests` decides who gets each host. `merge` combines the winning claims into one resource. What
+differs between targets, both ask `rules`.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import fields, replace
-from itertools import chain
-from types import ModuleType
 
 from pic.model import names
-from pic.model.plan import Resource
-from pic.planning.hosts import merge
-from pic.planning.hosts.claims import Claim, Claims, Contest
+from pic.model.notices import Reason, Stop
+from pic.planning.desired import Desired, Refusal, by_source
+from pic.planning.hosts.claims import Claims, Contest
 from pic.planning.hosts.contests import settle
+from pic.planning.hosts.merge import MergedHost, Merger
 from pic.planning.hosts.routes import Resolver, Services
 from pic.planning.hosts.rules import HostRules
 from pic.planning.ownership import change_reasons
 from pic.planning.ownership.inventory import Inventory, left_behind_notices, repaired_label_notices
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import deletions
-from pic.planning.sources.foreign import backends
-from pic.planning.sources.selection import select
 from pic.planning.trail import NoticeLog
 from pic.settings import sources
 
 
-def plan(request: PlanRequest, rules: HostRules, notices: NoticeLog) -> tuple[Resource, ...]:
-    """Return one resource for each public host, sorted by host.
-
-    Without an answer of Pangolin itself there is none: its hosts stay as they are.
-    """
-    request = replace(request, snapshot=backends.guarded(request.snapshot))
+def desired(
+    claims: Claims, request: PlanRequest, rules: HostRules, inventory: Inventory, notices: NoticeLog
+) -> Desired:
+    """Return one resource for each host and port, sorted by host, and why the others have none."""
     snapshot, settings = request.snapshot, request.settings
-    if snapshot.silent:
-        return ()
-    inventory = Inventory(snapshot.live, request.memory)
-    absences = rules.absences
-    stack = names.label_value(request.stack)
-    merger = merge.Merger(
+    merger = Merger(
         rules,
-        Resolver(_services(request), settings, absences, h2c=snapshot.schema.h2c),
+        Resolver(_services(request), settings, rules.absences, h2c=snapshot.schema.h2c),
         inventory,
         snapshot.schema,
         settings,
-        stack,
+        names.label_value(request.stack),
         notices,
         snapshot.now,
         on_cluster=bool(snapshot.cluster_id),
     )
-    contests = _contests(request, rules, inventory, notices)
-    resources = tuple(filter(None, _merged(request, merger, contests)))
-    if ports := _ports(request, merger):
-        resources = tuple(sorted((*resources, *ports), key=lambda it: it.host))
-    for notice in (
+    hosts = [*_hosts(claims, request, merger), *_ports(claims, request, merger)]
+    state = _collected(claims, hosts)
+    resources = state.resources
+    notices.put(
         *repaired_label_notices(inventory, resources),
         *left_behind_notices(inventory, resources),
         *deletions.object_notices(inventory.going, resources, snapshot.now),
-        *absences.notices(),
-    ):
-        notices.put(notice)
-    change_reasons.record(request, inventory, resources, notices.trail)
-    return resources
+        *rules.absences.notices(),
+    )
+    stopped = (
+        Refusal(claim.ingress, claim.host, it.obstacles[0])
+        for it in hosts
+        if it.obstacles
+        for claim in it.contest.claims
+    )
+    refusals = by_source((*state.refused_hosts, *stopped))
+    return replace(
+        state,
+        departures=change_reasons.of_hosts(request, inventory, state, refusals),
+        weakenings=change_reasons.of_protection(request, inventory, resources),
+    )
 
 
 def _services(request: PlanRequest) -> Services | None:
@@ -76,57 +72,73 @@ def _services(request: PlanRequest) -> Services | None:
     return None if listed is None else {(it.namespace, it.name): it for it in listed}
 
 
-def _merged(
-    request: PlanRequest, merger: merge.Merger, contests: Iterable[Contest]
-) -> Iterable[Resource | None]:
-    if not request.settings.has_proxies:
-        return map(merger.resource, contests)
-    from pic.planning.hosts.proxies.exposure import ProxyExposure  # noqa: PLC0415 - few runs need it
+def _hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterator[MergedHost]:
+    """Decide who gets each public host, and yield what the winning claims amount to."""
+    notices = merger.notices
+    detached = {
+        (it.ingress.namespace, it.host)
+        for it in claims.refused
+        if it.problem.reason is Reason.ROUTE_NOT_ATTACHED
+    }
+    contests = list(settle(claims.of_hosts, merger.inventory, request.memory, notices, detached))
+    yield from (MergedHost(it) for it in contests if not it.claims)
+    won: Iterable[Contest] = (it for it in contests if it.claims)
+    for planner in sources.planners(request.settings):
+        won = planner.whole_hosts(won, claims.of_hosts, request.snapshot, notices)
+    if request.settings.has_proxies:
+        from pic.planning.hosts.proxies.exposure import ProxyExposure  # noqa: PLC0415 - few runs need it
 
-    return map(replace(merger, exposure=ProxyExposure(request, merger.notices)).resource, contests)
+        merger = replace(merger, exposure=ProxyExposure(request, notices))
+    yield from map(merger.merged, won)
 
 
-def _ports(request: PlanRequest, merger: merge.Merger) -> list[Resource]:
-    snapshot = request.snapshot
-    services = [it for it in snapshot.ingresses if it.kind == names.SERVICE]
-    if not services and not any(it.kind == names.SERVICE for it in snapshot.unreadable):
-        return []
-    from pic.planning.hosts.public_ports.ports import PortMerger  # noqa: PLC0415 - few runs need it
+def _ports(claims: Claims, request: PlanRequest, merger: Merger) -> Iterable[MergedHost]:
+    if not claims.of_ports:
+        return ()
+    from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - few runs need it
 
     shared = {it.name: getattr(merger, it.name) for it in fields(merger)}
-    return list(PortMerger(**shared).resources(request, services))
+    return ports.PortMerger(**shared).ports(claims.of_ports, request.memory)
 
 
-def claims(request: PlanRequest, rules: HostRules, notices: NoticeLog) -> Iterable[Claim]:
-    """Return the claims of all sources of hosts, whoever gets them."""
-    inventory = Inventory(request.snapshot.live, request.memory)
-    claimed, added = _claims(request, rules, inventory, notices)
-    return chain(claimed, *added.values())
-
-
-def _claims(
-    request: PlanRequest, rules: HostRules, inventory: Inventory, notices: NoticeLog
-) -> tuple[list[Claim], dict[ModuleType, list[Claim]]]:
-    """Return the claims of the Ingresses with pic's class, and those of each other planner."""
-    snapshot, settings = request.snapshot, request.settings
-    reader = Claims(rules, inventory, settings, notices)
-    of_hosts = (it for it in snapshot.ingresses if it.kind != names.SERVICE)
-    selected = select(of_hosts, snapshot.classes, settings, notices, rules.absences)
-    claimed = [claim for ingress in selected for claim in reader.of(ingress)]
-    # An Ingress with an error may still want its hosts, so its live hosts stay as they are.
-    claimed += [claim for ingress in snapshot.unreadable for claim in reader.of_unreadable(ingress)]
-    # The routes claim last, because a detached one looks at the hosts that others have claimed.
-    planners = reversed(list(sources.planners(settings)))
-    return claimed, {it: it.claims_of(request, reader, inventory, notices) for it in planners}
-
-
-def _contests(
-    request: PlanRequest, rules: HostRules, inventory: Inventory, notices: NoticeLog
-) -> Iterable[Contest]:
-    """Decide who gets each host."""
-    claimed, added = _claims(request, rules, inventory, notices)
-    every = chain(claimed, *added.values())
-    contests: Iterable[Contest] = settle(every, inventory, request.memory, notices)
-    for planner in reversed(added):
-        contests = planner.whole_hosts(contests, added[planner], request.snapshot, notices)
-    return contests
+def _collected(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
+    """Return the results of all hosts as one desired state."""
+    contests = [it.contest for it in hosts]
+    stopped = {it.contest.host: it.obstacles for it in hosts if it.obstacles}
+    conflicts = {it.host for it in contests if it.refused or it.has_guests}
+    unread = []
+    for it in hosts:
+        for problem in it.obstacles:
+            if problem.reason is Reason.HOST_CONFLICT:
+                conflicts.add(it.contest.host)
+            if problem.unread:
+                source = it.contest.claims[0].ingress.about
+                unread.append((source, problem.host, problem.message, problem.unread))
+    refused_gateways = {it.host: it.refused_gateways for it in contests if it.refused_gateways}
+    return Desired(
+        resources=tuple(
+            sorted((it.resource for it in hosts if it.resource), key=lambda it: it.host)
+        ),
+        ignored=claims.ignored,
+        refused_hosts=claims.refused + tuple(refusal for it in contests for refusal in it.refused),
+        obstacles={host: Stop(it[0].reason, it[0].message) for host, it in stopped.items()},
+        conflicts=frozenset(conflicts),
+        unread_lists=tuple(why for *_, why in sorted(unread)),
+        handovers={it.host: it.handover for it in contests if it.handover},
+        moved_from={it.host: it.moved_from for it in contests if it.moved_from},
+        joins={it.host: dict(it.joins) for it in contests if it.joins},
+        rerouted=frozenset(it.host for it in contests if it.is_rerouted),
+        gateways={
+            (namespace, host): gateways - refused_gateways.get(host, set())
+            for (namespace, host), gateways in claims.gateways.items()
+        },
+        behind_proxy={
+            it.contest.host: [claim.ingress.about for claim in it.contest.claims]
+            for it in hosts
+            if it.is_behind_proxy
+        },
+        closed_ports=claims.closed_ports,
+        requested_access={
+            it.contest.live.key: it.requested for it in hosts if it.contest.live and it.requested
+        },
+    )

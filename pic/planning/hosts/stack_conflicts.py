@@ -3,12 +3,10 @@
 The guard judges a host that the other stack has given up: `Memory.entry` returns that entry.
 """
 
-from collections.abc import Sequence
-
 from pic.model.notices import Reason
 from pic.model.register import HostEntry
 from pic.model.widening import BLOCK, LOGIN, widenings
-from pic.planning.hosts.claims import Claim
+from pic.planning.hosts.claims import Contest
 from pic.planning.hosts.protections import shown
 from pic.planning.ownership import conflicts
 from pic.planning.ownership.conflicts import Conflict
@@ -19,24 +17,24 @@ from pic.planning.trail import NoticeLog, Problem
 
 
 def remaining(
-    claims: Sequence[Claim],
+    contest: Contest,
     inventory: Inventory,
     memory: Memory,
     notices: NoticeLog,
     *,
     is_live: bool,
-) -> list[Claim]:
-    """Return the claims on a host that other stacks leave to this one; the rest get a notice."""
-    host = claims[0].host
+) -> Contest:
+    """Return a host with only the claims that other stacks leave to this stack."""
+    host, claims = contest.host, contest.claims
     others, own = memory.other_entries(host), memory.stored.hosts.get(host)
     if not others:
-        return list(claims)
+        return contest
     if is_live:
-        return _undisplaced(claims, own, inventory, memory, notices) if own else list(claims)
+        return _undisplaced(contest, own, inventory, memory, notices) if own else contest
     holder = conflicts.holder(others)
     # Merging reports a resource that is in the way, and names it.
     if holder is None or inventory.of_other_stacks(host):
-        return list(claims)
+        return contest
     # The namespace of the host may have come to this stack, and left no resource behind.
     entries = [holder.entry] if memory.other_stacks and memory.other_stacks.lists(holder) else []
     if own and conflicts.was_first(own, holder, memory):
@@ -50,8 +48,7 @@ def remaining(
     message = (
         f"stack {holder.stack} owns {host}. Remove the host from that stack, or use another host"
     )
-    _refuse([it for it in claims if it.ingress.home not in allowed], message, notices)
-    return [it for it in claims if it.ingress.home in allowed]
+    return contest.refusing([it for it in claims if it.ingress.home not in allowed], message)
 
 
 def conflict_over(host: str, inventory: Inventory, memory: Memory) -> Conflict[HostEntry] | None:
@@ -70,26 +67,25 @@ def conflict_over(host: str, inventory: Inventory, memory: Memory) -> Conflict[H
 
 
 def _undisplaced(
-    claims: Sequence[Claim],
+    contest: Contest,
     own: HostEntry,
     inventory: Inventory,
     memory: Memory,
     notices: NoticeLog,
-) -> list[Claim]:
+) -> Contest:
     """Settle a host that two stacks have created at the same moment."""
     host = own.host
     conflict = conflict_over(host, inventory, memory)
     conflict = conflict or conflicts.recent(own, memory.other_entries(host), memory)
     if conflict is None:
-        return list(claims)
+        return contest
     if conflict.is_lost:
-        _refuse(claims, _created_twice(conflict), notices)
-        return []
+        return contest.refusing(contest.claims, _created_twice(conflict))
     problem = Problem(Reason.CREATED_TWICE, _created_twice(conflict), host)
-    for claim in claims:
+    for claim in contest.claims:
         if claim.ingress.home == own.namespace:
             notices.add(claim.ingress, problem)
-    return list(claims)
+    return contest
 
 
 def _created_twice(conflict: Conflict[HostEntry]) -> str:
@@ -106,9 +102,3 @@ def _created_twice(conflict: Conflict[HostEntry]) -> str:
             f" that is wrong, remove the host from {stays.namespace}"
         )
     return message
-
-
-def _refuse(claims: Sequence[Claim], message: str, notices: NoticeLog) -> None:
-    for claim in claims:
-        problem = Problem(Reason.HOST_CONFLICT, message, claim.host)
-        notices.refuse(claim.ingress, claim.host, problem)

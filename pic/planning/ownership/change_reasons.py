@@ -11,47 +11,62 @@ from functools import partial
 from pic.core import wording
 from pic.model import names, serialise
 from pic.model.ingress import Ingress
-from pic.model.notices import Ref
-from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Record, Resource, record_id
+from pic.model.notices import Ref, Stop
+from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Resource, record_id
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
+from pic.planning.desired import Cause, Desired, by_source
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.markers import UNPROVEN
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations
-from pic.planning.trail import Key, Trail, Why, join
+from pic.planning.trail import Key
 
 # The annotations that protect a host.
 SSO, BLOCK = "sso", "block-access"
+# As `by_source` returns them.
+Refusals = Mapping[Key, Mapping[str, Stop]]
 
 
-def record(
-    request: PlanRequest, inventory: Inventory, planned: Sequence[Resource], trail: Trail
-) -> None:
-    """Record why live hosts are not planned, and why planned ones lose their protection."""
-    hosts, ours = {resource.host: resource for resource in planned}, inventory.ours
-    if gone := [live for live in ours if live.host not in hosts]:
-        departures = _Departures(request, trail)
-        trail.departures.update((live.key, departures.reason(live)) for live in gone)
+def of_hosts(
+    request: PlanRequest, inventory: Inventory, desired: Desired, refusals: Refusals
+) -> dict[Key, Cause]:
+    """Return why each live object of this stack is not desired, by namespace and name."""
+    hosts = {resource.host for resource in desired.resources}
+    departures = _Departures(request, desired.ignored, refusals)
+    return {live.key: departures.reason(live) for live in inventory.ours if live.host not in hosts}
+
+
+def of_protection(
+    request: PlanRequest, inventory: Inventory, planned: Sequence[Resource]
+) -> dict[str, Cause]:
+    """Return why planned hosts lose their login or their block, by host."""
+    hosts = {resource.host: resource for resource in planned}
     lost: dict[str, set[str]] = defaultdict(set)
-    for live in (*ours, *inventory.going):
+    for live in (*inventory.ours, *inventory.going):
         http = live.spec.http
         if (http.sso or http.block_access) and (resource := hosts.get(live.host)):
             for name in _lost(http, resource.spec.http):
                 lost[live.host].add(name)
     by_key = {ingress.key: ingress for ingress in request.snapshot.ingresses} if lost else {}
-    for host, names_ in lost.items():
-        trail.weakenings[host] = unasked(hosts[host], by_key, names_)
+    return {host: unasked(hosts[host], by_key, names_) for host, names_ in lost.items()}
 
 
-def record_of_records(request: PlanRequest, planned: Sequence[Record], trail: Trail) -> None:
-    """Record why live DNS records of ours are not planned."""
-    snapshot, ids = request.snapshot, {record_id(record) for record in planned}
-    live = counted(snapshot.records or (), ids)
-    if gone := [record for record in live if record_id(record) not in ids]:
-        departures = _Departures(request, trail)
-        for record in gone:
-            entry = request.memory.record(record_id(record))
-            trail.departures[record.key] = departures.record_reason(record.host, entry)
+def of_records(request: PlanRequest, desired: Desired) -> dict[Key, Cause]:
+    """Return why each live DNS record of this stack is not desired, by host and family."""
+    ids = set(map(record_id, desired.records))
+    departures = _Departures(request, {}, by_source(desired.refused_records))
+    return {
+        it.key: departures.record_reason(it.host, request.memory.record(record_id(it)))
+        for it in counted(request.snapshot.records or (), ids)
+        if record_id(it) not in ids
+    }
+
+
+def _joined(causes: Iterable[Cause]) -> Cause:
+    """Return several causes as one, without repetitions."""
+    unique = list(dict.fromkeys(causes))
+    origins = dict.fromkeys(it.origin for it in unique if it.origin)
+    return Cause("; ".join(it.text for it in unique), ", ".join(origins))
 
 
 def collected(plan: Plan, before: Register, live: Sequence[LiveResource]) -> tuple[HostEntry, ...]:
@@ -76,45 +91,47 @@ def _lost(live: HttpConfig, planned: HttpConfig) -> Iterator[str]:
 class _Departures:
     """Looks up the owners of live objects and records."""
 
-    def __init__(self, request: PlanRequest, trail: Trail) -> None:
+    def __init__(
+        self, request: PlanRequest, ignored: Mapping[Key, Stop], refusals: Refusals
+    ) -> None:
         self._namespaces: Collection[str] = request.settings.namespaces
         self._snapshot = request.snapshot
-        self._trail, self._reads = trail, request.settings.reads
+        self._ignored, self._refusals, self._reads = ignored, refusals, request.settings.reads
         self._ingresses = {ingress.key: ingress for ingress in request.snapshot.ingresses}
 
-    def reason(self, live: LiveResource) -> Why:
+    def reason(self, live: LiveResource) -> Cause:
         """Return why a live object is not planned."""
         if outside := self._outside(live.namespace):
             return outside
         owners = [owner.about for owner in live.sources]
         reasons = [self._reason(it, partial(self._change, it.key, live)) for it in owners]
         kind = names.SERVICE if live.port else names.INGRESS
-        return join(reasons) if reasons else Why(f"no {kind} asks for the host")
+        return _joined(reasons) if reasons else Cause(f"no {kind} asks for the host")
 
-    def record_reason(self, host: str, entry: RecordEntry | None) -> Why:
+    def record_reason(self, host: str, entry: RecordEntry | None) -> Cause:
         """Return why a DNS record is not planned, of which the register may know the Ingress."""
         kind, _, name = entry.source.partition("/") if entry else ("", "", "")
         if entry is None or kind not in names.SOURCE_KINDS:
-            return Why("no Ingress requests the record")
+            return Cause("no Ingress requests the record")
         about = Ref(kind, entry.namespace, name)
         return self._outside(entry.namespace) or self._reason(
             about, partial(self._record_change, about.key, host)
         )
 
-    def _outside(self, namespace: str) -> Why | None:
+    def _outside(self, namespace: str) -> Cause | None:
         if not self._namespaces or namespace in self._namespaces:
             return None
-        return Why(f"{wording.setting('namespaces')} does not list {namespace}")
+        return Cause(f"{wording.setting('namespaces')} does not list {namespace}")
 
-    def _reason(self, about: Ref, change: Callable[[], str]) -> Why:
+    def _reason(self, about: Ref, change: Callable[[], str]) -> Cause:
         name, ingress = about.title, self._ingresses.get(about.key)
         if about.kind == names.GATEWAY:
-            return Why(f"no route asks for the host through {name} any more")
+            return Cause(f"no route asks for the host through {name} any more")
         if not self._reads(about.kind):
-            return Why(f"{wording.setting('sources')} does not list the kind of {name}")
+            return Cause(f"{wording.setting('sources')} does not list the kind of {name}")
         if ingress:
-            return Why(f"{name} {change()}", ingress.origin)
-        return Why(f"{name} {self._absence(about)}")
+            return Cause(f"{name} {change()}", ingress.origin)
+        return Cause(f"{name} {self._absence(about)}")
 
     def _absence(self, about: Ref) -> str:
         """Say why a source is gone. A Service is a source only while it lists ports."""
@@ -128,21 +145,21 @@ class _Departures:
 
     def _change(self, key: Key, live: LiveResource) -> str:
         """Say what an Ingress has to do with a host that is not planned."""
-        if stop := self._trail.ignored.get(key):
+        if stop := self._ignored.get(key):
             return f"is ignored: {stop.message}"
-        stop = self._trail.against(key, live.host)
+        stop = self._refusals.get(key, {}).get(live.host)
         lacks = "no longer lists the port" if live.port else "no longer has a rule for the host"
         noun = "port" if live.port else "host"
         return f"cannot have the {noun}: {stop.message}" if stop else lacks
 
     def _record_change(self, key: Key, host: str) -> str:
-        stop = self._trail.refused_records.get(key, {}).get(host)
+        stop = self._refusals.get(key, {}).get(host)
         return (
             f"cannot have the record: {stop.message}" if stop else "no longer requests the record"
         )
 
 
-def unasked(resource: Resource, ingresses: Mapping[Key, Ingress], names_: Collection[str]) -> Why:
+def unasked(resource: Resource, ingresses: Mapping[Key, Ingress], names_: Collection[str]) -> Cause:
     """Return what the Ingresses of a host say about the protection that it loses.
 
     Without a text if none of them can be read.
@@ -154,7 +171,9 @@ def unasked(resource: Resource, ingresses: Mapping[Key, Ingress], names_: Collec
     """
     keys = [owner.about.key for owner in resource.owners]
     asking = [ingresses[key] for key in keys if key in ingresses]
-    said = join(_says(ingress, name) for name in sorted(names_, reverse=True) for ingress in asking)
+    said = _joined(
+        _says(ingress, name) for name in sorted(names_, reverse=True) for ingress in asking
+    )
     # pic does not remember whether a route or its Gateway had asked, so it names both.
     parents = {
         str(parent): None
@@ -164,7 +183,7 @@ def unasked(resource: Resource, ingresses: Mapping[Key, Ingress], names_: Collec
         for parent in source.route.parents
     }
     inherited = f", and inherits none from {', '.join(parents)}" if parents else ""
-    return Why(f"{said.text}{inherited}", said.origin)
+    return Cause(f"{said.text}{inherited}", said.origin)
 
 
 def dropped(
@@ -204,7 +223,7 @@ def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
     )
 
 
-def _says(ingress: Ingress, name: str) -> Why:
+def _says(ingress: Ingress, name: str) -> Cause:
     key = f"{annotations.PREFIX}{name}"
     says = f"has no annotation {key}"
     members = [f"{annotations.PREFIX}{it}" for it in annotations.MEMBERS]
@@ -213,7 +232,7 @@ def _says(ingress: Ingress, name: str) -> Why:
     elif name == SSO and ingress.annotations.keys().isdisjoint(members):
         # Each of these requires a login, and any of them may have been the last to be removed.
         says = f"{says}, {' or '.join(members)}"
-    return Why(f"{ingress.about.title} {says}", ingress.origin)
+    return Cause(f"{ingress.about.title} {says}", ingress.origin)
 
 
 def is_unclear(record: LiveRecord) -> bool:

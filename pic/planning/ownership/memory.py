@@ -11,12 +11,11 @@ from dataclasses import field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 from fnmatch import fnmatchcase
-from typing import Protocol
 
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
-from pic.model.plan import LiveResource, Plan, Snapshot
+from pic.model.plan import LiveResource, Snapshot
 from pic.model.policy import OPEN
 from pic.model.published import Known
 from pic.model.register import (
@@ -40,7 +39,6 @@ from pic.planning.ownership.other_stacks import (
     has_yielded,
     other_stacks_of,
 )
-from pic.planning.trail import NoticeLog
 from pic.settings.kinds import register_namespace
 from pic.settings.parse import Settings, Tenants
 
@@ -585,13 +583,3 @@ class PlanRequest:
     stack: str
     memory: Memory
     closes_only: bool = False
-
-
-class Planner(Protocol):
-    """Plans one part of what should exist; every target is a planner."""
-
-    def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
-        """Return the resources and records of this part, and add its notices to the log."""
-
-    def finish(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
-        """Return the judged plan with the register data of this part, and add its last notices."""

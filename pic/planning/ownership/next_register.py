@@ -86,7 +86,7 @@ class RegisterBuilder:
         keeps_records: The same for the records and Pi-hole.
         keeps_protection: Whether to remember logins and blocks, since the CRD cannot keep them.
         pihole: The URL of the Pi-hole that this run has read; empty if it has read none.
-        moved_from: As in `Trail`, like `gateways` and `joins`.
+        moved_from: As in `Desired`, like `gateways` and `joins`.
         withheld: The hosts whose entry is not what is declared.
         leaving: The protection that each live host has which the run removes.
         role_ids: The id of each role of the organisation, by its name.
@@ -496,8 +496,7 @@ def report(request: PlanRequest, notices: NoticeLog) -> None:
     """Add the notices about the register of a run on the cluster."""
     # Files have no register, and no run on them writes one.
     if request.snapshot.now:
-        for notice in (*_missing(request), *_stale(request), *_without_id(request)):
-            notices.put(notice)
+        notices.put(*_missing(request), *_stale(request), *_without_id(request))
 
 
 def _missing(request: PlanRequest) -> Iterator[Notice]:

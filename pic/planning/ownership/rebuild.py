@@ -11,13 +11,13 @@ from pic.core.remedies import Adopt, Remedy, Set
 from pic.model.names import STACK_ID_LABEL
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Maker, Plan
+from pic.planning.desired import Desired
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.trail import NoticeLog
 from pic.settings.field import TakeOver
 from pic.settings.parse import Settings
 
 _IN_MARK = 8  # characters of the id
-_CONFLICTS = (Reason.HOST_CONFLICT, Reason.RECORD_EXISTS, Reason.RECORD_CONFLICT)
 
 
 def advice(settings: Settings, steps: Sequence[Remedy], *, has_records: bool = True) -> str:
@@ -27,10 +27,10 @@ def advice(settings: Settings, steps: Sequence[Remedy], *, has_records: bool = T
     return f"Only if the old cluster is gone for good, {', and '.join(map(wording.step, steps))}"
 
 
-def report(request: PlanRequest, plan: Plan, notices: NoticeLog) -> None:
+def report(request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog) -> None:
     """Name the settings, if a target has what this stack may have made under other ids."""
     snapshot, settings = request.snapshot, request.settings
-    refused = {it.host for it in notices.sorted() if it.reason in _CONFLICTS}
+    refused = desired.conflicts | desired.foreign_records
     records = [it for it in snapshot.records or () if it.stack_id and not it.ours]
     lives = (it for it in snapshot.live if it.published and it.host in refused)
     ids = [it.labels.get(STACK_ID_LABEL, "")[:_IN_MARK] for it in lives]

@@ -35,7 +35,8 @@ def named(snapshot: Snapshot, settings: Settings) -> tuple[tuple[str, str], ...]
 
 def _sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:
     asking = [it for it in snapshot.ingresses if not _KEYS.isdisjoint(it.annotations)]
-    for selected in selection.select(asking, snapshot.classes, settings, NoticeLog()):
+    exposed, _ = selection.select(asking, snapshot.classes, settings, NoticeLog())
+    for selected in exposed:
         yield selected.ingress
     # An Ingress that has lost its class can still give a password to the host that it had.
     ours = (it for it in snapshot.live if it.labels.get(STACK_ID_LABEL) == settings.stack_id)

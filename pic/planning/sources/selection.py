@@ -21,7 +21,7 @@ from pic.planning.sources.annotations import IngressOptions, Switch
 from pic.planning.sources.files import DEFAULT_CLASS, Absences
 from pic.planning.sources.foreign import reading
 from pic.planning.sources.look_alikes import is_one_edit
-from pic.planning.trail import NoticeLog, Problem
+from pic.planning.trail import Key, NoticeLog, Problem
 from pic.settings.fields import ControllerEntry
 from pic.settings.kinds import INGRESS_CLASS
 from pic.settings.parse import ForeignProtection, Settings
@@ -153,8 +153,8 @@ def select(
     settings: Settings,
     notices: NoticeLog,
     absences: Absences | None = None,
-) -> Iterator[Selected]:
-    """Yield the Ingresses that pic exposes.
+) -> tuple[list[Selected], dict[Key, Stop]]:
+    """Return the Ingresses that pic exposes, and why it ignores each of the others.
 
     Args:
         ingresses: All Ingresses, of any class.
@@ -165,7 +165,8 @@ def select(
     """
     # Only an Ingress without a class needs the default class, so only that one misses it.
     default = cache(partial(_default_class, classes, settings, absences or Absences()))
-    trail, foreign_classes = notices.trail, ForeignClasses(classes, settings)
+    foreign_classes = ForeignClasses(classes, settings)
+    exposed, left_out = [], {}
     our_class = cache(partial(_our_class, default=default, settings=settings))
     known: dict[object, IngressOptions] = {}
     for ingress in (it for it in ingresses if not it.route):
@@ -173,24 +174,24 @@ def select(
         if not name:
             # `pic.planning.hosts.controllers` selects those that opt in.
             if not (settings.controllers and opts_in(ingress) and controller_of(ingress, settings)):
-                trail.ignored[ingress.key] = foreign_classes.stop(class_of(ingress))
+                left_out[ingress.key] = foreign_classes.stop(class_of(ingress))
             continue
         words = _words(ingress)
         options = known.get(words) or known.setdefault(words, options_of(ingress, settings))
         if options.enabled is Switch.OFF:
-            trail.ignored[ingress.key] = DISABLED
+            left_out[ingress.key] = DISABLED
             continue
         if reason := ignored(ingress):
-            trail.ignored[ingress.key] = Stop(reason, WHY_IGNORED[reason])
+            left_out[ingress.key] = Stop(reason, WHY_IGNORED[reason])
             notices.add(ingress, Problem(reason, WHY_IGNORED[reason]))
             continue
         stale = _stale_address(ingress, name, settings)
-        for problem in (*options.problems, *annotations.slips(ingress), *stale):
-            notices.add(ingress, problem)
+        notices.add(ingress, *options.problems, *annotations.slips(ingress), *stale)
         tunnel, origin = _class_tunnel(name, settings)
         selected = Selected(ingress, options, tunnel, name, origin)
-        trail.keep(selected.ingress.key, selected)
-        yield selected
+        notices.keep(ingress.key, selected)
+        exposed.append(selected)
+    return exposed, left_out
 
 
 def _stale_address(ingress: Ingress, name: str, settings: Settings) -> Iterator[Problem]:

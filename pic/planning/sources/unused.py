@@ -1,17 +1,17 @@
 """Answers each object that asks pic for something and is not used, with the way forward."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 
 from pic.core import wording
 from pic.model.ingress import Ingress
 from pic.model.names import GATEWAY, HTTP_ROUTE, INGRESS, SERVICE, is_port_list
-from pic.model.notices import Ending, Ignored, Notice, Reason, Ref, SourceAccount, Stop
+from pic.model.notices import NO_STOP, Ending, Ignored, Notice, Reason, Ref, SourceAccount, Stop
 from pic.model.plan import PIHOLE, Snapshot
 from pic.model.unused import Unused
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import MOST_SHOWN, PREFIX, Switch
-from pic.planning.trail import Trail
+from pic.planning.trail import Key, NoticeLog
 from pic.settings.kinds import INGRESS_CLASS
 from pic.settings.parse import Settings
 
@@ -26,42 +26,63 @@ _OTHER_STACK = (
 )
 
 
-def notices(
-    snapshot: Snapshot, settings: Settings, trail: Trail, told: Sequence[Notice]
-) -> Iterator[Notice]:
-    """Yield one notice for each such object.
+def missing_namespaces(snapshot: Snapshot, settings: Settings) -> Iterator[Notice]:
+    """Yield a notice for each namespace of `pic:namespaces` that the cluster does not have."""
+    for namespace in snapshot.namespaces or ():
+        # The guard speaks of the namespace of the register.
+        if not namespace.exists and namespace.name in settings.namespaces:
+            message = (
+                f"{wording.setting('namespaces')} lists this namespace, but the cluster does not"
+                " have it"
+            )
+            yield Notice(Reason.NAMESPACE_NOT_FOUND, Ref("Namespace", "", namespace.name), message)
+
+
+def report(
+    snapshot: Snapshot, settings: Settings, ignored: Mapping[Key, Stop], log: NoticeLog
+) -> None:
+    """Log one notice for each unused object, unless an earlier notice explains that object.
 
     Args:
         snapshot: What was read.
         settings: The settings of the stack.
-        trail: Says which sources planning has ignored.
-        told: The notices so far. An object that one of them explains gets no second one.
+        ignored: Why sources do not count, by their key.
+        log: Gets the notices.
     """
-    unclassed = list(_default_unknown(snapshot, trail))
-    yield from unclassed
-    explained = {it.about for it in (*told, *unclassed)}
-    # Protection at a Service or a Namespace is reported at the sources that it was meant for.
-    unknown = [it for it in told if it.reason is Reason.UNKNOWN_ANNOTATION]
-    named = {it.about for it in unknown}
-    misplaced = {(it.key, it.on) for notice in unknown for it in notice.misplaced}
+    log.put(*_default_unknown(snapshot, ignored))
+    sources: Sequence[Ingress] = snapshot.ingresses
+    if snapshot.is_chosen and settings.capabilities.hosts:
+        # The component warns of an Ingress of another class, unless that has a notice already.
+        sources = [it for it in sources if it.route or it.key not in ignored]
+    for notice in _of_ignored(sources, ignored, settings):
+        log.put_unless(notice, [notice.about])
     for it in _objects(snapshot, settings):
-        is_told = (it.about in named and it.about.kind != SERVICE) or any(
-            (key, it.about) in misplaced for key in it.keys
-        )
-        if (asked := _asked(it, settings)) and not is_told:
+        if asked := _asked(it, settings):
+            # Protection at a Service or a Namespace is reported at the sources that it was for.
+            topics: list[object] = [(it.about, key) for key in it.keys]
+            if it.about.kind != SERVICE:
+                topics.append((it.about, Reason.UNKNOWN_ANNOTATION))
             # A stack with other settings may read it.
             is_elsewhere = it.about.kind in (INGRESS, HTTP_ROUTE, GATEWAY)
             message = f"{asked}, but {_way(it, settings)}"
-            yield Notice(Reason.OBJECT_IGNORED, it.about, message, urgent=not is_elsewhere)
-    # The component warns of an Ingress of another class, unless that has a notice already.
-    is_left = snapshot.is_chosen and settings.capabilities.hosts
-    sources = [
-        it for it in snapshot.ingresses if it.route or not (is_left and it.key in trail.ignored)
-    ]
-    for source in sources if trail.ignored else ():
-        stop = trail.ignored.get(source.key)
-        if not stop or source.about in explained:
-            continue
+            notice = Notice(Reason.OBJECT_IGNORED, it.about, message, urgent=not is_elsewhere)
+            log.put_unless(notice, topics)
+    log.put(*_misspelt_opt_ins(snapshot.ingresses, ignored), *_without_target(sources, settings))
+    if settings.gateways and not settings.reads(HTTP_ROUTE):
+        message = (
+            f"this stack ignores the routes of the Gateways in {wording.setting('gateways')}. To"
+            f" expose all those routes, add httproute to {wording.setting('sources')}. Otherwise"
+            f" remove {wording.setting('gateways')}"
+        )
+        log.put(Notice(Reason.OBJECT_IGNORED, Ref("Setting", "", "gateways"), message, urgent=True))
+
+
+def _of_ignored(
+    sources: Sequence[Ingress], ignored: Mapping[Key, Stop], settings: Settings
+) -> Iterator[Notice]:
+    """Yield a notice for each ignored source that seems to be meant for pic."""
+    for source in sources:
+        stop = ignored.get(source.key, NO_STOP)
         if stop.reason is Ignored.MISSPELT_CLASS:
             message = f"pic ignores this Ingress because of its {stop.message}"
             yield Notice(Reason.OBJECT_IGNORED, source.about, message, urgent=True)
@@ -71,15 +92,6 @@ def notices(
                 f"this object has pic's annotations, but this stack ignores it. To expose it, {way}"
             )
             yield Notice(Reason.OBJECT_IGNORED, source.about, message)
-    yield from _misspelt_opt_ins(snapshot.ingresses, trail)
-    yield from _without_target(sources, settings)
-    if settings.gateways and not settings.reads(HTTP_ROUTE):
-        message = (
-            f"this stack ignores the routes of the Gateways in {wording.setting('gateways')}. To"
-            f" expose all those routes, add httproute to {wording.setting('sources')}. Otherwise"
-            f" remove {wording.setting('gateways')}"
-        )
-        yield Notice(Reason.OBJECT_IGNORED, Ref("Setting", "", "gateways"), message, urgent=True)
 
 
 def way_to_expose(source: Ingress, settings: Settings) -> str:
@@ -101,7 +113,7 @@ def way_to_expose(source: Ingress, settings: Settings) -> str:
     return f"{through}. Or {directly}, so that no controller stands in front of it"
 
 
-def _default_unknown(snapshot: Snapshot, trail: Trail) -> Iterator[Notice]:
+def _default_unknown(snapshot: Snapshot, ignored: Mapping[Key, Stop]) -> Iterator[Notice]:
     """Yield a warning for each new Ingress that an unread default class may expose."""
     files = snapshot.files
     if files is None or any(it.default for it in snapshot.classes or ()):
@@ -113,7 +125,7 @@ def _default_unknown(snapshot: Snapshot, trail: Trail) -> Iterator[Notice]:
     else:
         is_unknown, remedy = files.partial, "add the default IngressClass to the files"
     for source in snapshot.ingresses if is_unknown else ():
-        stop = trail.ignored.get(source.key)
+        stop = ignored.get(source.key)
         is_new = bool(source.origin) and not source.created
         # Files alone often have Ingresses that are not meant for pic at all.
         if (
@@ -130,10 +142,10 @@ def _default_unknown(snapshot: Snapshot, trail: Trail) -> Iterator[Notice]:
             yield Notice(Reason.OBJECT_IGNORED, source.about, message, urgent=True)
 
 
-def _misspelt_opt_ins(sources: Sequence[Ingress], trail: Trail) -> Iterator[Notice]:
+def _misspelt_opt_ins(sources: Sequence[Ingress], ignored: Mapping[Key, Stop]) -> Iterator[Notice]:
     """Yield a warning for each Ingress of a controller that seems to opt in, and stays local."""
     for source in sources:
-        stop = trail.ignored.get(source.key)
+        stop = ignored.get(source.key)
         if not stop or stop.reason is not Ignored.LOCAL or _ENABLED in source.annotations:
             continue
         slips = [key[:MOST_SHOWN] for key in source.annotations if _reads_like_opt_in(key)]

@@ -9,8 +9,8 @@ from pic.model import serialise
 from pic.model.notices import NO_STOP, Notice, Reason, Stop
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
+from pic.planning.desired import RequestedAccess
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.trail import Wish
 from pic.run.run_context import RunContext
 
 
@@ -31,7 +31,7 @@ class HostUnderCheck:
     live: LiveResource
     entry: HostEntry
     planned: Resource | None
-    wish: Wish
+    wish: RequestedAccess
     owners: tuple[str, ...]
     notices: Sequence[Notice]
     differing: Sequence[str]
@@ -54,7 +54,7 @@ class HostUnderCheck:
 
 def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
     """Yield our live hosts. Without `by_plan`, only what pic has deployed is asked of them."""
-    memory, plan = context.memory, context.plan
+    memory, plan, desired = context.memory, context.plan, context.trail.desired
     resources = {it.key: it for it in plan.resources}
     updates = {it.live.key: it.fields for it in context.changes.updated}
     notices = defaultdict(list)
@@ -64,15 +64,14 @@ def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
         entry = memory.entry(live.host) or HostEntry(live.host, *live.key)
         planned = resources.get(live.key)
         owners = entry.tenants or (planned.tenants if planned else ()) or (live.namespace,)
-        deployed = Wish(entry.declared)
+        deployed = RequestedAccess(entry.declared)
         if not by_plan:
             yield HostUnderCheck(live, entry, None, deployed, owners, (), ())
             continue
-        wish = context.trail.wishes.get(live.key, deployed)
+        wish = desired.requested_access.get(live.key, deployed)
         # Another namespace must not be able to put a host in error by asking for it.
         own = [it for it in notices[live.host] if it.about.namespace in (*owners, live.namespace)]
         # A switch that is absent is off.
         differing = [it.path for it in updates.get(live.key, ()) if it.old or it.new]
-        yield HostUnderCheck(
-            live, entry, planned, wish, owners, own, differing, context.trail.stop_of(live.host)
-        )
+        stop = desired.obstacles.get(live.host, NO_STOP)
+        yield HostUnderCheck(live, entry, planned, wish, owners, own, differing, stop)

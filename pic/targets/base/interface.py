@@ -20,6 +20,7 @@ from pic.model.published import HostReading, PublicResource, Published, Question
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes
+from pic.planning.desired import Desired
 from pic.planning.detail_levels import ReadOptions
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.trail import NoticeLog
@@ -94,7 +95,7 @@ class StatusRequest:
     Attributes:
         plan: What the hosts are measured against; an empty one asks nothing of them.
         objects: The PangolinResources as the cluster lists them, with their status.
-        closed_ports: As in `Trail`. The plan lacks them, since a port has no block.
+        closed_ports: As in `Desired`. The plan lacks them, since a port has no block.
     """
 
     snapshot: Snapshot
@@ -282,15 +283,17 @@ class Target(ABC):
     # Planning
 
     @abstractmethod
-    def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
-        """Return the part of the plan that belongs to this target, and put notices into the log."""
+    def plan(self, request: PlanRequest, notices: NoticeLog) -> Desired:
+        """Return the desired state of this target, and put notices into the log."""
 
-    def finish(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
+    def finish(
+        self, request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog
+    ) -> Plan:
         """Return the whole plan, which the guard has judged, with this target's register data.
 
         Notices about what is finally declared belong here. Hosts and records must stay as they are.
         """
-        del request, notices
+        del request, desired, notices
         return plan
 
     @abstractmethod

@@ -10,10 +10,11 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan, Resource, Snapshot
 from pic.model.published import Published
 from pic.model.register import HostEntry
-from pic.planning.hosts import resources
+from pic.planning.desired import Desired
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import entry_of_live
+from pic.planning.plan import desired_hosts
 from pic.planning.trail import NoticeLog
 from pic.settings.kinds import BY_NAME, RESOURCE, watched_namespaces
 from pic.settings.parse import Settings, TargetName, Unpublish
@@ -44,21 +45,22 @@ class OperatorTarget(Target):
     name = TargetName.PANGOLIN
     cluster_check = "operator"
 
-    def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
+    def plan(self, request: PlanRequest, notices: NoticeLog) -> Desired:
         """Return one resource for each public host."""
         snapshot, settings = request.snapshot, request.settings
-        planned = resources.plan(request, rules.OperatorRules(snapshot, settings), notices)
-        for notice in rules.too_many(snapshot, planned, settings.operator_limit):
-            notices.put(notice)
+        desired = desired_hosts(request, rules.OperatorRules(snapshot, settings), notices)
+        notices.put(*rules.too_many(snapshot, desired.resources, settings.operator_limit))
         if settings.take_over:
             message = "this setting has no effect with an operator. Use the target pangolin-api"
             notices.put(Notice(Reason.TARGET_CANNOT, Ref("Setting", "", "takeOver"), message))
-        return Plan(resources=planned)
+        return desired
 
-    def finish(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
+    def finish(
+        self, request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog
+    ) -> Plan:
         """Report the edits by hand that the plan changes back."""
-        for notice in rules.edit_notices(request.snapshot.live, plan.resources):
-            notices.put(notice)
+        del desired
+        notices.put(*rules.edit_notices(request.snapshot.live, plan.resources))
         return plan
 
     def hosts(self, plan: Plan) -> Mapping[str, bool]:

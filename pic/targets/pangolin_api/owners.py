@@ -13,8 +13,9 @@ from pic.model.ingress import Ingress, Owner, ServiceBackend, services_at
 from pic.model.plan import Snapshot
 from pic.model.published import PublicResource
 from pic.model.register import HostEntry
-from pic.planning.hosts import resources
+from pic.planning.hosts import claiming
 from pic.planning.hosts.claims import Claim
+from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.trail import NoticeLog
 from pic.targets.pangolin_api.client import naming
@@ -45,9 +46,10 @@ class Owners:
         """The same as claims. Only planning knows which sources count, and what their proxy is."""
         snapshot, memory = self._snapshot, self._memory
         request = PlanRequest(snapshot, memory.limits.settings, memory.ownership.stack, memory)
-        claims = resources.claims(request, ApiRules(snapshot, {}), NoticeLog())
+        inventory = Inventory(snapshot.live, memory)
+        claims = claiming.claims_of(request, ApiRules(snapshot, {}), inventory, NoticeLog())
         found: dict[str, list[Claim]] = {}
-        for claim in sorted(claims, key=lambda it: it.ingress.age):
+        for claim in sorted(claims.of_hosts, key=lambda it: it.ingress.age):
             found.setdefault(claim.host, []).append(claim)
         return found
 

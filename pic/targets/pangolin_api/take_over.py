@@ -5,7 +5,7 @@ as foreign as any other, so nothing changes or deletes it. Once it has the marke
 the setting means nothing for it any more.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.core import wording
@@ -18,8 +18,9 @@ from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
 from pic.model.widening import counted
-from pic.planning.hosts import resources, weakening
+from pic.planning.hosts import weakening
 from pic.planning.ownership.memory import Memory, PlanRequest
+from pic.planning.plan import desired_hosts
 from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings
 from pic.settings.stack_file import short_name
@@ -42,7 +43,8 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         trial = replace(snapshot, live=(*rest, *lives))
         request = PlanRequest(trial, settings, memory.ownership.stack, memory)
         answers = rules.ApiRules(trial, publishing.unmoved(trial, memory, settings))
-        return (it for it in resources.plan(request, answers, NoticeLog()) if it.host in rows)
+        desired = desired_hosts(request, answers, NoticeLog())
+        return (it for it in desired.resources if it.host in rows)
 
     # Only planning knows who gets a host: classes, policies and contests decide.
     offers = {it.host: _offer(published, rows[it.host], it) for it in planned()}
@@ -110,12 +112,11 @@ def ways_out(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[
     }
 
 
-def notices(request: PlanRequest, plan: Plan, told: Sequence[Notice]) -> Iterator[Notice]:
-    """Yield what a judged plan takes over, and what it leaves without a word so far."""
+def notices(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -> Iterator[Notice]:
+    """Yield what a judged plan takes over, and what it leaves although there is no conflict."""
     snapshot = request.snapshot
     planned = {it.key: it for it in plan.resources}
     offers = {it.published: it for it in snapshot.live if it.offered and it.key in planned}
-    conflicts = {it.host for it in told if it.reason is Reason.HOST_CONFLICT}
     for row in _named(snapshot, request.settings):
         title = f"the resource {row.name!r} ({row.nice_id}) of Pangolin"
         if live := offers.get(row.id):

@@ -16,9 +16,10 @@ from pic.model.published import Known, PublicResource, Published
 from pic.model.resource_id import ResourceId
 from pic.planning import detail_levels
 from pic.planning.changes import Changes
-from pic.planning.hosts import resources
+from pic.planning.desired import Desired
 from pic.planning.ownership import unconfirmed_writes
 from pic.planning.ownership.memory import Memory, PlanRequest, matches_settings
+from pic.planning.plan import desired_hosts
 from pic.planning.trail import NoticeLog
 from pic.report.findings import Finding
 from pic.settings.kinds import (
@@ -148,11 +149,12 @@ class PangolinApi(Target):
         """Return the resources that Pangolin has now."""
         return reading.listed(settings, environment, snapshot.published or Published())
 
-    def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
+    def plan(self, request: PlanRequest, notices: NoticeLog) -> Desired:
         """Return one resource for each public host."""
         unmoved = publishing.unmoved(request.snapshot, request.memory, request.settings)
         answers = rules.ApiRules(request.snapshot, unmoved, _untaken(request), request.memory)
-        asked = resources.plan(request, answers, notices)
+        desired = desired_hosts(request, answers, notices)
+        asked = desired.resources
         planned = publishing.with_unlisted(
             request.snapshot,
             tuple(unconfirmed_writes.with_access_cleared(asked, request.snapshot, request.memory)),
@@ -168,13 +170,14 @@ class PangolinApi(Target):
                 about = Ref("PangolinResource", *resource.key)
                 reason = Reason.RESOURCE_TAKEN_OVER
                 notices.put(Notice(reason, about, message, resource.host))
-        return Plan(resources=planned)
+        return replace(desired, resources=planned)
 
-    def finish(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
+    def finish(
+        self, request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog
+    ) -> Plan:
         """Report what is taken over, and add the time of the last deep read to the register."""
         if request.settings.take_over:
-            for notice in take_over.notices(request, plan, notices.sorted()):
-                notices.put(notice)
+            notices.put(*take_over.notices(request, plan, desired.conflicts))
         if plan.register is None:
             return plan
         memory = request.memory

@@ -7,8 +7,9 @@ from typing import TYPE_CHECKING
 from pic.backend.state import StackState
 from pic.core import credentials, wording
 from pic.core.errors import PiholeError
-from pic.model.plan import LiveRecord, Plan, Snapshot, Unanswered, record_id
+from pic.model.plan import LiveRecord, Plan, Snapshot, Unanswered
 from pic.planning.changes import Changes
+from pic.planning.desired import Desired
 from pic.planning.dns import records as dns_records
 from pic.planning.dns.records import report_lost
 from pic.planning.ownership import change_reasons, markers
@@ -69,17 +70,13 @@ class PiholeTarget(Target):
         """Take the records of the state as ours, if their markers do not say so."""
         return observed_in_state(snapshot, state, settings)
 
-    def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
+    def plan(self, request: PlanRequest, notices: NoticeLog) -> Desired:
         """Return one record for each host and address family."""
-        records = dns_records.plan(request.snapshot, request.settings, notices, request.memory)
-        report_lost(request, records, notices)
+        desired = dns_records.plan(request.snapshot, request.settings, notices, request.memory)
+        report_lost(request, desired.records, notices)
         live, url = request.snapshot.records or (), request.settings.pihole_url
-        for notice in markers.notices(live, records, url):
-            notices.put(notice)
-        change_reasons.record_of_records(request, records, notices.trail)
-        wanted = dns_records.perhaps_wanted(live, request.snapshot, request.memory)
-        notices.trail.perhaps_wanted.update(map(record_id, wanted))
-        return Plan(records=records)
+        notices.put(*markers.notices(live, desired.records, url))
+        return replace(desired, departures=change_reasons.of_records(request, desired))
 
     def hosts(self, plan: Plan) -> Mapping[str, bool]:
         """Return the DNS names of a plan, each with whether it is held."""

@@ -98,7 +98,7 @@ def test_the_annotations_of_pihole_take_each_spelling(spelt):
     ingress = Ingress("lab", "nas", "uid", annotations={requests.REGISTER: "true", **asked})
     settings, _ = parse({"targets": "pihole"}, {})
 
-    planned = records.plan(Snapshot(ingresses=(ingress,)), settings, NoticeLog())
+    planned = records.plan(Snapshot(ingresses=(ingress,)), settings, NoticeLog()).records
 
     assert [(it.host, it.ip) for it in planned] == [(a, b) for a in hosts for b in addresses]
 

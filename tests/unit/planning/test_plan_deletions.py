@@ -14,7 +14,7 @@ from pic.planning.dns import requests as dns_requests
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources import deletions
-from pic.planning.trail import NoticeLog
+from pic.planning.trail import NoticeLog, Trail
 from pic.settings.parse import Settings, TargetName
 from tests.support.memories import forgetful
 from tests.support.unworded import sentences, unworded
@@ -148,9 +148,9 @@ NAS = Ingress(
 
 
 def test_no_record_is_dropped_while_pihole_does_not_answer() -> None:
-    notices = NoticeLog()
+    notices = Trail()
 
-    records = dns_records.plan(Snapshot(ingresses=(NAS,)), PIHOLE, notices)
+    records = dns_records.plan(Snapshot(ingresses=(NAS,)), PIHOLE, notices).records
 
     assert records == (Record("nas.lan", "192.0.2.1", (Owner("lab", "nas", "uid-nas"),)),)
     assert notices.sorted() == ()
@@ -160,6 +160,6 @@ def test_a_record_is_made_for_the_other_ingress_of_a_host_that_stays() -> None:
     staying = replace(NAS, name="tv", uid="uid-tv", going=None)
     snapshot = Snapshot(ingresses=(NAS, staying), records=())
 
-    assert dns_records.plan(snapshot, PIHOLE, NoticeLog()) == (
+    assert dns_records.plan(snapshot, PIHOLE, NoticeLog()).records == (
         Record("nas.lan", "192.0.2.1", (Owner("lab", "tv", "uid-tv"),)),
     )

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from pic.model.plan import Plan, Snapshot
+from pic.planning.desired import Desired
 from pic.planning.ownership.memory import Ownership, PlanRequest
 from pic.planning.trail import NoticeLog
 from pic.settings.kinds import KINDS
@@ -50,7 +51,7 @@ def test_each_target_has_a_provider_package_of_its_own() -> None:
 def test_a_target_plans_nothing_for_an_empty_cluster(target: Target) -> None:
     request = PlanRequest(Snapshot(), ALL, "pic.prod", forgetful(Ownership("pic.prod")))
 
-    assert target.plan(request, NoticeLog()) == Plan()
+    assert target.plan(request, NoticeLog()) == Desired()
     assert target.hosts(Plan()) == {}
 
 

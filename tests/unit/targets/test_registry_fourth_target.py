@@ -9,10 +9,10 @@ import pytest
 from pic.core.errors import TargetError
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.operators import Organization, Schema
-from pic.model.plan import Plan, TunnelRef, Unanswered
+from pic.model.plan import TunnelRef, Unanswered
 from pic.model.resource_id import ResourceId
-from pic.planning.hosts import resources
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
+from pic.planning.plan import desired_hosts
 from pic.planning.trail import FullTrail, Problem
 from pic.report.plans.text import render_review
 from pic.run import readers, stack_config
@@ -67,9 +67,9 @@ class Relay(Target):
         return replace(snapshot, live=(host,))
 
     def plan(self, request, notices):
-        return Plan(resources=resources.plan(request, RelayRules(request.snapshot), notices))
+        return desired_hosts(request, RelayRules(request.snapshot), notices)
 
-    def finish(self, _request, plan, notices):
+    def finish(self, _request, _desired, plan, notices):
         for held in plan.held:
             notices.put(Notice(Reason.TARGET_CANNOT, Ref("Relay", "", "relay"), held.host))
         return replace(plan, next_change="soon")

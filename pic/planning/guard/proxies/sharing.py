@@ -12,10 +12,11 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.remedies import Approve
-from pic.model.notices import Notice, Reason, Ref, Stop, Verdict
+from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import Resource
 from pic.model.policy import OPEN, AccessPolicy, Part
 from pic.model.register import HostEntry, ProxyEntry
+from pic.planning.desired import Desired
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.holds import Hold, PlanBuilder
 from pic.planning.guard.proxies import consent, detours
@@ -26,7 +27,7 @@ from pic.planning.hosts.proxies.serving import Reach, RouteFilter, Serving, mark
 from pic.planning.ownership import moves
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import Withheld
-from pic.planning.trail import NoticeLog
+from pic.planning.trail import NoticeLog, ReachedThrough
 from pic.settings.parse import ForeignProtection
 
 
@@ -74,10 +75,13 @@ class Sharing:
         offers: What visitors can reach already. An approval only ends the warning.
     """
 
-    def __init__(self, request: PlanRequest, hosts: HostSubjects, notices: NoticeLog) -> None:
+    def __init__(
+        self, request: PlanRequest, hosts: HostSubjects, desired: Desired, notices: NoticeLog
+    ) -> None:
         self._request, self._hosts, self._notices = request, hosts, notices
         self._serving = Serving(request.snapshot, request.settings)
         self._consent = consent.Consent(request)
+        self._behind_proxy = desired.behind_proxy
         self.changes: list[GuardedChange] = []
         self.offers: list[GuardedChange] = []
         for planned in hosts.planned.values():
@@ -161,7 +165,7 @@ class Sharing:
         entry = self._entry(resource)
         if planned is None or (entry and moves.changes_owners(entry, planned)):
             return ()
-        return self._notices.trail.behind_proxy.get(resource.host, ())
+        return self._behind_proxy.get(resource.host, ())
 
     def _questions(self, resource: Resource, reach: Reach, approved: Collection[str]) -> _Questions:
         entry, policy = self._entry(resource), self._policy(resource)
@@ -255,7 +259,7 @@ class Sharing:
         """Warn of what visitors can reach, and nobody has approved."""
         offers = {it.subject.id: it for it in self.offers}
         for resource, reach in self._unblocked(declared):
-            self._correct_trail(reach)
+            self._log_reached(reach)
             # A host that has to stay at its old proxy has no offer, and still exposes its routes.
             if resource.host not in offers and not resource.held:
                 continue
@@ -283,17 +287,14 @@ class Sharing:
             if not resource.spec.http.block_access and (reach := self._serving.at(resource)):
                 yield resource, reach
 
-    def _correct_trail(self, reach: Reach) -> None:
-        """Do not let a report say that a route stays local which visitors reach."""
-        ignored = self._notices.trail.ignored
+    def _log_reached(self, reach: Reach) -> None:
+        """Log the routes that visitors reach, so that no report says that one stays local."""
         for served in reach.served:
-            stop = ignored.get(served.about.key)
-            if stop and stop.reason != Reason.HOST_SHARED:
-                message = (
-                    f"visitors of {reach.host} reach {', '.join(served.paths)} through the"
-                    f" {reach.proxy.noun}, although {stop.message}"
-                )
-                ignored[served.about.key] = Stop(Reason.HOST_SHARED, message)
+            text = (
+                f"visitors of {reach.host} reach {', '.join(served.paths)} through the"
+                f" {reach.proxy.noun}"
+            )
+            self._notices.keep(served.about.key, ReachedThrough(text))
 
 
 def _change(host: HostSubject, stays: str, asked: _Questions) -> GuardedChange:

@@ -8,7 +8,7 @@ from pic.model import names
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref, Stop
 from pic.model.plan import Snapshot
-from pic.planning.hosts.claims import Claim, Claims, Contest
+from pic.planning.hosts.claims import Claim, ClaimReader, Contest
 from pic.planning.hosts.controllers.ways import Ways
 from pic.planning.hosts.proxies import through
 from pic.planning.hosts.proxies.middlewares import Middlewares
@@ -27,20 +27,22 @@ from pic.settings.fields import ControllerEntry
 
 
 def claims_of(
-    request: PlanRequest, claims: Claims, _inventory: Inventory, notices: NoticeLog
+    request: PlanRequest, reader: ClaimReader, _inventory: Inventory, notices: NoticeLog
 ) -> list[Claim]:
     """Return the claims of all Ingresses that opt in."""
-    for notice in _of_unknown_classes(request):
-        notices.put(notice)
+    notices.put(*_of_unknown_classes(request))
     leader = _Leader(request, notices)
-    return [
-        claim
-        for ingress in request.snapshot.ingresses
-        if (entry := selection.controller_of(ingress, request.settings))
-        and selection.opts_in(ingress)
-        for selected in leader.hosts(ingress, entry)
-        for claim in claims.of(selected)
-    ]
+    claims: list[Claim] = []
+    for ingress in request.snapshot.ingresses:
+        entry = selection.controller_of(ingress, request.settings)
+        if entry is None or not selection.opts_in(ingress):
+            continue
+        if reason := selection.ignored(ingress):
+            reader.ignored[ingress.key] = Stop(reason, selection.WHY_IGNORED[reason])
+            continue
+        for selected in leader.hosts(ingress, entry):
+            claims += reader.of(selected)
+    return claims
 
 
 def _of_unknown_classes(request: PlanRequest) -> Iterator[Notice]:
@@ -72,12 +74,9 @@ class _Leader:
 
     def hosts(self, ingress: Ingress, entry: ControllerEntry) -> Iterator[Selected]:
         """Yield an Ingress once for each of its hosts."""
-        trail, proxy = self._notices.trail, self._ways.proxies[entry.class_name]
-        if reason := selection.ignored(ingress):
-            trail.ignored[ingress.key] = Stop(reason, selection.WHY_IGNORED[reason])
-            return
+        proxy = self._ways.proxies[entry.class_name]
         selected = self._selected(ingress, entry)
-        trail.keep(selected.ingress.key, selected)
+        self._notices.keep(selected.ingress.key, selected)
         obstacle = self._obstacle(ingress, entry)
         if not ingress.rules:
             yield selected
@@ -85,8 +84,9 @@ class _Leader:
             led = through.led(selected, host, proxy, self._schema)
             problem = obstacle or led.blocked.get(host)
             blocked = {host: replace(problem, host=host)} if problem else {}
-            for it in (*led.options.problems, *annotations.slips(ingress), *blocked.values()):
-                self._notices.add(ingress, it)
+            self._notices.add(
+                ingress, *led.options.problems, *annotations.slips(ingress), *blocked.values()
+            )
             yield replace(led, blocked=blocked)
 
     def _selected(self, ingress: Ingress, entry: ControllerEntry) -> Selected:
@@ -143,7 +143,7 @@ class _Leader:
 
 
 def whole_hosts(
-    contests: Iterable[Contest], _own: Sequence[Claim], _snapshot: Snapshot, notices: NoticeLog
+    contests: Iterable[Contest], _claims: Sequence[Claim], _snapshot: Snapshot, notices: NoticeLog
 ) -> Iterator[Contest]:
     """Yield the contests, with all claims blocked where only some lead to one controller.
 

@@ -18,8 +18,9 @@ from pic.model.notices import Ignored, Misplaced, Notice, Reason, Stop
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.plan import LiveResource, Snapshot
 from pic.model.proxies import FilterKind
+from pic.planning.desired import Refusal
 from pic.planning.hosts import access_merge
-from pic.planning.hosts.claims import Claim, Claims, Contest
+from pic.planning.hosts.claims import Claim, ClaimReader, Contest
 from pic.planning.hosts.gateway import direct
 from pic.planning.hosts.gateway.attachment import (
     Attachment,
@@ -124,11 +125,11 @@ class RouteClaims:
     """Finds the claims of all routes of a snapshot."""
 
     def __init__(
-        self, request: PlanRequest, claims: Claims, inventory: Inventory, notices: NoticeLog
+        self, request: PlanRequest, reader: ClaimReader, inventory: Inventory, notices: NoticeLog
     ) -> None:
         self._snapshot = snapshot = request.snapshot
-        self._settings, self._claims, self._inventory = request.settings, claims, inventory
-        self._notices, self._trail = notices, notices.trail
+        self._settings, self._reader, self._inventory = request.settings, reader, inventory
+        self._notices = notices
         self._parents = Parents(
             snapshot.gateways,
             snapshot.namespaces or (),
@@ -182,7 +183,7 @@ class RouteClaims:
                 parents = self._parents.attach(spec, source.namespace, hostnames)
                 route = _Route(source, spec, hostnames, *parents)
                 if stop := _ignored(route):
-                    self._trail.ignored[source.key] = stop
+                    self._reader.ignored[source.key] = stop
                     if not route.excluded and (slip := self._parents.slip(spec)):
                         self._notices.add(source, Problem(Reason.ROUTE_NOT_ATTACHED, slip))
                 else:
@@ -196,7 +197,7 @@ class RouteClaims:
             door = next(iter(by_host.values()))[0].door
             selected = self._selected(route, door, by_host)
             if selected.options.enabled is Switch.OFF:
-                self._trail.ignored[route.source.key] = selection.DISABLED
+                self._reader.ignored[route.source.key] = selection.DISABLED
             elif door.entry.target is Lead.GATEWAY:
                 for host, attached in by_host.items():
                     yield from self._claim(self._led(selected, host, [it.door for it in attached]))
@@ -228,12 +229,11 @@ class RouteClaims:
 
     def _claim(self, selected: Selected) -> Iterator[Claim]:
         source = selected.ingress
-        self._trail.keep(selected.ingress.key, selected)
+        self._notices.keep(selected.ingress.key, selected)
         problems = (*selected.options.problems, *annotations.slips(source))
-        for problem in (*problems, *selected.blocked.values()):
-            self._notices.add(source, problem)
-        for claim in self._claims.of(selected):
-            self._trail.gateways[source.home, claim.host].add(selected.class_name)
+        self._notices.add(source, *problems, *selected.blocked.values())
+        for claim in self._reader.of(selected):
+            self._reader.gateways[source.home, claim.host].add(selected.class_name)
             yield claim
 
     def _selected(self, route: _Route, door: Door, by_host: ByHost) -> Selected:
@@ -308,7 +308,7 @@ class RouteClaims:
         attached = [it.host for it in route.attached]
         lost = [name for name in route.hostnames if not any(covers(name, it) for it in attached)]
         refusals = [it for it in route.excluded if lost or not it.by_hostname]
-        if not refusals or route.source.key in self._trail.ignored:
+        if not refusals or route.source.key in self._reader.ignored:
             return
         problem = Problem(Reason.ROUTE_NOT_ATTACHED, "; ".join(sorted({it.why for it in refusals})))
         taken = {claim.host for claim in own}
@@ -328,7 +328,7 @@ class RouteClaims:
     def _coming(self, source: Ingress, lost: Sequence[str]) -> Iterator[tuple[str, Ingress]]:
         """Yield the hosts of a detached route that another source of its namespace claims."""
         for host in lost:
-            if other := self._claims.claimants.get((source.namespace, host)):
+            if other := self._reader.claimants.get((source.namespace, host)):
                 yield host, replace(source, gateway=other.gateway)
 
     def _may_hold(self, source: Ingress, host: str, shared: Collection[str]) -> bool:
@@ -344,21 +344,21 @@ class RouteClaims:
         source = route.source
         gateways = sorted(f"{it.namespace}/{it.name}" for _, it, _ in route.excluded if it)
         if not gateways and not held:
-            self._trail.ignored[source.key] = Stop(Ignored.OTHER_GATEWAY, problem.message)
+            self._reader.ignored[source.key] = Stop(Ignored.OTHER_GATEWAY, problem.message)
             return
         selected = Selected(
             source, selection.options_of(source, self._settings), "", ", ".join(gateways)
         )
         if not route.attached:
-            self._trail.keep(selected.ingress.key, selected)
+            self._notices.keep(selected.ingress.key, selected)
         self._notices.put(
             Notice(problem.reason, source.about, problem.message, hosts=tuple(filter(None, lost)))
         )
         for name in lost:
             if not any(covers(name, host) for host in held):
-                self._trail.refuse(source, name, problem)
+                self._reader.refused.append(Refusal(source, name, problem))
         for host, holder in held.items():
-            yield from self._claims.holding(replace(selected, ingress=holder), host, problem)
+            yield from self._reader.holding(replace(selected, ingress=holder), host, problem)
 
     def _live(
         self, route: _Route, lost: Sequence[str], refusals: Sequence[Exclusion]
@@ -433,26 +433,26 @@ def _waiting(attached: Sequence[Attachment]) -> Problem | None:
 
 
 def claims_of(
-    request: PlanRequest, claims: Claims, inventory: Inventory, notices: NoticeLog
+    request: PlanRequest, reader: ClaimReader, inventory: Inventory, notices: NoticeLog
 ) -> list[Claim]:
     """Return the claims of all routes."""
-    return RouteClaims(request, claims, inventory, notices).all()
+    return RouteClaims(request, reader, inventory, notices).all()
 
 
 def whole_hosts(
-    contests: Iterable[Contest], of_routes: Sequence[Claim], snapshot: Snapshot, notices: NoticeLog
+    contests: Iterable[Contest], claims: Sequence[Claim], snapshot: Snapshot, notices: NoticeLog
 ) -> Iterator[Contest]:
     """Yield the contests, with all claims blocked where one rule of the host would be lost.
 
     Args:
         contests: Who gets each host.
-        of_routes: The claims of all routes, also of those that lose.
+        claims: All claims, also those that lose.
         snapshot: Has the ReferenceGrants.
         notices: Gets why a source waits for another one.
     """
     blocked: dict[str, list[Claim]] = defaultdict(list)
-    for claim in of_routes:
-        if claim.blocked:
+    for claim in claims:
+        if claim.ingress.route and claim.blocked:
             blocked[claim.host].append(claim)
     for contest in contests:
         home = contest.claims[0].ingress.home

@@ -19,27 +19,37 @@ from pic.planning.hosts import access_merge, protections
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.ownership.memory import Memory
 from pic.planning.sources.annotations import IngressOptions
-from pic.planning.trail import NoticeLog, Problem, Trail
+from pic.planning.trail import Key, NoticeLog, Problem
 
 
 def settled(
-    contest: Contest, entry: HostEntry | None, memory: Memory, notices: NoticeLog
+    contest: Contest,
+    entry: HostEntry | None,
+    memory: Memory,
+    detached: Collection[Key],
+    notices: NoticeLog,
 ) -> Contest:
     """Return a contest with its tenants, whose claims come first, and warn the guests."""
-    contest = _at_one_proxy(contest, entry.owners if entry else (), notices)
+    contest = _at_one_proxy(contest, entry.owners if entry else ())
     asking = _asking(contest)
     tenants = asking
     if entry and entry.passes_to(asking):
         # The guard judges the move. Nothing of the old owners may be kept for the new ones.
         contest = replace(contest, live=None)
     elif entry and entry.owners:
-        if contest.claims[0].ingress.home != entry.namespace:
-            notices.trail.rerouted.add(contest.host)
-        guests = asking.difference(entry.owners)
-        tenants = {
-            *_remaining(contest, entry, memory, notices.trail),
-            *_joining(contest, guests, entry, memory, notices),
-        }
+        guests, joins = asking.difference(entry.owners), {}
+        tenants = set(_remaining(contest, entry, memory, detached))
+        if memory.limits.moves == math.inf:
+            tenants |= guests
+        else:
+            joins = _approved_joins(contest, guests, entry, memory, notices)
+            tenants.update(joins)
+        contest = replace(
+            contest,
+            joins=tuple(joins.items()),
+            has_guests=not guests <= tenants,
+            is_rerouted=contest.claims[0].ingress.home != entry.namespace,
+        )
     if not any(it.ingress.gateway for it in contest.claims):
         return contest
     # The first claim decides the tunnel. The sort is stable, so that is the oldest of an owner.
@@ -69,7 +79,7 @@ def _has_login(options: IngressOptions) -> bool:
     return options.sso or options.unclear or access_merge.has_other(options)
 
 
-def _at_one_proxy(contest: Contest, owners: Collection[str], notices: NoticeLog) -> Contest:
+def _at_one_proxy(contest: Contest, owners: Collection[str]) -> Contest:
     """Refuse the namespaces whose routes no visitor reaches, since they have another proxy."""
     claims, host = contest.claims, contest.host
     head = min(claims, key=lambda it: (not it.is_of(owners), it.by_wildcard))
@@ -79,11 +89,9 @@ def _at_one_proxy(contest: Contest, owners: Collection[str], notices: NoticeLog)
         if claim.ingress.owner.about == gateway.about or services & _services(claim):
             sharing.add(claim.ingress.namespace)
     message = f"{host} belongs to {head.ingress.about.title}, and leads to {gateway.about.title}"
-    for claim in claims:
-        if claim.ingress.namespace not in sharing:
-            notices.refuse(claim.ingress, host, Problem(Reason.HOST_CONFLICT, message, host))
-            notices.trail.gateways[gateway.namespace, host].discard(str(claim.ingress.owner.about))
-    return replace(contest, claims=tuple(it for it in claims if it.ingress.namespace in sharing))
+    losers = [it for it in claims if it.ingress.namespace not in sharing]
+    gateways = frozenset(str(it.ingress.owner.about) for it in losers)
+    return replace(contest.refusing(losers, message), refused_gateways=gateways)
 
 
 def _services(claim: Claim) -> set[tuple[str, str]]:
@@ -99,34 +107,28 @@ def _asking(contest: Contest) -> set[str]:
     return {it.ingress.namespace for it in claims or contest.claims}
 
 
-def _remaining(contest: Contest, entry: HostEntry, memory: Memory, trail: Trail) -> Iterator[str]:
+def _remaining(
+    contest: Contest, entry: HostEntry, memory: Memory, detached: Collection[Key]
+) -> Iterator[str]:
     """Yield the owners that are not known to have given the host up."""
     claiming = {it.ingress.namespace for it in contest.claims}
     read = memory.limits.settings.namespaces
     for owner in entry.owners:
         is_unread = bool(read) and owner not in read
-        if owner in claiming or is_unread or _is_detached(owner, contest.host, trail):
+        if owner in claiming or is_unread or (owner, contest.host) in detached:
             yield owner
 
 
-def _is_detached(namespace: str, host: str, trail: Trail) -> bool:
-    stops = (hosts.get(host) for key, hosts in trail.refused.items() if key[0] == namespace)
-    return any(it and it.reason is Reason.ROUTE_NOT_ATTACHED for it in stops)
-
-
-def _joining(
+def _approved_joins(
     contest: Contest, guests: Collection[str], entry: HostEntry, memory: Memory, notices: NoticeLog
-) -> list[str]:
-    """Return the guests that become owners. The others get a warning with a digest for that."""
-    if memory.limits.moves == math.inf:
-        return list(guests)
-    host, joining = contest.host, []
+) -> dict[str, str]:
+    """Return the digest of each guest that becomes an owner. The others get a warning with it."""
+    host, joins = contest.host, {}
     for guest in sorted(guests):
         claims = [it for it in contest.claims if it.ingress.namespace == guest]
         digest = _digest(claims, entry, memory)
         if digest in memory.limits.settings.acknowledge.split(","):
-            notices.trail.joins[host][guest] = digest
-            joining.append(guest)
+            joins[guest] = digest
             continue
         remedy = Approve(digest)
         message = (
@@ -136,7 +138,7 @@ def _joining(
         )
         for claim in claims:
             notices.add(claim.ingress, Problem(Reason.HOST_CONFLICT, message, host, remedy=remedy))
-    return joining
+    return joins
 
 
 def _digest(claims: Sequence[Claim], entry: HostEntry, memory: Memory) -> str:

@@ -13,11 +13,11 @@ from pic.model.plan import Resource
 from pic.model.policy import AccessPolicy
 from pic.model.proxies import ELSEWHERE, FilterKind
 from pic.planning.hosts import weakening
-from pic.planning.hosts.claims import Contest
+from pic.planning.hosts.merge import MergedHost
 from pic.planning.hosts.proxies import filters, placement
 from pic.planning.hosts.proxies.serving import Reach, RouteFilter, Serving
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.trail import NoticeLog
+from pic.planning.trail import NoticeLog, Problem
 
 _TIGHT_RULES = "deny cidr 0.0.0.0/0 and deny cidr ::/0"
 
@@ -29,22 +29,21 @@ class ProxyExposure:
         self._snapshot, self._log = request.snapshot, log
         self._serving = Serving(request.snapshot, request.settings)
 
-    def planned(self, contest: Contest, resource: Resource | None) -> Resource | None:
+    def checked(self, merged: MergedHost) -> MergedHost:
         """Name what else a host serves, and return the host as far as it may be exposed."""
+        contest, resource = merged.contest, merged.resource
         if resource is None or not (reach := self._serving.at(resource)):
-            return resource
+            return merged
+        merged = replace(merged, is_behind_proxy=True)
         live, policy = contest.live, weakening.after(resource, contest.live)
         sources = [it.ingress.about for it in contest.claims]
-        self._log.trail.behind_proxy[resource.host] = sources
         is_new = not (live and self._serving.at(live))
-        for notice in _of_routes(reach, sources, is_new=is_new):
-            self._log.put(notice)
+        self._log.put(*_of_routes(reach, sources, is_new=is_new))
         if lists := reach.bypassed(policy):
             if live and not live.offered and self._snapshot.schema.protection:
                 self._log.put(list_notice(reach, lists, sources[0], "is blocked"))
-                return blocked(resource)
-            self._refuse(contest, list_notice(reach, lists, sources[0], "is not exposed"))
-            return None
+                return replace(merged, resource=blocked(resource))
+            return self._refused(merged, list_notice(reach, lists, sources[0], "is not exposed"))
         # The guard holds such a host, but it does not judge a plan from files alone.
         if not (self._snapshot.shows_what_is_new or live) and (unknown := reach.unknown(policy)):
             message = (
@@ -52,15 +51,15 @@ class ProxyExposure:
                 f" {wording.command('diff')} shows for the cluster."
                 f" {unknown_in_words(reach, unknown)}"
             )
-            self._refuse(contest, Notice(Reason.UNKNOWN_FILTER, sources[0], message, reach.host))
-            return None
-        for notice in _of_filters(reach, policy, sources[0]):
-            self._log.put(notice)
-        return resource
+            return self._refused(
+                merged, Notice(Reason.UNKNOWN_FILTER, sources[0], message, reach.host)
+            )
+        self._log.put(*_of_filters(reach, policy, sources[0]))
+        return merged
 
-    def _refuse(self, contest: Contest, notice: Notice) -> None:
+    def _refused(self, merged: MergedHost, notice: Notice) -> MergedHost:
         self._log.put(notice)
-        self._log.trail.stop(contest.host, contest.claimants, notice.reason, notice.message)
+        return merged.stopped_by(Problem(notice.reason, notice.message), None)
 
 
 def blocked(resource: Resource) -> Resource:

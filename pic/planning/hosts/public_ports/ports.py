@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from pic.core import wording
+from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import NO_ACCESS
 from pic.model.backends import Backend
@@ -16,19 +17,21 @@ from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
 from pic.model.notices import MOST_HOSTS, Reason, Ref
 from pic.model.plan import HttpConfig, Resource, Snapshot
 from pic.model.ports import HostOrPort
-from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.desired import Refusal
+from pic.planning.hosts.claims import Claim, ClaimReader, Contest
 from pic.planning.hosts.contests import settle
-from pic.planning.hosts.merge import Merger
+from pic.planning.hosts.merge import MergedHost, Merger
 from pic.planning.hosts.public_ports import port_lists
 from pic.planning.hosts.public_ports.port_lists import PortEntry
 from pic.planning.hosts.routes import BackendError, Route, Routes
-from pic.planning.hosts.rules import ResolvedTunnel
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.hosts.rules import HostRules, ResolvedTunnel
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.memory import Memory
 from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
 from pic.planning.sources.foreign import reading
 from pic.planning.sources.selection import Selected
-from pic.planning.trail import MOST_PORTS, Problem
+from pic.planning.trail import MOST_PORTS, NoticeLog, Problem
 from pic.settings.parse import ForeignProtection, Settings
 from pic.settings.ports import allows
 
@@ -40,40 +43,45 @@ _OPERATOR = Problem(
 )
 
 
-class PortMerger(Merger):
-    """Finds the claims on ports, and builds their resources."""
+@frozen
+class PortClaims:
+    """Finds the claims of Services on ports."""
 
-    def resources(self, request: PlanRequest, services: Sequence[Ingress]) -> Iterator[Resource]:
-        """Yield a resource for each port that some of these Services get, or that is held."""
+    snapshot: Snapshot
+    settings: Settings
+    rules: HostRules
+    inventory: Inventory
+    reader: ClaimReader
+    notices: NoticeLog
+
+    def all(self) -> list[Claim]:
+        """Return the claims that `pic:portPolicy` allows."""
+        services = (it for it in self.snapshot.ingresses if it.kind == names.SERVICE)
         allowed = [it for service in services for it in self._allowed(self._claims(service))]
-        allowed += self._allowed(self._of_unreadable(request.snapshot))
-        for contest in settle(allowed, self.inventory, request.memory, self.notices):
-            if resource := self.resource(self._alone(contest)):
-                yield _bare(resource)
+        return [*allowed, *self._allowed(self._of_unreadable())]
 
     def _claims(self, service: Ingress) -> Iterator[Claim]:
         options = options_of(service, self.settings)
         if options.enabled is Switch.OFF:
-            self.notices.trail.ignored[service.key] = selection.DISABLED
+            self.reader.ignored[service.key] = selection.DISABLED
             closed = ((service.namespace, host) for host in self._owned(service))
-            self.notices.trail.closed_ports.update(closed)
+            self.reader.closed_ports.update(closed)
             return
         selected = Selected(
             service, options, self.settings.default_tunnel, "", wording.setting("defaultTunnel")
         )
-        self.notices.trail.keep(selected.ingress.key, selected)
-        refusal = _protected(service) if self.schema.access else _OPERATOR
+        self.notices.keep(selected.ingress.key, selected)
+        refusal = _protected(service) if self.snapshot.schema.access else _OPERATOR
         if refusal:
             self.notices.add(service, refusal)
             ports = list(dict.fromkeys((*service.hosts, *self._owned(service))))
             for host in self._accounted(ports, service) or [""]:
-                self.notices.trail.refuse(service, host, refusal)
-                self.notices.trail.closed_ports.add((service.namespace, host))
+                self.reader.refused.append(Refusal(service, host, refusal))
+                self.reader.closed_ports.add((service.namespace, host))
             return
         entries = port_lists.read(service.annotations)
         broken = filter(None, (entry.problem for entry in entries))
-        for problem in (*options.problems, *annotations.slips(service), *broken):
-            self.notices.add(service, problem)
+        self.notices.add(service, *options.problems, *annotations.slips(service), *broken)
         yield from (self._claim(selected, entry) for entry in entries if entry.host)
         yield from self._perhaps_meant(service, [it for it in entries if not it.host])
 
@@ -101,11 +109,11 @@ class PortMerger(Merger):
         held = {it.host: problems.get(_protocol(it)) for it in unlisted}
         yield from (Claim(host, service, blocked=why) for host, why in held.items() if why)
         for problem in () if any(held.values()) else problems.values():
-            self.notices.trail.refuse(service, "", problem)
+            self.reader.refused.append(Refusal(service, "", problem))
 
-    def _of_unreadable(self, snapshot: Snapshot) -> Iterator[Claim]:
+    def _of_unreadable(self) -> Iterator[Claim]:
         """Hold the live ports of Services that cannot be read."""
-        for it in snapshot.unreadable:
+        for it in self.snapshot.unreadable:
             if it.kind == names.SERVICE:
                 service = Ingress(it.namespace, it.name, it.uid, it.created, kind=it.kind)
                 problem = Problem(Reason.INVALID_OBJECT, it.problem)
@@ -121,7 +129,7 @@ class PortMerger(Merger):
             if claim.port and allows(
                 self.settings.port_policy, claim.ingress.namespace, claim.port
             ):
-                self.notices.trail.keep(claim.ingress.key, claim)
+                self.notices.keep(claim.ingress.key, claim)
                 yield claim
             else:
                 refused.setdefault(claim.ingress.about, {})[claim.host] = claim
@@ -130,10 +138,9 @@ class PortMerger(Merger):
             service = by_port[ports[0]].ingress
             self.notices.add(service, self._not_allowed(ports, service.namespace))
             for host in self._accounted(ports, service):
-                self.notices.trail.keep(by_port[host].ingress.key, by_port[host])
-                self.notices.trail.refuse(
-                    service, host, self._not_allowed([host], service.namespace)
-                )
+                self.notices.keep(service.key, by_port[host])
+                problem = self._not_allowed([host], service.namespace)
+                self.reader.refused.append(Refusal(service, host, problem))
 
     def _not_allowed(self, ports: Sequence[str], namespace: str) -> Problem:
         more = f" and {len(ports) - MOST_HOSTS} more" if len(ports) > MOST_HOSTS else ""
@@ -151,6 +158,16 @@ class PortMerger(Merger):
         live = set(self._owned(service))
         return [it for at, it in enumerate(refused) if at < MOST_PORTS or it in live]
 
+
+class PortMerger(Merger):
+    """Builds the resources of ports."""
+
+    def ports(self, claims: Sequence[Claim], memory: Memory) -> Iterator[MergedHost]:
+        """Yield what becomes of each claimed port."""
+        for contest in settle(claims, self.inventory, memory, self.notices):
+            merged = self.merged(self._alone(contest)) if contest.claims else MergedHost(contest)
+            yield replace(merged, resource=merged.resource and _bare(merged.resource))
+
     def _alone(self, contest: Contest) -> Contest:
         """Leave a port with the Service that has it, or else give it to the oldest."""
         having = {owner.about for owner in contest.live.sources} if contest.live else set()
@@ -161,17 +178,16 @@ class PortMerger(Merger):
         about, host = winner.ingress.about, contest.host
         why = "already owns the port" if about in having else f"is {winner.ingress.precedence}"
         message = f"{host} belongs to {about.title}, which {why}. Use another public port"
-        for claim in contest.claims:
-            if claim is not winner:
-                problem = Problem(Reason.HOST_CONFLICT, message, host)
-                self.notices.refuse(claim.ingress, host, problem)
-        return replace(contest, claims=(winner,))
+        losers = [claim for claim in contest.claims if claim is not winner]
+        for claim in losers:
+            self.notices.add(claim.ingress, Problem(Reason.HOST_CONFLICT, message, host))
+        return contest.refusing(losers, message)
 
     def _routes(self, host: str, claims: Sequence[Claim]) -> Routes:
         service, backend = claims[0].ingress, claims[0].paths[0].backend
         resolver = replace(self.resolver, protocol=_protocol(claims[0]).upper())
         routing = Routes(host, resolver, self.notices)
-        self.notices.trail.keep(routing.host, routing)
+        self.notices.keep(host, routing)
         try:
             # With a scheme given, `appProtocol` says nothing: a port carries any protocol.
             target = resolver.resolve(backend, service.namespace, "http").target

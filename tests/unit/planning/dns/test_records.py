@@ -6,7 +6,7 @@ from pic.model.ingress import Ingress, Owner, Rule
 from pic.model.plan import Record, Snapshot
 from pic.planning.dns import records as dns_records
 from pic.planning.dns import requests as dns_requests
-from pic.planning.trail import NoticeLog
+from pic.planning.trail import Trail
 from pic.settings.parse import Settings, TargetName
 
 SETTINGS = Settings(targets=(TargetName.PIHOLE,), pihole_target_ip="192.0.2.1")
@@ -28,9 +28,9 @@ def test_records_are_sorted_by_host_with_ipv4_first() -> None:
             ingress("nas", "nas", "nas", address="192.0.2.7, 2001:db8:0::7"),
         )
     )
-    notices = NoticeLog()
+    notices = Trail()
 
-    records = dns_records.plan(snapshot, SETTINGS, notices)
+    records = dns_records.plan(snapshot, SETTINGS, notices).records
 
     web = Owner("lab", "web", "uid-web")
     assert records == (

@@ -16,7 +16,7 @@ def addresses(*status, class_name="traefik", annotation=None, **values):
     ingress = Ingress(
         "red", "web", "1", "", class_name, {}, annotations, (Rule(HOST),), addresses=status
     )
-    (request,) = requests_of_all(Snapshot(ingresses=(ingress,)), settings, NoticeLog())
+    (request,) = requests_of_all(Snapshot(ingresses=(ingress,)), settings, NoticeLog()).requests
     return request.addresses
 
 

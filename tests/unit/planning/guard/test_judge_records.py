@@ -299,6 +299,6 @@ def test_without_a_register_any_record_may_belong_to_a_misspelt_ingress() -> Non
     typo = replace(requesting("b.lan"), annotations={REGISTER: "true", "pihole.io/host": "nas.lan"})
     snapshot = Snapshot(ingresses=(typo,), records=(LiveRecord(A, IP, ours=True),))
 
-    assert [(it.host, it.held) for it in dns_records.plan(snapshot, settings(), NoticeLog())] == [
-        (A, True)
-    ]
+    assert [
+        (it.host, it.held) for it in dns_records.plan(snapshot, settings(), NoticeLog()).records
+    ] == [(A, True)]

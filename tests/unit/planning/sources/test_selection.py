@@ -7,7 +7,7 @@ import pytest
 from pic.model.ingress import Ingress, IngressPath, PathType, Rule, ServiceBackend
 from pic.model.notices import Notice, Reason, Ref
 from pic.planning.sources.selection import CHALLENGE, SOLVER_LABEL, class_of, ignored, select
-from pic.planning.trail import NoticeLog
+from pic.planning.trail import NoticeLog, Trail
 from pic.settings.parse import Settings
 
 LEGACY = "kubernetes.io/ingress.class"
@@ -61,7 +61,7 @@ def test_the_class_decides_the_selection_and_the_tunnel(name: str, tunnel: str |
         tunnel_class_mapping={"eu": "europe"},
     )
 
-    selected = select([ingress(class_name=name)], (), settings, NoticeLog())
+    selected, _ = select([ingress(class_name=name)], (), settings, NoticeLog())
 
     assert [ingress.tunnel for ingress in selected] == ([tunnel] if tunnel else [])
 
@@ -91,7 +91,7 @@ def test_a_solver_is_recognised_by_its_label_or_by_all_of_its_paths(
 
 
 def test_the_log_drops_duplicates_and_sorts() -> None:
-    notices = NoticeLog()
+    notices = Trail()
     about = Ref("Ingress", "prod", "web")
     later, sooner = Notice(Reason.NO_RULES, about, "b"), Notice(Reason.EMPTY_HOST, about, "a")
 

@@ -1,0 +1,114 @@
+"""Defines the desired state: what the sources ask for, before the guard has judged it."""
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import field, fields
+from typing import NamedTuple
+
+from pic.core.frozen import frozen
+from pic.model.ingress import Ingress
+from pic.model.notices import Ref, Stop
+from pic.model.plan import Record, Resource
+from pic.model.policy import AccessPolicy
+from pic.planning.trail import Key, Problem
+
+
+class Refusal(NamedTuple):
+    """Why a source does not get a host, or the DNS record of a host."""
+
+    ingress: Ingress
+    host: str
+    problem: Problem
+
+
+def by_source(refusals: Iterable[Refusal]) -> dict[Key, dict[str, Stop]]:
+    """Return the first reason against each host, by the key of the source and then by host."""
+    stops: dict[Key, dict[str, Stop]] = {}
+    for ingress, host, problem in refusals:
+        stops.setdefault(ingress.key, {}).setdefault(host, problem.stop)
+    return stops
+
+
+class Cause(NamedTuple):
+    """Why a host, a DNS record or a protection is removed.
+
+    Attributes:
+        text: A sentence without its full stop.
+        origin: The files and lines that say so; empty for the cluster.
+    """
+
+    text: str
+    origin: str = ""
+
+    def __str__(self) -> str:
+        """Return the text with its origin."""
+        return f"{self.text} ({self.origin})" if self.origin else self.text
+
+
+class RequestedAccess(NamedTuple):
+    """The protection that the sources of a live host ask for, whatever the plan gives the host.
+
+    Attributes:
+        obstacles: Why pic cannot set some of that protection, or cannot tell what is meant.
+    """
+
+    policy: AccessPolicy
+    obstacles: tuple[Stop, ...] = ()
+
+
+@frozen
+class Desired:
+    """The resources and DNS records that should exist, with all that later steps need to know.
+
+    Attributes:
+        ignored: Why sources do not count, by their key.
+        refused_hosts: The hosts that sources ask for and do not get.
+        refused_records: The same for DNS records.
+        obstacles: Why a claimed host keeps its live form or has no resource, by host.
+        conflicts: The hosts that a source asks for, although they have another owner.
+        foreign_records: The requested hosts for which another client has made a DNS record.
+        unread_lists: Why pic could not read each list of Pangolin that a host needs.
+        handovers: The digest of each approved move that both namespaces ask for, by host.
+        moved_from: The namespace that lost a host by such a move and still asks for it, by host.
+        joins: The digest by which a namespace becomes a further owner, by host and namespace.
+        rerouted: The hosts whose object changes its namespace, because their Gateway changes.
+        gateways: The Gateways through which a namespace claims a host, by namespace and host.
+        behind_proxy: The sources of each host that leads to a proxy.
+        closed_ports: Namespace and name of each port whose Service asks for protection or is off.
+        perhaps_wanted: The ids of live DNS records that may belong to an unreadable source.
+        requested_access: By namespace and name of each live host that is claimed.
+        departures: Why live objects of this stack are not desired, by namespace and name, and DNS
+            records, by host and family.
+        weakenings: Which sources no longer ask for the login or the block of a host, by host.
+    """
+
+    resources: tuple[Resource, ...] = ()
+    records: tuple[Record, ...] = ()
+
+    ignored: Mapping[Key, Stop] = field(default_factory=dict)
+    refused_hosts: tuple[Refusal, ...] = ()
+    refused_records: tuple[Refusal, ...] = ()
+    obstacles: Mapping[str, Stop] = field(default_factory=dict)
+    conflicts: frozenset[str] = frozenset()
+    foreign_records: frozenset[str] = frozenset()
+    unread_lists: tuple[str, ...] = ()
+
+    handovers: Mapping[str, str] = field(default_factory=dict)
+    moved_from: Mapping[str, str] = field(default_factory=dict)
+    joins: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    rerouted: frozenset[str] = frozenset()
+    gateways: Mapping[Key, Collection[str]] = field(default_factory=dict)
+    behind_proxy: Mapping[str, Sequence[Ref]] = field(default_factory=dict)
+    closed_ports: frozenset[Key] = frozenset()
+    perhaps_wanted: frozenset[str] = frozenset()
+
+    requested_access: Mapping[Key, RequestedAccess] = field(default_factory=dict)
+    departures: Mapping[Key, Cause] = field(default_factory=dict)
+    weakenings: Mapping[str, Cause] = field(default_factory=dict)
+
+    def __or__(self, other: "Desired") -> "Desired":
+        """Return the desired state of two targets together."""
+        both = []
+        for it in fields(self):
+            first, second = getattr(self, it.name), getattr(other, it.name)
+            both.append(first + second if isinstance(first, tuple) else first | second)
+        return Desired(*both)

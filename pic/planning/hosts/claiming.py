@@ -1,0 +1,34 @@
+"""Turns the sources into claims, which is the first step of planning hosts."""
+
+from pic.model import names
+from pic.planning.hosts.claims import Claim, ClaimReader, Claims
+from pic.planning.hosts.rules import HostRules
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.memory import PlanRequest
+from pic.planning.sources.selection import select
+from pic.planning.trail import NoticeLog
+from pic.settings import sources
+
+
+def claims_of(
+    request: PlanRequest, rules: HostRules, inventory: Inventory, notices: NoticeLog
+) -> Claims:
+    """Return the hosts and ports that each source asks for, whoever gets them in the end."""
+    snapshot, settings = request.snapshot, request.settings
+    reader = ClaimReader(rules, inventory, settings, notices)
+    ingresses = (it for it in snapshot.ingresses if it.kind != names.SERVICE)
+    selected, ignored = select(ingresses, snapshot.classes, settings, notices, rules.absences)
+    reader.ignored.update(ignored)
+    of_hosts = [claim for ingress in selected for claim in reader.of(ingress)]
+    # An Ingress with an error may still want its hosts, so its live hosts stay as they are.
+    for unreadable in snapshot.unreadable:
+        of_hosts += reader.of_unreadable(unreadable)
+    # The routes claim last, because a detached one looks at the hosts that others have claimed.
+    for planner in reversed(list(sources.planners(settings))):
+        of_hosts += planner.claims_of(request, reader, inventory, notices)
+    of_ports: list[Claim] = []
+    if names.SERVICE in {it.kind for it in snapshot.ingresses + snapshot.unreadable}:
+        from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - few runs need it
+
+        of_ports = ports.PortClaims(snapshot, settings, rules, inventory, reader, notices).all()
+    return reader.result(of_hosts, of_ports)
