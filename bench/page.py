@@ -17,8 +17,8 @@ from statistics import median
 from bench.plan import HOSTS_PER_INGRESS, LABEL, make_snapshot
 from dev import browser
 from dev.browser import Browser, BrowserError
+from pic.planning.decision_log import FullDecisionLog
 from pic.planning.ownership.memory import Ownership
-from pic.planning.trail import FullTrail
 from pic.report import page
 from pic.report.explain import exposure
 from pic.report.explain.exposure import ExposureReport
@@ -65,7 +65,7 @@ def make(hosts: int) -> tuple[str, float]:
     settings = Settings(tunnel_namespaces=(OWN_NAMESPACE,))
     config = StackConfig(settings, LABEL, Ownership(LABEL), ())
     read = Reading(make_snapshot(hosts // HOSTS_PER_INGRESS))
-    explainer = explanation_inputs.explainer(gather(config, read, FullTrail))
+    explainer = explanation_inputs.explainer(gather(config, read, FullDecisionLog))
     start = time.perf_counter()
     text = page.render(ExposureReport("What stack bench exposes", exposure.rows(explainer)))
     return text, time.perf_counter() - start

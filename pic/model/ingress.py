@@ -17,6 +17,9 @@ from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.ports import HostOrPort
 from pic.model.proxies import Filter, ProxyRule
 
+# Identifies an object, usually by its namespace and its name.
+Key = tuple[str, str]
+
 # Kubernetes first deletes every object that names an object with this finalizer as its owner.
 FOREGROUND = "foregroundDeletion"
 # The name of an object that stands for those that pic may not list, also in a snapshot file. No

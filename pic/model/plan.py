@@ -611,7 +611,7 @@ class Plan:
             so it holds no removal.
         no_record_survives: The same for the DNS records.
         next_change: When time alone next changes the plan, in RFC 3339; empty for never.
-        sources: What became of each Ingress, whatever its class is; empty without a full trail.
+        sources: What became of each Ingress, whatever its class is; empty without a full log.
         departures: Why live objects of ours are not planned, by namespace and name, and live DNS
             records, by host and family.
         weakenings: Why hosts lose login or block, by host.

@@ -18,17 +18,18 @@ from typing import Protocol
 
 from pic.model.plan import Plan
 from pic.planning import read_failures
+from pic.planning.decision_log import DecisionLog, FullDecisionLog
 from pic.planning.desired import Desired
 from pic.planning.explain import accounting
 from pic.planning.guard import judge, register_capacity
 from pic.planning.hosts import abilities, api_host, claiming, resources
 from pic.planning.hosts.rules import HostRules
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import next_register, rebuild
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import files, secret_names, unreadable, unused
 from pic.planning.sources.foreign import backends
-from pic.planning.trail import FullTrail, NoticeLog, Trail
 
 
 class Planner(Protocol):
@@ -80,22 +81,24 @@ def decide(
     return desired, abilities.with_rule_warnings(plan, desired, log)
 
 
-def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None = None) -> Plan:
+def build(
+    request: PlanRequest, planners: Sequence[Planner], log: DecisionLog | None = None
+) -> Plan:
     """Return the decided plan together with its notices and explanations.
 
     Args:
         request: What the plan depends on.
         planners: The active targets.
-        trail: Gets the decisions. Only with a `FullTrail` does the plan account for every source.
+        log: Gets the decisions. With a `FullDecisionLog`, the plan accounts for every source.
     """
-    log = trail or Trail()
+    log = log or DecisionLog()
     desired, plan = decide(request, planners, log)
     log.desired = desired
     return replace(
         plan,
         notices=log.sorted(),
         unread=read_failures.of(request.snapshot, desired.unread_lists),
-        sources=accounting.sources(request, plan, log) if isinstance(log, FullTrail) else (),
+        sources=accounting.sources(request, plan, log) if isinstance(log, FullDecisionLog) else (),
         departures={key: str(cause) for key, cause in desired.departures.items()},
         weakenings={host: str(cause) for host, cause in desired.weakenings.items()},
     )

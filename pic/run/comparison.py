@@ -7,8 +7,8 @@ from pic.model.files import FilesRead, ProducerChange
 from pic.model.notices import Notice
 from pic.model.plan import OutsideExposure, Snapshot
 from pic.planning.changes import Changes
+from pic.planning.decision_log import FullDecisionLog
 from pic.planning.guard import refusals as guard
-from pic.planning.trail import FullTrail
 from pic.report.plans import review as reviews
 from pic.report.plans.review import Review, StackRef
 from pic.run import explanation_inputs, readers, stack_config
@@ -75,7 +75,7 @@ def compare(stack: str, config: StackConfig, sources: Sources) -> Comparison:
         ClusterError: The cluster could not be read completely.
     """
     after, proposal, _ = sources.proposed(config.settings)
-    context = gather(config, after, FullTrail)
+    context = gather(config, after, FullDecisionLog)
     context = replace(context, plan=stack_config.with_remarks(context.plan, config.remarks))
     if not proposal.before:
         return Comparison(stack, context)

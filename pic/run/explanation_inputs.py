@@ -10,10 +10,10 @@ from pic.core.json_values import Raw
 from pic.model.endpoints import NOT_LISTED, Endpoints
 from pic.model.problems import ReadyState
 from pic.model.published import DetailLevel
+from pic.planning.decision_log import FullDecisionLog
 from pic.planning.explain.chain import Chains
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.planning.explain.steps import Step, as_recorded
-from pic.planning.trail import FullTrail
 from pic.run import published_status
 from pic.run.run_context import RunContext, gather, read_in_detail
 from pic.run.sources import Sources
@@ -69,11 +69,13 @@ def read(config: StackConfig, sources: Sources) -> StackStatus:
         ClusterError: The cluster could not be read completely.
     """
     if sources.offline:
-        return StackStatus(gather(config, sources, FullTrail))
+        return StackStatus(gather(config, sources, FullDecisionLog))
     after, _, live = sources.proposed(config.settings)
     # A host lacks nothing that only a branch asks for.
     objects = live.objects.get(RESOURCE, ())
-    stack_status = status_of(gather(config, after, FullTrail), objects, by_plan=not sources.branch)
+    stack_status = status_of(
+        gather(config, after, FullDecisionLog), objects, by_plan=not sources.branch
+    )
     if sources.snapshot or sources.branch:
         return replace(stack_status, is_recorded=bool(sources.snapshot))
     return with_endpoints(stack_status, live.objects.get(SERVICE, ()))
@@ -103,19 +105,19 @@ def with_all_access(stack_status: StackStatus, explained: Iterable[Explanation])
 
 
 def explainer(context: RunContext, planned: RunContext | None = None) -> Explainer:
-    """Return what explains each host of a context that was gathered with a `FullTrail`.
+    """Return what explains each host of a context that was gathered with a `FullDecisionLog`.
 
     Args:
         context: All that was read.
         planned: The same as the next run plans it, if that reads less.
     """
-    trail, memory = context.trail, context.memory
-    if not isinstance(trail, FullTrail):
-        raise TypeError("only a FullTrail can explain a plan")
+    log, memory = context.log, context.memory
+    if not isinstance(log, FullDecisionLog):
+        raise TypeError("only a FullDecisionLog can explain a plan")
     snapshot, plan, changes = context.snapshot, context.plan, context.changes
     failing = (it for it in records.rows(context) if it.state == ReadyState.ERROR)
     errors = {(it.host, it.family): it.message for it in failing}
     hosts = memory.register.hosts
     offered = {it.digest for it in (planned or context).plan.held}
     unoffered = frozenset(it.digest for it in plan.held) - offered
-    return Explainer(snapshot, context.settings, plan, changes, trail, hosts, errors, unoffered)
+    return Explainer(snapshot, context.settings, plan, changes, log, hosts, errors, unoffered)

@@ -6,11 +6,11 @@ from pic.model.notices import Ref
 from pic.model.plan import Plan, Snapshot
 from pic.planning import changes as comparing
 from pic.planning.changes import Changes
+from pic.planning.decision_log import DecisionLog
 from pic.planning.hosts import api_host
 from pic.planning.ownership import markers
 from pic.planning.ownership.memory import Memory, recall
 from pic.planning.sources.unreadable import set_apart
-from pic.planning.trail import Trail
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import HTTP_ROUTE, INGRESS, register_namespace
 from pic.targets import registry as targets
@@ -50,14 +50,14 @@ def _restricted(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
     )
 
 
-def plan_for(config: StackConfig, snapshot: Snapshot, trail: Trail | None = None) -> Plan:
-    """Return what should exist; the trail gets the decisions."""
+def plan_for(config: StackConfig, snapshot: Snapshot, log: DecisionLog | None = None) -> Plan:
+    """Return what should exist; the log gets the decisions."""
     return targets.build_plan(
         snapshot,
         config.settings,
         config.label,
         config.ownership,
-        trail,
+        log,
         closes_only=config.closes_only,
     )
 

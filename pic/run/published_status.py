@@ -89,7 +89,7 @@ def report(
         by_plan: Whether to report what a host lacks of the plan.
     """
     plan = context.plan if by_plan else Plan()
-    closed = context.trail.desired.closed_ports if by_plan else frozenset()
+    closed = context.log.desired.closed_ports if by_plan else frozenset()
     request = StatusRequest(context.snapshot, plan, context.memory, objects, closed)
     rows = targets.of_hosts(context.settings).status(request)
     return checked_report(context, rows, by_plan=by_plan)

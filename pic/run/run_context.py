@@ -16,10 +16,10 @@ from pic.model.published import DetailLevel, HostReading, PublicResource
 from pic.model.register import StateMemory
 from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes
+from pic.planning.decision_log import DecisionLog
 from pic.planning.detail_levels import ReadOptions
 from pic.planning.hosts import api_host
 from pic.planning.ownership.memory import Memory
-from pic.planning.trail import Trail
 from pic.report import event_texts
 from pic.report.event_texts import EventText
 from pic.run import plan_steps, readers, servers
@@ -43,7 +43,7 @@ class RunContext:
         kept_register: The same for the ConfigMaps of a register that pic may not list.
         detail_reader: How to look at what the reading left open.
         last_hosts: The output `hosts` of the last deployment, if Pangolin does not answer.
-        trail: The decisions of the plan.
+        log: The decisions of the plan.
         repairs: The count of repairs of each host that the engine would not update without it.
     """
 
@@ -57,7 +57,7 @@ class RunContext:
     kept: Mapping[str, Sequence[Declaration]] = field(default_factory=dict)
     detail_reader: DetailReader = readers.NO_DETAIL_READER
     last_hosts: object = None
-    trail: Trail = field(default_factory=Trail, compare=False, repr=False)
+    log: DecisionLog = field(default_factory=DecisionLog, compare=False, repr=False)
     repairs: Mapping[str, str] = field(default_factory=dict)
     kept_register: Sequence[Declaration] = ()
 
@@ -115,7 +115,7 @@ class RunContext:
 
 
 def gather(
-    config: StackConfig, source: SnapshotReader, new_trail: Callable[[], Trail] = Trail
+    config: StackConfig, source: SnapshotReader, new_log: Callable[[], DecisionLog] = DecisionLog
 ) -> RunContext:
     """Read, observe what is ours, plan, look closer until that shows no more, and compare.
 
@@ -124,7 +124,7 @@ def gather(
     Args:
         config: The settings of the run.
         source: A cluster, a snapshot file or manifest files.
-        new_trail: Makes the trail of each plan. Explanations need a `FullTrail`.
+        new_log: Makes the log of each plan. Explanations need a `FullDecisionLog`.
 
     Raises:
         SettingsError: Files cannot be read.
@@ -137,8 +137,8 @@ def gather(
         snapshot = replace(snapshot, servers={**snapshot.servers, **reached})
         snapshot = read.with_secrets(plan_steps.with_ownership(config, snapshot), config.settings)
     while True:
-        trail = new_trail()
-        plan = plan_steps.plan_for(config, snapshot, trail)
+        log = new_log()
+        plan = plan_steps.plan_for(config, snapshot, log)
         detailed = read.detail_reader.read(config, snapshot, plan)
         if detailed is snapshot:
             break
@@ -152,7 +152,7 @@ def gather(
         plan,
         changes,
         detail_reader=read.detail_reader,
-        trail=trail,
+        log=log,
     )
 
 
@@ -249,7 +249,5 @@ def list_published(context: RunContext) -> Sequence[PublicResource]:
 
 def _planned_again(context: RunContext, snapshot: Snapshot) -> RunContext:
     read = Reading(snapshot, context.transport, context.detail_reader, observed=True)
-    new = gather(context.config, read, type(context.trail))
-    return replace(
-        context, snapshot=new.snapshot, plan=new.plan, changes=new.changes, trail=new.trail
-    )
+    new = gather(context.config, read, type(context.log))
+    return replace(context, snapshot=new.snapshot, plan=new.plan, changes=new.changes, log=new.log)

@@ -11,9 +11,9 @@ from importlib import import_module
 from pic.core.frozen import frozen
 from pic.model.plan import OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE, Plan, Snapshot
 from pic.planning import plan as planning
+from pic.planning.decision_log import DecisionLog
 from pic.planning.ownership.memory import Memory, Ownership, PlanRequest, recall
 from pic.planning.sources.unreadable import set_apart
-from pic.planning.trail import Trail
 from pic.settings import targets as named
 from pic.settings.parse import Settings
 from pic.settings.permissions import (
@@ -75,20 +75,20 @@ def inactive(settings: Settings) -> list[str]:
     return [str(name) for name in ENTRIES if name not in named.active(settings.targets)]
 
 
-def build_plan(  # noqa: PLR0913 - the parts of a request, and the trail
+def build_plan(  # noqa: PLR0913 - the parts of a request, and the log
     snapshot: Snapshot,
     settings: Settings,
     stack: str,
     ownership: Ownership,
-    trail: Trail | None = None,
+    log: DecisionLog | None = None,
     *,
     closes_only: bool = False,
 ) -> Plan:
-    """Return the plan of all active targets; the trail gets its decisions."""
+    """Return the plan of all active targets; the log gets its decisions."""
     snapshot = set_apart(snapshot, settings)
     memory = recall(snapshot, ownership, settings)
     request = PlanRequest(snapshot, settings, stack, memory, closes_only)
-    return planning.build(request, active(settings), trail)
+    return planning.build(request, active(settings), log)
 
 
 def of_hosts(settings: Settings) -> Target:

@@ -11,8 +11,8 @@ from typing import cast
 from pic.core.json_values import MalformedError
 from pic.model.ingress import Ingress
 from pic.model.names import DNS_MANAGED_HOSTS
+from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import selection
-from pic.planning.trail import NoticeLog
 from pic.settings.kinds import INGRESS, INGRESS_CLASS, SERVICE
 from pic.settings.parse import Settings
 from pic.snapshot import parse

@@ -12,9 +12,10 @@ import pytest
 
 from dev.fuzz import GATEWAYS
 from pic.model import serialise
+from pic.planning.decision_log import FullDecisionLog
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Ownership, PlanRequest, recall
 from pic.planning.plan import build, decide
-from pic.planning.trail import FullTrail, NoticeLog
 from pic.run.stack_config import OFFLINE_STACK, stack_label
 from pic.settings.parse import parse
 from pic.snapshot import assemble
@@ -103,4 +104,4 @@ def test_a_log_that_discards_everything_changes_no_decision() -> None:
 
         unlogged = decide(request, planners, NoticeLog())
 
-        assert unlogged == decide(request, planners, FullTrail()), path.stem
+        assert unlogged == decide(request, planners, FullDecisionLog()), path.stem

@@ -6,8 +6,8 @@ from typing import Any
 from dev.gateway_api.objects import HOST, Object, parent
 from pic.model.plan import Plan, Resource, Snapshot
 from pic.planning.changes import Changes
+from pic.planning.decision_log import FullDecisionLog
 from pic.planning.sources.annotations import PREFIX
-from pic.planning.trail import FullTrail
 from pic.report.plans import tables
 from pic.run import plan_steps, stack_config
 from pic.settings.parse import parse
@@ -83,7 +83,7 @@ class World:
         """Plan, also from a snapshot file, and return who can open each host."""
         config, raw = self.config, self.raw(*objects)
         self.snapshot = assemble.snapshot(raw)
-        self.plan = plan_steps.plan_for(config, self.snapshot, FullTrail())
+        self.plan = plan_steps.plan_for(config, self.snapshot, FullDecisionLog())
         file = io.BytesIO(snapshot_file.render(raw, config.settings).encode())
         again = assemble.snapshot(snapshot_file.read("-", config.settings, file))
         assert plan_steps.plan_for(config, again) == self.plan

@@ -10,9 +10,9 @@ from pic.model.names import labels, object_name
 from pic.model.notices import Held, Verdict, acknowledging
 from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Snapshot, Spec, TunnelRef
 from pic.model.register import HostEntry, RecordEntry, Register
+from pic.planning.decision_log import DecisionLog
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources.annotations import PREFIX
-from pic.planning.trail import Trail
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot.register import read as read_registers
 from pic.targets.registry import build_plan
@@ -99,10 +99,10 @@ def plan(
     snapshot: Snapshot,
     settings: Settings | None = None,
     ownership: Ownership = OURS,
-    trail: Trail | None = None,
+    log: DecisionLog | None = None,
 ) -> Plan:
     """Plan a cluster with a stack that has an id and a register."""
-    return build_plan(snapshot, settings or settled(), STACK, ownership, trail)
+    return build_plan(snapshot, settings or settled(), STACK, ownership, log)
 
 
 def settled(**fields: object) -> Settings:

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from pic.model.notices import Held, Notice, Stop
-from pic.planning.trail import Problem
+from pic.planning.problems import Problem
 
 Worded = Held | Notice | Problem | Stop
 

@@ -2,7 +2,7 @@
 
 from pic.cluster import listing
 from pic.model.backends import Backend
-from pic.planning.trail import FullTrail
+from pic.planning.decision_log import FullDecisionLog
 from pic.run import plan_steps, stack_config
 from pic.settings.parse import parse
 from pic.snapshot import assemble
@@ -15,7 +15,7 @@ def before_and_after_approval(kubeconfig, setup):
     settings, _ = parse(values, {})
     transport = listing.connect(settings, {"KUBECONFIG": str(kubeconfig)})
     snapshot = assemble.snapshot(listing.read_snapshot(transport, settings))
-    plan = plan_steps.plan_for(stack_config.of("prod", settings), snapshot, FullTrail())
+    plan = plan_steps.plan_for(stack_config.of("prod", settings), snapshot, FullDecisionLog())
     if not plan.held:
         return plan, plan
     approving, _ = parse(values | {"acknowledge": [it.digest for it in plan.held]}, {})

@@ -21,7 +21,7 @@ from pic.model.notices import Held, Level, Notice, Reason, acknowledging
 from pic.model.plan import LiveResource, Plan, record_id
 from pic.planning.changes import Changes
 from pic.planning.classification import classify, newly_public
-from pic.planning.trail import FullTrail
+from pic.planning.decision_log import FullDecisionLog
 from pic.report.layout import blocks, groups
 from pic.report.plans import accounts
 from pic.report.plans import text as text_report
@@ -173,8 +173,8 @@ def say_if_none_exposed(context: RunContext) -> None:
     """Warn that Ingresses ask for hosts and get none, also in a run that has nothing to do."""
     if context.plan.resources or not context.plan.notices:
         return
-    # A deployment keeps no full trail, which costs time in a stack with hosts.
-    sources = plan_steps.plan_for(context.config, context.snapshot, FullTrail()).sources
+    # A deployment keeps no full log, which costs time in a stack with hosts.
+    sources = plan_steps.plan_for(context.config, context.snapshot, FullDecisionLog()).sources
     if line := accounts.none_exposed(sources):
         logs.log(logs.WARN, f"{line}: {wording.command('status')} says why")
 

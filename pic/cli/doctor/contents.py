@@ -16,7 +16,7 @@ from pic.model.names import HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ending, Reason
 from pic.model.operators import Organization, Tunnel, or_the_api
 from pic.model.plan import Plan, Snapshot
-from pic.planning.trail import FullTrail
+from pic.planning.decision_log import FullDecisionLog
 from pic.report.findings import Finding, failed, not_needed, passed, run_check, skipped, warned
 from pic.report.layout import groups
 from pic.run.readers import Reading, assembled
@@ -56,7 +56,7 @@ def _examine(
 ) -> Iterator[Finding]:
     # The targets have checks of their own, so only the cluster is read.
     read = Reading(assembled(listing.read_snapshot(transport, config.settings)), transport)
-    context = gather(config, read, FullTrail)
+    context = gather(config, read, FullDecisionLog)
     snapshot, plan = context.snapshot, context.plan
     yield _ingresses(plan)
     if resolve:

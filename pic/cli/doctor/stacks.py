@@ -15,7 +15,7 @@ from pic.core.errors import SettingsError
 from pic.model.names import HTTP_ROUTE, INGRESS
 from pic.model.notices import Ending, Ref
 from pic.model.register import Register
-from pic.planning.trail import FullTrail
+from pic.planning.decision_log import FullDecisionLog
 from pic.report.findings import Finding, passed, skipped, warned
 from pic.report.layout import groups
 from pic.run import stack_config
@@ -154,6 +154,6 @@ def _everywhere(
     """Return the sources that a stack would take if it read all namespaces, and the registers."""
     wide = replace(settings, namespaces=())
     snapshot = assembled(listing.read_snapshot(transport, wide))
-    plan = gather(stack_config.of(name, wide), Reading(snapshot, transport), FullTrail).plan
+    plan = gather(stack_config.of(name, wide), Reading(snapshot, transport), FullDecisionLog).plan
     sources = {it.about for it in plan.sources if it.ending is not Ending.IGNORED}
     return sources, snapshot.registers or {}

@@ -16,8 +16,8 @@ from pic.core.errors import SettingsError
 from pic.model import serialise
 from pic.model.plan import Plan, read_failures_json, require_read
 from pic.planning import read_failures
+from pic.planning.decision_log import FullDecisionLog
 from pic.planning.sources.foreign.reading import ORIGINS
-from pic.planning.trail import FullTrail
 from pic.report.plans import accounts, markdown
 from pic.report.plans import text as text_report
 from pic.report.plans.text import View
@@ -77,7 +77,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         return 0
     read = _read(options, environment, config.settings)
     snapshot = read.snapshot
-    plan = gather(config, read, FullTrail).plan
+    plan = gather(config, read, FullDecisionLog).plan
     file_summary.say_unselected(options, snapshot, plan, config.settings)
     plan = stack_config.with_remarks(plan, config.remarks)
     view = replace(reporting.view(options), direct=config.settings.capabilities.direct)

@@ -15,9 +15,9 @@ from pic.core import wording
 from pic.core.clock import Clock
 from pic.core.errors import FailedError
 from pic.model.policy import AccessLevel
+from pic.planning.decision_log import FullDecisionLog
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
-from pic.planning.trail import FullTrail
 from pic.report.explain.explanation import visible_lines
 from pic.run import https_probe, published_status, readers
 from pic.run.readers import DetailReader, Reading
@@ -108,7 +108,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         # A wait plans each time, so that it notices a Service or a Secret that has come since.
         nonlocal context, detail_reader
         raw = readers.read(transport, config.settings, environment)
-        whole = gather(config, Reading(readers.assembled(raw), transport, detail_reader), FullTrail)
+        whole = gather(
+            config, Reading(readers.assembled(raw), transport, detail_reader), FullDecisionLog
+        )
         context = as_pic_up_plans(whole)
         rows = published_status.report(whole, raw.objects.get(RESOURCE, ()))
         detail_reader = replace(

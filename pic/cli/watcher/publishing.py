@@ -18,9 +18,9 @@ from pic.core.errors import ClusterError, FailedError, SettingsError
 from pic.core.remedies import offered
 from pic.model.notices import acknowledging
 from pic.model.register import moment, timestamp
+from pic.planning.decision_log import FullDecisionLog
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
-from pic.planning.trail import FullTrail
 from pic.report.explain import explanation as report
 from pic.run import audit_comparison, explanation_inputs, readers
 from pic.run.explanation_inputs import StackStatus
@@ -72,7 +72,9 @@ def _read(config: StackConfig, environment: Mapping[str, str]) -> tuple[RunConte
     detail_reader = DetailReader(
         environment, read_options=ReadOptions(ReadMode.WATCH if handed else ReadMode.REPORT)
     )
-    context = gather(config, Reading(readers.assembled(raw), transport, detail_reader), FullTrail)
+    context = gather(
+        config, Reading(readers.assembled(raw), transport, detail_reader), FullDecisionLog
+    )
     if handed:
         views = audit_comparison.compare(context, handed.readings)
     else:

@@ -26,10 +26,11 @@ from pic.planning.dns.requests import (
     report_misplaced,
     requests_of_all,
 )
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import conflicts, markers
 from pic.planning.ownership.memory import Memory, PlanRequest
+from pic.planning.problems import Problem
 from pic.planning.sources import deletions
-from pic.planning.trail import NoticeLog, Problem
 from pic.settings.field import TakeOver
 from pic.settings.parse import Settings
 

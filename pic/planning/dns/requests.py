@@ -22,10 +22,11 @@ from pic.model.plan import Family, LiveRecord, Snapshot
 from pic.model.servers import name_in
 from pic.planning.desired import Refusal
 from pic.planning.dns.addresses import NoAddressError, ProxyAddresses, Statuses
+from pic.planning.notice_log import DnsName, NoticeLog
+from pic.planning.problems import Problem
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import MOST_SHOWN, Key, Switch
 from pic.planning.sources.look_alikes import LookAlikes, simplified
-from pic.planning.trail import DnsName, NoticeLog, Problem
 from pic.settings.fields import FROM_STATUS
 from pic.settings.parse import Settings
 

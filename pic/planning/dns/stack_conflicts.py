@@ -7,7 +7,7 @@ from pic.model.plan import LiveRecord, Record, record_id
 from pic.planning.ownership import conflicts
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import has_yielded
-from pic.planning.trail import Problem
+from pic.planning.problems import Problem
 
 
 def problem(

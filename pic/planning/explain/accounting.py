@@ -1,4 +1,4 @@
-"""Says what became of each Ingress and of each of its hosts, by the trail of the decisions.
+"""Says what became of each Ingress and of each of its hosts, by the log of the decisions.
 
 Every Ingress that was read has a row, whatever its class is, so none is silently left out.
 """
@@ -6,7 +6,7 @@ Every Ingress that was read has a row, whatever its class is, so none is silentl
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
-from pic.model.ingress import Ingress
+from pic.model.ingress import Ingress, Key
 from pic.model.names import ASKING_KINDS, DNS_REGISTER
 from pic.model.notices import (
     NO_STOP,
@@ -21,12 +21,13 @@ from pic.model.notices import (
     best,
 )
 from pic.model.plan import Plan, Record, Resource, Unreadable, record_id
+from pic.planning.decision_log import FullDecisionLog
 from pic.planning.desired import by_source
 from pic.planning.hosts.claims import Claim
+from pic.planning.notice_log import DnsName, ReachedThrough
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import unused
 from pic.planning.sources.selection import Selected
-from pic.planning.trail import DnsName, FullTrail, Key, ReachedThrough
 
 # pic leaves these to another Ingress: nothing is wrong with them.
 _IGNORED = frozenset({Reason.SOLVER_IGNORED, Reason.CANARY_IGNORED})
@@ -34,12 +35,12 @@ _NOTHING = Stop(Reason.NO_HOSTS, "it asks for no host")
 _NO_RECORDS = Stop(Ignored.NO_RECORDS, f"it has no annotation {DNS_REGISTER} that is true")
 
 
-def sources(request: PlanRequest, plan: Plan, trail: FullTrail) -> tuple[SourceAccount, ...]:
+def sources(request: PlanRequest, plan: Plan, log: FullDecisionLog) -> tuple[SourceAccount, ...]:
     """Return a row for each Ingress, sorted by namespace and name."""
     snapshot = request.snapshot
     if snapshot.silent:
         return ()  # Pangolin has not answered, so planning has looked at no source.
-    accountant = Accountant(plan, trail)
+    accountant = Accountant(plan, log)
     rows = [
         *map(accountant.row, snapshot.ingresses),
         *(
@@ -53,12 +54,12 @@ def sources(request: PlanRequest, plan: Plan, trail: FullTrail) -> tuple[SourceA
 
 
 class Accountant:
-    """Looks up what the plan has for each host, and what the trail says about it."""
+    """Looks up what the plan has for each host, and what the log says about it."""
 
-    def __init__(self, plan: Plan, trail: FullTrail) -> None:
-        self._trail, self._desired = trail, trail.desired
-        self._refused_hosts = by_source(trail.desired.refused_hosts)
-        self._refused_records = by_source(trail.desired.refused_records)
+    def __init__(self, plan: Plan, log: FullDecisionLog) -> None:
+        self._log, self._desired = log, log.desired
+        self._refused_hosts = by_source(log.desired.refused_hosts)
+        self._refused_records = by_source(log.desired.refused_records)
         self._resources: Mapping[str, Resource] = {it.host: it for it in plan.resources}
         self._held: Mapping[str, Held] = {it.host: it for it in plan.held}
         self._records: dict[str, list[Record]] = defaultdict(list)
@@ -68,13 +69,13 @@ class Accountant:
     def row(self, ingress: Ingress) -> SourceAccount:
         """Return the row of an Ingress: its public hosts, else its DNS records."""
         about, key = ingress.about, ingress.key
-        if self._trail.last(Selected, key):
+        if self._log.last(Selected, key):
             fates = tuple(self.fates(key)) or (HostFate("", Ending.REFUSED, _NOTHING),)
             return _of_hosts(about, fates, ingress.origin)
         if fates := tuple(self._record_fates(key)):
             return _of_hosts(about, fates, ingress.origin)
         stop = self._desired.ignored.get(key)
-        if stop and (reached := self._trail.every(ReachedThrough, key)):
+        if stop and (reached := self._log.every(ReachedThrough, key)):
             stop = Stop(Reason.HOST_SHARED, f"{reached[0].text}, although {stop.message}")
         return SourceAccount(about, Ending.IGNORED, stop or _NO_RECORDS, origin=ingress.origin)
 
@@ -91,7 +92,7 @@ class Accountant:
         for host, stop in refused.items():
             ending = Ending.IGNORED if stop.reason in _IGNORED else Ending.REFUSED
             yield HostFate(host, ending, stop)
-        claimed = {claim.host: claim.ingress for claim in self._trail.every(Claim, key)}
+        claimed = {claim.host: claim.ingress for claim in self._log.every(Claim, key)}
         for host, ingress in claimed.items():
             if host not in refused:
                 yield self._fate(host, ingress)
@@ -99,7 +100,7 @@ class Accountant:
     def _record_fates(self, key: Key) -> Iterator[HostFate]:
         """Yield what became of each host for which an Ingress requests DNS records."""
         refused = self._refused_records.get(key, {})
-        requested = (request.host for request in self._trail.every(DnsName, key))
+        requested = (request.host for request in self._log.every(DnsName, key))
         for host in dict.fromkeys((*refused, *requested)):
             records = self._records.get(host, ())
             own = (owner for record in records if not record.held for owner in record.owners)

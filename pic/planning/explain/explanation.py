@@ -1,6 +1,6 @@
 """Explains what became of one host: the whole way from its Ingresses to the guard.
 
-It reads the trail of the plan and decides nothing itself.
+It reads the log of the plan and decides nothing itself.
 """
 
 from collections import defaultdict
@@ -22,13 +22,15 @@ from pic.model.ports import HostOrPort
 from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
 from pic.planning.changes import Changes
+from pic.planning.decision_log import FullDecisionLog
 from pic.planning.hosts.claims import Claim, Contest, DomainBasis
 from pic.planning.hosts.routes import Routes
 from pic.planning.hosts.rules import ResolvedTunnel
+from pic.planning.notice_log import MOST_PORTS
+from pic.planning.problems import Problem
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.keys import SECRET_REFS
 from pic.planning.sources.selection import Selected
-from pic.planning.trail import MOST_PORTS, FullTrail, Problem
 from pic.settings.parse import Settings
 
 if TYPE_CHECKING:
@@ -299,7 +301,7 @@ class Explainer:
     settings: Settings
     plan: Plan
     changes: Changes
-    trail: FullTrail
+    log: FullDecisionLog
     register: Mapping[str, HostEntry]
     record_errors: Mapping[Key, str] = field(default_factory=dict)
     unoffered: frozenset[str] = frozenset()
@@ -328,7 +330,7 @@ class Explainer:
             return []
         if listed := source.annotations.get(f"{DNS_PREFIX}hosts"):
             return sorted(set(map(normalised, lists.items(listed))))
-        claimed = (it.host for it in self.trail.every(Claim, source.key))
+        claimed = (it.host for it in self.log.every(Claim, source.key))
         return sorted({*self._lookup.rules[source.key], *claimed})
 
     @cached_property
@@ -357,7 +359,7 @@ class Explainer:
         claimants = tuple(sorted(self._claimants(host), key=lambda it: _rank(it.fate)))
         resource, removed = lookup.resources.get(host), lookup.removed.get(host)
         held = tuple(lookup.held.get(host, ()))
-        contest = self.trail.last(Contest, host)
+        contest = self.log.last(Contest, host)
         first = claimants[0].fate if claimants else None
         stop = first.stop if first else Stop()
         if removed and not first:
@@ -409,13 +411,13 @@ class Explainer:
             yield Claimant(source, rule, tuple(self._class_facts(key)), fate)
 
     def _claim(self, host: str, key: Key) -> Claim | None:
-        return next((it for it in self.trail.every(Claim, key) if it.host == host), None)
+        return next((it for it in self.log.every(Claim, key) if it.host == host), None)
 
     def _class_facts(self, key: Key) -> Iterator[Fact]:
         ingress = self._lookup.ingresses.get(key)
         if ingress is None:
             return
-        selected = self.trail.last(Selected, key)
+        selected = self.log.last(Selected, key)
         name = selected.class_name if selected else selection.class_of(ingress)
         if ingress.route:
             yield Fact(
@@ -428,11 +430,11 @@ class Explainer:
             yield Fact("enabled", str(ingress.annotations[enabled]), f"annotation {enabled}")
 
     def _facts(self, host: str, resource: Resource | None) -> Iterator[Fact]:
-        contest = self.trail.last(Contest, host)
+        contest = self.log.last(Contest, host)
         if contest is None:
             return
         head = contest.claims[0]
-        selected = self.trail.last(Selected, head.ingress.key)
+        selected = self.log.last(Selected, head.ingress.key)
         if selected is None:
             return
         if head.basis or contest.port:
@@ -499,12 +501,12 @@ class Explainer:
 
     def _of_gateway(self, claims: Sequence[Claim], key: str) -> str:
         """Return the annotation of a Gateway that one of these routes inherits; empty for none."""
-        selections = (self.trail.last(Selected, it.ingress.key) for it in claims)
+        selections = (self.log.last(Selected, it.ingress.key) for it in claims)
         names = (it.class_name for it in selections if it and key in it.inherited)
         return next((f"annotation {key} of Gateway {name}" for name in names), "")
 
     def _paths(self, host: str) -> Iterator[PathFact]:
-        routing = self.trail.last(Routes, host)
+        routing = self.log.last(Routes, host)
         if routing is None:
             return
         for route in routing.routes:

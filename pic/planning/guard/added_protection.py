@@ -13,7 +13,7 @@ from fnmatch import fnmatchcase
 from functools import cached_property
 
 from pic.model import names
-from pic.model.ingress import Ingress
+from pic.model.ingress import Ingress, Key
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
 from pic.model.policy import LOGINS, AccessPolicy, Part
@@ -24,7 +24,6 @@ from pic.planning.guard.subjects import HostSubject, HostSubjects
 from pic.planning.hosts import access_merge, weakening
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, locks, selection
-from pic.planning.trail import Key
 
 
 def add(

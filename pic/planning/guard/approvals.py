@@ -8,8 +8,8 @@ from pic.planning.changes import Changes, between
 from pic.planning.desired import Desired
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.subjects import GuardedChange
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.trail import NoticeLog
 
 SETTING = Ref("Setting", "", "acknowledge")
 

@@ -22,10 +22,10 @@ from pic.planning.guard.subjects import (
     RecordSubject,
 )
 from pic.planning.hosts import private, weakening
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import live_form
 from pic.planning.ownership.next_register import Withheld
-from pic.planning.trail import NoticeLog
 
 
 @frozen

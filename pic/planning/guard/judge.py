@@ -32,10 +32,10 @@ from pic.planning.guard.subjects import (
 )
 from pic.planning.guard.verdicts import Verdicts
 from pic.planning.hosts import weakening
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import RegisterBuilder
-from pic.planning.trail import NoticeLog
 
 if TYPE_CHECKING:
     from pic.planning.guard.proxies.sharing import Sharing

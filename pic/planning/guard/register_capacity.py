@@ -14,10 +14,11 @@ from pic.model.plan import Record, Resource, record_id
 from pic.model.policy import OPEN
 from pic.model.register import Bucket, HostEntry, RecordEntry, bucket_of
 from pic.planning.desired import Desired, Refusal
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import RegisterBuilder
-from pic.planning.trail import NoticeLog, Problem
+from pic.planning.problems import Problem
 
 Entry = HostEntry | RecordEntry
 # An entry as it would be, and as it stays if there is no room.

@@ -10,7 +10,7 @@ from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.remedies import Deploy
 from pic.model.access import LOCKS
-from pic.model.ingress import UNLISTED, Ingress
+from pic.model.ingress import UNLISTED, Ingress, Key
 from pic.model.names import GATEWAY, INGRESS
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import KIND, Resource
@@ -18,12 +18,12 @@ from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part
 from pic.model.widening import BLOCK, LOGIN, Widening, counted, restrict
 from pic.planning.guard.subjects import Difference, GuardedChange, HostSubject, HostSubjects
 from pic.planning.hosts import protections, weakening
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations
 from pic.planning.sources.keys import SECRET_REFS
 from pic.planning.sources.selection import controller_of
-from pic.planning.trail import Key, NoticeLog
 
 # What stays of a part while its change waits. Digests are made of these words, so they must stay.
 _STAYS = {

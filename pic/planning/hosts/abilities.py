@@ -14,9 +14,10 @@ from pic.model.policy import is_evadable, reached
 from pic.planning.desired import Desired
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
+from pic.planning.notice_log import NoticeLog
+from pic.planning.problems import Problem
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import NAMES, PASSING, PREFIX
-from pic.planning.trail import NoticeLog, Problem
 
 # What an Ingress asks for each of its paths, and so never disagrees on.
 _PATHS = {

@@ -13,7 +13,7 @@ from pic.model import servers
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import PANGOLIN_API, Snapshot
 from pic.planning.ownership.memory import OwnerKind, PlanRequest
-from pic.planning.trail import Problem
+from pic.planning.problems import Problem
 from pic.settings.parse import Settings
 
 _SETTING = Ref("Setting", "", "pangolinUrl")

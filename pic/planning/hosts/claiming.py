@@ -3,10 +3,10 @@
 from pic.model import names
 from pic.planning.hosts.claims import Claim, ClaimReader, Claims
 from pic.planning.hosts.rules import HostRules
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources.selection import select
-from pic.planning.trail import NoticeLog
 from pic.settings import sources
 
 

@@ -14,7 +14,7 @@ from pic.core.frozen import frozen
 from pic.core.remedies import Remedy
 from pic.model import names
 from pic.model.access import NO_ACCESS
-from pic.model.ingress import Ingress, IngressPath, Rule
+from pic.model.ingress import Ingress, IngressPath, Key, Rule
 from pic.model.notices import Reason, Stop
 from pic.model.operators import Organization
 from pic.model.plan import LiveResource, TunnelRef, Unreadable
@@ -22,12 +22,13 @@ from pic.model.ports import HostOrPort
 from pic.planning.desired import Refusal
 from pic.planning.hosts import api_host
 from pic.planning.hosts.rules import Applicant, HostRules, ResolvedTunnel
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory, declared_tunnel
+from pic.planning.problems import Problem
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.paths import shown as shown_path
 from pic.planning.sources.selection import Selected, is_solver_path
-from pic.planning.trail import Key, NoticeLog, Problem
 from pic.settings.parse import Settings
 
 

@@ -15,16 +15,16 @@ from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.remedies import Approve
 from pic.model import unmanaged
-from pic.model.ingress import Ingress
+from pic.model.ingress import Ingress, Key
 from pic.model.notices import Verdict, digest_of
 from pic.model.plan import LiveResource
 from pic.model.policy import OPEN, AccessPolicy, declared
 from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge, protections, stack_conflicts, weakening
 from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
-from pic.planning.trail import Key, NoticeLog
 
 # An offer is no held change: it is a digest in the notice of the claim that loses. So such a claim
 # changes nothing and lets no run end with 8, and a tenant gains nothing by it.

@@ -14,10 +14,11 @@ from pic.model.policy import AccessLevel, declared
 from pic.model.secrets import Stamp
 from pic.planning.hosts import access_merge, private, weakening
 from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
+from pic.planning.problems import Problem
 from pic.planning.sources import locks
 from pic.planning.sources.keys import PREFIX
-from pic.planning.trail import NoticeLog, Problem
 from pic.settings.parse import Settings
 
 # Why a host cannot get its protection, with the claim whose owner can mend that.

@@ -28,11 +28,12 @@ from pic.planning.hosts import abilities, access_merge, logins, private, routes,
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.routes import Resolver, Route, Routes
 from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel, crd_name
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory, held_spec
 from pic.planning.ownership.memory import OwnerKind
+from pic.planning.problems import Problem
 from pic.planning.sources import deletions, locks
 from pic.planning.sources.foreign import reading
-from pic.planning.trail import NoticeLog, Problem
 from pic.settings.parse import ForeignProtection, PathRouting, Settings
 
 if TYPE_CHECKING:

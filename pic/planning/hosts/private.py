@@ -8,8 +8,8 @@ from pic.model.notices import Reason
 from pic.model.pass_through import HOST_HEADER
 from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim
+from pic.planning.problems import Problem
 from pic.planning.sources.keys import PASSING, PREFIX, VISIBILITY
-from pic.planning.trail import Problem
 
 _PUBLIC_ONLY = ("emails", "rules", *LOCKS)
 

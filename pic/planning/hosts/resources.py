@@ -15,11 +15,11 @@ from pic.planning.hosts.contests import settle
 from pic.planning.hosts.merge import MergedHost, Merger
 from pic.planning.hosts.routes import Resolver, Services
 from pic.planning.hosts.rules import HostRules
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons
 from pic.planning.ownership.inventory import Inventory, left_behind_notices, repaired_label_notices
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import deletions
-from pic.planning.trail import NoticeLog
 from pic.settings import sources
 
 

@@ -27,11 +27,12 @@ from pic.model.ingress import (
 from pic.model.notices import Reason
 from pic.model.serialise import order
 from pic.planning.hosts.claims import Claim
+from pic.planning.notice_log import NoticeLog
+from pic.planning.problems import Problem, ProblemError
 from pic.planning.sources import paths
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.files import Absences
 from pic.planning.sources.paths import PangolinMatch, PathSyntax
-from pic.planning.trail import NoticeLog, Problem, ProblemError
 from pic.settings.kinds import SERVICE
 from pic.settings.parse import Settings
 

@@ -9,8 +9,8 @@ from pic.model.access import Access
 from pic.model.operators import Organization
 from pic.model.plan import LiveResource, Snapshot, TunnelRef
 from pic.planning.ownership.memory import OwnerKind
+from pic.planning.problems import Problem
 from pic.planning.sources.files import Absences
-from pic.planning.trail import Problem
 
 
 @frozen

@@ -8,12 +8,13 @@ from pic.model.register import HostEntry
 from pic.model.widening import BLOCK, LOGIN, widenings
 from pic.planning.hosts.claims import Contest
 from pic.planning.hosts.protections import shown
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import conflicts
 from pic.planning.ownership.conflicts import Conflict
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import OtherStackEntry
-from pic.planning.trail import NoticeLog, Problem
+from pic.planning.problems import Problem
 
 
 def remaining(

@@ -6,12 +6,13 @@ protection, the others would expose the host openly.
 
 from pic.model.notices import Reason
 from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
+from pic.planning.problems import Problem
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import MOST_SHOWN, PREFIX
 from pic.planning.sources.foreign import reading
 from pic.planning.sources.foreign.words import AnnotationEffect
-from pic.planning.trail import NoticeLog, Problem
 from pic.settings.parse import ForeignProtection, Settings
 
 

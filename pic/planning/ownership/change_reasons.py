@@ -10,7 +10,7 @@ from functools import partial
 
 from pic.core import wording
 from pic.model import names, serialise
-from pic.model.ingress import Ingress
+from pic.model.ingress import Ingress, Key
 from pic.model.notices import Ref, Stop
 from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Resource, record_id
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
@@ -19,7 +19,6 @@ from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.markers import UNPROVEN
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations
-from pic.planning.trail import Key
 
 # The annotations that protect a host.
 SSO, BLOCK = "sso", "block-access"

@@ -30,10 +30,10 @@ from pic.model.register import (
     bucket_of,
     expired,
 )
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, OwnerKind, PlanRequest
-from pic.planning.trail import NoticeLog
 from pic.settings.kinds import register_namespace
 from pic.settings.parse import Settings
 

@@ -12,8 +12,8 @@ from pic.model.names import STACK_ID_LABEL
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Maker, Plan
 from pic.planning.desired import Desired
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.trail import NoticeLog
 from pic.settings.field import TakeOver
 from pic.settings.parse import Settings
 

@@ -21,6 +21,7 @@ from pic.model.ingress import Ingress
 from pic.model.notices import Misplaced, Reason
 from pic.model.pass_through import BOOLEAN, OPTIONS, Option, OptionValues, Value
 from pic.model.policy import AccessLevel, declared
+from pic.planning.problems import Problem
 from pic.planning.sources import access_values
 from pic.planning.sources.foreign import peers
 from pic.planning.sources.keys import (
@@ -39,7 +40,6 @@ from pic.planning.sources.keys import (
     Key,
 )
 from pic.planning.sources.look_alikes import LookAlike
-from pic.planning.trail import Problem
 
 __all__ = [
     "ACCESS_AS_CODE",

@@ -9,10 +9,11 @@ from pic.model.names import STACK_ID_LABEL
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
 from pic.model.secrets import Secret, Stamp
+from pic.planning.notice_log import NoticeLog
+from pic.planning.problems import Problem
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import Switch
 from pic.planning.sources.keys import PREFIX, SECRET_REFS
-from pic.planning.trail import NoticeLog, Problem
 from pic.settings.parse import Settings
 
 Secrets = Mapping[tuple[str, str], Secret]

@@ -14,14 +14,15 @@ from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.files import FilesRead
-from pic.model.ingress import Ingress, IngressClass, IngressPath, ServiceBackend
+from pic.model.ingress import Ingress, IngressClass, IngressPath, Key, ServiceBackend
 from pic.model.notices import Ignored, Reason, Stop
+from pic.planning.notice_log import NoticeLog
+from pic.planning.problems import Problem
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import IngressOptions, Switch
 from pic.planning.sources.files import DEFAULT_CLASS, Absences
 from pic.planning.sources.foreign import reading
 from pic.planning.sources.look_alikes import is_one_edit
-from pic.planning.trail import Key, NoticeLog, Problem
 from pic.settings.fields import ControllerEntry
 from pic.settings.kinds import INGRESS_CLASS
 from pic.settings.parse import ForeignProtection, Settings

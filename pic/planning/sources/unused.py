@@ -4,14 +4,14 @@ from collections.abc import Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 
 from pic.core import wording
-from pic.model.ingress import Ingress
+from pic.model.ingress import Ingress, Key
 from pic.model.names import GATEWAY, HTTP_ROUTE, INGRESS, SERVICE, is_port_list
 from pic.model.notices import NO_STOP, Ending, Ignored, Notice, Reason, Ref, SourceAccount, Stop
 from pic.model.plan import PIHOLE, Snapshot
 from pic.model.unused import Unused
+from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import MOST_SHOWN, PREFIX, Switch
-from pic.planning.trail import Key, NoticeLog
 from pic.settings.kinds import INGRESS_CLASS
 from pic.settings.parse import Settings
 

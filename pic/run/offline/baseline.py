@@ -7,7 +7,7 @@ from pic.model.notices import Ending, acknowledging
 from pic.model.plan import LiveRecord, LiveResource, Plan, Resource, Snapshot
 from pic.model.register import Register, RegisterStatus
 from pic.model.resource_id import ResourceId
-from pic.planning.trail import FullTrail
+from pic.planning.decision_log import FullDecisionLog
 from pic.run import plan_steps
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
@@ -20,10 +20,12 @@ class Baseline:
         self._settings = config.settings
         self.plan = Plan()
         empty = self.under(config, snapshot)
-        self.plan = plan_steps.plan_for(config, empty, FullTrail())
+        self.plan = plan_steps.plan_for(config, empty, FullDecisionLog())
         if self.plan.held:
             approving = replace(config.settings, acknowledge=acknowledging(self.plan.held))
-            self.plan = plan_steps.plan_for(replace(config, settings=approving), empty, FullTrail())
+            self.plan = plan_steps.plan_for(
+                replace(config, settings=approving), empty, FullDecisionLog()
+            )
 
     def refused_and_dropped(self, branch: Plan) -> tuple[str, ...]:
         """Return the hosts that the base refuses, and that the branch no longer asks for.

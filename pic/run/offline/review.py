@@ -9,7 +9,7 @@ from pic.core.remedies import Approve, Remedy
 from pic.model.notices import Notice
 from pic.model.secrets import Secret
 from pic.planning.changes import Changes
-from pic.planning.trail import FullTrail
+from pic.planning.decision_log import FullDecisionLog
 from pic.report.plans.review import Review
 from pic.run import plan_steps, stack_config
 from pic.run.comparison import Comparison
@@ -61,7 +61,7 @@ def compare(applied: Applied, settings: SideSettings) -> Compared:
     before = replace(assemble.snapshot(applied.before), secrets=lacking)
     baseline = Baseline(old, before)
     after = baseline.under(new, assemble.snapshot(applied.after))
-    context = _without_digests(gather(new, Reading(after, observed=True), FullTrail))
+    context = _without_digests(gather(new, Reading(after, observed=True), FullDecisionLog))
     known = set(map(_without_remedy, baseline.plan.notices))
     untouched = (it for it in context.plan.notices if it.about not in applied.touched)
     if any(it.host and it not in known for it in untouched):

@@ -54,7 +54,7 @@ class HostUnderCheck:
 
 def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
     """Yield our live hosts. Without `by_plan`, only what pic has deployed is asked of them."""
-    memory, plan, desired = context.memory, context.plan, context.trail.desired
+    memory, plan, desired = context.memory, context.plan, context.log.desired
     resources = {it.key: it for it in plan.resources}
     updates = {it.live.key: it.fields for it in context.changes.updated}
     notices = defaultdict(list)

@@ -22,8 +22,8 @@ from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes
 from pic.planning.desired import Desired
 from pic.planning.detail_levels import ReadOptions
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory, PlanRequest
-from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings, TargetName
 from pic.settings.permissions import Permission
 from pic.settings.stack_file import StackFile

@@ -20,7 +20,7 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.operators import Organization, Tunnel
 from pic.model.plan import KIND, LiveResource, Resource, Snapshot, TunnelRef
 from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel, crd_name
-from pic.planning.trail import Problem, ProblemError
+from pic.planning.problems import Problem, ProblemError
 from pic.settings.kinds import ORGANIZATION, TUNNEL, tunnel_search
 from pic.settings.parse import Settings
 

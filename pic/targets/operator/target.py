@@ -11,11 +11,11 @@ from pic.model.plan import Plan, Resource, Snapshot
 from pic.model.published import Published
 from pic.model.register import HostEntry
 from pic.planning.desired import Desired
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import entry_of_live
 from pic.planning.plan import desired_hosts
-from pic.planning.trail import NoticeLog
 from pic.settings.kinds import BY_NAME, RESOURCE, watched_namespaces
 from pic.settings.parse import Settings, TargetName, Unpublish
 from pic.settings.permissions import Permission

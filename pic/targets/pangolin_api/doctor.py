@@ -15,10 +15,10 @@ from pic.model.notices import Reason
 from pic.model.plan import listed_sites
 from pic.model.ports import Port
 from pic.model.published import BaseDomain, PublicResource, Published, Site
+from pic.planning.decision_log import DecisionLog
 from pic.planning.hosts import api_host
 from pic.planning.ownership.memory import Limits, Memory, Ownership, PlanRequest
 from pic.planning.plan import desired_hosts
-from pic.planning.trail import Trail
 from pic.report.findings import (
     UNREACHABLE,
     USAGE,
@@ -225,7 +225,7 @@ def _hosts(published: Published, raw: RawSnapshot, settings: Settings) -> Iterat
     """Fail if a source cannot use its site. Only planning knows which site each one has."""
     snapshot = replace(assemble.snapshot(raw), published=published, live=())
     request = PlanRequest(snapshot, settings, "", Memory(Ownership(""), Limits(settings)))
-    notices = Trail()
+    notices = DecisionLog()
     desired_hosts(request, rules.ApiRules(snapshot, {}), notices)
     if found := [it for it in notices.sorted() if it.reason is Reason.TUNNEL_NOT_FOUND]:
         more = f" (and {len(found) - 1} more like this)" if found[1:] else ""

@@ -6,8 +6,8 @@ from dataclasses import replace
 from pic.model.access import Access
 from pic.model.notices import Reason
 from pic.model.published import Members, Published
+from pic.planning.problems import Problem
 from pic.planning.sources.access_values import ADMIN
-from pic.planning.trail import Problem
 
 _UNKNOWN = "#"
 _MOST_NAMES = 10

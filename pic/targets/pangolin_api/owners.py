@@ -15,9 +15,9 @@ from pic.model.published import PublicResource
 from pic.model.register import HostEntry
 from pic.planning.hosts import claiming
 from pic.planning.hosts.claims import Claim
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, PlanRequest
-from pic.planning.trail import NoticeLog
 from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.rules import ApiRules
 

@@ -19,7 +19,7 @@ from pic.model.published import PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
 from pic.planning.hosts.rules import Applicant, DomainPlacement, HostRules, ResolvedTunnel
 from pic.planning.ownership.memory import Memory, OwnerKind
-from pic.planning.trail import Problem
+from pic.planning.problems import Problem
 from pic.targets.pangolin_api import members
 from pic.targets.pangolin_api.client import naming
 

@@ -19,9 +19,9 @@ from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
 from pic.model.widening import counted
 from pic.planning.hosts import weakening
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.plan import desired_hosts
-from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings
 from pic.settings.stack_file import short_name
 from pic.targets.pangolin_api import forwarding, rules

@@ -17,10 +17,10 @@ from pic.model.resource_id import ResourceId
 from pic.planning import detail_levels
 from pic.planning.changes import Changes
 from pic.planning.desired import Desired
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import unconfirmed_writes
 from pic.planning.ownership.memory import Memory, PlanRequest, matches_settings
 from pic.planning.plan import desired_hosts
-from pic.planning.trail import NoticeLog
 from pic.report.findings import Finding
 from pic.settings.kinds import (
     BY_NAME,

@@ -12,9 +12,9 @@ from pic.planning.changes import Changes
 from pic.planning.desired import Desired
 from pic.planning.dns import records as dns_records
 from pic.planning.dns.records import report_lost
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons, markers
 from pic.planning.ownership.memory import Memory, PlanRequest
-from pic.planning.trail import NoticeLog
 from pic.report.findings import Finding
 from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, watched_namespaces
 from pic.settings.parse import PiholeApi, Settings, TargetName

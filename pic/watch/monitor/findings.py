@@ -103,7 +103,7 @@ class _Sources:
 
     def __init__(self, context: RunContext, lives: list[LiveResource]) -> None:
         self._existing = {it.key: it for it in context.snapshot.ingresses}
-        self._behind_proxy = context.trail.desired.behind_proxy
+        self._behind_proxy = context.log.desired.behind_proxy
         self._owners = {it.host: it.sources for it in lives}
         self._owners |= {it.host: it.owners for it in context.plan.resources if it.owners}
 

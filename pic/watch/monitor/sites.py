@@ -5,9 +5,9 @@ from collections.abc import Collection, Iterator
 from pic.model.notices import Reason
 from pic.model.plan import listed_sites
 from pic.model.published import Published
+from pic.planning.decision_log import FullDecisionLog
 from pic.planning.hosts.claims import Claim
 from pic.planning.sources.selection import Selected
-from pic.planning.trail import FullTrail
 from pic.run import plan_steps
 from pic.run.run_context import RunContext
 
@@ -32,18 +32,18 @@ def used(context: RunContext) -> frozenset[str]:
 def _deleted(context: RunContext, published: Published) -> Iterator[str]:
     """Yield the missing sites of hosts that pic has published, and a missing default site."""
     # Pangolin deletes the targets with their site, so only the sources still have its name.
-    trail = FullTrail()
-    plan_steps.plan_for(context.config, context.snapshot, trail)
+    log = FullDecisionLog()
+    plan_steps.plan_for(context.config, context.snapshot, log)
     existing = {site.id for site in published.sites}
     serving = {row.host: {it.site for it in row.targets} & existing for row in published.resources}
     entries = context.memory.register.hosts.values()
     known = {(it.host, namespace) for it in entries for namespace in it.owners}
     known |= {(it.host, it.namespace) for it in context.plan.resources}
     for source in context.snapshot.ingresses:
-        for selected in trail.every(Selected, source.key):
+        for selected in log.every(Selected, source.key):
             found, missing = _look_up(selected.tunnel, published)
             is_default = selected.tunnel == context.settings.default_tunnel
-            for claim in trail.every(Claim, source.key):
+            for claim in log.every(Claim, source.key):
                 # A new host, or one that still leads through another site, has only a wrong name.
                 is_elsewhere = bool(serving.get(claim.host, set()) - found)
                 if not is_elsewhere and (is_default or (claim.host, source.namespace) in known):

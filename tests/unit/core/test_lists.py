@@ -8,8 +8,8 @@ from pic.core import lists
 from pic.model.ingress import Ingress
 from pic.model.plan import Snapshot
 from pic.planning.dns import records, requests
+from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations
-from pic.planning.trail import NoticeLog
 from pic.settings.parse import parse, value_problems
 from tests.support.wording import says
 

@@ -9,12 +9,13 @@ from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import HttpConfig, LiveResource, Plan, Record, Resource, Snapshot, Spec
 from pic.planning.changes import Changes, Waiting, Weakening, between
+from pic.planning.decision_log import DecisionLog
 from pic.planning.dns import records as dns_records
 from pic.planning.dns import requests as dns_requests
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources import deletions
-from pic.planning.trail import NoticeLog, Trail
 from pic.settings.parse import Settings, TargetName
 from tests.support.memories import forgetful
 from tests.support.unworded import sentences, unworded
@@ -148,7 +149,7 @@ NAS = Ingress(
 
 
 def test_no_record_is_dropped_while_pihole_does_not_answer() -> None:
-    notices = Trail()
+    notices = DecisionLog()
 
     records = dns_records.plan(Snapshot(ingresses=(NAS,)), PIHOLE, notices).records
 

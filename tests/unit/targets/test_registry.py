@@ -6,8 +6,8 @@ import pytest
 
 from pic.model.plan import Plan, Snapshot
 from pic.planning.desired import Desired
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Ownership, PlanRequest
-from pic.planning.trail import NoticeLog
 from pic.settings.kinds import KINDS
 from pic.settings.parse import Settings, TargetName, Unpublish
 from pic.settings.targets import CAPABILITIES

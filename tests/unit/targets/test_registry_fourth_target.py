@@ -11,9 +11,10 @@ from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.operators import Organization, Schema
 from pic.model.plan import TunnelRef, Unanswered
 from pic.model.resource_id import ResourceId
+from pic.planning.decision_log import FullDecisionLog
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.plan import desired_hosts
-from pic.planning.trail import FullTrail, Problem
+from pic.planning.problems import Problem
 from pic.report.plans.text import render_review
 from pic.run import readers, stack_config
 from pic.run.comparison import Comparison
@@ -99,7 +100,7 @@ def gathered(*ingresses, acknowledge=""):
     raw = readers.read_targets(RawSnapshot(), settings, {})
     snapshot = cluster(ingresses, [], [entry(HOST, sso=True, tunnel="prod/relay")])
     read = readers.Reading(replace(snapshot, schema=raw.schema, unread=raw.unread))
-    return gather(stack_config.of("prod", settings), read, FullTrail)
+    return gather(stack_config.of("prod", settings), read, FullDecisionLog)
 
 
 def logins(situation):

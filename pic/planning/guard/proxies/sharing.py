@@ -24,10 +24,10 @@ from pic.planning.guard.subjects import GuardedChange, HostSubject, HostSubjects
 from pic.planning.hosts import weakening
 from pic.planning.hosts.proxies import exposure, strangers
 from pic.planning.hosts.proxies.serving import Reach, RouteFilter, Serving, mark_of
+from pic.planning.notice_log import NoticeLog, ReachedThrough
 from pic.planning.ownership import moves
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import Withheld
-from pic.planning.trail import NoticeLog, ReachedThrough
 from pic.settings.parse import ForeignProtection
 
 

@@ -14,14 +14,15 @@ from pic.planning.hosts.proxies import through
 from pic.planning.hosts.proxies.middlewares import Middlewares
 from pic.planning.hosts.proxies.routes import of_traefik
 from pic.planning.hosts.proxies.software import TRAEFIK, Classes
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
+from pic.planning.problems import Problem
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import Switch
 from pic.planning.sources.foreign.filters import is_applied
 from pic.planning.sources.foreign.reading import HTTPS_REDIRECTS
 from pic.planning.sources.selection import Selected
-from pic.planning.trail import NoticeLog, Problem
 from pic.settings.field import Tenants
 from pic.settings.fields import ControllerEntry
 

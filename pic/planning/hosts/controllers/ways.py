@@ -8,8 +8,8 @@ from pic.model.notices import Reason
 from pic.model.plan import Snapshot
 from pic.planning.hosts.proxies.through import Way
 from pic.planning.hosts.routes import BackendError, Resolver
+from pic.planning.problems import Problem
 from pic.planning.sources.files import Absences
-from pic.planning.trail import Problem
 from pic.settings.fields import ControllerEntry
 from pic.settings.parse import Settings
 

@@ -13,7 +13,7 @@ from typing import NamedTuple
 from pic.core import wording
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
-from pic.model.ingress import HttpRoute, Ingress, Owner, Rule, is_granted
+from pic.model.ingress import HttpRoute, Ingress, Key, Owner, Rule, is_granted
 from pic.model.notices import Ignored, Misplaced, Notice, Reason, Stop
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.plan import LiveResource, Snapshot
@@ -32,13 +32,14 @@ from pic.planning.hosts.gateway.attachment import (
 )
 from pic.planning.hosts.gateway.through import Through
 from pic.planning.hosts.proxies import through
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
+from pic.planning.problems import Problem
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
 from pic.planning.sources.foreign import reading
 from pic.planning.sources.selection import Selected, options_of
-from pic.planning.trail import Key, NoticeLog, Problem
 from pic.settings.fields import Lead
 from pic.settings.kinds import GATEWAY, LISTENER_SET
 from pic.settings.parse import ForeignProtection, Settings

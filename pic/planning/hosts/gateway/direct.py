@@ -10,8 +10,8 @@ from pic.model.notices import Reason
 from pic.model.operators import Schema
 from pic.model.plan import Snapshot
 from pic.planning.hosts.gateway import header_variables
+from pic.planning.problems import Problem
 from pic.planning.sources.annotations import PREFIX, IngressOptions
-from pic.planning.trail import Problem
 from pic.settings import kinds
 from pic.settings.fields import GatewayEntry
 

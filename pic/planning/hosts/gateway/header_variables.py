@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from pic.core import wording
 from pic.model.ingress import HttpRoute
 from pic.model.notices import Reason
-from pic.planning.trail import Problem
+from pic.planning.problems import Problem
 
 _VARIABLE = re.compile(
     r"""%\w+\([^()]*\)(?::\d+)?%  # Envoy: %REQ(x-id)%

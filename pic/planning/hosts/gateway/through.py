@@ -14,8 +14,8 @@ from pic.model.plan import Snapshot
 from pic.planning.hosts.gateway.attachment import Door
 from pic.planning.hosts.gateway.services import GatewayServices
 from pic.planning.hosts.proxies import through
+from pic.planning.problems import Problem
 from pic.planning.sources.selection import Selected
-from pic.planning.trail import Problem
 from pic.settings.fields import GatewayEntry
 
 _HTTPS = frozenset({443, 8443, "https", "websecure"})

@@ -16,8 +16,9 @@ from pic.planning.hosts import weakening
 from pic.planning.hosts.merge import MergedHost
 from pic.planning.hosts.proxies import filters, placement
 from pic.planning.hosts.proxies.serving import Reach, RouteFilter, Serving
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.trail import NoticeLog, Problem
+from pic.planning.problems import Problem
 
 _TIGHT_RULES = "deny cidr 0.0.0.0/0 and deny cidr ::/0"
 

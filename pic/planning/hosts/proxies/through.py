@@ -12,9 +12,9 @@ from pic.model.ingress import IngressPath, PathType, Rule, ServiceBackend
 from pic.model.notices import Reason
 from pic.model.operators import Schema
 from pic.model.pass_through import HOST_HEADER, TLS_SERVER_NAME
+from pic.planning.problems import Problem
 from pic.planning.sources.annotations import PREFIX, IngressOptions
 from pic.planning.sources.selection import Selected
-from pic.planning.trail import Problem
 
 # With these, a source could reach the host of another one at the proxy, past its login.
 RESERVED = frozenset(

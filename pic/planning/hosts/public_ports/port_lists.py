@@ -12,8 +12,8 @@ from pic.core.text import not_filled_in
 from pic.model import names
 from pic.model.notices import Reason
 from pic.model.ports import Port
+from pic.planning.problems import Problem
 from pic.planning.sources.annotations import LONGEST_VALUE, PREFIX
-from pic.planning.trail import Problem
 
 _HOLDS = "any open port that the entry may refer to stays as it is"
 _HIGHEST = 65535

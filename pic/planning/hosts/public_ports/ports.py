@@ -25,13 +25,14 @@ from pic.planning.hosts.public_ports import port_lists
 from pic.planning.hosts.public_ports.port_lists import PortEntry
 from pic.planning.hosts.routes import BackendError, Route, Routes
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
+from pic.planning.notice_log import MOST_PORTS, NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
+from pic.planning.problems import Problem
 from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
 from pic.planning.sources.foreign import reading
 from pic.planning.sources.selection import Selected
-from pic.planning.trail import MOST_PORTS, NoticeLog, Problem
 from pic.settings.parse import ForeignProtection, Settings
 from pic.settings.ports import allows
 

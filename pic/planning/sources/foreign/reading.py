@@ -16,10 +16,10 @@ from pic.model.ingress import Ingress
 from pic.model.names import SERVICE
 from pic.model.notices import Misplaced, Reason
 from pic.model.ports import Port
+from pic.planning.problems import Problem
 from pic.planning.sources.annotations import FALSE, LOOK_ALIKES, PREFIX, IngressOptions
 from pic.planning.sources.foreign import balancers, clouds, nginx, peers, proxies
 from pic.planning.sources.foreign.words import AnnotationEffect, Controller, Topic, Word
-from pic.planning.trail import Problem
 
 CONTROLLERS = (
     nginx.INGRESS_NGINX,

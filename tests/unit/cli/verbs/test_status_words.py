@@ -3,7 +3,7 @@
 from pic.cli.views.status_view import Shown
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
-from pic.planning.trail import FullTrail
+from pic.planning.decision_log import FullDecisionLog
 from pic.report.plans import accounts
 from pic.report.plans.text import USUAL, View
 from pic.run.readers import Reading
@@ -33,7 +33,9 @@ def test_a_hold_is_shown_once(tmp_path) -> None:
         publisher.deploy()
         publisher.ingresses(ingress("web", HOST))
         now = publisher.situation()
-        now = gather(now.config, Reading(now.snapshot, now.transport, now.detail_reader), FullTrail)
+        now = gather(
+            now.config, Reading(now.snapshot, now.transport, now.detail_reader), FullDecisionLog
+        )
     asked = list(accounts.unexposed(now.plan, now.changes))
 
     text = said(Shown(StatusReport(), now.plan.held, now.plan.sources, asked))
@@ -80,7 +82,9 @@ def test_a_kept_host_is_kept_in_both_tables(tmp_path) -> None:
         publisher.deploy()
         publisher.ingresses(ingress("web", HOST, backend_scheme="ftp"))
         now = publisher.situation()
-        now = gather(now.config, Reading(now.snapshot, now.transport, now.detail_reader), FullTrail)
+        now = gather(
+            now.config, Reading(now.snapshot, now.transport, now.detail_reader), FullDecisionLog
+        )
     report = StatusReport((StatusRow(HOST, "prod", "web", ReadyState.READY),))
     asked = list(accounts.unexposed(now.plan, now.changes))
 

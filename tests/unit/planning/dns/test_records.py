@@ -4,9 +4,9 @@ from dataclasses import replace
 
 from pic.model.ingress import Ingress, Owner, Rule
 from pic.model.plan import Record, Snapshot
+from pic.planning.decision_log import DecisionLog
 from pic.planning.dns import records as dns_records
 from pic.planning.dns import requests as dns_requests
-from pic.planning.trail import Trail
 from pic.settings.parse import Settings, TargetName
 
 SETTINGS = Settings(targets=(TargetName.PIHOLE,), pihole_target_ip="192.0.2.1")
@@ -28,7 +28,7 @@ def test_records_are_sorted_by_host_with_ipv4_first() -> None:
             ingress("nas", "nas", "nas", address="192.0.2.7, 2001:db8:0::7"),
         )
     )
-    notices = Trail()
+    notices = DecisionLog()
 
     records = dns_records.plan(snapshot, SETTINGS, notices).records
 

@@ -7,9 +7,9 @@ import pytest
 
 from pic.model.plan import Record
 from pic.model.register import RecordEntry
+from pic.planning.decision_log import DecisionLog
 from pic.planning.dns.records import report_lost
 from pic.planning.ownership.memory import Ownership
-from pic.planning.trail import Trail
 from pic.targets.pihole.client import hosts_lines
 from tests.support.memories import register
 from tests.support.tenants import PIHOLE, cluster, plan, settled
@@ -41,7 +41,7 @@ def test_a_record_that_was_rejected_is_not_lost(failed, is_lost):
     snapshot = replace(cluster((), (), stored, records=()), failures={"pic.prod": failed})
     memory = SimpleNamespace(stored=stored, ownership=Ownership("pic.prod"))
     request = SimpleNamespace(memory=memory, snapshot=snapshot, settings=settled(targets=PIHOLE))
-    notices = Trail()
+    notices = DecisionLog()
 
     report_lost(request, [Record("a.lan", "192.0.2.1", ())], notices)
 

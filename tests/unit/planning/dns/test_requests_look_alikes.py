@@ -3,9 +3,9 @@
 import pytest
 
 from pic.model.ingress import Ingress
+from pic.planning.decision_log import DecisionLog
 from pic.planning.dns import requests as dns_requests
 from pic.planning.dns.requests import NAMES, label_meant, meant, report_look_alikes
-from pic.planning.trail import Trail
 
 
 @pytest.mark.parametrize(
@@ -47,7 +47,7 @@ def test_only_a_registered_ingress_has_something_to_hide(
     *, registered: bool, hidden: frozenset[str]
 ) -> None:
     annotations = {"pihole.io/host": "a", "pihole.io/ip": "b", "pihole.io/registr": "c"}
-    notices = Trail()
+    notices = DecisionLog()
 
     assert report_look_alikes(
         Ingress("a", "b", "", annotations=annotations), notices, registered=registered

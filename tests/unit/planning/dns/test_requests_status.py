@@ -5,7 +5,7 @@ import pytest
 from pic.model.ingress import Ingress, Rule
 from pic.model.plan import Snapshot
 from pic.planning.dns.requests import REGISTER, TARGET_IP, requests_of_all
-from pic.planning.trail import NoticeLog
+from pic.planning.notice_log import NoticeLog
 from pic.settings.parse import parse
 from tests.support.controllers import HOST, TRAEFIK
 

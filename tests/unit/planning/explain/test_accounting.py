@@ -7,8 +7,8 @@ import pytest
 from pic.model.ingress import Deletion, Ingress, Rule
 from pic.model.notices import Ending
 from pic.model.plan import LiveRecord, LiveResource, Plan, Snapshot, Unreadable
+from pic.planning.decision_log import FullDecisionLog
 from pic.planning.dns.requests import REGISTER, TARGET_IP
-from pic.planning.trail import FullTrail
 from pic.settings.parse import Settings, TargetName
 from tests.support.memories import entry
 from tests.support.tenants import PIHOLE, cluster, ingress, live, plan, settled
@@ -24,7 +24,7 @@ def planned(
 
 
 def accounted(snapshot: Snapshot, settings: Settings | None = None) -> Plan:
-    return plan(snapshot, settings, trail=FullTrail())
+    return plan(snapshot, settings, log=FullDecisionLog())
 
 
 def endings(result: Plan) -> dict[str, tuple[Ending, str]]:

@@ -1,4 +1,4 @@
-"""Tests what an explanation of a host says, by the trail of its plan."""
+"""Tests what an explanation of a host says, by the log of its plan."""
 
 from dataclasses import replace
 
@@ -9,11 +9,11 @@ from pic.model.notices import Ending
 from pic.model.plan import LiveRecord, Snapshot, Unreadable
 from pic.model.register import RecordEntry
 from pic.planning import changes as comparing
+from pic.planning.decision_log import FullDecisionLog
 from pic.planning.dns.requests import REGISTER, TARGET_IP
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.planning.ownership.memory import recall
 from pic.planning.sources.annotations import LEGACY_CLASS, PREFIX
-from pic.planning.trail import FullTrail
 from pic.report.explain import explanation as report
 from pic.settings.parse import Settings
 from tests.support.memories import OURS, entry, register
@@ -25,11 +25,11 @@ LIVE = [live(A, sso=True)]
 
 
 def explainer(snapshot: Snapshot, settings: Settings | None = None) -> Explainer:
-    settings, trail = settings or settled(), FullTrail()
+    settings, log = settings or settled(), FullDecisionLog()
     memory = recall(snapshot, OURS, settings)
-    planned = plan(snapshot, settings, trail=trail)
+    planned = plan(snapshot, settings, log=log)
     changes = comparing.between(snapshot, planned, STACK, memory)
-    return Explainer(snapshot, settings, planned, changes, trail, memory.register.hosts)
+    return Explainer(snapshot, settings, planned, changes, log, memory.register.hosts)
 
 
 def explained(*ingresses: Ingress, host: str = A, **settings: object) -> Explanation:

@@ -10,7 +10,7 @@ from pic.model.plan import LiveRecord, Plan, Snapshot
 from pic.model.register import GoneBy, RecordEntry, StateMemory
 from pic.planning.dns import records as dns_records
 from pic.planning.dns.requests import REGISTER
-from pic.planning.trail import NoticeLog
+from pic.planning.notice_log import NoticeLog
 from pic.report import event_texts
 from pic.run import plan_log
 from pic.settings.parse import Settings, Tenants

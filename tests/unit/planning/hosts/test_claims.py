@@ -5,13 +5,14 @@ from pic.model.names import NAME_LABEL, STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.operators import Tunnel
 from pic.model.plan import LiveResource, Snapshot, Spec, TunnelRef, Unreadable
+from pic.planning.decision_log import DecisionLog
 from pic.planning.hosts.claims import Claim, ClaimReader, Contest
 from pic.planning.hosts.contests import settle
+from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.selection import Selected
-from pic.planning.trail import NoticeLog, Trail
 from pic.settings.parse import Settings
 from pic.targets.operator.rules import OperatorRules
 from tests.support.memories import forgetful
@@ -32,7 +33,7 @@ def test_contests_are_sorted_by_host_with_the_oldest_claim_first() -> None:
         claim("b.example", "prod", "old", "2024"),
     )
     other = claim("a.example", "prod", "other")
-    notices = Trail()
+    notices = DecisionLog()
 
     contests = list(settle([young, other, old], EMPTY, MEMORY, notices))
 
@@ -45,7 +46,7 @@ def test_contests_are_sorted_by_host_with_the_oldest_claim_first() -> None:
 
 def test_the_loser_of_a_contest_gets_a_warning() -> None:
     lost, won = claim("a.example", "prod", "web", "2025"), claim("a.example", "test", "web", "2024")
-    notices = Trail()
+    notices = DecisionLog()
 
     contests = list(settle([lost, won], EMPTY, MEMORY, notices))
 
@@ -67,7 +68,7 @@ def test_an_incumbent_counts_only_while_its_namespace_claims_the_host() -> None:
 
 
 def test_only_an_ingress_has_claims() -> None:
-    notices = Trail()
+    notices = DecisionLog()
     claims = ClaimReader(OperatorRules(Snapshot(), Settings()), EMPTY, Settings(), notices)
 
     assert list(claims.of_unreadable(Unreadable("Service", "prod", "web", "wrong"))) == []
@@ -78,7 +79,7 @@ def test_a_host_that_annotations_make_too_long_keeps_no_tunnel() -> None:
     labels = {STACK_LABEL: "pic.prod", NAME_LABEL: "web"}
     live = LiveResource("prod", "x", "u", "a.example.com", labels, spec=Spec(tunnel=ref))
     snapshot = Snapshot("cluster-1", tunnels=(Tunnel("net", "edge", status="Ready"),))
-    inventory, notices = Inventory([live], MEMORY), Trail()
+    inventory, notices = Inventory([live], MEMORY), DecisionLog()
     claims = ClaimReader(OperatorRules(snapshot, Settings()), inventory, Settings(), notices)
     ingress = Ingress("prod", "web", "uid-web", rules=(Rule("a.example.com"),))
     options = IngressOptions(subdomain=".".join(["l" * 60] * 4))

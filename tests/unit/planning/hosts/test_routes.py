@@ -6,8 +6,8 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.serialise import order
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.routes import Resolver, Route, Routes
+from pic.planning.notice_log import NoticeLog
 from pic.planning.sources.paths import ROOT, PangolinMatch
-from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings
 from tests.support.unworded import sentences, unworded
 from tests.support.wording import says

@@ -6,6 +6,7 @@ from pic.model.access import Access, Rewrite
 from pic.model.backends import HealthCheck
 from pic.model.notices import Reason
 from pic.model.pass_through import OPTIONS
+from pic.planning.problems import Problem
 from pic.planning.sources.annotations import (
     KEYS,
     NAMES,
@@ -17,7 +18,6 @@ from pic.planning.sources.annotations import (
     read,
     switch,
 )
-from pic.planning.trail import Problem
 from tests.support.pass_through import passing
 from tests.support.unworded import sentences, unworded
 from tests.support.wording import says

@@ -6,8 +6,9 @@ import pytest
 
 from pic.model.ingress import Ingress, IngressPath, PathType, Rule, ServiceBackend
 from pic.model.notices import Notice, Reason, Ref
+from pic.planning.decision_log import DecisionLog
+from pic.planning.notice_log import NoticeLog
 from pic.planning.sources.selection import CHALLENGE, SOLVER_LABEL, class_of, ignored, select
-from pic.planning.trail import NoticeLog, Trail
 from pic.settings.parse import Settings
 
 LEGACY = "kubernetes.io/ingress.class"
@@ -91,7 +92,7 @@ def test_a_solver_is_recognised_by_its_label_or_by_all_of_its_paths(
 
 
 def test_the_log_drops_duplicates_and_sorts() -> None:
-    notices = Trail()
+    notices = DecisionLog()
     about = Ref("Ingress", "prod", "web")
     later, sooner = Notice(Reason.NO_RULES, about, "b"), Notice(Reason.EMPTY_HOST, about, "a")
 

@@ -10,11 +10,11 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord, LiveResource, Snapshot, Unreadable
 from pic.model.problems import Link
 from pic.model.register import HostEntry, RecordEntry
+from pic.planning.decision_log import FullDecisionLog
 from pic.planning.dns.requests import REGISTER
 from pic.planning.explain.past import Deployment, Happening, HostHistory, What
 from pic.planning.explain.steps import State as StepState
 from pic.planning.explain.steps import Step
-from pic.planning.trail import FullTrail
 from pic.report.explain import exposure
 from pic.report.explain.exposure import Concern, ExposureReport, HostRow, HostState
 from pic.run import explanation_inputs
@@ -37,7 +37,7 @@ def shown(
 ) -> dict[str, HostRow]:
     config = StackConfig(settings or settled(), STACK, OURS, ())
     explainer = explanation_inputs.explainer(
-        gather(config, Reading(snapshot, observed=True), FullTrail)
+        gather(config, Reading(snapshot, observed=True), FullDecisionLog)
     )
     return {it.host: it for it in exposure.rows(explainer, everything=everything)}
 
@@ -140,7 +140,7 @@ def test_a_record_is_unknown_where_nothing_read_pihole() -> None:
 def test_what_the_operator_says_is_the_state() -> None:
     config = StackConfig(settled(), STACK, OURS, ())
     read = Reading(cluster([ingress(A)], [live(A)], [entry(A)]))
-    explainer = explanation_inputs.explainer(gather(config, read, FullTrail))
+    explainer = explanation_inputs.explainer(gather(config, read, FullDecisionLog))
 
     steps = [Step(Link.RESOURCE, StepState.BROKEN, "no certificate")]
 

@@ -7,7 +7,7 @@ from pic.model.operators import Organization, Schema, Tunnel
 from pic.model.plan import LiveResource, Snapshot, Spec, TunnelRef
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.ownership.inventory import declared_tunnel
-from pic.planning.trail import Problem
+from pic.planning.problems import Problem
 from pic.settings.parse import Settings
 from pic.targets.operator.rules import OperatorRules
 from tests.support.wording import says

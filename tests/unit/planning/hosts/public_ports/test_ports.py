@@ -10,9 +10,9 @@ import pytest
 from dev.gateway_api.objects import Object, named
 from pic.model.notices import Reason, Verdict
 from pic.model.plan import Plan, Snapshot
+from pic.planning.decision_log import FullDecisionLog
 from pic.planning.dns import requests
 from pic.planning.sources.keys import PREFIX
-from pic.planning.trail import FullTrail
 from pic.run import plan_steps
 from pic.settings.parse import ForeignProtection
 from pic.snapshot import assemble, projection
@@ -179,7 +179,7 @@ def test_a_service_gets_one_notice_for_all_ports_outside_the_policy(live: Publis
     have(live, service(tcp_ports=f"{MANY},15432:5432"))
 
     situation = live.situation(port_policy={"prod": ("udp:53",)})
-    plan = plan_steps.plan_for(situation.config, situation.snapshot, FullTrail())
+    plan = plan_steps.plan_for(situation.config, situation.snapshot, FullDecisionLog())
 
     [notice] = plan.notices
     assert says(notice.message, "tcp:1000", "tcp:1004", 696)
@@ -238,7 +238,7 @@ def peak_of_a_plan(services: int, **options: str) -> int:
     config = world.config
     tracemalloc.start()
     try:
-        plan_steps.plan_for(config, assemble.snapshot(raw), FullTrail())
+        plan_steps.plan_for(config, assemble.snapshot(raw), FullDecisionLog())
         return tracemalloc.get_traced_memory()[1]
     finally:
         tracemalloc.stop()

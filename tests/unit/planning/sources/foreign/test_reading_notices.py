@@ -1,6 +1,7 @@
 """Tests what is said about the annotations of other controllers."""
 
 from pic.model.notices import Misplaced, Reason
+from pic.planning.problems import Problem
 from pic.planning.sources.annotations import NO_OPTIONS, IngressOptions
 from pic.planning.sources.foreign.reading import (
     MOST_KEYS,
@@ -9,7 +10,6 @@ from pic.planning.sources.foreign.reading import (
     unprotected,
     without_effect,
 )
-from pic.planning.trail import Problem
 from tests.support.wording import says
 
 NGINX = "nginx.ingress.kubernetes.io/"

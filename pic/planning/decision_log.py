@@ -1,0 +1,85 @@
+"""Keeps what planning has logged, so that reports can read it once the plan is decided."""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Sequence
+from typing import Any, TypeVar
+
+from pic.model import names
+from pic.model.ingress import Key
+from pic.model.notices import Notice, Reason, Ref
+from pic.planning.desired import Desired
+from pic.planning.notice_log import NoticeLog
+
+_Decision = TypeVar("_Decision")
+MOST_OF_A_SERVICE = 10
+_MORE_PORTS = (
+    f"more than {MOST_OF_A_SERVICE} ports of this Service have this problem. Correct the ports"
+    " that are named to see the others"
+)
+
+
+class DecisionLog(NoticeLog):
+    """Keeps the notices and drops duplicates.
+
+    Duplicates are normal: a missing tunnel, for example, is a problem of every host of an Ingress.
+
+    Attributes:
+        desired: The desired state from which the plan was made. `plan.build` sets it at the end.
+    """
+
+    def __init__(self) -> None:
+        self.desired = Desired()
+        self._notices: dict[Notice, None] = {}
+        self._topics: set[object] = set()
+        self._of_services: Counter[tuple[Ref, Reason]] = Counter()
+
+    def put(self, *notices: Notice) -> None:
+        """Add notices about any objects."""
+        for notice in notices:
+            topic = notice.about, notice.reason
+            if notice.about.kind == names.SERVICE and notice not in self._notices:
+                # One Service can list 2,000 ports that have the same problem.
+                self._of_services[topic] += 1
+                if self._of_services[topic] > MOST_OF_A_SERVICE:
+                    self._notices[Notice(notice.reason, notice.about, _MORE_PORTS)] = None
+                    continue
+            self._notices[notice] = None
+            self._topics.update((notice.about, topic), [(it.on, it.key) for it in notice.misplaced])
+
+    def put_unless(self, notice: Notice, topics: Iterable[object]) -> None:
+        """Add a notice, unless an earlier notice has one of the topics."""
+        if self._topics.isdisjoint(topics):
+            self.put(notice)
+
+    def sorted(self) -> tuple[Notice, ...]:
+        """Return the notices by object, host and reason."""
+        return tuple(sorted(self._notices, key=lambda notice: notice.order))
+
+
+class FullDecisionLog(DecisionLog):
+    """Also keeps every decision, for an explanation and for the account of every source.
+
+    It keeps the values of each step alive, so Python's garbage collector has more to do. A run that
+    shows no decisions uses `DecisionLog`.
+
+    A decision is found by its type and its subject, so the log needs to know none of the steps.
+    `Selected`, `Claim` and `DnsName` are kept under the key of their source, and `Contest` and
+    `Routes` under their host.
+    """
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._decisions: dict[tuple[type, Key | str], list[Any]] = defaultdict(list)
+
+    def keep(self, subject: Key | str, decision: object) -> None:
+        """Keep a decision about a source or a host."""
+        self._decisions[type(decision), subject].append(decision)
+
+    def every(self, kind: type[_Decision], subject: Key | str) -> Sequence[_Decision]:
+        """Return the decisions of one type about a subject, the oldest first."""
+        return self._decisions.get((kind, subject), ())
+
+    def last(self, kind: type[_Decision], subject: Key | str) -> _Decision | None:
+        """Return the latest decision of one type about a subject; None if there is none."""
+        decisions = self.every(kind, subject)
+        return decisions[-1] if decisions else None

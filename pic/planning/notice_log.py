@@ -1,0 +1,63 @@
+"""Defines the log as the steps of planning see it: they can write to it, but not read it."""
+
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from pic.model import names
+from pic.model.ingress import Ingress, Key
+from pic.model.notices import Notice
+from pic.planning.problems import Problem
+
+# One Service can list thousands of ports, and a report has a row for each that it accounts for.
+MOST_PORTS = 50
+
+
+class DnsName(NamedTuple):
+    """A host for which an Ingress requests DNS records."""
+
+    host: str
+
+
+class ReachedThrough(NamedTuple):
+    """How visitors of a host reach the paths of a source that pic itself ignores."""
+
+    text: str
+
+
+class NoticeLog:
+    """Takes notices and decisions. It discards them, and only `DecisionLog` keeps them."""
+
+    def put(self, *notices: Notice) -> None:
+        """Add notices about any objects."""
+
+    def put_unless(self, notice: Notice, topics: Iterable[object]) -> None:
+        """Add a notice, unless an earlier notice has one of the topics.
+
+        The topics of a notice are its object, the pair of its object and its reason, and the pair
+        of object and key for each misplaced annotation that it names.
+        """
+
+    def keep(self, subject: Key | str, decision: object) -> None:
+        """Record what a step has decided about a source or a host."""
+
+    def add(self, ingress: Ingress, *problems: Problem) -> None:
+        """Add notices about a source, or about single hosts of it."""
+        for problem in problems:
+            # The hosts of a Service are the entries that could be read, so not a broken one.
+            names_none = ingress.kind == names.SERVICE and (
+                names.is_port_list(problem.annotation) or len(ingress.rules) > MOST_PORTS
+            )
+            self.put(
+                Notice(
+                    problem.reason,
+                    ingress.about,
+                    problem.message,
+                    problem.host,
+                    problem.annotation,
+                    problem.urgent,
+                    hosts=() if problem.host or names_none else ingress.hosts,
+                    remedy=problem.remedy,
+                    misplaced=problem.misplaced,
+                    is_still_open=problem.is_still_open,
+                )
+            )
