@@ -4,17 +4,17 @@ Both sources go through the same parsers, so a plan from files and a plan from t
 object that cannot be parsed becomes `Unreadable` and affects no other object. No I/O.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from typing import TYPE_CHECKING, TypeVar
 
 from pic.core.frozen import frozen
-from pic.core.json_values import MalformedError, Raw, text
+from pic.core.json_values import Raw, text
 from pic.model import names
 from pic.model.files import FilesRead
 from pic.model.ingress import UNLISTED, Deletion, Ingress, Namespace
 from pic.model.operators import Schema
-from pic.model.plan import LiveRecord, LiveResource, Snapshot, Unanswered, Unreadable
+from pic.model.plan import LiveRecord, LiveResource, Snapshot, Unanswered
 from pic.model.published import Published
 from pic.model.register import Register
 from pic.model.secrets import Secret
@@ -25,15 +25,15 @@ from pic.settings.kinds import (
     HTTP_ROUTE,
     INGRESS,
     INGRESS_CLASS,
-    INGRESS_ROUTE,
+    KINDS,
     NAMESPACE,
     NAMESPACE_KIND,
     ORGANIZATION,
     RESOURCE,
     SERVICE,
+    TRAEFIK,
     TUNNEL,
 )
-from pic.settings.sources import parsers
 from pic.snapshot import (
     misplaced,
     pangolin,
@@ -41,13 +41,12 @@ from pic.snapshot import (
     register,
     unused,
 )
-from pic.snapshot.loose import part, word
+from pic.snapshot.object_reader import ObjectReader, metadata_of
 from pic.snapshot.pangolin import SCHEMA_TARGETS
 
 if TYPE_CHECKING:
     from pic.snapshot.files.manifests import Manifests  # the watcher reads no files
 
-T = TypeVar("T")
 Going = TypeVar("Going", Ingress, LiveResource)
 
 
@@ -123,104 +122,81 @@ def as_live(files: RawSnapshot) -> RawSnapshot:
 
 def snapshot(raw: RawSnapshot) -> Snapshot:
     """Parse every object. A malformed object goes to `unreadable` and affects no other."""
-    return Assembly(raw).snapshot()
+    reader = ObjectReader(raw.objects, raw.origins)
+    namespaces = reader.read(NAMESPACE, parse.namespace)
+    going = _deletions(namespaces or ())
+    parsed = Snapshot(
+        ingresses=reader.sources(INGRESS, parse.ingress),
+        services=reader.read(SERVICE, parse.service),
+    )
+    parsed = _with_optional_kinds(parsed, reader)
+    ingresses = misplaced.marked((*parsed.ingresses, *_port_sources(reader)), raw.objects)
+    live = reader.read(RESOURCE, pangolin.live_resource) or ()
+    registers = _registers(raw)
+    return replace(
+        parsed,
+        cluster_id=raw.cluster_id,
+        ingresses=tuple(_with_namespace(ingress, going) for ingress in ingresses),
+        classes=reader.read(INGRESS_CLASS, parse.ingress_class),
+        tunnels=reader.read(TUNNEL, parse.tunnel),
+        organizations=reader.read(ORGANIZATION, parse.organization),
+        namespaces=namespaces,
+        live=tuple(_with_namespace(resource, going) for resource in live),
+        # The arguments are evaluated in order, so every kind has been read by now.
+        unreadable=tuple(reader.unreadable),
+        schema=raw.schema,
+        records=raw.records,
+        unread=raw.unread,
+        shadows=raw.shadows,
+        published=raw.published,
+        registers=registers,
+        unlisted=_unlisted(raw, registers or {}, live),
+        now=parse.timestamp(raw.now),
+        files=raw.files,
+        servers=raw.servers,
+        secrets=raw.secrets,
+        unused=tuple(unused.among(raw.objects)),
+    )
 
 
-class Assembly:
-    """Parses raw objects kind by kind, and collects those that cannot be read."""
+def _with_optional_kinds(parsed: Snapshot, reader: ObjectReader) -> Snapshot:
+    """Add the objects of the Gateway API and of Traefik, if any of their kinds was read.
 
-    def __init__(self, raw: RawSnapshot) -> None:
-        self.raw = raw
-        self.unreadable: list[Unreadable] = []
+    The settings do not decide this, because files may have more kinds than `pic:sources` names.
+    """
+    kinds = [kind for kind in KINDS if kind.name in reader.objects]
+    if any(kind.source == HTTP_ROUTE for kind in kinds):
+        from pic.snapshot.gateways import gateway_api  # noqa: PLC0415 - few runs need it
 
-    def snapshot(self) -> Snapshot:
-        """Return all objects as values."""
-        namespaces = self.read(NAMESPACE, parse.namespace)
-        going = _deletions(namespaces or ())
-        parsed = Snapshot(
-            ingresses=self.sources(INGRESS, parse.ingress),
-            services=self.read(SERVICE, parse.service),
-        )
-        for parser in parsers(self.raw.objects):
-            parsed = parser.added_to(parsed, self)
-        ingresses = misplaced.marked((*parsed.ingresses, *self._port_sources()), self.raw.objects)
-        live = self.read(RESOURCE, pangolin.live_resource) or ()
-        registers = self._registers()
-        return replace(
-            parsed,
-            cluster_id=self.raw.cluster_id,
-            ingresses=tuple(_with_namespace(ingress, going) for ingress in ingresses),
-            classes=self.read(INGRESS_CLASS, parse.ingress_class),
-            tunnels=self.read(TUNNEL, parse.tunnel),
-            organizations=self.read(ORGANIZATION, parse.organization),
-            namespaces=namespaces,
-            live=tuple(_with_namespace(resource, going) for resource in live),
-            # The arguments are evaluated in order, so every kind has been read by now.
-            unreadable=tuple(self.unreadable),
-            schema=self.raw.schema,
-            records=self.raw.records,
-            unread=self.raw.unread,
-            shadows=self.raw.shadows,
-            published=self.raw.published,
-            registers=registers,
-            unlisted=self._unlisted(registers or {}, live),
-            now=parse.timestamp(self.raw.now),
-            files=self.raw.files,
-            servers=self.raw.servers,
-            secrets=self.raw.secrets,
-            unused=tuple(unused.among(self.raw.objects)),
-        )
+        parsed = gateway_api.added_to(parsed, reader)
+    if any(kind.group == TRAEFIK for kind in kinds):
+        from pic.snapshot.proxies import traefik  # noqa: PLC0415 - few runs need it
 
-    def _port_sources(self) -> Iterator[Ingress]:
-        listing = list(filter(parse.lists_ports, self.raw.objects.get(SERVICE, ())))
-        broken = {(it.namespace, it.name) for it in self.unreadable if it.kind == SERVICE}
-        sources = self.sources(SERVICE, parse.port_source, listing)
-        return (it for it in sources if (it.namespace, it.name) not in broken)
+        parsed = traefik.added_to(parsed, reader)
+    return parsed
 
-    def sources(
-        self, kind: str, reader: Callable[[Raw], Ingress], bodies: Sequence[Raw] | None = None
-    ) -> tuple[Ingress, ...]:
-        """Parse objects that ask for hosts, and note the file that each comes from."""
 
-        def with_origin(body: Raw) -> Ingress:
-            origin = self.raw.origins.get(id(body))
-            source = misplaced.with_stray(reader(body), body)
-            return replace(source, origin=origin) if origin else source
+def _port_sources(reader: ObjectReader) -> Iterator[Ingress]:
+    listing = list(filter(parse.lists_ports, reader.objects.get(SERVICE, ())))
+    broken = {(it.namespace, it.name) for it in reader.unreadable if it.kind == SERVICE}
+    sources = reader.sources(SERVICE, parse.port_source, listing)
+    return (it for it in sources if (it.namespace, it.name) not in broken)
 
-        return self.read(kind, with_origin, bodies) or ()
 
-    def _registers(self) -> dict[str, Register] | None:
-        config_maps = self.raw.objects.get(CONFIG_MAP)
-        return None if config_maps is None else register.read(config_maps, self.raw.neighbours)
+def _registers(raw: RawSnapshot) -> dict[str, Register] | None:
+    config_maps = raw.objects.get(CONFIG_MAP)
+    return None if config_maps is None else register.read(config_maps, raw.neighbours)
 
-    def _unlisted(self, registers: Mapping[str, Register], live: Iterable[LiveResource]) -> int:
-        # A stack that knows an organisation changes Pangolin itself, and has no objects.
-        stacks = {it for it in self.raw.neighbours if it in registers and not registers[it].known}
-        if not stacks:
-            return 0
-        listed = sum(it.labels.get(names.STACK_LABEL) in stacks for it in live)
-        return max(0, register.exposed(self.raw.objects[CONFIG_MAP], stacks) - listed)
 
-    def read(
-        self, kind: str, reader: Callable[[Raw], T], bodies: Sequence[Raw] | None = None
-    ) -> tuple[T, ...] | None:
-        """Parse the objects of a kind, or only `bodies`; None if that kind was not read."""
-        if kind not in self.raw.objects:
-            return None
-        parsed: list[T] = []
-        is_listed = True
-        for body in self.raw.objects[kind] if bodies is None else bodies:
-            if _metadata(body).get("name") == UNLISTED and "spec" not in body:
-                is_listed = False
-                self.unreadable.append(_unreadable(kind, body, word(body, "problem")))
-                continue
-            try:
-                parsed.append(reader(body))
-            except MalformedError as error:
-                origin = self.raw.origins.get(id(body))
-                problem = f"{error} ({origin})" if origin else str(error)
-                self.unreadable.append(_unreadable(kind, body, problem))
-        return tuple(parsed) if parsed or is_listed else None
+def _unlisted(
+    raw: RawSnapshot, registers: Mapping[str, Register], live: Iterable[LiveResource]
+) -> int:
+    # A stack that knows an organisation changes Pangolin itself, and has no objects.
+    stacks = {it for it in raw.neighbours if it in registers and not registers[it].known}
+    if not stacks:
+        return 0
+    listed = sum(it.labels.get(names.STACK_LABEL) in stacks for it in live)
+    return max(0, register.exposed(raw.objects[CONFIG_MAP], stacks) - listed)
 
 
 def unlisted(problem: str = "") -> Raw:
@@ -239,43 +215,6 @@ def _with_namespace(parsed: Going, deletions: Mapping[str, Deletion]) -> Going:
     return parsed if deletion is parsed.going else replace(parsed, going=deletion)
 
 
-def _unreadable(kind: str, body: Raw, problem: str) -> Unreadable:
-    metadata = _metadata(body)
-    namespaced = BY_NAME[kind].namespaced
-    namespace = text(metadata.get("namespace")) or "default" if namespaced else ""
-    name = text(metadata.get("name"))
-    return Unreadable(
-        kind,
-        namespace,
-        name,
-        problem,
-        # Uid and age count although the rest cannot be read: an Ingress keeps its live hosts.
-        uid=text(metadata.get("uid")) or names.derived_uid(kind, namespace, name),
-        created=parse.timestamp(metadata.get("creationTimestamp")),
-        hosts=_legible_hosts(kind, part(body, "spec")),
-    )
-
-
-def _legible_hosts(kind: str, spec: Raw) -> tuple[str, ...]:
-    """Return the hosts of a route that cannot be parsed. An empty one stands for any host."""
-    if kind not in (INGRESS, HTTP_ROUTE, INGRESS_ROUTE):
-        return ()
-    written = spec.get("rules" if kind == INGRESS else "hostnames")
-    has_default = spec.get("defaultBackend", spec.get("backend")) is not None
-    if has_default or not isinstance(written, list):
-        return ("",)
-    hosts = [part(it).get("host") for it in written] if kind == INGRESS else written
-    if not hosts or not all(isinstance(it, str) and it for it in hosts):
-        return ("",)
-    return tuple(dict.fromkeys(map(text, hosts)))
-
-
-def _metadata(body: Raw) -> Raw:
-    """Return the metadata of an object, or an empty map if it is not a map."""
-    metadata = body.get("metadata")
-    return metadata if isinstance(metadata, Mapping) else {}
-
-
 def _is_read(body: Raw) -> bool:
     kind = BY_NAME.get(text(body.get("kind")))
     # A file of a namespace does not say whether the cluster is deleting it.
@@ -289,10 +228,10 @@ def _group(body: Raw) -> str:
 
 
 def _is_saved(resource: Raw) -> bool:
-    return bool(_metadata(resource).get("uid")) and has_stack_label(resource)
+    return bool(metadata_of(resource).get("uid")) and has_stack_label(resource)
 
 
 def has_stack_label(body: Raw) -> bool:
     """Return whether an object has the label that pic gives to its own."""
-    labels = _metadata(body).get("labels")
+    labels = metadata_of(body).get("labels")
     return isinstance(labels, Mapping) and names.STACK_LABEL in labels

@@ -9,32 +9,32 @@ from pic.model.ingress import Gateway, Ingress, Installation
 from pic.model.plan import Snapshot
 from pic.model.proxies import Filter
 from pic.settings.kinds import GATEWAY, GATEWAY_CLASS, GRANT, HTTP_ROUTE, LISTENER_SET
-from pic.snapshot.assemble import Assembly
 from pic.snapshot.gateways import gateway, http_route
 from pic.snapshot.loose import part, word
+from pic.snapshot.object_reader import ObjectReader
 from pic.snapshot.parse import PROXY_LABELS, identity
 from pic.snapshot.projection import projected
 from pic.snapshot.proxies import backend_tls, listeners
 from pic.snapshot.proxies.policies import Policies
 
 
-def added_to(snapshot: Snapshot, assembly: Assembly) -> Snapshot:
+def added_to(snapshot: Snapshot, reader: ObjectReader) -> Snapshot:
     """Return a snapshot with the routes, the Gateways and all that belongs to them."""
-    policies = Policies(assembly)
-    read = assembly.read(GATEWAY_CLASS, _gateway_class) or ()
+    policies = Policies(reader)
+    read = reader.read(GATEWAY_CLASS, _gateway_class) or ()
     classes = {name: controller for name, controller, _ in read}
     installations = {name: installation for name, _, installation in read}
-    routes = (_marked(it, policies.of(it)) for it in assembly.sources(HTTP_ROUTE, http_route.route))
-    tls_policies = backend_tls.TlsPolicies(snapshot.services or (), assembly)
+    routes = (_marked(it, policies.of(it)) for it in reader.sources(HTTP_ROUTE, http_route.route))
+    tls_policies = backend_tls.TlsPolicies(snapshot.services or (), reader)
     return replace(
         snapshot,
         ingresses=(*snapshot.ingresses, *map(tls_policies.marked, routes)),
         gateways=tuple(
             it._replace(installation=installations.get(it.head.class_name, it.installation))
-            for it in _parents(assembly, policies, classes)
+            for it in _parents(reader, policies, classes)
         ),
         gateway_classes=classes,
-        grants=assembly.read(GRANT, gateway.grant) or (),
+        grants=reader.read(GRANT, gateway.grant) or (),
     )
 
 
@@ -50,11 +50,11 @@ def _gateway_class(body: Raw) -> tuple[str, str, Installation]:
 
 
 def _parents(
-    assembly: Assembly, policies: Policies, classes: Mapping[str, str]
+    reader: ObjectReader, policies: Policies, classes: Mapping[str, str]
 ) -> Iterator[Gateway]:
     """Yield the Gateways and the ListenerSets, with what stands in front of their listeners."""
-    gateways = assembly.read(GATEWAY, partial(_with_spec, GATEWAY)) or ()
-    sets = assembly.read(LISTENER_SET, partial(_with_spec, LISTENER_SET)) or ()
+    gateways = reader.read(GATEWAY, partial(_with_spec, GATEWAY)) or ()
+    sets = reader.read(LISTENER_SET, partial(_with_spec, LISTENER_SET)) or ()
     by_key = {(GATEWAY, it.head.namespace, it.head.name): (it.head, spec) for it, spec in gateways}
     for parent, spec in (*gateways, *sets):
         head, gateway_spec = parent.head, spec

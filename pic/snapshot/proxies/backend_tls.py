@@ -7,17 +7,17 @@ from dataclasses import replace
 from pic.core.json_values import MalformedError, Raw
 from pic.model.ingress import Ingress, Service, ServiceBackend
 from pic.settings.kinds import SERVICE, TLS_POLICY
-from pic.snapshot.assemble import Assembly
+from pic.snapshot.object_reader import ObjectReader
 from pic.snapshot.proxies.policies import namespace_of, targets, title_of
 
 
 class TlsPolicies:
     """The policies of a snapshot. One with illegible targets counts for its whole namespace."""
 
-    def __init__(self, services: Iterable[Service], assembly: Assembly) -> None:
+    def __init__(self, services: Iterable[Service], reader: ObjectReader) -> None:
         self._ports = {(it.namespace, it.name): it.ports for it in services}
         self._policies: dict[tuple[str, str | None], list[tuple[str, str]]] = defaultdict(list)
-        assembly.read(TLS_POLICY, self._add)
+        reader.read(TLS_POLICY, self._add)
 
     def marked(self, source: Ingress) -> Ingress:
         """Return a route with the policies of its backends."""

@@ -11,9 +11,9 @@ from pic.model.ingress import Gateway, Ingress, Requirement
 from pic.model.proxies import Filter, FilterKind
 from pic.settings import kinds
 from pic.snapshot import parse
-from pic.snapshot.assemble import Assembly
 from pic.snapshot.gateways.gateway import selector
 from pic.snapshot.loose import maps_at, part, word
+from pic.snapshot.object_reader import ObjectReader
 from pic.snapshot.projection import hashed, projected
 from pic.snapshot.proxies import envoy, istio
 
@@ -114,12 +114,12 @@ def selected_labels(objects: Mapping[str, Sequence[Raw]]) -> Iterator[str]:
 class Policies:
     """Finds the filters that policies put in front of routes and listeners."""
 
-    def __init__(self, assembly: Assembly) -> None:
-        self._grants = list(assembly.raw.objects.get(kinds.GRANT, ()))
+    def __init__(self, reader: ObjectReader) -> None:
+        self._grants = list(reader.objects.get(kinds.GRANT, ()))
         self._attached: dict[tuple[str, str, str | None], list[tuple[PolicyTarget, Filter]]]
         self._attached = defaultdict(list)
         for kind in _READERS:
-            assembly.read(kind, partial(self._add, kind))
+            reader.read(kind, partial(self._add, kind))
 
     def _add(self, kind: str, body: Raw) -> None:
         """Attach a policy. One that cannot be parsed is attached as unknown, and then reported."""

@@ -12,18 +12,18 @@ from pic.model.plan import Snapshot
 from pic.model.proxies import Filter, FilterKind, IngressRoute, ProxyRule, Reference, coarse_ranges
 from pic.planning.sources.annotations import LEGACY_CLASS, PREFIX
 from pic.settings.kinds import INGRESS_ROUTE, MIDDLEWARE, SERVICE, TRAEFIK, TRAEFIK_SERVICE
-from pic.snapshot.assemble import Assembly
 from pic.snapshot.loose import maps_at, part, word
+from pic.snapshot.object_reader import ObjectReader
 from pic.snapshot.parse import identity
 from pic.snapshot.projection import projected
 
 _ALLOW_LISTS = ("ipAllowList", "ipWhiteList")
 
 
-def added_to(snapshot: Snapshot, assembly: Assembly) -> Snapshot:
+def added_to(snapshot: Snapshot, reader: ObjectReader) -> Snapshot:
     """Return a snapshot with the objects of Traefik."""
     services: dict[tuple[str, str], ProxyRule] = {}
-    for key, rule in assembly.read(TRAEFIK_SERVICE, traefik_service) or ():
+    for key, rule in reader.read(TRAEFIK_SERVICE, traefik_service) or ():
         # Both API groups may have the name, and the version of Traefik decides which one counts.
         twin = services.get(key, ProxyRule())
         services[key] = ProxyRule(
@@ -33,8 +33,8 @@ def added_to(snapshot: Snapshot, assembly: Assembly) -> Snapshot:
         )
     return replace(
         snapshot,
-        middlewares=assembly.read(MIDDLEWARE, middleware) or (),
-        ingress_routes=assembly.read(INGRESS_ROUTE, ingress_route) or (),
+        middlewares=reader.read(MIDDLEWARE, middleware) or (),
+        ingress_routes=reader.read(INGRESS_ROUTE, ingress_route) or (),
         traefik_services=services,
     )
 
