@@ -1,7 +1,7 @@
-"""Lets a run start before it is due, so that it loads its modules while the watcher decides.
+"""Passes to `pic up` what it needs to know from the watcher that starts it.
 
-The run reads neither settings nor cluster before it gets the word on its standard input. If that
-ends without the word, so does the run.
+A variable says that a watcher has started the run. One line on the standard input then names the
+resources in which the watcher's audit has found a difference.
 """
 
 from collections.abc import Iterable
@@ -9,19 +9,19 @@ from typing import TextIO
 
 from pic.model.resource_id import ResourceId
 
-# It is set for the runs of a watcher.
+# These two keep their values, because a running watcher may start the `pic up` of a later release.
 VARIABLE = "PIC_STANDBY"
-_GO = "go"
+_FIRST_WORD = "go"
 
 
-def go(doubted: Iterable[ResourceId] = ()) -> str:
-    """Return the word, with the resources in which the watcher's audit has found a difference."""
-    return " ".join([_GO, *(str(int(it)) for it in sorted(doubted))]) + "\n"
+def encode(doubted: Iterable[ResourceId] = ()) -> str:
+    """Return the line that tells a run to read the doubted resources in full."""
+    return " ".join([_FIRST_WORD, *(str(int(it)) for it in sorted(doubted))]) + "\n"
 
 
-def wait(stream: TextIO) -> tuple[ResourceId, ...] | None:
-    """Wait for the word, and return its resources; None if the run is not wanted."""
+def read(stream: TextIO) -> tuple[ResourceId, ...] | None:
+    """Return the doubted resources; None if the watcher has closed the stream without the line."""
     words = stream.readline().split()
-    if not words or words[0] != _GO:
+    if not words or words[0] != _FIRST_WORD:
         return None
     return tuple(ResourceId(int(it)) for it in words[1:])

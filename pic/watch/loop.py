@@ -22,7 +22,6 @@ from pic.watch.inputs.approvals import PendingApprovals
 from pic.watch.inputs.connections import Connections
 from pic.watch.inputs.store import ObjectStore
 from pic.watch.leader import Leader
-from pic.watch.lookout import Lookout
 from pic.watch.monitor.alarm_events import AlarmEvents
 from pic.watch.monitor.alarms import Alarms
 from pic.watch.presence import Presence
@@ -96,7 +95,6 @@ class Loop:
     connections: Connections | None = None
     unready: Unready | None = None
     state: ScheduleState = field(default_factory=ScheduleState)
-    _lookout: Lookout = field(init=False)
     _alarms: Alarms = field(init=False)
     _leading: bool | None = field(default=None, init=False)
     _lease_problem: str = field(default="", init=False)
@@ -110,8 +108,7 @@ class Loop:
     _due_at: dict[str, float] = field(default_factory=dict, init=False)
 
     def __post_init__(self) -> None:
-        """Begin to look out for changes that make a run due."""
-        self._lookout = Lookout(self.store, self.evaluator.config.settings)
+        """Give the alarms and the journal the log of the loop."""
         self._alarms, self._journal = Alarms(self.log), Journal(self.log)
 
     def run(self) -> StopReason:
@@ -132,8 +129,7 @@ class Loop:
             reason = "the watcher has failed"
             raise
         finally:
-            # Also after an error: Python would wait for the threads that read their output.
-            self.runs.dismiss()
+            # Also after an error: Python would wait for the threads that read a child's output.
             if self.publisher:
                 self.publisher.stop()
             self._finish(reason)
@@ -253,7 +249,6 @@ class Loop:
             self.state = schedule.after_changes(
                 self.state, updates.first_change, updates.last_change
             )
-            self.state = schedule.with_outlook(self.state, self._lookout.look())
         for kind, is_synced in sorted(updates.synced.items()):
             self.health.synced(kind, ok=is_synced)
         if updates.contact_at is not None:
@@ -305,8 +300,6 @@ class Loop:
             self._plan_with(self.approvals)
 
     def _plan_with(self, approvals: PendingApprovals) -> None:
-        # A process that stands by was started with the earlier digests.
-        self.runs.dismiss()
         self.evaluator.acknowledge(approvals.digests)
         now = self.clock()
         self.state = schedule.after_changes(self.state, now, now)
@@ -356,25 +349,18 @@ class Loop:
         """Do what the schedule decides, and return when to decide again."""
         # A signal may come at any moment of a round, such as during the first evaluation.
         while not self.wakeup.stop_requested:
-            now = self.clock()
-            if schedule.wants_standby(self.state, now):
-                self.runs.stand_by()
-            else:
-                self.runs.dismiss()
-            decision = schedule.decide(self.state, now, self.intervals)
+            decision = schedule.decide(self.state, self.clock(), self.intervals)
             if decision.action is LoopAction.WAIT:
                 return decision.until
-            if decision.action is not LoopAction.EVALUATE:
+            if decision.action is LoopAction.RUN:
                 self._start_run()
-            # Also beside a run: the metrics need the plan, and the schedule needs the run's work.
-            if decision.action is not LoopAction.RUN:
+            else:
                 with memory.uncollected():
                     self._evaluate()
         return self.clock()
 
     def _evaluate(self, *, has_lists: bool = False) -> None:
         now = self.clock()
-        self._lookout.mark()
         is_resync = schedule.is_resync(self.state, now, self.intervals)
         try:
             if is_resync:
@@ -401,7 +387,7 @@ class Loop:
         if (seconds := self.evaluator.next_change) is not None:
             self.state = schedule.with_wake(self.state, now + seconds)
         # For metrics and health, a check that finds nothing to do is a run without changes.
-        if verdict.in_sync and not self.state.running:
+        if verdict.in_sync:
             self.health.run_ended(now, {"version": 1, "exitCode": 0})
             self._spend_approvals()
 
@@ -427,8 +413,7 @@ class Loop:
         if were_read:
             self.health.targets_read(self.evaluator.unread)
             self.health.sites_read(self.evaluator.sites_online)
-            run_follows = self.state.run_wanted or self.state.running
-            self._alarms.evaluated(self.evaluator.found, run_follows=run_follows)
+            self._alarms.evaluated(self.evaluator.found, run_follows=self.state.run_wanted)
             self.health.hosts_checked(self._alarms.values)
 
     def _report(self, plan: Plan, removals: int) -> None:
@@ -445,7 +430,7 @@ class Loop:
         self.log(logs.INFO, STARTING)
         self.state = schedule.after_run_start(self.state)
         self.health.run_started(now)
-        self.runs.start(now, self.evaluator.audit.run_started())
+        self.runs.start(now, self.evaluator.audit.doubted)
 
     def _log_problem(self, message: str) -> None:
         """Log a problem, unless it is still the last one."""

@@ -1,14 +1,13 @@
 """Decides when to evaluate the cluster and when to start a run. No I/O and no clock.
 
 After each change, and once the cluster has been quiet for a moment, the watcher evaluates: it plans
-in memory and compares. It starts a run, which is expensive, only if the evaluation found work,
-or if the changed objects alone show that there is some.
+in memory and compares. It starts a run, which is expensive, only if the evaluation found work.
 All times are seconds of one clock that never goes back.
 """
 
 import math
 from dataclasses import field, replace
-from enum import Enum, IntEnum
+from enum import Enum
 
 from pic.core.frozen import frozen
 from pic.settings.parse import Settings
@@ -24,17 +23,6 @@ class LoopAction(Enum):
     WAIT = "wait"
     EVALUATE = "evaluate"
     RUN = "run"
-    RUN_AND_EVALUATE = "run and evaluate"
-
-
-class Outlook(IntEnum):
-    """What the changed objects show without a plan."""
-
-    UNKNOWN = 0
-    # An Ingress of ours asks for something else.
-    LIKELY = 1
-    # Hosts are new, and none can go.
-    SURE = 2
 
 
 @frozen
@@ -154,8 +142,6 @@ class ScheduleState:
         suppression: The work for which no run starts.
         burst: The number of changes since the cluster was last quiet.
         settles_at: When the whole quiet period ends for the changes that were evaluated.
-        outlook: What the changes show that no evaluation includes.
-        ended_at: When the last run ended.
     """
 
     ready: bool = False
@@ -173,8 +159,6 @@ class ScheduleState:
     suppression: RunSuppression = RunSuppression()
     burst: float = 0
     settles_at: float = field(default=-NEVER, compare=False)
-    outlook: Outlook = Outlook.UNKNOWN
-    ended_at: float = field(default=-NEVER, compare=False)
 
 
 def with_wake(state: ScheduleState, at: float) -> ScheduleState:
@@ -189,8 +173,7 @@ def decide(state: ScheduleState, now: float, intervals: Intervals) -> Decision:
         return Decision(LoopAction.WAIT)
     evaluation = _next_evaluation(state, intervals)
     if now >= evaluation:
-        is_sure = _is_surely_due(state, now, intervals)
-        return Decision(LoopAction.RUN_AND_EVALUATE if is_sure else LoopAction.EVALUATE)
+        return Decision(LoopAction.EVALUATE)
     # A run should include a change that has just come, so the evaluation of the change comes first.
     start = state.earliest_run if state.run_wanted and state.first_change is None else NEVER
     if state.verdict.removes:
@@ -201,22 +184,6 @@ def decide(state: ScheduleState, now: float, intervals: Intervals) -> Decision:
     return Decision(LoopAction.WAIT, min(evaluation, start))
 
 
-def _is_surely_due(state: ScheduleState, now: float, intervals: Intervals) -> bool:
-    """Say whether an evaluation could only confirm that a run starts now."""
-    return (
-        state.outlook is Outlook.SURE
-        and wants_standby(state, now)
-        and not state.verdict.removes
-        and not state.verdict.refusal
-        # Time alone may remove a host.
-        and not is_resync(state, now, intervals)
-        # The last run may have deployed a change that came before its end, and the outlook
-        # leaves out what a failed evaluation has seen.
-        and state.first_change is not None
-        and state.first_change > max(state.ended_at, state.paused_until)
-    )
-
-
 def is_idle(state: ScheduleState, now: float) -> bool:
     """Say whether the watcher is ready, no change waits, and no run goes on or may start."""
     if not state.ready or state.running:
@@ -224,13 +191,6 @@ def is_idle(state: ScheduleState, now: float) -> bool:
     if state.run_wanted and now >= state.earliest_run:
         return False
     return state.first_change is None
-
-
-def wants_standby(state: ScheduleState, now: float) -> bool:
-    """Say whether a run is near enough for its process to stand by."""
-    if state.running or not state.ready or now < max(state.earliest_run, state.paused_until):
-        return False
-    return state.run_wanted or (state.outlook > Outlook.UNKNOWN and not state.suppression.refusal)
 
 
 def _next_evaluation(state: ScheduleState, intervals: Intervals) -> float:
@@ -257,12 +217,6 @@ def after_changes(state: ScheduleState, first: float, last: float) -> ScheduleSt
     """Return the state after changes of which the first and the last came at these times."""
     oldest = first if state.first_change is None else min(first, state.first_change)
     return replace(state, first_change=oldest, last_change=max(last, state.last_change))
-
-
-def with_outlook(state: ScheduleState, outlook: Outlook) -> ScheduleState:
-    """Return the state with what all changes since the last evaluation show."""
-    # A process that stands by stays until the evaluation, or a burst could start one after another.
-    return replace(state, outlook=max(outlook, min(state.outlook, Outlook.LIKELY)))
 
 
 def with_burst(
@@ -313,12 +267,11 @@ def after_evaluation(
     return replace(
         state,
         first_change=None,
-        outlook=Outlook.UNKNOWN,
         evaluated_at=now,
         settles_at=_quiet_end(state, intervals.quiet, intervals),
         resynced_at=now if resync else state.resynced_at,
         verdict=verdict,
-        run_wanted=not verdict.in_sync and not suppressed and not state.running,
+        run_wanted=not verdict.in_sync and not suppressed,
         # A change may come before the retry. Its evaluation leaves the retry in place.
         retry_at=NEVER if now >= state.retry_at else state.retry_at,
         suppression=RunSuppression() if verdict.in_sync else state.suppression,
@@ -339,7 +292,7 @@ def after_failed_evaluation(
 
 def after_run_start(state: ScheduleState) -> ScheduleState:
     """Return the state after a run has started."""
-    return replace(state, running=True, run_wanted=False, retry_at=NEVER, outlook=Outlook.UNKNOWN)
+    return replace(state, running=True, run_wanted=False, retry_at=NEVER)
 
 
 def after_run_end(
@@ -352,7 +305,6 @@ def after_run_end(
     idle = replace(
         state,
         running=False,
-        ended_at=now,
         earliest_run=-NEVER,
         retry_at=NEVER,
         failures=0,

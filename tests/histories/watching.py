@@ -25,7 +25,7 @@ _KILLED, _HELD = -9, 8
 
 
 class _Runs(InlineRuns):
-    """Lets the world deploy, with the watcher's word on the standard input of `pic up`."""
+    """Lets the world deploy, with the watcher's line on the standard input of `pic up`."""
 
     def __init__(self, site, deploy):
         super().__init__(None, None)
@@ -47,7 +47,7 @@ class _Runs(InlineRuns):
 
     def deploy(self, doubted):
         self.count += 1
-        with self._site.as_child(standby.VARIABLE, standby.go(doubted).encode()):
+        with self._site.as_child(standby.VARIABLE, standby.encode(doubted).encode()):
             return self._deploy()
 
 

@@ -33,14 +33,11 @@ class Ticks:
 
 
 class InlineRuns(Runs):
-    """Plans as `pic up` does with the watcher's word, and writes only the hosts that change."""
+    """Plans as `pic up` does for a watcher, and writes only the hosts that change."""
 
     def __init__(self, stack, transport):
         super().__init__(lambda _: (), {}, lambda *_: None, lambda: None)
         self.stack, self.transport, self.report, self.count = stack, transport, None, 0
-
-    def stand_by(self):
-        """Start no process."""
 
     def start(self, _, doubted=()):
         read_options = ReadOptions(resources=dict.fromkeys(doubted, DetailLevel.SETTINGS))

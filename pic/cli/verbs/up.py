@@ -83,7 +83,7 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Deploy, and write the file of `--report` however that ends."""
-    doubted = _stand_by() if environment.get(standby.VARIABLE) else ()
+    doubted = _read_from_watcher() if environment.get(standby.VARIABLE) else ()
     if doubted is None:
         return 0
     mode = ReadMode.COMPARE if options.full else ReadMode.PLAN
@@ -115,12 +115,13 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     return code
 
 
-def _stand_by() -> tuple[ResourceId, ...] | None:
-    """Load what a deployment needs, and return the watcher's word as `standby.wait` does."""
+def _read_from_watcher() -> tuple[ResourceId, ...] | None:
+    """Return the resources that the watcher doubts; None if it does not want the run."""
     from pic.cli.deploy import deployment  # noqa: PLC0415 - as in `up`
 
+    # A watcher starts a run only if there is work, so the engine's modules will be needed.
     deployment.import_ahead()
-    return standby.wait(sys.stdin)
+    return standby.read(sys.stdin)
 
 
 def up(

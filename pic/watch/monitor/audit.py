@@ -44,7 +44,6 @@ class Audit:
     _faulty: Collection[str] = field(default=(), init=False)
     _changing: Collection[str] = field(default=(), init=False)
     _unsettled: Collection[str] = field(default=(), init=False)
-    _given: frozenset[ResourceId] = field(default=frozenset(), init=False)
     _rotation: Rotation = field(default_factory=Rotation, init=False)
     _reader: HostReader | None = field(default=None, init=False)
     _requests_left: int = field(default=0, init=False)
@@ -106,20 +105,13 @@ class Audit:
             self._end_turn()
             self._spend_the_rest()
 
-    def run_started(self) -> frozenset[ResourceId]:
-        """Return the resources that this run has to read."""
-        self._given = self.doubted
-        return self.doubted
-
     def run_ended(self, *, has_deployed: bool) -> None:
         """Forget what the run has outdated. A doubt stays until a run has dealt with it."""
         self._was_deployed = has_deployed
-        # An evaluation beside the run may have raised doubts that the run has never heard of.
-        untold = self.doubted - self._given
         for resource, question in self._questions.items():
             if question.row.host in self._unsettled:
                 self.recent.pop(resource, None)
-            if has_deployed and question.row.host in self._changing and resource not in untold:
+            if has_deployed and question.row.host in self._changing:
                 self.readings.pop(resource, None)
 
     def leader_changed(self) -> None:

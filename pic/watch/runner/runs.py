@@ -1,6 +1,5 @@
 """Starts runs, one at a time, limits their duration, stops them, and reads their reports."""
 
-import math
 import subprocess
 import tempfile
 from collections.abc import Callable, Collection, Mapping, Sequence
@@ -35,7 +34,7 @@ class RunLimits:
 
 @dataclass
 class _Run:
-    """The current run, or the process that stands by for the next one.
+    """The current run.
 
     Attributes:
         folder: The folder of its report.
@@ -45,7 +44,7 @@ class _Run:
 
     process: ChildProcess
     folder: "tempfile.TemporaryDirectory[str]"
-    deadline: float = math.inf
+    deadline: float
     interrupted: bool = False
 
 
@@ -65,39 +64,20 @@ class Runs:
     wake: Callable[[], None]
     limits: RunLimits = field(default_factory=RunLimits)
     _run: _Run | None = field(default=None, init=False)
-    _standby: _Run | None = field(default=None, init=False)
 
     @property
     def running(self) -> bool:
         """A run has started, and `check` has not returned its report yet."""
         return self._run is not None
 
-    def stand_by(self) -> None:
-        """Start the process of the next run, unless there is one. It only loads its modules."""
-        self._standby = self._standby or self._spawn()
-
-    def dismiss(self) -> None:
-        """End the process that stands by, if there is one."""
-        if run := self._standby:
-            self._standby = None
-            run.process.terminate()
-            run.folder.cleanup()
-
     def start(self, now: float, doubted: Collection[ResourceId] = ()) -> None:
         """Start a run, which reads these resources although the list shows no difference."""
-        if self._standby and self._standby.process.exit_code is not None:
-            self.dismiss()
-        self._run, self._standby = self._standby or self._spawn(), None
-        self._run.deadline = now + self.limits.run
-        self._run.process.tell(standby.go(doubted))
-
-    def _spawn(self) -> _Run:
         folder = tempfile.TemporaryDirectory(prefix="pic-run-")
         command = self.command(Path(folder.name) / REPORT_FILE)
         environment = {**self.environment, standby.VARIABLE: "1"}
-        return _Run(
-            ChildProcess(command, environment, self.log, self.wake, stdin=subprocess.PIPE), folder
-        )
+        process = ChildProcess(command, environment, self.log, self.wake, stdin=subprocess.PIPE)
+        self._run = _Run(process, folder, deadline=now + self.limits.run)
+        process.tell(standby.encode(doubted))
 
     def stop(self, now: float, reason: str) -> None:
         """Ask the run to stop, unless it was asked before."""

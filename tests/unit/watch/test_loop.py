@@ -62,20 +62,14 @@ class ScriptedRuns(Runs):
         super().__init__(lambda _: (), {}, lambda *_: None, lambda: None)
         self.events = log
         self.reports: list[RunReport] = []
-        self.is_running = self.stands_by = False
+        self.is_running = False
 
     @property
     def running(self) -> bool:
         return self.is_running
 
-    def stand_by(self) -> None:
-        self.stands_by = True
-
-    def dismiss(self) -> None:
-        self.stands_by = False
-
     def start(self, now: float, doubted=()) -> None:
-        self.stands_by, self.doubted = False, doubted
+        self.doubted = doubted
         self.events.append(("start", now))
         self.is_running = True
 

@@ -15,7 +15,6 @@ from pic.watch.schedule import (
     EvaluationResult,
     Intervals,
     LoopAction,
-    Outlook,
     RunSuppression,
     ScheduleState,
 )
@@ -321,45 +320,3 @@ def test_a_deletion_and_a_removal_wait_for_the_whole_period() -> None:
     assert schedule.decide(evaluated(after_burst(10), 10.1, DIFFERS), 10.1, LEADING) == Decision(
         RUN
     )
-
-
-# Runs that do not wait for the evaluation, and processes that stand by.
-
-NEW_HOST = schedule.with_outlook(changed(IDLE, 10.0), Outlook.SURE)
-
-
-def test_a_run_that_is_surely_due_waits_for_the_quiet_period_alone() -> None:
-    assert decide(NEW_HOST, 10.0) == Decision(WAIT, 12.0)
-    assert decide(NEW_HOST, 12.0) == Decision(LoopAction.RUN_AND_EVALUATE)
-
-
-@pytest.mark.parametrize(
-    ("fields", "stands_by"),
-    [
-        ({"outlook": Outlook.LIKELY}, True),
-        ({"verdict": EvaluationResult(in_sync=False, removes=True)}, True),
-        ({"verdict": EvaluationResult(in_sync=False, refusal="r")}, True),
-        ({"retry_at": 11.0}, True),
-        ({"ended_at": 11.0}, True),
-        ({"paused_until": 11.0}, True),
-        ({"outlook": Outlook.UNKNOWN}, False),
-        ({"earliest_run": 30.0}, False),
-        ({"suppression": RunSuppression("a", "r")}, False),
-    ],
-)
-def test_in_doubt_the_evaluation_comes_first(fields, stands_by) -> None:
-    state = replace(NEW_HOST, **fields)
-
-    assert decide(state, 12.0) == Decision(EVALUATE)
-    assert schedule.wants_standby(state, 12.0) is stands_by
-
-
-@pytest.mark.parametrize("fields", [{"ready": False}, {"running": True}])
-def test_nothing_starts_without_the_lease_or_beside_a_run(fields) -> None:
-    state = replace(NEW_HOST, **fields)
-
-    assert (decide(state, 12.0), schedule.wants_standby(state, 12.0)) == (Decision(WAIT), False)
-
-
-def test_a_later_change_ends_the_certainty_but_not_the_standby() -> None:
-    assert schedule.with_outlook(NEW_HOST, Outlook.UNKNOWN).outlook is Outlook.LIKELY

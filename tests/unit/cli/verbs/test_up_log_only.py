@@ -45,7 +45,7 @@ def test_a_warning_a_hold_and_a_new_host_are_one_record_each(capsys):
 
 @pytest.mark.usefixtures("eventful")
 def test_the_run_of_a_watcher_leaves_notices_and_holds_to_it(root, capsys, monkeypatch):
-    monkeypatch.setattr("sys.stdin", io.StringIO(standby.go()))
+    monkeypatch.setattr("sys.stdin", io.StringIO(standby.encode()))
 
     code, (created, _) = up(capsys, **{standby.VARIABLE: "1"})
 

@@ -277,16 +277,13 @@ def test_the_errors_of_one_bad_turn_end_with_the_next(stack):
     assert not watcher.evaluator.found.errors
 
 
-@pytest.mark.parametrize("is_told", [True, False])
-def test_a_doubt_outlasts_a_run_that_has_failed_or_has_begun_before_it(stack, is_told):
+def test_a_doubt_outlasts_a_run_that_has_failed(stack):
     watcher = watching(stack, ingress("web", HOST))
     move_path(stack)
     finish_turn(watcher)
     watcher.evaluator.evaluate()
-    if is_told:
-        watcher.audit.run_started()
 
-    watcher.audit.run_ended(has_deployed=not is_told)
+    watcher.audit.run_ended(has_deployed=False)
     watcher.evaluator.evaluate()
 
     assert watcher.audit.doubted == {stack.id_of()}

@@ -1,7 +1,6 @@
 """Tests that runs are started one at a time, stopped, killed, and that their reports are read."""
 
 import os
-import signal
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -13,6 +12,7 @@ import pytest
 
 from pic.core import logs
 from pic.core.errors import SettingsError
+from pic.model.resource_id import ResourceId
 from pic.run import standby
 from pic.watch.runner.run_report import RunReport
 from pic.watch.runner.runs import RunLimits, Runs
@@ -142,54 +142,27 @@ def test_a_wakeup_ends_the_next_wait() -> None:
         wakeup.wait(-1.0)
 
 
-LISTENS = """
-import os, pathlib, sys
-pathlib.Path(sys.argv[2]).write_text(f"{os.getpid()}\\n")
-print(os.getpid(), os.environ["PIC_STANDBY"], repr(sys.stdin.read()))
+LISTENS = f"""
+import os, sys
+print(os.environ["{standby.VARIABLE}"], repr(sys.stdin.read()))
 """
 
 
-def test_the_process_that_stands_by_becomes_the_run(tmp_path: Path) -> None:
+def test_a_run_is_told_of_its_watcher_and_of_the_doubted_resources(tmp_path: Path) -> None:
     with runs(LISTENS, tmp_path / "pid") as watched:
-        watched.runs.stand_by()
-        pid = pid_in(tmp_path / "pid")
-        watched.runs.stand_by()
-        was_running = watched.runs.running
-        watched.runs.start(500.0)
+        watched.runs.start(500.0, {ResourceId(12), ResourceId(3)})
         watched.report(501.0)
 
-    assert not was_running
-    assert watched.lines == [(logs.INFO, f"{pid} 1 'go\\n'")]
+    assert watched.lines == [(logs.INFO, "1 'go 3 12\\n'")]
 
 
-def test_a_dismissed_process_is_gone_and_was_no_run(tmp_path: Path) -> None:
-    with runs(LISTENS, tmp_path / "pid") as watched:
-        watched.runs.stand_by()
-        pid = pid_in(tmp_path / "pid")
-        watched.runs.dismiss()
-
-        assert is_gone(pid)
-        assert watched.runs.check(1.0) == (None, 1.0)
-    assert not any("go" in line for _, line in watched.lines)
-
-
-def test_a_process_that_died_on_standby_is_replaced(tmp_path: Path) -> None:
-    with runs(LISTENS, tmp_path / "pid") as watched:
-        watched.runs.stand_by()
-        os.kill(pid_in(tmp_path / "pid"), signal.SIGKILL)
-        watched.wakeup.wait(60.0)
-        watched.runs.start(0.0)
-
-        assert watched.report(1.0).exit_code == 0
-
-
-@pytest.mark.parametrize(("word", "code"), [("", 0), (standby.go(), SettingsError.exit_code)])
-def test_pic_up_on_standby_does_nothing_without_the_word(tmp_path: Path, word, code) -> None:
+@pytest.mark.parametrize(("line", "code"), [("", 0), (standby.encode(), SettingsError.exit_code)])
+def test_a_watched_run_does_nothing_without_its_line(tmp_path: Path, line, code) -> None:
     command = [sys.executable, "-m", "pic", "up", "--stack", "none", "--report", "run.json"]
     variables = {standby.VARIABLE: "1", "PYTHONPATH": str(Path(standby.__file__).parents[2])}
 
     ended = subprocess.run(
-        command, input=word, text=True, cwd=tmp_path, env=os.environ | variables, check=False
+        command, input=line, text=True, cwd=tmp_path, env=os.environ | variables, check=False
     )
 
-    assert (ended.returncode, (tmp_path / "run.json").exists()) == (code, bool(word))
+    assert (ended.returncode, (tmp_path / "run.json").exists()) == (code, bool(line))
