@@ -1,5 +1,7 @@
 """Turns the sources into claims, which is the first step of planning hosts."""
 
+from types import ModuleType
+
 from pic.model import names
 from pic.planning.hosts.claims import Claim, ClaimReader, Claims
 from pic.planning.hosts.rules import HostRules
@@ -7,7 +9,7 @@ from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources.selection import select
-from pic.settings import sources
+from pic.settings.parse import Settings
 
 
 def claims_of(
@@ -24,7 +26,7 @@ def claims_of(
     for unreadable in snapshot.unreadable:
         of_hosts += reader.of_unreadable(unreadable)
     # The routes claim last, because a detached one looks at the hosts that others have claimed.
-    for planner in reversed(list(sources.planners(settings))):
+    for planner in reversed(optional_planners(settings)):
         of_hosts += planner.claims_of(request, reader, inventory, notices)
     of_ports: list[Claim] = []
     if names.SERVICE in {it.kind for it in snapshot.ingresses + snapshot.unreadable}:
@@ -32,3 +34,21 @@ def claims_of(
 
         of_ports = ports.PortClaims(snapshot, settings, rules, inventory, reader, notices).all()
     return reader.result(of_hosts, of_ports)
+
+
+def optional_planners(settings: Settings) -> list[ModuleType]:
+    """Load the modules that plan the sources which `pic:sources` and `pic:controllers` add.
+
+    Each module has two functions. `claims_of` returns the claims of its sources. Once each host has
+    an owner, `whole_hosts` blocks the hosts that these sources cannot serve whole.
+    """
+    planners: list[ModuleType] = []
+    if settings.reads(names.HTTP_ROUTE):
+        from pic.planning.hosts.gateway import claiming as routes  # noqa: PLC0415 - few runs need it
+
+        planners.append(routes)
+    if settings.controllers:
+        from pic.planning.hosts.controllers import claiming as controllers  # noqa: PLC0415 - as above
+
+        planners.append(controllers)
+    return planners

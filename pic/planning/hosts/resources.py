@@ -10,6 +10,7 @@ from dataclasses import fields, replace
 from pic.model import names
 from pic.model.notices import Reason, Stop
 from pic.planning.desired import Desired, Refusal, by_source
+from pic.planning.hosts.claiming import optional_planners
 from pic.planning.hosts.claims import Claims, Contest
 from pic.planning.hosts.contests import settle
 from pic.planning.hosts.merge import MergedHost, Merger
@@ -20,7 +21,6 @@ from pic.planning.ownership import change_reasons
 from pic.planning.ownership.inventory import Inventory, left_behind_notices, repaired_label_notices
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import deletions
-from pic.settings import sources
 
 
 def desired(
@@ -83,7 +83,7 @@ def _hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterator[Mer
     contests = list(settle(claims.of_hosts, merger.inventory, request.memory, notices, detached))
     yield from (MergedHost(it) for it in contests if not it.claims)
     won: Iterable[Contest] = (it for it in contests if it.claims)
-    for planner in sources.planners(request.settings):
+    for planner in optional_planners(request.settings):
         won = planner.whole_hosts(won, claims.of_hosts, request.snapshot, notices)
     if request.settings.has_proxies:
         from pic.planning.hosts.proxies.exposure import ProxyExposure  # noqa: PLC0415 - few runs need it
