@@ -18,10 +18,10 @@ from pic.snapshot import snapshot_file
 from tests.histories import adapter, machine, replaying, steps
 from tests.histories.pairs import choosing
 from tests.histories.pairs.commits import Commit
-from tests.histories.site import PIHOLE_URL
-from tests.support import scenarios
+from tests.support import deployed_scenarios, scenarios
 
 MOST_EXPLAINED = 3
+UP = ["up", "--yes", "--report", "report.json"]
 NO_MANIFESTS = "{apiVersion: v1, kind: ConfigMap, metadata: {name: other, namespace: other}}"
 # A history reads mostly JSON. One of these commands runs before every second deployment.
 VIEWS = (
@@ -36,6 +36,7 @@ VIEWS = (
     "explain HOST --output json",
     "diff --output html",
     "snapshot",
+    "preview",
 )
 
 
@@ -106,18 +107,15 @@ def _scenario(path):
 def _deployed_scenario(path):
     """Return a job that deploys a scenario, which shows its register and its status."""
     scenario = scenarios.load(path)
-    objects = scenarios.raw_snapshot(scenario).objects
-    up = ["up", "--yes", "--report", "report.json"]
-    settings = {"resourceSchema": "targets", "events": False, **scenario["settings"]}
-    if "piholeUrl" in settings:
-        settings["piholeUrl"] = PIHOLE_URL
+    before, after = deployed_scenarios.objects(scenario)
+    first = [*before, UP] if before else []
+    commands = [["status"], ["preview"], UP, ["status", "--output", "json"], ["destroy", "--yes"]]
     return {
         "kind": "cluster",
         "stack": scenario.get("stack", "prod"),
-        "settings": settings,
+        "settings": deployed_scenarios.settings(scenario),
         "now": scenario.get("now", "2026-01-01T00:00:00Z"),
-        "objects": [{"kind": kind, **body} for kind in objects for body in objects[kind]],
-        "commands": [["status"], ["status", "--output", "json"], up, ["status"]],
+        "steps": [*first, *after, *commands],
     }
 
 
@@ -205,4 +203,6 @@ def _history(seed, number):
             if deployments % 2 == 0:
                 woven.append(next(views).replace("HOST", steps.full_name(host)).split())
         woven.append(step)
+    if number % 5 == 0:
+        woven.append(["destroy", "--yes"])
     return {"kind": "history", "steps": replaying.as_text(woven)}

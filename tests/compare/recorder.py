@@ -142,15 +142,16 @@ def recorded_site(folder, transcript):
 
 
 def record_cluster(job, folder, transcript):
-    """Run commands against a simulated cluster that has the given objects."""
+    """Run steps against simulated servers. A step is a command, or an object for the cluster."""
     with recorded_site(folder, transcript) as site:
         site.cluster.now = dt.datetime.fromisoformat(job["now"])
-        for body in job["objects"]:
-            metadata = body["metadata"]
-            key = body["kind"], metadata.get("namespace", ""), metadata["name"]
-            site.put(*key, body)["metadata"].update(metadata)
-        for words in job["commands"]:
-            site.ask(job["stack"], job["settings"], *words)
+        for step in job["steps"]:
+            if isinstance(step, list):
+                site.ask(job["stack"], job["settings"], *step)
+            else:
+                metadata = step["metadata"]
+                key = step["kind"], metadata.get("namespace", ""), metadata["name"]
+                site.put(*key, step)["metadata"].update(metadata)
 
 
 def record_history(job, folder, transcript):

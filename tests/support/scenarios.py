@@ -47,6 +47,7 @@ class Scenario(TypedDict, total=False):
         secrets: The Secrets that a run could get, each as the arguments of `secrets.secret`.
         now: The time of the reading.
         files: The fields of `FilesRead`, for an offline plan that says something about its files.
+        deployed: What a deployment leaves behind. See tests/scenarios/test_deployed.py.
     """
 
     what: str
@@ -62,6 +63,7 @@ class Scenario(TypedDict, total=False):
     secrets: list[dict[str, Any]]
     now: str
     files: dict[str, Any]
+    deployed: dict[str, Any]
     plan: dict[str, object]
 
 

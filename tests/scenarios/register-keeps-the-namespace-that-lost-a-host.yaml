@@ -1,0 +1,98 @@
+what: The register names the namespace that lost a host by an approved move, for as long as that namespace asks for
+  the host.
+area: register
+stack: prod
+settings:
+  registerNamespace: pic
+  stackId: 0a0a0a0a
+  tunnelNamespaces: .
+now: '2025-01-01T12:00:00Z'
+live: |
+  apiVersion: networking.k8s.io/v1
+  kind: Ingress
+  metadata:
+    name: web
+    namespace: shop
+    uid: uid-shop-web
+    creationTimestamp: '2024-01-01T00:00:00Z'
+  spec:
+    ingressClassName: pangolin
+    rules:
+    - host: a.example.net
+      http:
+        paths:
+        - {path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}
+  ---
+  apiVersion: networking.k8s.io/v1
+  kind: Ingress
+  metadata:
+    name: web
+    namespace: zoo
+    uid: uid-zoo-web
+    creationTimestamp: '2024-01-01T00:00:00Z'
+  spec:
+    ingressClassName: pangolin
+    rules:
+    - host: a.example.net
+      http:
+        paths:
+        - {path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}
+  ---
+  apiVersion: v1
+  kind: Service
+  metadata: {name: web, namespace: shop}
+  spec: {ports: [{name: http, port: 80}]}
+  ---
+  apiVersion: v1
+  kind: Service
+  metadata: {name: web, namespace: zoo}
+  spec: {ports: [{name: http, port: 80}]}
+  ---
+  apiVersion: tunnel.pangolin.io/v1alpha1
+  kind: PangolinTunnel
+  metadata: {name: default, namespace: shop}
+  status: {status: Ready}
+  ---
+  apiVersion: tunnel.pangolin.io/v1alpha1
+  kind: PangolinTunnel
+  metadata: {name: default, namespace: zoo}
+  status: {status: Ready}
+  ---
+  apiVersion: v1
+  kind: ConfigMap
+  metadata:
+    name: pic-prod-6
+    namespace: pic
+    labels: {pic.ingress.k8s.io/stack: pic.prod, pic.ingress.k8s.io/bucket: '6'}
+  data:
+    _bucket: '{"stack":"0a0a0a0a","serial":1}'
+    a.example.net: '{"namespace":"zoo","source":"Ingress/web","tunnel":"zoo/default","movedFrom":"shop","since":"2024-01-01T00:00:00Z","serial":1}'
+deployed:
+  status: {a.example.net: ready}
+  register:
+    a.example.net: {namespace: zoo, movedFrom: shop}
+plan:
+  version: 1
+  resources:
+  - host: a.example.net
+    namespace: zoo
+    name: pic-zoo-web-fcb366e9
+    owners:
+    - {namespace: zoo, name: web}
+    held: false
+    labels: {pic.ingress.k8s.io/name: web, pic.ingress.k8s.io/namespace: zoo, pic.ingress.k8s.io/stack: pic.prod,
+      pic.ingress.k8s.io/stack-id: 0a0a0a0a, pic.ingress.k8s.io/uid: uid-zoo-web}
+    spec:
+      enabled: true
+      name: a.example.net
+      protocol: http
+      tunnelRef: {name: default}
+      httpConfig: {domainName: example.net, subdomain: a, sso: false, blockAccess: false}
+      targets:
+      - {ip: web.zoo.svc.cluster.local, port: 80, method: http}
+  records: []
+  notices:
+  - level: Warning
+    reason: HostConflict
+    object: {kind: Ingress, namespace: shop, name: web}
+    host: a.example.net
