@@ -6,7 +6,7 @@ from types import SimpleNamespace
 from unittest.mock import patch
 
 from pic.planning.detail_levels import ReadMode, ReadOptions
-from pic.run import standby
+from pic.run import watched_run
 from pic.run.run_context import read_and_plan
 from pic.watch.inputs.approvals import PendingApprovals
 from pic.watch.monitor import audit
@@ -47,7 +47,7 @@ class _Runs(InlineRuns):
 
     def deploy(self, doubted):
         self.count += 1
-        with self._site.as_child(standby.VARIABLE, standby.encode(doubted).encode()):
+        with self._site.as_child(watched_run.VARIABLE, watched_run.encode(doubted).encode()):
             return self._deploy()
 
 

@@ -26,7 +26,7 @@ from pic.report.layout import blocks, groups
 from pic.report.plans import accounts
 from pic.report.plans import text as text_report
 from pic.report.plans.text import View
-from pic.run import plan_log, plan_steps, published_status, standby, write_record
+from pic.run import plan_log, plan_steps, published_status, watched_run, write_record
 from pic.run.plan_log import LogLine
 from pic.run.run_context import RunContext
 from pic.settings.targets import CAPABILITIES
@@ -55,7 +55,7 @@ class Output:
     @property
     def is_watched(self) -> bool:
         """Whether a watcher has started this run, and logs its notices."""
-        return self.log_only and bool(self.environment.get(standby.VARIABLE))
+        return self.log_only and bool(self.environment.get(watched_run.VARIABLE))
 
     @property
     def is_on_screen(self) -> bool:

@@ -15,7 +15,7 @@ from pic.model.notices import Level, Reason
 from pic.model.published import DetailLevel
 from pic.model.resource_id import ResourceId
 from pic.planning.detail_levels import ReadMode, ReadOptions
-from pic.run import standby
+from pic.run import watched_run
 from pic.run.run_context import RunContext
 from pic.settings.stack_file import stacks
 
@@ -83,7 +83,7 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Deploy, and write the file of `--report` however that ends."""
-    doubted = _read_from_watcher() if environment.get(standby.VARIABLE) else ()
+    doubted = _read_from_watcher() if environment.get(watched_run.VARIABLE) else ()
     if doubted is None:
         return 0
     mode = ReadMode.COMPARE if options.full else ReadMode.PLAN
@@ -121,7 +121,7 @@ def _read_from_watcher() -> tuple[ResourceId, ...] | None:
 
     # A watcher starts a run only if there is work, so the engine's modules will be needed.
     deployment.import_ahead()
-    return standby.read(sys.stdin)
+    return watched_run.read(sys.stdin)
 
 
 def up(

@@ -10,7 +10,7 @@ from pic.core import logs
 from pic.core.frozen import frozen
 from pic.core.logs import Log
 from pic.model.resource_id import ResourceId
-from pic.run import standby
+from pic.run import watched_run
 from pic.watch.runner import run_report
 from pic.watch.runner.child_process import ChildProcess
 from pic.watch.runner.run_report import RunReport
@@ -74,10 +74,10 @@ class Runs:
         """Start a run, which reads these resources although the list shows no difference."""
         folder = tempfile.TemporaryDirectory(prefix="pic-run-")
         command = self.command(Path(folder.name) / REPORT_FILE)
-        environment = {**self.environment, standby.VARIABLE: "1"}
+        environment = {**self.environment, watched_run.VARIABLE: "1"}
         process = ChildProcess(command, environment, self.log, self.wake, stdin=subprocess.PIPE)
         self._run = _Run(process, folder, deadline=now + self.limits.run)
-        process.tell(standby.encode(doubted))
+        process.tell(watched_run.encode(doubted))
 
     def stop(self, now: float, reason: str) -> None:
         """Ask the run to stop, unless it was asked before."""

@@ -5,7 +5,7 @@ import io
 import pytest
 
 from pic.engine.outcome.events import Outcome
-from pic.run import standby
+from pic.run import watched_run
 from pic.watch.runner import run_report
 from tests.support.api import fill_cluster, ingress, live_object
 from tests.support.deployed import urn
@@ -45,9 +45,9 @@ def test_a_warning_a_hold_and_a_new_host_are_one_record_each(capsys):
 
 @pytest.mark.usefixtures("eventful")
 def test_the_run_of_a_watcher_leaves_notices_and_holds_to_it(root, capsys, monkeypatch):
-    monkeypatch.setattr("sys.stdin", io.StringIO(standby.encode()))
+    monkeypatch.setattr("sys.stdin", io.StringIO(watched_run.encode()))
 
-    code, (created, _) = up(capsys, **{standby.VARIABLE: "1"})
+    code, (created, _) = up(capsys, **{watched_run.VARIABLE: "1"})
 
     report = run_report.read((root / "report.json").read_text(), code)
     assert created["host"] == OTHER

@@ -13,7 +13,7 @@ import pytest
 from pic.core import logs
 from pic.core.errors import SettingsError
 from pic.model.resource_id import ResourceId
-from pic.run import standby
+from pic.run import watched_run
 from pic.watch.runner.run_report import RunReport
 from pic.watch.runner.runs import RunLimits, Runs
 from pic.watch.wakeup import Wakeup
@@ -144,7 +144,7 @@ def test_a_wakeup_ends_the_next_wait() -> None:
 
 LISTENS = f"""
 import os, sys
-print(os.environ["{standby.VARIABLE}"], repr(sys.stdin.read()))
+print(os.environ["{watched_run.VARIABLE}"], repr(sys.stdin.read()))
 """
 
 
@@ -156,10 +156,15 @@ def test_a_run_is_told_of_its_watcher_and_of_the_doubted_resources(tmp_path: Pat
     assert watched.lines == [(logs.INFO, "1 'go 3 12\\n'")]
 
 
-@pytest.mark.parametrize(("line", "code"), [("", 0), (standby.encode(), SettingsError.exit_code)])
+@pytest.mark.parametrize(
+    ("line", "code"), [("", 0), (watched_run.encode(), SettingsError.exit_code)]
+)
 def test_a_watched_run_does_nothing_without_its_line(tmp_path: Path, line, code) -> None:
     command = [sys.executable, "-m", "pic", "up", "--stack", "none", "--report", "run.json"]
-    variables = {standby.VARIABLE: "1", "PYTHONPATH": str(Path(standby.__file__).parents[2])}
+    variables = {
+        watched_run.VARIABLE: "1",
+        "PYTHONPATH": str(Path(watched_run.__file__).parents[2]),
+    }
 
     ended = subprocess.run(
         command, input=line, text=True, cwd=tmp_path, env=os.environ | variables, check=False
