@@ -22,7 +22,7 @@ from pic.planning.ownership.memory import USABLE, Memory
 
 
 class ReadMode(Enum):
-    """What a run reads for.
+    """What a run needs the live hosts for. This sets the least that it reads of each host.
 
     PLAN: To deploy or to review a change.
     WATCH: To see whether a run is due. The deep read of `pic:deepReadHours` is left to that run.
@@ -39,7 +39,7 @@ class ReadMode(Enum):
     REPORT = auto()
 
 
-_LEAST_LEVEL = {
+_MINIMUM_LEVEL = {
     ReadMode.PLAN: DetailLevel.LIST,
     ReadMode.WATCH: DetailLevel.LIST,
     ReadMode.REFRESH: DetailLevel.RULES,
@@ -50,7 +50,7 @@ _LEAST_LEVEL = {
 
 @frozen
 class ReadOptions:
-    """The mode of a run, and the single resources of which it needs more than that."""
+    """How much a run reads: a mode for all hosts, and higher detail levels for single resources."""
 
     mode: ReadMode = ReadMode.PLAN
     resources: Mapping[ResourceId, DetailLevel] = field(default_factory=dict)
@@ -59,16 +59,18 @@ class ReadOptions:
 def what_to_read(
     snapshot: Snapshot, plan: Plan, memory: Memory, read_options: ReadOptions
 ) -> list[Question]:
-    """Return a question for each resource of which the list does not show enough.
+    """Return the resources of which a plan needs more than Pangolin's list shows, and how much.
 
-    An answer may change the plan, so a run asks again until it has all answers.
+    A `Question` names a resource and a detail level. An answer may change the plan, so a run calls
+    this again until it has all answers.
     """
     published = snapshot.published
     if published is None:
         return []
-    least = _LEAST_LEVEL[read_options.mode]
+    minimum = _MINIMUM_LEVEL[read_options.mode]
+    # `due` says that the periodic detailed read of all hosts is due.
     if published.due and read_options.mode is not ReadMode.WATCH:
-        least = max(least, DetailLevel.SETTINGS)
+        minimum = max(minimum, DetailLevel.SETTINGS)
 
     rows = {row.id: row for row in published.resources}
     hosts = _PlannedHosts(plan, memory)
@@ -78,7 +80,7 @@ def what_to_read(
             continue
         level = read_options.resources.get(live.published, DetailLevel.LIST)
         if memory.kind_of(live) in USABLE:
-            level = max(level, least, hosts.level_needed(live))
+            level = max(level, minimum, hosts.level_needed(live))
         if level < DetailLevel.SETTINGS and (live.port or live.policy.private):
             continue  # the list shows all the protection that these can have
         if level > DetailLevel.LIST:
@@ -87,28 +89,27 @@ def what_to_read(
 
 
 class _PlannedHosts:
-    """Says what a plan depends on, for each live resource of the stack."""
+    """Looks up how much a plan has to know about each live resource of the stack."""
 
     def __init__(self, plan: Plan, memory: Memory) -> None:
         self._plan, self._memory = plan, memory
         self._parts: dict[Access, Access] = {}
         self._resources = {it.host: it for it in plan.resources}
         # The digests of these changes name protection that the list does not show.
-        self._judged = {it.host for it in plan.held if it.verdict is Verdict.WEAKENED}
+        self._weakened = {it.host for it in plan.held if it.verdict is Verdict.WEAKENED}
         self._contested = {it.host for it in plan.notices if it.reason is Reason.HOST_CONFLICT}
 
     def level_needed(self, live: LiveResource) -> DetailLevel:
-        """Return how much of a resource has to be read for the plan to be right."""
+        """Return the detail level at which to read a live resource, so that the plan is right."""
         planned = self._resources.get(live.host)
         if live.offered:
-            return DetailLevel.WHOLE  # a take-over reports what stays
+            return DetailLevel.WHOLE  # a take-over reports the settings that it keeps
         if planned and _replaces_whitelist_with_sso(planned, live):
             return DetailLevel.WHOLE  # roles and users that others have set begin to count
         if not self._memory.is_confirmed(live.host):
-            return (
-                DetailLevel.SETTINGS
-            )  # the register is written first, and Pangolin may have refused
-        if planned and not self._is_settled(planned, live):
+            # The register is written first, and Pangolin may have refused the write.
+            return DetailLevel.SETTINGS
+        if planned and not self._can_trust_register(planned, live):
             return DetailLevel.SETTINGS
         if planned is None:
             return DetailLevel.PROTECTION  # the last chance to see what others have set
@@ -117,7 +118,7 @@ class _PlannedHosts:
         return DetailLevel.RULES if is_restricted else DetailLevel.LIST
 
     def managed_parts(self, live: LiveResource) -> Access:
-        """Return the access that pic has set, that it plans, or that a held change asks for."""
+        """Return the access settings of a host that pic has set, plans, or holds for approval."""
         parts = NO_ACCESS
         if entry := self._memory.register.hosts.get(live.host):
             parts = entry.access
@@ -126,14 +127,18 @@ class _PlannedHosts:
         # The audit keeps a question for each host, and most of them ask for the same parts.
         return self._parts.setdefault(parts, parts)
 
-    def _is_settled(self, planned: Resource, live: LiveResource) -> bool:
-        """Say whether register, list and plan agree on a host, and nothing puts that in doubt."""
+    def _can_trust_register(self, planned: Resource, live: LiveResource) -> bool:
+        """Say whether the register's entry for a host can stand in for reading the host in detail.
+
+        That needs the register, Pangolin's list and the plan to agree, and the host to be neither
+        held nor contested.
+        """
         entry = self._memory.register.hosts.get(planned.host)
         if entry is None or entry.form != form(planned.spec) or live.key != planned.key:
             return False
         if planned.held:
-            return False  # it is declared as it is, so all of it has to be known
-        if planned.host in self._judged or planned.host in self._contested:
+            return False  # a held host is declared in its live form, so pic must know all of it
+        if planned.host in self._weakened or planned.host in self._contested:
             return False
         policy = live.policy
         if policy.shared or policy.unread(Part.BLOCKED):
@@ -144,6 +149,7 @@ class _PlannedHosts:
 
 
 def _replaces_whitelist_with_sso(planned: Resource, live: LiveResource) -> bool:
+    """Say whether the plan turns SSO on for a host that now has an email whitelist and no SSO."""
     if not planned.spec.http.sso:
         return False
     return live.policy.emails is not None and not live.policy.sso

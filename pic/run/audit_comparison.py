@@ -9,8 +9,7 @@ from dataclasses import replace
 
 from pic.core.frozen import frozen
 from pic.model import unmanaged
-from pic.model.plan import LiveResource
-from pic.model.policy import AccessPolicy, Part
+from pic.model.policy import Part
 from pic.model.published import DetailLevel, HostReading, PublicResource
 from pic.model.resource_id import ResourceId
 from pic.run.run_context import RunContext, read_in_detail, with_readings
@@ -20,12 +19,13 @@ Readings = Mapping[ResourceId, HostReading]
 
 @frozen
 class AuditComparison:
-    """One plan, with two views of what is live.
+    """One plan, compared with the live hosts both without and with the audit's readings.
 
     Attributes:
-        planned: With no more than the next run reads.
-        observed: With the best reading of each host, for reports.
-        doubted: What the next run has to read although the list shows no difference.
+        planned: The context with only those details that the next run will read.
+        observed: The context with the most detailed reading of each host, for reports.
+        doubted: The resources that the next run has to read, although Pangolin's list shows no
+            difference.
     """
 
     planned: RunContext
@@ -34,12 +34,12 @@ class AuditComparison:
 
 
 def compare(planned: RunContext, earlier: Readings) -> AuditComparison:
-    """Lay earlier readings over a context, and plan again if they put a host in doubt."""
+    """Compare a plan with the audit's earlier readings, and read each doubted host again."""
     observed = with_readings(planned, _best_readings(planned, earlier))
     doubted = _doubted(planned, observed)
     if not doubted:
         return AuditComparison(planned, observed)
-    del observed  # the watcher keeps its peak of memory, and a second plan follows
+    del observed  # Two contexts at once would raise the watcher's peak of memory.
     planned = read_in_detail(planned, doubted, DetailLevel.SETTINGS)
     return AuditComparison(
         planned, with_readings(planned, _best_readings(planned, earlier)), doubted
@@ -47,7 +47,10 @@ def compare(planned: RunContext, earlier: Readings) -> AuditComparison:
 
 
 def _doubted(planned: RunContext, observed: RunContext) -> frozenset[ResourceId]:
-    """Return the resources that a run has to repair, or whose new protection it has to note."""
+    """Return the resources in which the audit has found something that the plan did not expect.
+
+    That is a difference from the plan, or a change of the protection that others have set.
+    """
     if observed is planned:
         return frozenset()
     differing = {it.live.published for it in observed.changes.updated}
@@ -58,19 +61,15 @@ def _doubted(planned: RunContext, observed: RunContext) -> frozenset[ResourceId]
         assumed = as_planned.get(live.published)
         if assumed is None or live.unread or live.host not in entries:
             continue
-        if live.published in differing or _others_differ(
-            live, assumed, entries[live.host].declared
-        ):
+        own = entries[live.host].declared
+        others_differ = unmanaged.of(live.policy, own) != unmanaged.of(assumed.policy, own)
+        if live.published in differing or others_differ:
             doubted.add(live.published)
     return frozenset(doubted)
 
 
-def _others_differ(live: LiveResource, assumed: LiveResource, own: AccessPolicy) -> bool:
-    return unmanaged.of(live.policy, own) != unmanaged.of(assumed.policy, own)
-
-
 def _best_readings(planned: RunContext, earlier: Readings) -> Readings:
-    """Return the plan's own readings, and each deeper one that nothing contradicts."""
+    """Return one reading for each resource: the audit's if it is more detailed and still fits."""
     published = planned.snapshot.published
     if published is None:
         return {}
@@ -85,25 +84,28 @@ def _best_readings(planned: RunContext, earlier: Readings) -> Readings:
 
 
 def _is_same_row(old: PublicResource, new: PublicResource) -> bool:
+    """Say whether a resource's row in Pangolin's list is unchanged, apart from its health."""
     return old == new or _without_health(old) == _without_health(new)
 
 
 def _without_health(row: PublicResource) -> PublicResource:
-    # It changes by itself, and reports take it from the newest list.
+    """Return a row of Pangolin's list with the health of each target cleared."""
+    # The health of a target changes by itself, and reports take it from the newest list.
     return replace(row, targets=tuple(replace(it, health="") for it in row.targets))
 
 
-def _agree(deep: HostReading, shallow: HostReading) -> bool:
-    """Say whether two readings are equal in all that both have asked for."""
-    if deep.policy is None or shallow.policy is None:
+def _agree(detailed: HostReading, brief: HostReading) -> bool:
+    """Say whether a detailed and a brief reading of a resource agree in all that both cover."""
+    if detailed.policy is None or brief.policy is None:
         return False
-    if shallow.question.level >= DetailLevel.SETTINGS and _settings(deep) != _settings(shallow):
+    if brief.question.level >= DetailLevel.SETTINGS and _settings(detailed) != _settings(brief):
         return False
-    asked = set(Part) - shallow.policy.remembered
-    return deep.policy.taking(shallow.policy, asked) == deep.policy
+    asked = set(Part) - brief.policy.remembered
+    return detailed.policy.taking(brief.policy, asked) == detailed.policy
 
 
 def _settings(reading: HostReading) -> object:
+    """Return the parts of a reading that only the detail level SETTINGS shows, for a comparison."""
     if reading.detail is None:
         return reading.problem
     return reading.problem, reading.detail.targets, reading.detail.access

@@ -20,7 +20,7 @@ from pic.settings.stack_file import PROJECT
 
 @frozen
 class Comparison:
-    """The cluster with a branch laid over it, and what should then exist.
+    """The plan for the cluster with a branch's files applied, and what its review needs.
 
     Attributes:
         notices_before: The notices that the cluster has without the branch. The review hides them.
@@ -34,19 +34,18 @@ class Comparison:
     outside: tuple[OutsideExposure, ...] = ()
 
     def replanned(self, context: RunContext) -> "Comparison":
-        """Return the comparison with the plan that the state of the stack has completed."""
+        """Return the comparison with the context of a final plan, if that has other changes."""
         before, changes = self.context.changes, context.changes
-        if self.notices_before is not None and _empties(context.snapshot, changes):
+        if self.notices_before is not None and _deletes_all_sources(context.snapshot, changes):
             changes = replace(changes, no_host_survives=True)
         if changes == before:
             return self
-        remarks = [it for it in context.config.remarks if it not in context.plan.notices]
-        plan = stack_config.with_remarks(context.plan, tuple(remarks))
+        plan = stack_config.with_remarks(context.plan, context.config.remarks)
         return replace(self, context=replace(context, plan=plan, changes=changes))
 
     @property
     def review(self) -> Review:
-        """The review, with what the guard refuses."""
+        """The review of the changes, with the guard's refusals and only the branch's notices."""
         changes, settings = self.context.changes, self.context.settings
         review = reviews.build(
             StackRef(PROJECT, self.stack),
@@ -68,7 +67,7 @@ class Comparison:
 
 
 def compare(stack: str, config: StackConfig, sources: Sources) -> Comparison:
-    """Read the cluster or its snapshot file, lay the branch over it, and plan.
+    """Return the plan for the cluster, or its snapshot file, with a branch's files applied.
 
     Raises:
         SettingsError: Files cannot be read, or do not fit the flags.
@@ -82,15 +81,16 @@ def compare(stack: str, config: StackConfig, sources: Sources) -> Comparison:
     notices = set(config.remarks)
     for raw in proposal.before:
         notices.update(gather(config, replace(after, snapshot=readers.assembled(raw))).plan.notices)
-    if _empties(context.snapshot, context.changes):
+    if _deletes_all_sources(context.snapshot, context.changes):
         context = replace(context, changes=replace(context.changes, no_host_survives=True))
     return Comparison(stack, context, frozenset(notices), proposal.outside)
 
 
-def _empties(snapshot: Snapshot, changes: Changes) -> bool:
-    """Say whether a branch deletes the Ingresses of every host, so that Kubernetes deletes all.
+def _deletes_all_sources(snapshot: Snapshot, changes: Changes) -> bool:
+    """Say whether no host is planned, and the branch deletes the Ingresses of a removed host.
 
-    A run on the cluster takes such deletions as they are. A branch may only have lost its files.
+    Kubernetes would then delete the hosts by itself, and a deployment would accept that. A review
+    refuses it, because the branch may have lost its files by mistake.
     """
     uids = {ingress.uid for ingress in snapshot.ingresses}
     return not changes.planned_count and any(

@@ -1,4 +1,4 @@
-"""Gathers what an explanation is about: a context, and the state of each live host."""
+"""Gathers what `pic explain` and the page need: a run context, and each live host's status."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
@@ -24,11 +24,13 @@ from pic.settings.kinds import RESOURCE, SERVICE
 
 @dataclass(frozen=True)
 class StackStatus:
-    """What the question is asked about, and what the operator says about each object.
+    """The context of a run, with the status of each live host of the stack.
 
     Attributes:
-        objects: As in `published_status.report`, like `by_plan`.
-        is_recorded: Whether it was read from a snapshot file.
+        rows: The status of each live host, by the namespace and name of its object.
+        objects: The live PangolinResources, with their status.
+        by_plan: Whether a row also reports what its host lacks of the plan.
+        is_recorded: Whether the context was read from a snapshot file.
     """
 
     context: RunContext
@@ -43,17 +45,17 @@ class StackStatus:
         return Chains(self.context.snapshot, self.context.settings, self.endpoints)
 
     def row(self, explained: Explanation) -> StatusRow | None:
-        """Return what the operator says about the object of a host; None for nothing."""
+        """Return the status row of an explained host; None if the host is not live."""
         return self.rows.get(explained.live.key) if explained.live else None
 
     def chain(self, explained: Explanation) -> list[Step]:
-        """Return the steps of a request to a host."""
+        """Return the steps that a request takes on its way to a host's backend, with problems."""
         row = self.row(explained)
         steps = self._chains.of(explained, row.problems if row else None)
         return [as_recorded(it) for it in steps] if self.is_recorded else steps
 
     def state_json(self, explained: Explanation) -> Mapping[str, object] | None:
-        """Return the row of a host as a part of an explanation's JSON."""
+        """Return the status of a host for the JSON of its explanation; None without a status."""
         row = self.row(explained)
         if row is None:
             return None
@@ -62,7 +64,7 @@ class StackStatus:
 
 
 def read(config: StackConfig, sources: Sources) -> StackStatus:
-    """Read the cluster, a snapshot file or manifest files, and plan.
+    """Read the cluster, a snapshot file or manifest files, and return the plan with the status.
 
     Raises:
         SettingsError: Files cannot be read, or do not fit the flags.
@@ -71,8 +73,8 @@ def read(config: StackConfig, sources: Sources) -> StackStatus:
     if sources.offline:
         return StackStatus(gather(config, sources, FullDecisionLog))
     after, _, live = sources.proposed(config.settings)
-    # A host lacks nothing that only a branch asks for.
     objects = live.objects.get(RESOURCE, ())
+    # A live host is not at fault for lacking what only a branch asks for.
     stack_status = status_of(
         gather(config, after, FullDecisionLog), objects, by_plan=not sources.branch
     )
@@ -82,26 +84,29 @@ def read(config: StackConfig, sources: Sources) -> StackStatus:
 
 
 def with_endpoints(stack_status: StackStatus, services: Sequence[Raw]) -> StackStatus:
-    """List the endpoints of all Services, once for all hosts."""
+    """Return the stack's status with the endpoints of all Services, read once for all hosts."""
     context = stack_status.context
     endpoints = endpoint_slices.read(context.transport, context.settings, services)
     return replace(stack_status, endpoints=endpoints)
 
 
 def status_of(context: RunContext, objects: Sequence[Raw], *, by_plan: bool = True) -> StackStatus:
-    """Return a context with the state of its hosts."""
+    """Return a context with the status row of each of its live hosts. No I/O."""
     report = published_status.report(context, objects, by_plan=by_plan)
     return StackStatus(context, {row.key: row for row in report.rows}, objects, by_plan)
 
 
 def with_all_access(stack_status: StackStatus, explained: Iterable[Explanation]) -> StackStatus:
-    """Read every way into some hosts, by several requests for each that is in Pangolin itself."""
+    """Return the stack's status after reading all access settings of the explained hosts.
+
+    This takes several requests to the Integration API for each host.
+    """
     ids = frozenset(it.live.published for it in explained if it.live and it.live.published)
     if not ids:
         return stack_status
     context = read_in_detail(stack_status.context, ids, DetailLevel.WHOLE)
-    deeper = status_of(context, stack_status.objects, by_plan=stack_status.by_plan)
-    return replace(stack_status, context=context, rows=deeper.rows)
+    detailed = status_of(context, stack_status.objects, by_plan=stack_status.by_plan)
+    return replace(stack_status, context=context, rows=detailed.rows)
 
 
 def explainer(context: RunContext, planned: RunContext | None = None) -> Explainer:
@@ -109,7 +114,8 @@ def explainer(context: RunContext, planned: RunContext | None = None) -> Explain
 
     Args:
         context: All that was read.
-        planned: The same as the next run plans it, if that reads less.
+        planned: The context that the next `pic up` will have, if that reads fewer details. Only its
+            digests are offered for approval.
     """
     log, memory = context.log, context.memory
     if not isinstance(log, FullDecisionLog):

@@ -1,7 +1,7 @@
 """Identifies a deployment: what it declares, and the conditions under which it does so.
 
-The stack outputs hold this. The next run compares it with its own, and does nothing if both are
-equal and nothing has changed in the cluster. It never imports Pulumi.
+The stack outputs hold this fingerprint. The next run compares it with its own, and does nothing if
+both are equal and nothing has changed in the cluster. Such a run never imports Pulumi.
 """
 
 import hashlib
@@ -49,10 +49,10 @@ def conditions(context: RunContext) -> dict[str, object]:
 
 
 def deep_read(plan: Plan) -> str | None:
-    """Return the output `DEEP_READ`: when pic last read all of Pangolin; None for other targets.
+    """Return when pic last read every host in detail; None without the Integration API.
 
-    The register has this time before a run repairs what it has found, and the outputs have it
-    afterwards. So they differ if the run was killed.
+    A run stores this time in the register before it repairs what it has found, and in the output
+    `DEEP_READ` afterwards. If the two differ, the run was killed.
     """
     return plan.register.known.read if plan.register and plan.register.known else None
 
@@ -79,6 +79,7 @@ def digest(plan: Plan, settings: Settings, going: Iterable[LiveResource] = ()) -
 
 
 def _declared(resource: Resource, *, direct: bool) -> list[object]:
+    """Return the values that the engine gets for a host, as the input of `digest`."""
     # `held` is left out: a held resource is declared like any other.
     resource = replace(resource, held=False) if resource.held else resource
     if direct:

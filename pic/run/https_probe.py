@@ -79,12 +79,12 @@ class ProbeResult:
     is_unreachable: bool = field(default=False, compare=False)
 
     def __str__(self) -> str:
-        """Return both, for a reader."""
+        """Return the outcome with its detail, as a report shows it."""
         return f"{self.kind} ({self.detail})"
 
 
 def read_and_probe(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
-    """Read a report, ask its hosts, and add what they answer.
+    """Return a status report in which each row says what its host answers over HTTPS.
 
     Args:
         read: Reads the report.
@@ -97,23 +97,26 @@ def read_and_probe(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
     chosen = rows_to_probe(report, namespace)
     with ThreadPoolExecutor(AT_ONCE) as pool:
         answers = pool.map(ask, [row.host for row in chosen], [row.path for row in chosen])
-        rows |= {row.key: _judged(row, answer) for row, answer in zip(chosen, answers, strict=True)}
+        rows |= {
+            row.key: _with_result(row, answer) for row, answer in zip(chosen, answers, strict=True)
+        }
     return status.sort_rows(rows.get(row.key, row) for row in report.rows)
 
 
 def rows_to_probe(report: StatusReport, namespace: str = "") -> list[StatusRow]:
-    """Return the rows whose hosts get a request."""
+    """Return the rows whose hosts get a request: HTTP hosts only, and at most `MOST_HOSTS`."""
     rows = (it for it in report.rows if it.host and it.path and not it.port)
     return [row for row in rows if row.is_in(namespace)][:MOST_HOSTS]
 
 
 def prober(pool: http.Pool | None = None, timeouts: http.Timeouts = TIMEOUTS) -> Ask:
-    """Return a function that asks a host for a path; all its requests verify certificates alike."""
+    """Return a function that requests a path from a host over HTTPS, and classifies the answer."""
     policy = http.Policy(timeouts, len(_NO_ROUTE), reuse=False)
     return partial(_ask, pool or http.pool(http.tls(common_name=True)), policy)
 
 
 def _ask(pool: http.Pool, policy: http.Policy, host: str, path: str) -> ProbeResult:
+    """Send one GET request to a host, and return what has answered."""
     try:
         # Without a slash in front, a path could name another host.
         request = http.Request("GET", f"https://{host}/{path.removeprefix('/')}", SENT)
@@ -128,13 +131,14 @@ def _ask(pool: http.Pool, policy: http.Policy, host: str, path: str) -> ProbeRes
         root = error.root if isinstance(error, http.NoAnswerError) else error
         return ProbeResult(
             ProbeOutcome.NOTHING,
-            _reason(error, policy.timeouts),
+            _reason(error, root, policy.timeouts),
             is_inconclusive=True,
             is_unreachable=isinstance(root, socket.gaierror | ConnectionRefusedError),
         )
 
 
 def _is_placeholder(answer: http.OpenAnswer, start: bytes) -> bool:
+    """Say whether a response is the page that Pangolin serves in place of a private host."""
     if not answer.headers.get("Content-Type", "").startswith("text/html"):
         return False
     # A backend that is slow to finish its page has answered all the same.
@@ -145,7 +149,7 @@ def _is_placeholder(answer: http.OpenAnswer, start: bytes) -> bool:
 
 
 def classify_response(code: int, location: str, start: bytes) -> ProbeResult:
-    """Say what has answered.
+    """Return whether a response comes from a login page, a refusal, the backend or nothing.
 
     Args:
         code: The HTTP status.
@@ -167,8 +171,8 @@ def classify_response(code: int, location: str, start: bytes) -> ProbeResult:
     return ProbeResult(ProbeOutcome.BACKEND, str(code))
 
 
-def _reason(failure: Exception, timeouts: http.Timeouts) -> str:
-    error = failure.root if isinstance(failure, http.NoAnswerError) else failure
+def _reason(failure: Exception, error: BaseException, timeouts: http.Timeouts) -> str:
+    """Return in words why a request has failed. `error` is the root cause of `failure`."""
     if isinstance(error, ssl.SSLCertVerificationError):
         return f"its certificate is not valid: {error.verify_message}"
     if isinstance(error, TimeoutError) and not isinstance(failure, http.TooLateError):
@@ -176,33 +180,35 @@ def _reason(failure: Exception, timeouts: http.Timeouts) -> str:
     return str(error) or type(error).__name__
 
 
-def _judged(row: StatusRow, found: ProbeResult) -> StatusRow:
-    row = replace(row, probe=str(found))
+def _with_result(row: StatusRow, result: ProbeResult) -> StatusRow:
+    """Return a status row with a probe's result, and an error if that contradicts its access."""
+    row = replace(row, probe=str(result))
     # A login that has no page, such as a basic one, refuses too.
     may_refuse = row.ruled or row.access == AccessLevel.LOGIN
-    is_expected = found.kind in _EXPECTED.get(row.access, frozenset(ProbeOutcome))
+    is_expected = result.kind in _EXPECTED.get(row.access, frozenset(ProbeOutcome))
     # A private host need not exist on the internet at all.
-    is_hidden = row.access == AccessLevel.PRIVATE and found.is_unreachable
-    if is_expected and found.is_inconclusive and not is_hidden:
-        message = f"a request over HTTPS cannot verify its access ({found.detail})"
+    is_hidden = row.access == AccessLevel.PRIVATE and result.is_unreachable
+    if is_expected and result.is_inconclusive and not is_hidden:
+        message = f"a request over HTTPS cannot verify its access ({result.detail})"
         return row.having(HostProblem(Link.PROBE, ReadyState.ERROR, message, Risk.UNVERIFIED))
-    if is_expected or (may_refuse and found.kind is ProbeOutcome.REFUSED):
+    if is_expected or (may_refuse and result.kind is ProbeOutcome.REFUSED):
         return row
-    return row.having(HostProblem(Link.PROBE, ReadyState.ERROR, _problem(row, found)))
+    return row.having(HostProblem(Link.PROBE, ReadyState.ERROR, _mismatch(row, result)))
 
 
-def _problem(row: StatusRow, found: ProbeResult) -> str:
+def _mismatch(row: StatusRow, result: ProbeResult) -> str:
+    """Return the message for a probe's result that the access of its host does not allow."""
     if (
         row.access in (AccessLevel.LOGIN, AccessLevel.LOGIN_OR_RULE)
-        and found.kind is ProbeOutcome.BACKEND
+        and result.kind is ProbeOutcome.BACKEND
     ):
         return (
-            f"the backend answers a request without a login ({found.detail}). Either the rules of"
+            f"the backend answers a request without a login ({result.detail}). Either the rules of"
             " the host let this machine in, or the login does not work"
         )
     if row.access == AccessLevel.PRIVATE:
         return (
-            f"it is private, but a request over HTTPS finds {found}. Either this machine is a"
+            f"it is private, but a request over HTTPS finds {result}. Either this machine is a"
             " client of Pangolin, or something else serves the host"
         )
-    return f"a request over HTTPS finds {found}"
+    return f"a request over HTTPS finds {result}"

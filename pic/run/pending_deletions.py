@@ -1,7 +1,7 @@
 """Waits a few seconds for objects that Kubernetes is deleting, and then plans again.
 
-An object that is going keeps its host from a new one. A deletion usually takes less than a second,
-so that the run that finds it can still make the new object.
+While a PangolinResource is terminating, no new object can take its host. A deletion usually takes
+less than a second, so after a short wait the same run can create the new object.
 """
 
 from collections.abc import Mapping
@@ -10,9 +10,7 @@ from pic.cluster.deletions import wait_until_gone
 from pic.core.clock import Clock
 from pic.model.ingress import Deletion
 from pic.planning.sources import deletions
-from pic.run import run_context
-from pic.run.readers import ClusterReader, DetailReader
-from pic.run.run_context import RunContext
+from pic.run.run_context import RunContext, read_and_plan
 
 SECONDS = 10.0
 MOST_NAMED = 5
@@ -21,30 +19,28 @@ MOST_NAMED = 5
 def wait_and_replan(
     context: RunContext, environment: Mapping[str, str], clock: Clock
 ) -> RunContext:
-    """Return the context once the objects that planned hosts wait for are gone.
+    """Wait for the terminating objects that keep planned hosts waiting, and return a new context.
 
-    An object that has been going for long is not waited for: its finalizers are stuck.
+    pic does not wait for an object that has been terminating for long: its finalizers are stuck.
 
     Args:
         context: What the run has read and planned.
         environment: Holds the credentials of the targets.
-        clock: Passes the time and takes the progress.
+        clock: Sleeps, and shows the progress.
 
     Raises:
         ClusterError: The cluster could not be read completely.
     """
     now = context.snapshot.now
-    going = [
+    terminating = [
         waiting.live
         for waiting in context.changes.waiting
         if waiting.live.going and not deletions.is_overdue(waiting.live.going, now)
     ]
-    if not going:
+    if not terminating:
         return context
-    for live in going[:MOST_NAMED]:
+    for live in terminating[:MOST_NAMED]:
         clock.tell(deletions.waiting(live, live.going or Deletion()))
-    wait_until_gone(context.transport, going, SECONDS, clock)
-    detail_reader = DetailReader(
-        environment, read_options=context.detail_reader.read_options, deploys=True
-    )
-    return run_context.gather(context.config, ClusterReader(context.transport, detail_reader))
+    wait_until_gone(context.transport, terminating, SECONDS, clock)
+    options = context.detail_reader.read_options
+    return read_and_plan(context.config, context.transport, environment, read_options=options)

@@ -32,7 +32,7 @@ class LogLine:
 
 
 def invalid_values(notices: Iterable[Notice], ingresses: Iterable[Ingress]) -> Values:
-    """Return the values of the annotations that some notices are about."""
+    """Return the value of each annotation that a notice names, shortened for a log line."""
     annotations = {ingress.key: ingress.annotations for ingress in ingresses}
     return {
         (it.about, it.annotation): (annotations[it.about.key][it.annotation] or "")[:MAX_VALUE]
@@ -44,19 +44,22 @@ def invalid_values(notices: Iterable[Notice], ingresses: Iterable[Ingress]) -> V
 def lines(
     notices: Iterable[Notice], held: Sequence[Held], values: Values, renderer: Renderer
 ) -> Iterator[LogLine]:
-    """Yield one line for each notice. That of a held change says how to approve it."""
-    of_held: dict[str, Mapping[str, str]] = {change.host: {} for change in held}
+    """Yield a log line for each notice, and for each held change with how to approve it.
+
+    The notice of a held change gets no line of its own. Its fields go into the change's line.
+    """
+    held_fields: dict[str, Mapping[str, str]] = {change.host: {} for change in held}
     for notice in dict.fromkeys(notices):
         line = notice_line(notice, values)
-        if notice.reason in (Reason.HELD, Reason.LEFT_OUTSIDE) and notice.host in of_held:
-            of_held[notice.host] = line.fields
+        if notice.reason in (Reason.HELD, Reason.LEFT_OUTSIDE) and notice.host in held_fields:
+            held_fields[notice.host] = line.fields
         else:
             yield line
     for change in held:
         step = renderer.step(Approve(change.digest))
         message = f"{change.host} is held ({change.verdict}). To approve the change, {step}"
         fields = {
-            **of_held[change.host],
+            **held_fields[change.host],
             "host": change.host,
             "text": change.reason,
             "verdict": change.verdict.value,
@@ -71,7 +74,7 @@ def lines(
 
 
 def notice_line(notice: Notice, values: Values) -> LogLine:
-    """Return the line of one notice."""
+    """Return the log line of a notice. A few reasons have a fixed message and their own fields."""
     subject = str(notice.about)
     if notice.reason is Reason.NO_HOSTS:
         return LogLine(logging.WARNING, "ingress skipped (no hosts)", {"ingress": subject})

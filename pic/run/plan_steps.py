@@ -1,4 +1,4 @@
-"""Does the steps from a snapshot to changes, each with the settings of one run. No I/O."""
+"""Calls the steps from a snapshot to a plan and its changes with a run's settings. No I/O."""
 
 from dataclasses import replace
 
@@ -17,20 +17,24 @@ from pic.targets import registry as targets
 
 
 def memory_of(config: StackConfig, snapshot: Snapshot) -> Memory:
-    """Return what pic remembers, by the register and the state in a snapshot."""
+    """Return what a snapshot's register and state say about the stack's earlier runs."""
     return recall(snapshot, config.ownership, config.settings)
 
 
 def with_ownership(config: StackConfig, snapshot: Snapshot) -> Snapshot:
-    """Return a snapshot in which the register decides whose hosts and DNS records are."""
+    """Return the snapshot ready for planning, with the stack's own hosts and DNS records marked.
+
+    Unreadable sources, and those that a component has not chosen, are set aside first.
+    """
     snapshot = set_apart(snapshot, config.settings)
     if config.sources is not None:
-        snapshot = _restricted(snapshot, config.sources)
+        snapshot = _only_sources(snapshot, config.sources)
     snapshot = api_host.explained(snapshot, config.settings)
     return targets.observe(snapshot, memory_of(config, snapshot), config.settings)
 
 
-def _restricted(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
+def _only_sources(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
+    """Return the snapshot with all Ingresses and routes but the given sources set aside."""
     unreadable = tuple(
         it
         for it in snapshot.unreadable
@@ -63,7 +67,7 @@ def plan_for(config: StackConfig, snapshot: Snapshot, log: DecisionLog | None = 
 
 
 def changes_for(config: StackConfig, snapshot: Snapshot, plan: Plan) -> Changes:
-    """Return the difference between what is live and ours, and a plan."""
+    """Return what has to be created, updated and removed to make the live hosts match a plan."""
     has_owners = config.settings.owner_references and not config.settings.capabilities.direct
     memory = memory_of(config, snapshot)
     changes = comparing.between(snapshot, plan, config.label, memory, owner_references=has_owners)

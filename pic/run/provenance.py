@@ -22,7 +22,7 @@ PIPELINES = ("PIC_PIPELINE", "CI_JOB_URL", "BUILD_URL")
 
 
 class Provenance(NamedTuple):
-    """Who deployed, with what; empty where nothing says so."""
+    """Who deployed which commit in which pipeline, with which approvals; empty where unknown."""
 
     actor: str = ""
     commit: str = ""
@@ -31,7 +31,7 @@ class Provenance(NamedTuple):
 
 
 def of_environment(environment: Mapping[str, str], acknowledged: str = "") -> Provenance:
-    """Return what the environment says about this run.
+    """Return the actor, commit and pipeline of this run, from environment variables.
 
     Args:
         environment: The environment of this process.
@@ -46,41 +46,39 @@ def of_environment(environment: Mapping[str, str], acknowledged: str = "") -> Pr
 
 
 def message(provenance: Provenance) -> str:
-    """Return the message of an update; empty if nothing is known."""
+    """Return the message that Pulumi stores with an update; empty if nothing is known."""
     pairs = zip(("Actor", "Commit", "Pipeline", "Acknowledged"), provenance, strict=True)
     lines = [f"{name}: {value}" for name, value in pairs if value]
     return "\n".join([HEAD, "", *lines]) if lines else ""
 
 
 def read(text: str, metadata: Mapping[str, str]) -> Provenance:
-    """Return who made an update.
+    """Return the provenance of an earlier update, from its entry in Pulumi's history.
 
     Args:
-        text: Its message. That of another tool counts for nothing.
+        text: The message of the update. It is ignored unless pic wrote it.
         metadata: What the engine itself has noted about git and the job.
     """
     lines = text.splitlines() if text.startswith(f"{HEAD}\n") else []
-    told = {match[1]: match[2] for line in lines if (match := _LINE.fullmatch(line))}
+    fields = {match[1]: match[2] for line in lines if (match := _LINE.fullmatch(line))}
     return Provenance(
-        told.get("Actor") or _any(metadata, ("git.committer", "git.author")),
-        told.get("Commit") or _any(metadata, ("git.head",)),
-        told.get("Pipeline") or _any(metadata, ("ci.build.url", "ci.system")),
-        told.get("Acknowledged", ""),
+        fields.get("Actor") or _first(metadata, ("git.committer", "git.author")),
+        fields.get("Commit") or _first(metadata, ("git.head",)),
+        fields.get("Pipeline") or _first(metadata, ("ci.build.url", "ci.system")),
+        fields.get("Acknowledged", ""),
     )
 
 
 def _github_run(environment: Mapping[str, str]) -> str:
+    """Return the URL of the current run of GitHub Actions; empty outside GitHub Actions."""
     names = ("GITHUB_SERVER_URL", "GITHUB_REPOSITORY", "GITHUB_RUN_ID")
     server, repository, run = (environment.get(name, "") for name in names)
     return f"{server}/{repository}/actions/runs/{run}" if server and repository and run else ""
 
 
-def _first(environment: Mapping[str, str], names: Sequence[str]) -> str:
-    return next((_short(environment[name]) for name in names if environment.get(name)), "")
-
-
-def _any(metadata: Mapping[str, str], names: Sequence[str]) -> str:
-    return next((_short(metadata[name]) for name in names if metadata.get(name)), "")
+def _first(values: Mapping[str, str], names: Sequence[str]) -> str:
+    """Return the first value that is set under any of the names, shortened; empty for none."""
+    return next((_short(values[name]) for name in names if values.get(name)), "")
 
 
 def _short(text: str) -> str:
@@ -88,7 +86,7 @@ def _short(text: str) -> str:
 
 
 def _without_login(url: str) -> str:
-    """Return an address without the name and the password that it may have."""
+    """Return a URL without its user name and password; empty if it is not a valid URL."""
     try:
         parts = urlsplit(url)
     except ValueError:

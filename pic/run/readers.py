@@ -1,4 +1,4 @@
-"""Reads the cluster and the targets. `pic.run.sources` puts files in their place."""
+"""Reads snapshots of the cluster and the targets. `pic.run.sources` reads them from files."""
 
 from collections.abc import Mapping
 from dataclasses import field, replace
@@ -26,11 +26,12 @@ from pic.targets.base.interface import DetailRequest, ReadTimeouts
 
 @frozen
 class DetailReader:
-    """Looks closer at what a first reading left open; without an environment, at nothing.
+    """Reads what Pangolin's list of resources does not show of a host, such as rules and paths.
 
     Attributes:
-        environment: Holds the credentials of the targets.
-        recent: Readings that need not be repeated, by the id of their resource.
+        environment: Holds the credentials of the targets. With None, this reader reads nothing.
+        read_options: How much to read of each host.
+        recent: Details that were read a moment ago and are reused, by the id of their resource.
         deploys: Whether the plan is for a deployment, which must be allowed to get Secrets.
         future_secrets: The Secrets that may not exist yet, since a program or a branch makes them.
     """
@@ -43,7 +44,7 @@ class DetailReader:
     future_secrets: frozenset[tuple[str, str]] = frozenset()
 
     def read(self, config: StackConfig, snapshot: Snapshot, plan: Plan) -> Snapshot:
-        """Return a snapshot with more, or the same one."""
+        """Return the snapshot with the details that a plan needs; unchanged if it has them."""
         if self.environment is None:
             return snapshot
         memory = plan_steps.memory_of(config, snapshot)
@@ -54,6 +55,8 @@ class DetailReader:
 
 
 class _NoCluster:
+    """The transport of a run on files. Every request fails."""
+
     def get(self, path: str) -> NoReturn:
         self.request("GET", path, None)
 
@@ -71,10 +74,10 @@ NO_CLUSTER: Transport = _NoCluster()
 
 @frozen
 class Reading:
-    """What was read, and how to read more. The defaults are those of files, which hold all.
+    """A snapshot, with the means to read more. The defaults suit files, which have no server.
 
     Attributes:
-        observed: Whether the snapshot says already what is ours.
+        observed: Whether the snapshot already marks which hosts and records the stack owns.
     """
 
     snapshot: Snapshot
@@ -83,23 +86,26 @@ class Reading:
     observed: bool = False
 
     def read(self, settings: Settings) -> "Reading":
-        """Return itself, as a `SnapshotReader` for a caller that has read before."""
+        """Return this reading again, so that an earlier reading can serve as a `SnapshotReader`."""
         del settings
         return self
 
     def with_secrets(self, snapshot: Snapshot, settings: Settings) -> Snapshot:
-        """Return a snapshot with the verdict on each Secret that its sources name."""
+        """Return the snapshot with the result of reading each Secret that an annotation names."""
         if not settings.reads_secrets or self.transport is NO_CLUSTER:
             return snapshot
         from pic.cluster import secrets  # noqa: PLC0415 - most stacks never need it
 
         found = secrets.read_all(self.transport, locks.named(snapshot, settings))
-        counted = {key: it for key, it in found.items() if self._counts(key, it)}
-        return replace(snapshot, secrets=counted)
+        relevant = {key: it for key, it in found.items() if self._is_relevant(key, it)}
+        return replace(snapshot, secrets=relevant)
 
-    def _counts(self, key: tuple[str, str], secret: Secret) -> bool:
+    def _is_relevant(self, key: tuple[str, str], secret: Secret) -> bool:
+        """Say whether planning should see the result of reading a Secret, or assume it is fine."""
         if secret.is_forbidden:
+            # A review may lack the permission to read Secrets. A deployment must have it.
             return self.detail_reader.deploys
+        # A Secret that a branch or a program will create is not missing.
         return not secret.problem or key not in self.detail_reader.future_secrets
 
 
@@ -107,7 +113,7 @@ class SnapshotReader(Protocol):
     """Where a run reads: the cluster, the files of a verb's flags, or an earlier `Reading`."""
 
     def read(self, settings: Settings) -> Reading:
-        """Return what is there."""
+        """Return a snapshot, with the means to read more."""
 
 
 @frozen
@@ -118,13 +124,13 @@ class ClusterReader:
     detail_reader: DetailReader
 
     def read(self, settings: Settings) -> Reading:
-        """Read them, as the function `read` does."""
+        """Return a new snapshot of the cluster and the active targets."""
         raw = read(self.transport, settings, self.detail_reader.environment or {})
         return Reading(assembled(raw), self.transport, self.detail_reader)
 
 
 def read(transport: Transport, settings: Settings, environment: Mapping[str, str]) -> RawSnapshot:
-    """Read the cluster, and then the active targets.
+    """Return the unparsed contents of the cluster and of the active targets.
 
     If a target does not answer, the run goes on without its contents: `unread` has the reason.
 
@@ -174,7 +180,7 @@ def read_targets(
 
 
 def assembled(raw: RawSnapshot) -> Snapshot:
-    """Return the snapshot of what was read, with what deployments have noted of their writes."""
-    noted = raw.objects.get(CONFIG_MAP, ())
-    writes = failures.read_writes(noted)
-    return replace(assemble.snapshot(raw), failures=failures.read(noted), writes=writes)
+    """Parse raw objects into a snapshot, including each stack's record of writes and failures."""
+    config_maps = raw.objects.get(CONFIG_MAP, ())
+    writes = failures.read_writes(config_maps)
+    return replace(assemble.snapshot(raw), failures=failures.read(config_maps), writes=writes)

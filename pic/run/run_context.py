@@ -39,9 +39,10 @@ class RunContext:
         reported_warnings: Digests of the warnings that the last run reported as Events.
         withheld: The hosts that this run leaves out of the plan, with the live object whose
             deletion they wait for.
-        kept: What this run declares exactly as the last one did, by target.
-        kept_register: The same for the ConfigMaps of a register that pic may not list.
-        detail_reader: How to look at what the reading left open.
+        kept: The resources that this run declares exactly as the state has them, by target.
+        kept_register: The ConfigMaps of the register as the state has them, if pic may not list
+            them in the cluster.
+        detail_reader: Reads more about single hosts than Pangolin's list of resources shows.
         last_hosts: The output `hosts` of the last deployment, if Pangolin does not answer.
         log: The decisions of the plan.
         repairs: The count of repairs of each host that the engine would not update without it.
@@ -63,7 +64,7 @@ class RunContext:
 
     @property
     def memory(self) -> Memory:
-        """What pic remembers. It is derived, so that it is right for each new snapshot."""
+        """The register and the other records of earlier runs, taken from the present snapshot."""
         return plan_steps.memory_of(self.config, self.snapshot)
 
     @property
@@ -101,23 +102,19 @@ class RunContext:
 
     @property
     def lacks_hosts(self) -> bool:
-        """Whether the target of the hosts did not answer. They are then in no plan, and stay."""
+        """Whether the target of the hosts did not answer. The run then leaves all hosts alone."""
         return any(CAPABILITIES[name].hosts for name in self.unread_targets)
 
     @property
     def partly_unread(self) -> dict[str, TargetError]:
-        """The same for a Pangolin that answers, but has not shown all that a host depends on."""
-        return {
-            read_failure.target: read_failure.error
-            for read_failure in self.plan.unread
-            if read_failure.partly
-        }
+        """The targets that answered but withheld something that a host needs, with the reason."""
+        return {it.target: it.error for it in self.plan.unread if it.partly}
 
 
 def gather(
     config: StackConfig, source: SnapshotReader, new_log: Callable[[], DecisionLog] = DecisionLog
 ) -> RunContext:
-    """Read, observe what is ours, plan, look closer until that shows no more, and compare.
+    """Read a snapshot, plan from it, and return both with the changes that the plan makes.
 
     If a target does not answer, the run goes on: `RunContext.unread_targets` has the reason.
 
@@ -130,28 +127,31 @@ def gather(
         SettingsError: Files cannot be read.
         ClusterError: The cluster could not be read completely.
     """
-    read = source.read(config.settings)
-    snapshot = read.snapshot
-    if not read.observed:
-        reached = servers.of(read.transport, read.detail_reader.environment)
+    reading = source.read(config.settings)
+    snapshot = reading.snapshot
+    if not reading.observed:
+        reached = servers.of(reading.transport, reading.detail_reader.environment)
         snapshot = replace(snapshot, servers={**snapshot.servers, **reached})
-        snapshot = read.with_secrets(plan_steps.with_ownership(config, snapshot), config.settings)
+        snapshot = reading.with_secrets(
+            plan_steps.with_ownership(config, snapshot), config.settings
+        )
+    # A plan decides which details are needed, and new details can change the plan.
     while True:
         log = new_log()
         plan = plan_steps.plan_for(config, snapshot, log)
-        detailed = read.detail_reader.read(config, snapshot, plan)
+        detailed = reading.detail_reader.read(config, snapshot, plan)
         if detailed is snapshot:
             break
-        del plan  # the watcher keeps its peak of memory, and another plan follows
+        del plan  # Two plans at once would raise the watcher's peak of memory.
         snapshot = api_host.explained(detailed, config.settings)
     changes = plan_steps.changes_for(config, snapshot, plan)
     return RunContext(
         config,
-        read.transport,
+        reading.transport,
         snapshot,
         plan,
         changes,
-        detail_reader=read.detail_reader,
+        detail_reader=reading.detail_reader,
         log=log,
     )
 
@@ -164,7 +164,7 @@ def read_and_plan(
     read_options: ReadOptions | None = None,
     deploys: bool = True,
 ) -> RunContext:
-    """Gather from a cluster; the flags are those of a `DetailReader`."""
+    """Return what `gather` finds in a cluster. The keyword arguments go to the `DetailReader`."""
     detail_reader = DetailReader(
         environment, read_options=read_options or ReadOptions(), deploys=deploys
     )
@@ -172,13 +172,13 @@ def read_and_plan(
 
 
 def with_state_memory(context: RunContext, memory: StateMemory) -> RunContext:
-    """Plan again with what the engine's state knows."""
+    """Return the context planned again, with what Pulumi's state remembers of earlier runs."""
     snapshot = replace(context.snapshot, state=memory)
     return _planned_again(context, plan_steps.with_ownership(context.config, snapshot))
 
 
 def only_closings(context: RunContext) -> RunContext:
-    """Plan a refused run again, with nothing but its blocks and first logins."""
+    """Return a refused run planned again, so that it only blocks hosts or adds first logins."""
     # No approved change is deployed, so no digest may be used up.
     settings = replace(context.settings, acknowledge="")
     config = replace(context.config, settings=settings, closes_only=True)
@@ -186,7 +186,10 @@ def only_closings(context: RunContext) -> RunContext:
 
 
 def read_settings(context: RunContext, lives: Iterable[LiveResource]) -> RunContext:
-    """Read the settings of some resources and plan again, so that a run can declare them."""
+    """Read the full settings of the given live hosts, and return the context planned again.
+
+    A run can declare a live host only if it has read more than the host's row in Pangolin's list.
+    """
     return read_in_detail(
         context, [it.published for it in lives if it.shallow], DetailLevel.SETTINGS
     )
@@ -195,7 +198,7 @@ def read_settings(context: RunContext, lives: Iterable[LiveResource]) -> RunCont
 def read_in_detail(
     context: RunContext, ids: Collection[ResourceId], level: DetailLevel
 ) -> RunContext:
-    """Read more of some resources, and plan again."""
+    """Read the given Pangolin resources at a detail level, and return the context planned again."""
     if not ids:
         return context
     read_options = context.detail_reader.read_options
@@ -207,7 +210,11 @@ def read_in_detail(
 
 
 def as_pic_up_plans(context: RunContext) -> RunContext:
-    """Plan again from no more than `pic up` reads, so that it accepts the digests of the plan."""
+    """Return the context planned again from only those details that `pic up` would read.
+
+    A report reads more, which can change the digest of a held change. `pic up` accepts only the
+    digests of the plan that is returned here.
+    """
     published = context.snapshot.published
     if published is None:
         return context
@@ -219,7 +226,10 @@ def as_pic_up_plans(context: RunContext) -> RunContext:
 
 
 def with_readings(context: RunContext, readings: Mapping[ResourceId, HostReading]) -> RunContext:
-    """Compare the same plan with other readings of single resources. No I/O."""
+    """Return the context with other details of its live hosts, and with its changes recomputed.
+
+    The plan stays the same, and nothing is read.
+    """
     snapshot, settings = context.snapshot, context.settings
     if snapshot.published is None or snapshot.published.readings == readings:
         return context
@@ -230,7 +240,7 @@ def with_readings(context: RunContext, readings: Mapping[ResourceId, HostReading
 
 
 def with_own_records(context: RunContext, state: StackState | None) -> RunContext:
-    """Plan again if the state, or the lack of one, has to say which records are ours."""
+    """Return the context planned again, if Pulumi's state changes which DNS records are ours."""
     snapshot = context.snapshot
     for target in targets.active(context.settings):
         snapshot = target.observe_state(snapshot, state, context.settings)
@@ -238,16 +248,17 @@ def with_own_records(context: RunContext, state: StackState | None) -> RunContex
 
 
 def list_published(context: RunContext) -> Sequence[PublicResource]:
-    """Return the resources that a direct target has now, whoever made them.
+    """Ask the Integration API for all resources that Pangolin has now, whoever made them.
 
     Raises:
-        TargetError: It does not answer.
+        TargetError: Pangolin does not answer.
     """
     settings, environment = context.settings, context.detail_reader.environment or {}
     return targets.of_hosts(settings).exposed(context.snapshot, settings, environment)
 
 
 def _planned_again(context: RunContext, snapshot: Snapshot) -> RunContext:
-    read = Reading(snapshot, context.transport, context.detail_reader, observed=True)
-    new = gather(context.config, read, type(context.log))
+    """Return the context with a new plan for a snapshot, after reading the details it needs."""
+    reading = Reading(snapshot, context.transport, context.detail_reader, observed=True)
+    new = gather(context.config, reading, type(context.log))
     return replace(context, snapshot=new.snapshot, plan=new.plan, changes=new.changes, log=new.log)

@@ -15,20 +15,28 @@ _S3_ENDPOINTS = ("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
 
 
 def of(transport: Transport, environment: Mapping[str, str] | None) -> dict[str, Server]:
-    """Return the servers as `Snapshot.servers` has them; without an environment, no backend."""
-    addresses = dict.fromkeys(() if environment is None else _backend(environment), Server.BACKEND)
+    """Return the host names of the API server and the state backend, for `Snapshot.servers`.
+
+    Without an environment, the backend is left out.
+    """
+    addresses = dict.fromkeys(
+        () if environment is None else _backend_addresses(environment), Server.BACKEND
+    )
     if isinstance(transport, ApiTransport):
         addresses[transport.server] = Server.KUBERNETES
     return {key_of(name): it for address, it in addresses.items() if (name := name_in(address))}
 
 
-def _backend(environment: Mapping[str, str]) -> Iterator[str]:
+def _backend_addresses(environment: Mapping[str, str]) -> Iterator[str]:
+    """Yield the network addresses of Pulumi's state backend; none for a local folder."""
     # A program runs in the folder that `main` names, which may be below its project file.
     folders = Path.cwd(), *Path.cwd().parents
     projects = (it for it in folders if any((it / name).is_file() for name in PROJECT_FILES))
     try:
         url = location.backend_url(next(projects, folders[0]), environment)
-        parts = urlsplit(url or _PULUMI_CLOUD * bool(environment.get("PULUMI_ACCESS_TOKEN")))
+        if not url and environment.get("PULUMI_ACCESS_TOKEN"):
+            url = _PULUMI_CLOUD
+        parts = urlsplit(url)
     except (ValueError, RuntimeError, OSError):
         # A review needs no backend, nor a home folder. Whatever opens the backend reports this.
         return

@@ -15,7 +15,7 @@ from pic.snapshot.files.branch import Branch, Proposal, offline_snapshot, propos
 
 @frozen
 class Sources:
-    """Where to read, as a `Source`.
+    """The `SnapshotReader` for the inputs that a verb's flags name.
 
     Attributes:
         environment: Holds the kubeconfig and credentials.
@@ -32,7 +32,7 @@ class Sources:
     complete: bool = False
 
     def read(self, settings: Settings) -> Reading:
-        """Return what there is with the files.
+        """Return the snapshot of the manifest files alone, or of the cluster with them applied.
 
         Raises:
             SettingsError: Files cannot be read, or do not fit the flags.
@@ -44,7 +44,11 @@ class Sources:
         return Reading(offline_snapshot(paths, settings, options, complete=self.complete))
 
     def proposed(self, settings: Settings) -> tuple[Reading, Proposal, RawSnapshot]:
-        """Lay the branch over what is live; return the result, the proposal, and what is live."""
+        """Read the cluster or its snapshot file, and apply the manifest files of the branch.
+
+        Returns:
+            The snapshot with the files applied, what the files change, and the unchanged objects.
+        """
         if self.snapshot:
             from pic.snapshot import snapshot_file  # noqa: PLC0415 - it knows every target and kind
 

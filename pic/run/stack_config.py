@@ -33,7 +33,7 @@ class StackConfig:
         label: The value of the stack label.
         remarks: Notices about the settings themselves.
         sources: The only Ingresses and HTTPRoutes that count; None for all.
-        closes_only: As in `PlanRequest`.
+        closes_only: Whether to plan only new blocks and first logins, as a refused run does.
     """
 
     settings: Settings
@@ -127,13 +127,17 @@ def load(
 
 
 def of(stack: str | None, settings: Settings, remarks: tuple[Notice, ...] = ()) -> StackConfig:
-    """Return settings with what follows from the name of the stack, as in `load`."""
+    """Return the configuration of a stack; without a name, the objects of every stack are ours."""
     label = stack_label(stack or OFFLINE_STACK)
-    return StackConfig(settings, label, _ownership(label if stack else "", settings), remarks)
+    earlier = stack_label(settings.adopt_from) if settings.adopt_from else ""
+    ownership = Ownership(
+        label if stack else "", adopt=settings.adopt, earlier=earlier, stack_id=settings.stack_id
+    )
+    return StackConfig(settings, label, ownership, remarks)
 
 
 def of_component(record: "ComponentRecord", pairs: Sequence[str] = ()) -> StackConfig:
-    """Return the settings of a `pic.Exposure`, to which no variable of the environment adds.
+    """Return the configuration of a `pic.Exposure`. Environment variables do not add to it.
 
     Raises:
         SettingsError: The settings are wrong.
@@ -162,24 +166,18 @@ def deployable(
     # A plain `pulumi up` runs in the folder of the project, and passes on only `config`.
     if short_name(stack) in stacks(Path.cwd()):
         StackFile(Path.cwd(), stack).refuse_lost_settings()
-    unbound = [] if values.get("clusterId") else [_unbound(stack)]
+    unbound = [] if values.get("clusterId") else [_no_cluster_id(stack)]
     try:
         settings, remarks = parse(values, environment)
     except SettingsError as error:
         raise SettingsError([*error.problems, *unbound]) from error
     if problems := [*unbound, *find_problems(settings), *target_problems(settings, environment)]:
         raise SettingsError(problems)
-    label = stack_label(stack)
-    return StackConfig(settings, label, _ownership(label, settings), remarks)
+    return of(stack, settings, remarks)
 
 
-def _ownership(label: str, settings: Settings) -> Ownership:
-    earlier = stack_label(settings.adopt_from) if settings.adopt_from else ""
-    stack_id = settings.stack_id
-    return Ownership(label, adopt=settings.adopt, earlier=earlier, stack_id=stack_id)
-
-
-def _unbound(stack: str) -> str:
+def _no_cluster_id(stack: str) -> str:
+    """Return the problem of a stack that is bound to no cluster."""
     return (
         f"{wording.setting('clusterId')} is not set, so a wrong kubeconfig could remove every"
         f" host: run {wording.command('init')} --stack {stack}"
@@ -187,7 +185,7 @@ def _unbound(stack: str) -> str:
 
 
 def target_problems(settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
-    """Return what the targets lack for a deployment, although a plan works without it."""
+    """Return the settings and credentials that the targets lack for a deployment."""
     return [
         problem
         for target in targets.active(settings)
@@ -196,6 +194,6 @@ def target_problems(settings: Settings, environment: Mapping[str, str]) -> Seque
 
 
 def with_remarks(plan: Plan, remarks: Sequence[Notice]) -> Plan:
-    """Return a plan whose notices include those about the settings."""
+    """Return the plan with the notices about the settings sorted in among its own."""
     notices = sorted({*plan.notices, *remarks}, key=lambda notice: notice.order)
     return replace(plan, notices=tuple(notices))

@@ -1,7 +1,8 @@
-"""Keeps the record of writes in the cluster, for the verbs that read no state and for app teams.
+"""Keeps the record of writes: a ConfigMap with the unconfirmed hosts and the failed changes.
 
-A run calls `begin` before it writes the register, and `end` after the hosts. In between, and for
-good if the run is killed, the record names the hosts whose entry is only an intention.
+pic writes the register before the hosts, so for a while an entry is only an intention. A run calls
+`begin` before it writes the register, and `end` after the hosts. In between, and for good if the
+run is killed, the record names these hosts as unconfirmed. Verbs that read no state rely on it.
 """
 
 import contextlib
@@ -37,56 +38,65 @@ LOG: Warn = partial(logs.log, logs.WARN)
 
 
 def begin(context: RunContext, warn: Warn, *, keeps_reasons: bool = False) -> RunContext:
-    """Note the hosts that a run is about to write, and return the context to declare.
+    """Record the hosts that a run will write as unconfirmed, and return the context to declare.
 
-    What the record does not take, the register of that context says itself.
+    If the record cannot be written or has no room for a host, the host's entry in the register of
+    the returned context is marked as unconfirmed instead.
 
     Args:
         context: What the run has planned, and the guard has allowed.
         warn: Is told if the record cannot be written.
-        keeps_reasons: Whether the run outlives its failures. A plain `pulumi up` may not, and an
-            old reason would then pass for that of the next change of its host.
+        keeps_reasons: Whether to keep why these hosts failed earlier. A plain `pulumi up` may be
+            ended before it calls `end`, and an old reason would then look like a new one.
     """
     memory, changes = context.memory, context.changes
-    ended = {it.host: _ended(it, memory) for it in changes.written}
+    begun = {it.host: _access_to_clear(it, memory) for it in changes.written}
     writes = memory.writes
+    # A write can give a lock a new id, so the known ids of these resources are dropped.
     rewritten = {it.live.published for it in changes.updated}
     rewritten |= {it.live.published for it in changes.moved}
     writes = replace(
         writes,
-        unconfirmed={**writes.unconfirmed, **ended},
+        unconfirmed={**writes.unconfirmed, **begun},
         lock_ids={number: it for number, it in writes.lock_ids.items() if number not in rewritten},
     )
-    reasons = _reasons_besides(context, () if keeps_reasons else changes.names)
-    context = _stored(context, reasons, writes, warn)
-    noted = failures.fitted(context.snapshot.writes.get(context.config.label, NO_WRITES))
-    absent = NO_ACCESS if noted.is_all else None
-    unnoted = {
+    reasons = _earlier_failures(context, () if keeps_reasons else changes.names)
+    context = _store_if_changed(context, reasons, writes, warn)
+    stored = failures.fitted(context.snapshot.writes.get(context.config.label, NO_WRITES))
+    # With `is_all`, the record counts every host as unconfirmed, with no access to clear.
+    default = NO_ACCESS if stored.is_all else None
+    unrecorded = {
         host: it
-        for host, it in ended.items()
-        if not noted.is_stored or noted.unconfirmed.get(host, absent) != it
+        for host, it in begun.items()
+        if not stored.is_stored or stored.unconfirmed.get(host, default) != it
     }
-    return _with_unnoted(context, unnoted)
+    return _marked_in_register(context, unrecorded)
 
 
-def _ended(resource: Resource, memory: Memory) -> Access:
-    """Return the parts that pic has set for a host, and that its next entry no longer names."""
+def _access_to_clear(resource: Resource, memory: Memory) -> Access:
+    """Return the access settings that writing a host has to clear, each with an empty value.
+
+    These are the settings that pic has set and the plan empties, and those that an earlier
+    unconfirmed write was to clear.
+    """
     entry = memory.register.hosts.get(resource.host)
-    had = access.as_json(entry.access if entry else NO_ACCESS)
+    deployed = access.as_json(entry.access if entry else NO_ACCESS)
     earlier = access.as_json(memory.access_to_clear(resource.host))
     asked = access.as_json(resource.spec.access)
-    return only_empty({**earlier, **{it: asked[it] for it in asked if it in had or it in earlier}})
+    rewritten = {it: asked[it] for it in asked if it in deployed or it in earlier}
+    return only_empty(earlier | rewritten)
 
 
-def _with_unnoted(context: RunContext, ended: Mapping[str, Access]) -> RunContext:
+def _marked_in_register(context: RunContext, to_clear: Mapping[str, Access]) -> RunContext:
+    """Return the context in whose planned register the given hosts are marked as unconfirmed."""
     register = context.plan.register
-    if register is None or not ended:
+    if register is None or not to_clear:
         return context
-    # Without a form, the live object shows all of a host, so nothing trusts its entry.
-    hosts = {
-        host: replace(it, form=unnoted_form(ended[host])) if it.form and host in ended else it
-        for host, it in register.hosts.items()
-    }
+    hosts = dict(register.hosts)
+    for host, entry in register.hosts.items():
+        # An entry without a form needs no mark, because its live object shows all of the host.
+        if entry.form and host in to_clear:
+            hosts[host] = replace(entry, form=unnoted_form(to_clear[host]))
     return replace(context, plan=replace(context.plan, register=replace(register, hosts=hosts)))
 
 
@@ -98,40 +108,49 @@ def end(
     *,
     is_whole: bool,
 ) -> None:
-    """Confirm what a run has written or found as planned, and note its failures. This never fails.
+    """Record which hosts a run has confirmed and which changes failed. This never fails the run.
 
     Args:
-        context: What `begin` has returned, or that of a run with nothing to do.
+        context: The result of `begin`, or the context of a run with nothing to do.
         failed: Why changes failed, by host or record.
         done: The hosts and records that the engine is known to have written or deleted.
         warn: Is told if the record cannot be written.
         is_whole: Whether the run has tried every change.
     """
     changes, done = context.changes, set(done).difference(failed)
-    kept = {} if is_whole and not changes.unread else _reasons_besides(context, done)
+    kept = {} if is_whole and not changes.unread else _earlier_failures(context, done)
     writes = context.memory.writes
     if not context.snapshot.silent:
         # The engine gets no host before it has written the register.
         is_registered = is_whole or bool(done) or not changes.register
-        writes = _confirmed(context, done, is_registered=is_registered)
-    _stored(context, kept | _of_changes(context, failed), writes, warn)
+        writes = _still_unconfirmed(context, done, is_registered=is_registered)
+    _store_if_changed(context, kept | _failed_changes(context, failed), writes, warn)
 
 
 def end_destroy(context: RunContext, failed: Mapping[str, str], *, is_whole: bool) -> None:
-    """Delete the record with the stack, or else note what could not be deleted."""
+    """Delete the record of writes after a complete destroy, or else store what has failed."""
     writes = NO_WRITES if is_whole else context.memory.writes
-    _stored(context, _of_changes(context, failed), writes, LOG)
+    _store_if_changed(context, _failed_changes(context, failed), writes, LOG)
 
 
-def _confirmed(context: RunContext, done: Collection[str], *, is_registered: bool) -> Writes:
-    """Return the record without the hosts that are now as their entries say."""
-    memory, changing = context.memory, context.changes.names
+def _still_unconfirmed(
+    context: RunContext, done: Collection[str], *, is_registered: bool
+) -> Writes:
+    """Return the record of writes after a run: the hosts still unconfirmed, and the lock ids.
+
+    Args:
+        context: What the run has planned.
+        done: The hosts that the engine has written or deleted.
+        is_registered: Whether the engine has written the planned register.
+    """
+    memory = context.memory
+    writes, changing = memory.writes, context.changes.names
     planned = {it.host: it for it in context.plan.resources}
     lives = {it.host: it for it in context.snapshot.live if memory.kind_of(it) in USABLE}
     locked = [it for it in planned.values() if it.host in done and it.spec.access.locks]
-    written = _lock_ids(context, locked, lives)
+    new_ids = _read_lock_ids(context, locked, lives)
 
-    def is_open(host: str) -> bool:
+    def is_unconfirmed(host: str) -> bool:
         resource, live = planned.get(host), lives.get(host)
         if (
             resource
@@ -140,72 +159,74 @@ def _confirmed(context: RunContext, done: Collection[str], *, is_registered: boo
         ):
             return True
         if host in done:
-            return bool(resource and resource.spec.access.locks) and host not in written
+            # A host with a password or PIN is confirmed only once pic knows the ids of those locks.
+            return bool(resource and resource.spec.access.locks) and host not in new_ids
         if host in changing or not is_registered:
             return True
+        # A host that matches the plan is confirmed, unless pic has not read all of it.
         return live is not None and (live.shallow or bool(live.unread))
 
-    hosts = {*memory.writes.unconfirmed, *(memory.register.hosts if memory.writes.is_all else ())}
-    staying = {
-        live.published: planned[host].spec.access.locks if host in planned else live.policy.locks
-        for host, live in lives.items()
-        if host not in done and live.published in memory.writes.lock_ids
-    }
-    lock_ids = {
-        number: {lock: it for lock, it in memory.writes.lock_ids[number].items() if lock in locks}
-        for number, locks in staying.items()
-    }
+    hosts = set(writes.unconfirmed)
+    if writes.is_all:
+        hosts.update(memory.register.hosts)
+    lock_ids = {}
+    for host, live in lives.items():
+        if host not in done and (known := writes.lock_ids.get(live.published)):
+            locks = planned[host].spec.access.locks if host in planned else live.policy.locks
+            lock_ids[live.published] = {lock: it for lock, it in known.items() if lock in locks}
+    lock_ids.update(new_ids.values())
     return Writes(
-        {host: memory.access_to_clear(host) for host in hosts if is_open(host)},
-        lock_ids={key: it for key, it in (lock_ids | dict(written.values())).items() if it},
+        {host: memory.access_to_clear(host) for host in hosts if is_unconfirmed(host)},
+        lock_ids={key: it for key, it in lock_ids.items() if it},
     )
 
 
-def _lock_ids(
+def _read_lock_ids(
     context: RunContext, locked: Collection[Resource], lives: Mapping[str, LiveResource]
 ) -> dict[str, tuple[ResourceId, dict[str, int]]]:
-    """Return the id of each of these resources, and those of its locks, by host; one request."""
+    """Ask Pangolin which ids it gave to the passwords and PINs of hosts that were just written.
+
+    Returns:
+        For each host, the id of its resource and the id of each lock.
+    """
     locks = {it.host: it.spec.access.locks for it in locked}
     others = {it.published for it in context.snapshot.live if it is not lives.get(it.host)}
+    found = {}
     # Without an answer the hosts stay unconfirmed, and the next run takes the ids from the state.
     with contextlib.suppress(TargetError):
-        return {
-            row.host: (
-                row.id,
-                {it: row.lock_ids[it] for it in row.lock_ids if it in locks[row.host]},
-            )
-            for row in (list_published(context) if locks else ())
-            if row.host in locks and row.id not in others
-        }
-    return {}
+        for row in list_published(context) if locks else ():
+            if row.host in locks and row.id not in others:
+                ids = {lock: it for lock, it in row.lock_ids.items() if lock in locks[row.host]}
+                found[row.host] = row.id, ids
+    return found
 
 
-def _of_changes(context: RunContext, failed: Mapping[str, str]) -> dict[str, str]:
+def _failed_changes(context: RunContext, failed: Mapping[str, str]) -> dict[str, str]:
+    """Return the shortened reason of each failure that belongs to a planned change, by name."""
     return {name: failed[name][: failures.LONGEST] for name in context.changes.names & {*failed}}
 
 
-def _reasons_besides(context: RunContext, ended: Collection[str]) -> dict[str, str]:
-    """Return why other changes have failed that may still be pending."""
+def _earlier_failures(context: RunContext, besides: Collection[str]) -> dict[str, str]:
+    """Return the recorded failures of changes that are still pending, except those in `besides`."""
     before = context.snapshot.failures.get(context.config.label, {})
     # What is pending in a target that was not read is unknown.
     pending = before.keys() if context.changes.unread else context.changes.names
     return {
         name: why
         for name, why in before.items()
-        if name in pending and name not in ended and not name.endswith(BEGUN)
+        if name in pending and name not in besides and not name.endswith(BEGUN)
     }
 
 
-def _stored(
+def _store_if_changed(
     context: RunContext, reasons: Mapping[str, str], writes: Writes, warn: Warn
 ) -> RunContext:
-    """Write the record if it changes, and return the context with what the cluster has now."""
+    """Store the record of writes if it has changed, and return the context with that record."""
     snapshot, label = context.snapshot, context.config.label
     before, writes = snapshot.writes.get(label, NO_WRITES), replace(writes, is_stored=True)
-    is_same = reasons == snapshot.failures.get(label, {}) and writes == replace(
-        before, is_stored=True
-    )
-    # What only the state knows is worth no write in a run that has nothing to do.
+    same_writes = writes == replace(before, is_stored=True)
+    is_same = same_writes and reasons == snapshot.failures.get(label, {})
+    # A record that was rebuilt from the state is stored only by a run that has other work too.
     if is_same and (before.is_stored or not context.changes.needs_run):
         return context
     if not register_namespace(context.settings) or snapshot.registers is None:
@@ -218,16 +239,16 @@ def _stored(
             f" {wording.command('status')} may be wrong: {error}"
         )
         return context
-    noted = {**snapshot.failures, label: reasons}
-    snapshot = replace(snapshot, failures=noted, writes={**snapshot.writes, label: writes})
+    by_stack = {**snapshot.failures, label: reasons}
+    snapshot = replace(snapshot, failures=by_stack, writes={**snapshot.writes, label: writes})
     return replace(context, snapshot=snapshot)
 
 
 def post_events(context: RunContext, failed: Mapping[str, str], warn: Warn = LOG) -> None:
-    """Warn at the Ingresses whose changes have failed. This never fails the run."""
+    """Create a warning Event at each Ingress whose change has failed. This never fails the run."""
     if not (failed and context.settings.events):
         return
-    notices = _notices(context, _of_changes(context, failed))
+    notices = _failure_notices(context, _failed_changes(context, failed))
     try:
         for warning in event_texts.warnings(notices, context.snapshot.ingresses):
             events.warn(context.transport, warning)
@@ -236,12 +257,16 @@ def post_events(context: RunContext, failed: Mapping[str, str], warn: Warn = LOG
 
 
 def _store(context: RunContext, failed: Mapping[str, str], writes: Writes) -> None:
+    """Apply the ConfigMap of the record of writes, or delete it if the record is empty."""
     namespace, label = register_namespace(context.settings), context.config.label
     name = names.register_name(label.removeprefix(f"{PROJECT}."), failures.BUCKET)
     path = f"{CORE}/namespaces/{namespace}/configmaps/{name}"
     if failed or writes != NO_WRITES:
         body = failures.config_map(name, label, failed, writes)
-        owned = {**mapping(body["metadata"], "metadata"), "ownerReferences": [*_owners(context)]}
+        owned = {
+            **mapping(body["metadata"], "metadata"),
+            "ownerReferences": [*_owner_references(context)],
+        }
         body = {**body, "metadata": owned}
         context.transport.request("APPLY", f"{path}?fieldManager={FIELD_MANAGER}&force=true", body)
         return
@@ -252,10 +277,11 @@ def _store(context: RunContext, failed: Mapping[str, str], writes: Writes) -> No
             raise
 
 
-def _owners(context: RunContext) -> Iterator[Raw]:
-    """Yield the ConfigMaps of the register, so that Kubernetes deletes the note with the last one.
+def _owner_references(context: RunContext) -> Iterator[Raw]:
+    """Yield an owner reference to each ConfigMap of the register, for the record of writes.
 
-    A plain `pulumi destroy` may run no program. They are read again: this run may have made them.
+    Kubernetes deletes the record with the last of them, also after a `pulumi destroy` that runs
+    no program. The ConfigMaps are read again, because this run may have created them.
     """
     for body in listing.read_register(context.transport, context.settings).get(CONFIG_MAP, ()):
         metadata = mapping(body.get("metadata"), "metadata")
@@ -266,7 +292,8 @@ def _owners(context: RunContext) -> Iterator[Raw]:
             yield {"apiVersion": "v1", "kind": CONFIG_MAP, **identity}
 
 
-def _notices(context: RunContext, failed: Mapping[str, str]) -> Iterator[Notice]:
+def _failure_notices(context: RunContext, failed: Mapping[str, str]) -> Iterator[Notice]:
+    """Yield a notice for each source that owns a host or DNS record whose change has failed."""
     owners = {live.host: live.sources for live in context.changes.removed}
     owners |= {resource.host: resource.owners for resource in context.plan.resources}
     owners |= {record_id(record): record.owners for record in context.plan.records}

@@ -1,4 +1,4 @@
-"""Takes the plan of the base as deployed, so that the guard can judge a branch by it. No I/O."""
+"""Treats the base commit's plan as deployed, so that the guard can judge a branch. No I/O."""
 
 from dataclasses import replace
 
@@ -14,12 +14,15 @@ from pic.settings.parse import Settings
 
 
 class Baseline:
-    """What a deployment of the base leaves, once all that it holds is approved."""
+    """The hosts, records and register that a deployment of the base commit would leave.
+
+    Every change that the guard would hold counts as approved.
+    """
 
     def __init__(self, config: StackConfig, snapshot: Snapshot) -> None:
         self._settings = config.settings
         self.plan = Plan()
-        empty = self.under(config, snapshot)
+        empty = self.deployed_in(config, snapshot)
         self.plan = plan_steps.plan_for(config, empty, FullDecisionLog())
         if self.plan.held:
             approving = replace(config.settings, acknowledge=acknowledging(self.plan.held))
@@ -32,15 +35,17 @@ class Baseline:
 
         A stack may have kept such a host from an earlier commit, and would then remove it.
         """
-        refused = _hosts(self.plan, Ending.REFUSED) - {it.host for it in self.plan.resources}
-        asked = _hosts(branch, Ending.REFUSED, Ending.HELD, Ending.EXPOSED)
+        refused = _hosts_with_ending(self.plan, Ending.REFUSED) - {
+            it.host for it in self.plan.resources
+        }
+        asked = _hosts_with_ending(branch, Ending.REFUSED, Ending.HELD, Ending.EXPOSED)
         return tuple(sorted(refused - asked))
 
-    def under(self, config: StackConfig, snapshot: Snapshot) -> Snapshot:
-        """Return a snapshot of files with the hosts, the records and the register of the base."""
+    def deployed_in(self, config: StackConfig, snapshot: Snapshot) -> Snapshot:
+        """Return a snapshot of files in which the base's hosts, records and register are live."""
         register = replace(self.plan.register or Register(), status=RegisterStatus.READ)
         numbered = enumerate(self.plan.resources, 1)
-        hosts = [_live(resource, number, self._settings) for number, resource in numbered]
+        hosts = [_as_live(resource, number, self._settings) for number, resource in numbered]
         objects = tuple(it for it in hosts if not it.published)
         snapshot = replace(snapshot, live=objects, registers={config.label: register})
         # A target forgets what it has not read itself, so its contents are added afterwards.
@@ -52,12 +57,17 @@ class Baseline:
         return replace(snapshot, live=live, records=records)
 
 
-def _hosts(plan: Plan, *endings: Ending) -> set[str]:
+def _hosts_with_ending(plan: Plan, *endings: Ending) -> set[str]:
+    """Return the hosts whose planning had one of the given results, such as refused or held."""
     fates = (fate for source in plan.sources for fate in source.hosts)
     return {it.host for it in fates if it.host and it.ending in endings}
 
 
-def _live(resource: Resource, number: int, settings: Settings) -> LiveResource:
+def _as_live(resource: Resource, number: int, settings: Settings) -> LiveResource:
+    """Return a planned resource as pic would read it back after a deployment.
+
+    `number` is a made-up id, which is unique within the baseline.
+    """
     live = LiveResource(
         *resource.key, str(number), resource.host, resource.labels, spec=resource.spec
     )

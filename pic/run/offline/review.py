@@ -34,7 +34,7 @@ class WithoutDigests(wording.Renderer):
     """Words the advice of a review whose digests no deployment would accept."""
 
     def step(self, remedy: Remedy) -> str:
-        """Leave the digest of an approval to the deployment."""
+        """Return the next step in words. For an approval, point to the deployment's digest."""
         if isinstance(remedy, Approve):
             return "approve the digest that the deployment shows"
         return super().step(remedy)
@@ -42,10 +42,10 @@ class WithoutDigests(wording.Renderer):
 
 @frozen
 class Compared:
-    """Both sides of an offline review.
+    """The result of comparing the files of the base and of the branch.
 
     Attributes:
-        perhaps_removed: As in `Review`.
+        perhaps_removed: The hosts that the base refuses and the branch no longer asks for.
     """
 
     comparison: Comparison
@@ -53,20 +53,21 @@ class Compared:
 
 
 def compare(applied: Applied, settings: SideSettings) -> Compared:
-    """Let the guard judge the branch as if the base were deployed."""
+    """Return the branch's plan, as the guard judges it if the base is deployed."""
     if not settings.has_file:
-        applied = unselected.counted(applied, settings.branch)
-    old, new = _config(settings, settings.base), _config(settings, settings.branch)
+        applied = unselected.with_missed_changes(applied, settings.branch)
+    base, branch = _config(settings, settings.base), _config(settings, settings.branch)
     lacking = dict.fromkeys(applied.new_secrets, Secret(problem="only the branch has the Secret"))
     before = replace(assemble.snapshot(applied.before), secrets=lacking)
-    baseline = Baseline(old, before)
-    after = baseline.under(new, assemble.snapshot(applied.after))
-    context = _without_digests(gather(new, Reading(after, observed=True), FullDecisionLog))
+    baseline = Baseline(base, before)
+    after = baseline.deployed_in(branch, assemble.snapshot(applied.after))
+    context = _without_digests(gather(branch, Reading(after, observed=True), FullDecisionLog))
+    # The review hides the notices that the base has too.
     known = set(map(_without_remedy, baseline.plan.notices))
     untouched = (it for it in context.plan.notices if it.about not in applied.touched)
     if any(it.host and it not in known for it in untouched):
         # Some notices have other words once their host is deployed.
-        again = plan_steps.plan_for(old, baseline.under(old, before))
+        again = plan_steps.plan_for(base, baseline.deployed_in(base, before))
         known.update(map(_without_remedy, again.notices))
     # An old problem may be the reason why a change of the branch has no effect.
     hidden = frozenset(it for it in known if it.about not in applied.touched)
@@ -77,7 +78,10 @@ def compare(applied: Applied, settings: SideSettings) -> Compared:
 
 
 def review_of(compared: Compared, settings: SideSettings) -> Review:
-    """Return the review. It refuses nothing, since a refusal depends on the whole stack."""
+    """Return the review of a comparison of files, with a caveat on what files cannot show.
+
+    It has no refusals, because a refusal depends on the whole stack.
+    """
     review = compared.comparison.review
     changes_settings = any(it.urgent for it in settings.notices)
     return replace(
@@ -93,13 +97,14 @@ def review_of(compared: Compared, settings: SideSettings) -> Review:
 
 
 def _config(sides: SideSettings, settings: Settings) -> StackConfig:
+    """Return the configuration with which to plan the base or the branch."""
     # Both sides are one stack, and no digest of a real cluster approves anything here.
     settings = replace(settings, stack_id=sides.branch.stack_id, acknowledge="")
     return stack_config.of(sides.stack, settings)
 
 
 def _without_empty_lists(changes: Changes) -> Changes:
-    """Leave out that a list becomes empty which the base has never filled, such as the roles."""
+    """Return the changes without updates of a list from unset to empty, such as the roles."""
     updated = []
     for update in changes.updated:
         fields = tuple(it for it in update.fields if (it.old, it.new) != (None, []))
@@ -109,6 +114,7 @@ def _without_empty_lists(changes: Changes) -> Changes:
 
 
 def _without_digests(context: RunContext) -> RunContext:
+    """Return the context without the digests of held changes, which no deployment would accept."""
     held = tuple(replace(it, digest="") for it in context.plan.held)
     notices = tuple(map(_without_remedy, context.plan.notices))
     plan = replace(context.plan, held=held, held_earlier=(), notices=notices)
@@ -120,6 +126,7 @@ def _without_remedy(notice: Notice) -> Notice:
 
 
 def _caveat(changes: Changes, settings: SideSettings) -> Iterator[str]:
+    """Yield the sentences that say what an offline review assumes and cannot know."""
     yield _UNKNOWN
     if settings.assumption:
         yield settings.assumption

@@ -33,7 +33,7 @@ _BEYOND_FILES = frozenset(
 
 @frozen
 class Choice:
-    """What the user has said about the settings. An empty text says nothing.
+    """The flags that say where the settings come from. An empty text means that none is given.
 
     Attributes:
         file: A stack file or the chart's values, on the branch.
@@ -54,7 +54,7 @@ class Choice:
 
 @frozen
 class SideSettings:
-    """The settings of both sides.
+    """The settings of the two sides of a review: the base commit and the branch.
 
     Attributes:
         assumption: A sentence on what pic assumes; empty if each side has its own file.
@@ -70,12 +70,12 @@ class SideSettings:
 
 
 def load(sides: Sides, choice: Choice) -> SideSettings:
-    """Read the settings of each side. A side without a file gets those of the other one.
+    """Return the settings of base and branch. A side without a file uses the other side's file.
 
     Raises:
         SettingsError: A file is wrong, or it is not clear which stack the user means.
     """
-    stack, old, new = _files(sides, choice)
+    stack, old, new = _settings_files(sides, choice)
     if new is None:
         settings = _parsed({"targets": TargetName.PANGOLIN_API}, choice)
         assumed = "the Integration API" if settings.capabilities.direct else "the defaults"
@@ -93,41 +93,48 @@ def load(sides: Sides, choice: Choice) -> SideSettings:
     return SideSettings(stack, base, branch, tuple(_changed(base, branch)))
 
 
-def _files(sides: Sides, choice: Choice) -> tuple[str, Path | None, Path | None]:
-    """Return the stack, and where the base and the branch would have their settings."""
+def _settings_files(sides: Sides, choice: Choice) -> tuple[str, Path | None, Path | None]:
+    """Return the stack's name, and the paths of the base's and the branch's settings, if known."""
     stack = short_name(choice.stack) or stack_config.OFFLINE_STACK
     if choice.file:
         new = Path(choice.file)
         return stack, Path(choice.base_file) if choice.base_file else sides.on_base(new), new
-    projects = _projects(sides)
+    projects = _project_folders(sides)
     if projects is None:
         return stack, None, None
     base, branch = projects
-    stack = choice.stack or stack_config.only_stack(_with_stacks(base, branch), choice.environment)
+    stack = choice.stack or stack_config.only_stack(
+        _folder_with_stacks(base, branch), choice.environment
+    )
     old, file = StackFile(base, stack), StackFile(branch, stack)
     if not old.path.exists() and not file.path.exists():
-        names = ", ".join(stacks(_with_stacks(base, branch)))
+        names = ", ".join(stacks(_folder_with_stacks(base, branch)))
         raise SettingsError([f"neither side has {file.display_path}. Use one of: {names}"])
     file.refuse_other_sources()
     return short_name(stack), old.path, Path(os.path.relpath(file.path))
 
 
-def _with_stacks(base: Path, branch: Path) -> Path:
+def _folder_with_stacks(base: Path, branch: Path) -> Path:
+    """Return the branch's project folder if it has stack files, or else the base's."""
     return branch if stacks(branch) else base
 
 
-def _projects(sides: Sides) -> tuple[Path, Path] | None:
-    """Return the nearest folders of both sides of which at least one has stack files."""
+def _project_folders(sides: Sides) -> tuple[Path, Path] | None:
+    """Return the project folders of the base and the branch; None if neither has stack files.
+
+    The search goes upwards from the branch's manifests, and then tries the working directory.
+    """
     start = Path(sides.branch[0]).resolve() if sides.branch else sides.branch_root
     for folder in (*_upwards(start), Path.cwd()):
-        twin = sides.on_base(folder)
-        if twin and stacks(twin):
-            return twin, folder
+        on_base = sides.on_base(folder)
+        if on_base and stacks(on_base):
+            return on_base, folder
         if not stacks(folder):
             continue
+        # Without stack files, the base's folder counts only if the base is a whole checkout.
         is_whole = sides.commit or folder == start or (sides.base_root / ".git").exists()
-        if twin and is_whole:
-            return twin, folder
+        if on_base and is_whole:
+            return on_base, folder
         # The base may be a copy of the manifests alone, or have them under another name.
         return next(filter(stacks, _upwards(sides.base_root)), folder), folder
     return None
@@ -142,6 +149,7 @@ def _upwards(path: Path) -> Iterator[Path]:
 
 
 def _of_base(path: Path, choice: Choice) -> Settings:
+    """Return the settings in the base's file. An error says that the problem is in the base."""
     try:
         values = settings_file.read(path, choice.base_variables or None, path.name)
         return _parsed(values, choice)
@@ -152,10 +160,12 @@ def _of_base(path: Path, choice: Choice) -> Settings:
 
 
 def _parsed(values: Mapping[str, object], choice: Choice) -> Settings:
+    """Parse the settings of a file, overridden by the `KEY=VALUE` flags."""
     return parse({**values, **stack_config.overrides(choice.pairs)}, choice.environment)[0]
 
 
 def _only_on(side: str, path: Path) -> Notice:
+    """Return the notice that only the base, or only the branch, has the file with settings."""
     message = (
         f"only the {side} has this file, so pic uses its settings for both sides, and cannot show"
         " what they change"
@@ -164,6 +174,7 @@ def _only_on(side: str, path: Path) -> Notice:
 
 
 def _changed(base: Settings, branch: Settings) -> Iterator[Notice]:
+    """Yield a notice for each setting that the branch changes."""
     for row in FIELDS:
         old, new = getattr(base, row.attribute), getattr(branch, row.attribute)
         if old == new:

@@ -12,24 +12,27 @@ from pic.snapshot.files import branch
 from pic.snapshot.files.applied import Applied
 
 
-def counted(applied: Applied, settings: Settings) -> Applied:
-    """Count each changed object that asks pic for something that the settings do not turn on."""
+def with_missed_changes(applied: Applied, settings: Settings) -> Applied:
+    """Return the applied files, with a remark on each change that the default settings ignore."""
     old, new = applied.before.files or FilesRead(), applied.after.files or FilesRead()
     files = replace(new, unrendered=(*new.unrendered, *_missed(old, new, settings)))
     return replace(applied, after=replace(applied.after, files=files))
 
 
 def _missed(old: FilesRead, new: FilesRead, settings: Settings) -> Iterator[Unrendered]:
+    """Yield each changed object whose annotations need a setting that is not turned on."""
     for about in sorted({*old.annotated, *new.annotated}):
         before, after = old.annotated.get(about), new.annotated.get(about)
         if before == after:
             continue
-        if key := _needed(before or {}, settings) or _needed(after or {}, settings):
+        if key := _missing_setting(before or {}, settings) or _missing_setting(
+            after or {}, settings
+        ):
             yield Unrendered(about, ProducerChange.CHANGED, setting=key)
 
 
-def _needed(body: Raw, settings: Settings) -> str:
-    """Return the setting without which an object's annotations do nothing; empty for none."""
+def _missing_setting(body: Raw, settings: Settings) -> str:
+    """Return the name of a setting that an object's annotations need and lack; empty for none."""
     kind, keys = text(body.get("kind")), unused.our_keys(body)
     of_records = [it for it in keys if it.startswith(names.DNS_PREFIX)]
     if of_records and not settings.capabilities.records:

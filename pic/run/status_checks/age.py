@@ -1,4 +1,4 @@
-"""Says how pic knows what a row claims about a host, and since when."""
+"""Adds to a status row whether its facts were read or remembered, and how old they are."""
 
 from collections.abc import Iterable
 from dataclasses import replace
@@ -14,13 +14,16 @@ JUST_NOW = 60
 
 
 def with_age(row: StatusRow, host: HostUnderCheck, now: str) -> StatusRow:
-    """Return a row with how pic knows the access and the paths of its host."""
+    """Return a status row that says how and when pic learnt the access and the paths of its host.
+
+    Each was read, is remembered or is unknown. The row's age is that of its oldest fact.
+    """
     live = host.live
     # A row claims nothing about the members or the share links that no annotation names.
     parts = sorted({Part.BLOCKED, Part.RULES, *host.wish.policy.managed})
-    access = [_at(live.knowledge(part), now) for part in parts]
+    access = [_with_time(live.knowledge(part), now) for part in parts]
     # A port has no paths, and the list of resources shows its backend.
-    paths = _at(Knowledge() if live.port else live.routing, now)
+    paths = _with_time(Knowledge() if live.port else live.routing, now)
     row = replace(row, knowledge={"access": _weakest(access), "paths": paths})
     times = [it.at for it in (*access, paths) if it.basis is not Basis.UNKNOWN]
     if not (now and times and all(times)):
@@ -29,11 +32,13 @@ def with_age(row: StatusRow, host: HostUnderCheck, now: str) -> StatusRow:
     return replace(row, age=age) if age > JUST_NOW else row
 
 
-def _at(knowledge: Knowledge, now: str) -> Knowledge:
+def _with_time(knowledge: Knowledge, now: str) -> Knowledge:
+    """Return the knowledge with `now` as its time, if it was read in this run and has no time."""
     if knowledge.basis is Basis.READ and not knowledge.at:
         return replace(knowledge, at=now)
     return knowledge
 
 
 def _weakest(parts: Iterable[Knowledge]) -> Knowledge:
+    """Return the least certain knowledge: unknown before remembered before read, oldest first."""
     return min(parts, key=lambda it: (-list(Basis).index(it.basis), it.at))

@@ -34,21 +34,21 @@ class Backends:
             self._serving = Serving(snapshot, settings)
 
     def reach(self, host: HostUnderCheck) -> "Reach | None":
-        """Return what a host reaches at its proxy; None if it leads to none."""
+        """Return the proxy behind a host, with its routes for that host; None without one."""
         return self._serving.at(host.live) if self._serving else None
 
     def problems(self, host: HostUnderCheck) -> Iterator[HostProblem]:
         """Yield an error for each backend that is asked for or in use, and does not exist."""
         reach = self.reach(host)
         link = Link.PROXY if reach or host.entry.proxy else Link.SERVICE
-        told = host.notices_with(*NO_BACKEND)
-        for notice in told:
+        notices = host.notices_with(*NO_BACKEND)
+        for notice in notices:
             advice = (
                 "" if link is Link.PROXY else "Correct the Service, or the backend that names it"
             )
             yield HostProblem(link, ReadyState.ERROR, notice.message, advice=advice)
         # Planning does not look at the backends of a host that it keeps for another reason.
-        if not told:
+        if not notices:
             for message in self._of_targets(host):
                 yield HostProblem(link, ReadyState.ERROR, message, advice=_CREATE)
         if reach:
@@ -56,23 +56,26 @@ class Backends:
                 yield HostProblem(Link.SERVICE, ReadyState.ERROR, message, advice=_CREATE)
 
     def _of_targets(self, host: HostUnderCheck) -> Iterator[str]:
+        """Yield a message for each target of a live host whose Service or port does not exist."""
         for target in host.live.spec.targets:
             if not target.ip.endswith(f".svc.{self._settings.cluster_domain}"):
                 continue
             for backend in services_at([target.ip]):
-                yield from self._lack(backend.namespace, backend.service, target.port)
+                yield from self._missing(backend.namespace, backend.service, target.port)
 
     def _of_routes(self, host: HostUnderCheck, reach: "Reach") -> Iterator[str]:
+        """Yield a message for each missing Service or port in the owners' routes at the proxy."""
         for served in reach.served:
             if served.about.namespace not in host.owners:
                 continue
             for route in served.routes:
                 for it in route.rule.backends:
                     if it.kind == names.SERVICE:
-                        lacks = self._lack(it.namespace, it.name, route.port or it.port)
+                        lacks = self._missing(it.namespace, it.name, route.port or it.port)
                         yield from (f"{lack}, but {served.about.title} needs it" for lack in lacks)
 
-    def _lack(self, namespace: str, name: str, port: int | str | None) -> Iterator[str]:
+    def _missing(self, namespace: str, name: str, port: int | str | None) -> Iterator[str]:
+        """Yield a message if a Service does not exist or lacks a port, and nothing otherwise."""
         service = self._services.get((namespace, name))
         if service is None:
             if self._would_have_seen(namespace, name):
@@ -86,6 +89,7 @@ class Backends:
             yield f"Service {name} in namespace {namespace} has no port {port}"
 
     def _would_have_seen(self, namespace: str, name: str) -> bool:
+        """Say whether the snapshot would contain a Service if that Service existed."""
         if self._snapshot.services is None or (namespace, name) in self._unreadable:
             return False
         return not self._settings.namespaces or namespace in self._settings.namespaces

@@ -12,7 +12,7 @@ from pic.run.status_checks.host import HostUnderCheck
 
 
 def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
-    """Yield what has changed in Pangolin since pic deployed a host that it now leaves as it is."""
+    """Yield what others have changed in Pangolin on a host that pic holds or keeps unchanged."""
     live, planned = host.live, host.planned
     # The target itself reports a host without any backend.
     if not (planned and planned.held and live.published) or live.is_bare:
@@ -32,6 +32,7 @@ def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
 
 
 def _lost_sites(host: HostUnderCheck) -> list[str]:
+    """Return the sites that the register lists for a host and the live host no longer uses."""
     had, has = TunnelRef.of_entry(host.entry), host.live.spec.tunnel
     # A site that was only renamed still serves the host.
     if had is None or has is None or len(has.sites) >= len(had.sites):
@@ -40,7 +41,7 @@ def _lost_sites(host: HostUnderCheck) -> list[str]:
 
 
 def _lost_members(host: HostUnderCheck) -> list[str]:
-    """Return the roles and users that pic has set and the host lacks. Further ones are a risk."""
+    """Return the roles and users that pic has granted access to a host, and that have lost it."""
     lost = []
     for part in MEMBERS:
         had, has = getattr(host.entry.access, part) or (), getattr(host.live.spec.access, part)

@@ -27,19 +27,21 @@ def problems(
         # Pangolin goes on routing a host whose domain exists, even if that is not verified.
         state = ReadyState.ERROR if _has_lost_domain(host, snapshot) else ReadyState.READY
         yield HostProblem(Link.RESOURCE, state, notice.message, reason=notice.reason, may_stop=True)
-    yield from _tunnel(host, snapshot)
+    yield from _unready_tunnel(host, snapshot)
     if reach:
-        yield from _missed(host, reach)
-        yield from _unattached(host, reach, snapshot)
+        yield from _unreached_routes(host, reach)
+        yield from _unattached_routes(host, reach, snapshot)
 
 
 def _has_lost_domain(host: HostUnderCheck, snapshot: Snapshot) -> bool:
+    """Say whether the Integration API no longer lists the domain of a live host."""
     if snapshot.published is None:
         return False  # an operator's list of domains is a copy, which may be out of date
     return all(it.base != host.live.spec.http.domain_name for it in snapshot.published.domains)
 
 
-def _tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:
+def _unready_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:
+    """Yield a problem if the PangolinTunnel of a host's PangolinResource is not ready."""
     ref = host.live.spec.tunnel
     if ref is None or host.live.published:
         return
@@ -55,7 +57,11 @@ def _tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:
             )
 
 
-def _missed(host: HostUnderCheck, reach: "Reach") -> Iterator[HostProblem]:
+def _unreached_routes(host: HostUnderCheck, reach: "Reach") -> Iterator[HostProblem]:
+    """Yield a problem for each source of a host that its proxy does not serve to Pangolin.
+
+    A route may, for example, listen on another entry point than the one that Pangolin connects to.
+    """
     # Another route on the host may be meant for another entry point, such as a redirect to HTTPS.
     sources = {it.about for it in host.notices}
     for about in sorted(reach.missed):
@@ -67,7 +73,10 @@ def _missed(host: HostUnderCheck, reach: "Reach") -> Iterator[HostProblem]:
             yield HostProblem(Link.PROXY, state, message, advice=advice, may_stop=True)
 
 
-def _unattached(host: HostUnderCheck, reach: "Reach", snapshot: Snapshot) -> Iterator[HostProblem]:
+def _unattached_routes(
+    host: HostUnderCheck, reach: "Reach", snapshot: Snapshot
+) -> Iterator[HostProblem]:
+    """Yield a problem for each HTTPRoute of a host that is not attached to its Gateway."""
     for notice in host.notices_with(Reason.ROUTE_NOT_ATTACHED):
         route = notice.about
         command = f"kubectl -n {route.namespace} describe httproute {route.name}"
@@ -82,7 +91,7 @@ def _unattached(host: HostUnderCheck, reach: "Reach", snapshot: Snapshot) -> Ite
 
 
 def _is_rejected(route: Ref, reach: "Reach", snapshot: Snapshot) -> bool:
-    """Say whether the Gateway has seen the present route, and accepts it at no listener."""
+    """Say whether a route's current status shows that its Gateway accepts it at no listener."""
     gateways = {(it.kind, it.namespace, it.name) for it in reach.proxy.gateways}
     refusals = []
     for source in snapshot.ingresses:

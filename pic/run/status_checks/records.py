@@ -36,7 +36,7 @@ class RecordRow:
 
 
 def rows(context: RunContext) -> list[RecordRow]:
-    """Return the records of a stack, errors first."""
+    """Return a status row for each DNS record that the stack plans or removes, errors first."""
     observed = defaultdict(set)
     for live in context.snapshot.records or ():
         observed[live.key].add(live.ip)
@@ -52,14 +52,15 @@ def rows(context: RunContext) -> list[RecordRow]:
             namespaces.add(entry.namespace)
         addresses, planned = tuple(sorted(observed[host, family])), record.ip if record else ""
         row = RecordRow(host, family.value, tuple(sorted(namespaces)), addresses, planned)
-        state, message = _verdict(row, entry, context)
+        state, message = _state_of(row, entry, context)
         if record and record.held and not message:
             message = "pic keeps it as it is for now"
         found.append(replace(row, state=str(state), message=message))
     return sorted(found, key=lambda it: (STATES.index(it.state), it.host, it.family))
 
 
-def _verdict(row: RecordRow, entry: RecordEntry | None, context: RunContext) -> tuple[str, str]:
+def _state_of(row: RecordRow, entry: RecordEntry | None, context: RunContext) -> tuple[str, str]:
+    """Return the state of a DNS record, and a message that explains any problem."""
     if context.snapshot.records is None:
         return UNKNOWN, "Pi-hole was not read"
     if why := context.changes.failed.get(f"{row.host}/{row.family}"):
@@ -68,10 +69,11 @@ def _verdict(row: RecordRow, entry: RecordEntry | None, context: RunContext) -> 
         return ReadyState.PENDING, f"nothing asks for it any more. {wording.sentence(Deploy())}"
     if shadow := context.snapshot.shadows.get(row.host):
         return ReadyState.ERROR, f"Pi-hole answers with {shadow} instead"
-    return _compared(row, entry)
+    return _state_by_address(row, entry)
 
 
-def _compared(row: RecordRow, entry: RecordEntry | None) -> tuple[str, str]:
+def _state_by_address(row: RecordRow, entry: RecordEntry | None) -> tuple[str, str]:
+    """Return a planned record's state and message, from the addresses that Pi-hole has for it."""
     if row.planned not in row.observed:
         # A record that pic has deployed like this is broken. Any other one is yet to come.
         was_deployed = entry is not None and not entry.gone and entry.ip == row.planned

@@ -1,4 +1,4 @@
-"""Completes what a target says of its hosts by the checks that all targets share."""
+"""Adds the checks that all targets share to the status rows that a target reports."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
@@ -21,7 +21,10 @@ _ACCESS = ("spec.access", "spec.httpConfig.sso", "spec.httpConfig.blockAccess")
 def checked_report(
     context: RunContext, rows: Iterable[StatusRow], *, by_plan: bool
 ) -> StatusReport:
-    """Return the final report; `by_plan` is as in `hosts`."""
+    """Return the status report: a target's rows, with the problems that the shared checks find.
+
+    With `by_plan`, a host is also compared with the plan, and not only with the register.
+    """
     snapshot, by_key = context.snapshot, {row.key: row for row in rows}
     backends = Backends(snapshot, context.settings)
     for host in hosts(context, by_plan=by_plan):
@@ -31,7 +34,7 @@ def checked_report(
                 row = row.having(*protection.problems(host))
             row = row.having(*backends.problems(host), *kept.problems(host))
             row = row.having(*outages.problems(host, backends.reach(host), snapshot))
-            row = row.having(*_tunnel(host, snapshot), *_differences(host, row))
+            row = row.having(*_lost_tunnel(host, snapshot), *_differences(host, row))
             by_key[row.key] = age.with_age(replace(row, owners=host.owners), host, snapshot.now)
     for key, row in by_key.items():
         if why := context.changes.failed.get(row.host):
@@ -41,6 +44,7 @@ def checked_report(
 
 
 def _differences(host: HostUnderCheck, row: StatusRow) -> Iterator[HostProblem]:
+    """Yield a problem if a live host differs from the plan in its paths, backends or access."""
     if host.planned is None:
         # Its source still asks for it, perhaps with a protection that it will never get.
         for notice in host.notices_with(Reason.HOST_NOT_ALLOWED)[:1]:
@@ -58,11 +62,15 @@ def _differences(host: HostUnderCheck, row: StatusRow) -> Iterator[HostProblem]:
 
 
 def _changes_site(host: HostUnderCheck) -> bool:
+    """Say whether the next run moves a host to another site or tunnel."""
     return any(path.startswith("spec.tunnel") for path in host.differing)
 
 
-def _tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:
-    """Yield that the host has lost its site or tunnel. A typo in a new name leaves it working."""
+def _lost_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:
+    """Yield an error if the site or tunnel that a live host uses no longer exists.
+
+    A typo in a new tunnel's name is no such error, because the host keeps working.
+    """
     live, tunnel = host.live, host.live.spec.tunnel
     if host.stop.reason != Reason.TUNNEL_NOT_FOUND:
         return
