@@ -3,6 +3,8 @@
 A planned resource belongs to the live object with the same namespace and name. If no object has
 that name but one of ours serves the host elsewhere, the host moves. The digest names the dangerous
 part of the changes, so that an acknowledgement covers exactly that.
+
+`between` is the entry point. `classification` judges its result for the reports.
 """
 
 import hashlib
@@ -66,13 +68,18 @@ class RecordChanges:
     removed: tuple[LiveRecord, ...] = ()
     compared: bool = False
 
+    @property
+    def written(self) -> tuple[Record, ...]:
+        """The planned records that a run creates or changes."""
+        return (*self.created, *(it.record for it in self.updated))
+
     def __bool__(self) -> bool:
-        """Whether anything would change."""
+        """Whether any record would change."""
         return bool(self.created or self.updated or self.removed)
 
 
 def record_changes(live: Sequence[LiveRecord] | None, planned: Sequence[Record]) -> RecordChanges:
-    """Compare our live records with the planned ones.
+    """Return the DNS records to create, update and remove, so that Pi-hole matches the plan.
 
     Args:
         live: All records in Pi-hole; None if Pi-hole was not read.
@@ -90,45 +97,48 @@ def record_changes(live: Sequence[LiveRecord] | None, planned: Sequence[Record])
         live_count=len(ours),
         planned_count=len(planned),
         created=tuple(record for record in ordered if record.key not in live_keys),
-        updated=_updates(ordered, ours),
+        updated=tuple(_record_updates(ordered, ours)),
         removed=tuple(record for record in ours if record.key not in planned_keys),
         compared=True,
     )
 
 
-def _updates(planned: Sequence[Record], ours: Sequence[LiveRecord]) -> tuple[RecordUpdate, ...]:
+def _record_updates(
+    planned: Sequence[Record], ours: Sequence[LiveRecord]
+) -> Iterator[RecordUpdate]:
+    """Yield an update for each planned DNS record that is live with an outdated address."""
     by_key: dict[tuple[str, Family], list[LiveRecord]] = {}
     for live in ours:
         by_key.setdefault(live.key, []).append(live)
-    # An interrupted update leaves the old address next to the new one. The old one must still go.
-    return tuple(
-        RecordUpdate(record, outdated[0])
-        for record in planned
-        if (
-            outdated := [live for live in by_key.get(record.key, ()) if live.is_outdated(record.ip)]
-        )
-    )
+    for record in planned:
+        # An interrupted update leaves the old address next to the new one, so check all of them.
+        for live in by_key.get(record.key, ()):
+            if live.is_outdated(record.ip):
+                yield RecordUpdate(record, live)
+                break
 
 
 def _record_order(record: Record | LiveRecord) -> tuple[str, Family, str]:
+    """Return the sort key of a DNS record: its host, its address family and its address."""
     return *record.key, record.ip
 
 
-_BUT_TARGETS = attrgetter(*(it.name for it in fields(Spec) if it.name != "targets"))
-_OF_TARGET = attrgetter(*(it.name for it in fields(Backend)))
+_FIELDS_EXCEPT_TARGETS = attrgetter(*(it.name for it in fields(Spec) if it.name != "targets"))
+_TARGET_FIELDS = attrgetter(*(it.name for it in fields(Backend)))
 _ADDRESS = attrgetter("ip", "port")
 _BASE_DOMAIN: dict[str, Any] = dict.fromkeys(("domain_name", "domain_id", "subdomain"))
-_LISTED = attrgetter(
+# The fields that Pangolin's list of resources shows, besides the addresses of the targets.
+_LISTED_FIELDS = attrgetter(
     *(it.name for it in fields(Spec) if it.name not in ("protocol", "http", "targets", "access")),
     *(f"http.{it.name}" for it in fields(HttpConfig) if it.name not in _BASE_DOMAIN),
 )
 
 
-def view_of(spec: Spec) -> Json:
-    """Return a spec to compare, with `path: None` in each target of the whole host.
+def comparable_json(spec: Spec) -> Json:
+    """Return a spec as JSON, with an explicit `path: None` in each target that has no path.
 
-    Otherwise a target that is opened from one path to the whole host would equal the live one,
-    since only planned fields are compared.
+    Only the planned keys are compared. Without that key, a target that loses its path, and so
+    serves the whole host, would look unchanged.
     """
     view = serialise.spec(spec)
     if "targets" in view:
@@ -137,24 +147,28 @@ def view_of(spec: Spec) -> Json:
 
 
 def agree(planned: Spec, live: Spec) -> bool:
-    """Say quickly whether nothing differs; False leaves the question to `unequal`."""
+    """Return True if the live spec certainly matches the planned spec.
+
+    This is a fast check for unchanged hosts. After False, the caller compares field by field.
+    """
     return (
-        _BUT_TARGETS(planned) == _BUT_TARGETS(live)
+        _FIELDS_EXCEPT_TARGETS(planned) == _FIELDS_EXCEPT_TARGETS(live)
         and len(planned.targets) == len(live.targets)
         and all(map(_target_agrees, planned.targets, live.targets))
     )
 
 
 def _target_agrees(planned: Backend, live: Backend) -> bool:
+    """Say whether a live target has the planned path, and every other value that the plan sets."""
     # The CRD fills in defaults, such as the priority of a target of the whole host.
-    for new, old in zip(_OF_TARGET(planned), _OF_TARGET(live), strict=True):
+    for new, old in zip(_TARGET_FIELDS(planned), _TARGET_FIELDS(live), strict=True):
         if new is not None and new != old:
             return False
     return planned.path == live.path
 
 
 def in_pangolin(planned: Spec, live: Spec, *, shallow: bool) -> tuple[Json, Json]:
-    """Return two specs of Pangolin itself to compare.
+    """Return the planned and the live spec of an Integration API host as comparable JSON.
 
     Args:
         planned: What should be there.
@@ -162,46 +176,57 @@ def in_pangolin(planned: Spec, live: Spec, *, shallow: bool) -> tuple[Json, Json
         shallow: Whether only what the list shows is known of the live one.
     """
     new, old = (_comparable(spec, shallow=shallow) for spec in (planned, live))
-    absent = _absent((*new.targets, *old.targets))
-    return _with_parts(new, absent), _with_parts(old, absent)
+    absent = _null_target_fields((*new.targets, *old.targets))
+    return _api_json(new, absent), _api_json(old, absent)
 
 
 def _agrees_with_list(planned: Spec, live: Spec) -> bool:
-    """Say quickly whether a shallow resource is as planned; False leaves it to `in_pangolin`."""
+    """Return True if the fields in Pangolin's list of resources certainly match the planned spec.
+
+    This is a fast check for unchanged hosts. After False, the caller compares field by field.
+    """
     return (
-        _LISTED(planned) == _LISTED(live)
+        _LISTED_FIELDS(planned) == _LISTED_FIELDS(live)
         and planned.access in (NO_ACCESS, live.access)
         and sorted(map(_ADDRESS, planned.targets)) == sorted(map(_ADDRESS, live.targets))
     )
 
 
 def _comparable(spec: Spec, *, shallow: bool) -> Spec:
-    """Return what to compare: the base domain is part of the host, which is the same."""
+    """Return a copy of a spec without the fields that must not count as differences.
+
+    The base domain is left out, because both specs are for the same host name.
+    """
     targets, access = spec.targets, spec.access
     if shallow:
         # The list of Pangolin shows the addresses alone. The register knows the rest.
         targets = tuple(Backend(ip, port) for ip, port in sorted(map(_ADDRESS, targets)))
     else:
-        access = replace(access, checked=None)  # the targets say it
+        access = replace(access, checked=None)  # each target has its own health check
     http = replace(spec.http, **_BASE_DOMAIN)
     return replace(spec, protocol=None, http=http, targets=targets, access=access)
 
 
-def _absent(targets: tuple[Backend, ...]) -> Json:
-    """Return what targets lack that have no rewrite, and no health check that pic would end."""
-    rewrites = any(target.rewrite for target in targets)
-    ended = any(target.health and not target.health.enabled for target in targets)
-    return {
-        **({"rewritePath": None, "rewritePathType": None} if rewrites else {}),
-        **({"healthCheck": None} if ended else {}),
-    }
+def _null_target_fields(targets: tuple[Backend, ...]) -> Json:
+    """Return the keys to set to null in each target that lacks them.
+
+    Only the planned keys are compared, so the removal of a rewrite or of a health check shows only
+    if the planned target has its key.
+    """
+    absent: Json = {}
+    if any(target.rewrite for target in targets):
+        absent.update(rewritePath=None, rewritePathType=None)
+    if any(target.health and not target.health.enabled for target in targets):
+        absent.update(healthCheck=None)
+    return absent
 
 
-def _with_parts(spec: Spec, absent: Json) -> Json:
-    view = view_of(spec)
+def _api_json(spec: Spec, absent: Json) -> Json:
+    """Return a spec as JSON with its access settings. `absent` has defaults for its targets."""
+    view = comparable_json(spec)
     if "targets" in view:
         view["targets"] = [{"path": None, **absent, **serialise.target(it)} for it in spec.targets]
-    # A part that is empty is one that has to go.
+    # Empty access settings stay in the JSON, because they ask to delete the live value.
     return {**view, "access": as_json(spec.access)}
 
 
@@ -221,6 +246,7 @@ def unequal(new: object, old: object, path: str) -> Iterator[tuple[str, tuple[ob
 
 
 def _are_maps(value: object) -> TypeGuard[list[Mapping[str, object]]]:
+    """Say whether a value is a list of mappings."""
     return isinstance(value, list) and all(isinstance(it, Mapping) for it in value)
 
 
@@ -246,17 +272,18 @@ class Update:
 
     @property
     def source_move(self) -> str:
-        """The old and the new source, if the host passes to one of another kind; else empty."""
-        both = self.live, self.resource
-        old, new = (Owner.of_labels(it.namespace, it.labels) for it in both)
+        """A text such as `Ingress a/web → HTTPRoute a/web`; empty unless the kind changes."""
+        old = Owner.of_labels(self.live.namespace, self.live.labels)
+        new = Owner.of_labels(self.resource.namespace, self.resource.labels)
         if not old or not new or old[0].kind == new[0].kind:
             return ""
-        is_orphaned = self.live.owners and set(self.live.owners).isdisjoint(self.resource.owners)
-        gap = (
-            f" (run {wording.command('up')} before the old one goes, or Kubernetes deletes the"
-            " object with it)"
-        )
-        return f"{old[0].about.title} → {new[0].about.title}{gap if is_orphaned else ''}"
+        text = f"{old[0].about.title} → {new[0].about.title}"
+        if self.live.owners and set(self.live.owners).isdisjoint(self.resource.owners):
+            text += (
+                f" (run {wording.command('up')} before the old one goes, or Kubernetes deletes the"
+                " object with it)"
+            )
+        return text
 
 
 @frozen
@@ -269,7 +296,7 @@ class Move:
 
 @frozen
 class Waiting:
-    """A resource whose name or host a live object has that Kubernetes is deleting."""
+    """A planned resource that waits until Kubernetes has deleted an object of its name or host."""
 
     resource: Resource
     live: LiveResource
@@ -297,7 +324,7 @@ NO_RECORD_CHANGES = RecordChanges()
 
 
 class Noun(NamedTuple):
-    """What messages call the things of one part, in the singular and in the plural."""
+    """A noun for messages, in the singular and in the plural."""
 
     one: str
     many: str
@@ -308,12 +335,12 @@ HOSTS, DNS_RECORDS = Noun("host", "hosts"), Noun("DNS record", "DNS records")
 
 @frozen
 class PartOfChanges:
-    """One part of the changes, as the guard counts it.
+    """The counts of either the hosts or the DNS records, which the guard limits separately.
 
     Attributes:
-        live_count: How many things are live and ours.
+        live_count: How many hosts or records are live and ours.
         planned_count: How many the plan has.
-        removals: The things that would be removed or moved, as a refusal lists them.
+        removals: The hosts or records that would be removed or moved, as a refusal lists them.
         moves: Whether some of the removals are moves to another namespace.
     """
 
@@ -340,9 +367,10 @@ class Changes:
         register: The buckets of the register that a run writes or deletes, by their digit.
         records: What would change in Pi-hole. Everything else here is in the cluster.
         going: Objects of ours that Kubernetes is deleting. They count as gone.
-        waiting: The resources that have to wait for one of those. Everything else here counts
-            them as if they had not to.
-        departures: Why objects go, by namespace and name, and DNS records, by host and family.
+        waiting: The planned resources that must wait until an object in `going` is deleted.
+            They are also in `created` or `moved`.
+        departures: Why each object is removed, by namespace and name, and each DNS record, by
+            host and family.
         weakenings: Why hosts lose protection, by host.
         unread: The targets that were not compared, or not wholly.
         collected: The hosts whose object Kubernetes has deleted since the last deployment.
@@ -380,12 +408,13 @@ class Changes:
     @property
     def names(self) -> frozenset[str]:
         """The hosts and the ids of the records that would change."""
-        records = self.records
-        planned = (*self.created, *(it.resource for it in self.updated))
-        hosts = [it.host for it in planned] + [it.live.host for it in self.moved]
-        hosts += [it.host for it in self.removed]
-        ids = [record_id(it) for it in records.created] + [record_id(it) for it in records.removed]
-        return frozenset((*hosts, *ids, *(record_id(it.record) for it in records.updated)))
+        names = {it.host for it in self.created}
+        names.update(it.resource.host for it in self.updated)
+        names.update(it.live.host for it in self.moved)
+        names.update(it.host for it in self.removed)
+        names.update(map(record_id, self.records.written))
+        names.update(map(record_id, self.records.removed))
+        return frozenset(names)
 
     @property
     def written(self) -> tuple[Resource, ...]:
@@ -395,10 +424,11 @@ class Changes:
 
     @property
     def digest(self) -> str:
-        """Names these removals on this stack and cluster, and lifts a refusal of them once.
+        """The digest that a user acknowledges to let exactly these removals pass a refusal.
 
-        A host or a record that is created again is another one, so a used digest does not fit it.
-        If all hosts or all records would go, the refusal shows only those, and nothing else counts.
+        It covers the uid of each object and the version of each record, so it does not fit again
+        after they are recreated. If the refusal is about all hosts or about all records, the digest
+        covers only that kind.
         """
         hosts = [[live.host, *live.key, live.uid] for live in self.removed]
         records = [
@@ -432,9 +462,9 @@ class Changes:
 
     @property
     def parts(self) -> tuple[PartOfChanges, ...]:
-        """The parts that the guard counts separately: hosts and DNS records.
+        """The counts and removals of the hosts, and those of the DNS records.
 
-        A part is a kind of thing and not a target, because two targets may serve the same hosts.
+        They are not counted by target, because two targets may serve the same hosts.
         """
         hosts = [live.host for live in self.removed] + [move.live.host for move in self.moved]
         addresses = tuple(f"{live.host} ({live.ip})" for live in self.records.removed)
@@ -470,7 +500,7 @@ def between(
     *,
     owner_references: bool = True,
 ) -> Changes:
-    """Compare our live objects and records with the plan.
+    """Return what a run must change so that our live objects and records match the plan.
 
     Args:
         snapshot: The snapshot whose live objects and records are compared.
@@ -490,24 +520,28 @@ def between(
         other_stack_id=memory.other_stack_id,
         held=plan.held,
         register=changed_buckets(plan.register, memory.stored),
-        departures={**_given_up(changes, plan.held), **plan.departures},
+        departures={**_held_reasons(changes, plan.held), **plan.departures},
         weakenings=plan.weakenings,
         unread=plan.unread,
         collected=change_reasons.collected(plan, memory.stored, snapshot.live),
         # A plain `pulumi up` may have made a change since it failed.
         failed={name: failures[name] for name in sorted(changes.names & failures.keys())},
-        record_versions=dict(_versions(changes.records.removed, memory)),
+        record_versions=dict(_record_versions(changes.records.removed, memory)),
     )
 
 
-def _versions(records: Sequence[LiveRecord], memory: Memory) -> Iterator[tuple[str, str]]:
+def _record_versions(records: Sequence[LiveRecord], memory: Memory) -> Iterator[tuple[str, str]]:
+    """Yield the id of each DNS record that the register has, with the version of its entry."""
     for name in map(record_id, records):
         if entry := memory.register.records.get(name):
             yield name, f"{entry.since}/{entry.serial}"
 
 
-def _given_up(changes: Changes, held: Sequence[Held]) -> dict[tuple[str, str], str]:
-    """Return why objects go whose host waits in another way, by namespace and name."""
+def _held_reasons(changes: Changes, held: Sequence[Held]) -> dict[tuple[str, str], str]:
+    """Return the reason of the hold for each removed object whose host also has a held change.
+
+    The keys are the namespace and the name of the object.
+    """
     reasons = {change.host: change.reason for change in held}
     return {live.key: reasons[live.host] for live in changes.removed if live.host in reasons}
 
@@ -529,7 +563,7 @@ class _Comparison:
         self.memory = memory
         self.inventory = inventory
         self.live_records = snapshot.records
-        # What is going counts as gone.
+        # This leaves out the objects that Kubernetes is deleting.
         self.ours = {live.key: live for live in inventory.ours}
         others = [it for it in plan.resources if it.key not in self.ours]
         # If the object to adopt does not exist, the resource is created.
@@ -541,10 +575,13 @@ class _Comparison:
         self.new = [self.declared(it) for it in others if it.key not in adopting]
 
     def declared(self, resource: Resource) -> Resource:
+        """Return a resource as pic declares it: without owners if ownerReferences are off."""
         return resource if self.has_owners else replace(resource, owners=())
 
     def changes(self, stack: str, cluster_id: str) -> Changes:
+        """Return the created, updated, moved and removed hosts and DNS records."""
         moved = tuple(self.moves())
+        moved_hosts = {move.resource.host for move in moved}
         unplanned = set(self.ours) - self.planned - {move.live.key for move in moved}
         removed = [self.ours[key] for key in unplanned]
         return Changes(
@@ -553,7 +590,7 @@ class _Comparison:
             # Once pic takes over an object of an earlier stack, the object counts as ours.
             live_count=len(self.ours) + sum(map(self.is_earlier, self.adopted)),
             planned_count=len(self.plan.resources),
-            created=tuple(self.created({move.resource.host for move in moved})),
+            created=tuple(it for it in self.new if it.host not in moved_hosts),
             updated=tuple(self.updates()),
             removed=tuple(sorted(removed, key=lambda live: (live.host, live.key))),
             moved=moved,
@@ -564,9 +601,11 @@ class _Comparison:
         )
 
     def is_earlier(self, key: tuple[str, str]) -> bool:
+        """Say whether the live object with this namespace and name belongs to an earlier stack."""
         return self.inventory.owner_kinds[key] is OwnerKind.EARLIER
 
     def moves(self) -> Iterator[Move]:
+        """Yield a move for each new resource whose host is served by an unplanned live object."""
         for resource in self.new:
             # An object that is planned under its own name stays, even if a user edited its host to
             # this one.
@@ -574,10 +613,8 @@ class _Comparison:
             if unplanned := [live for live in lives if live.key not in self.planned]:
                 yield Move(resource, unplanned[0])
 
-    def created(self, moved: set[str]) -> Iterator[Resource]:
-        return (resource for resource in self.new if resource.host not in moved)
-
     def updates(self) -> Iterator[Update]:
+        """Yield an update for each planned resource that differs from its live object."""
         for resource in self.plan.resources:
             live = self.ours_or_adopted.get(resource.key)
             if live is None:
@@ -586,19 +623,25 @@ class _Comparison:
             compared = resource if live.published else self.declared(resource)
             fields = tuple(differences(compared, live))
             if live.policy.locks:
-                fields += tuple(self.doubted_locks(resource, live, fields))
+                fields += tuple(self.unverified_secrets(resource, live, fields))
             if fields:
                 yield Update(self.declared(resource), live, fields)
 
-    def doubted_locks(
+    def unverified_secrets(
         self, resource: Resource, live: LiveResource, others: Sequence[FieldChange]
     ) -> Iterator[FieldChange]:
+        """Yield a change for each password, PIN or basic login that pic must write again.
+
+        Pangolin never shows these secrets, so pic rewrites a secret that may not be the one that it
+        has set. A field that is in `others` already is not yielded again.
+        """
         for lock, why in unconfirmed_writes.unverified_locks(resource, live, self.memory):
             path = f"spec.access.{NAMES[lock]}"
             if all(it.path != path for it in others):
                 yield FieldChange(path, why, resource.spec.access.locks[lock])
 
     def weakened(self) -> Iterator[Weakening]:
+        """Yield each protection that a host has now, and that its planned resource loosens."""
         for resource in self.plan.resources:
             # Objects of ours in two namespaces may serve the host. It counts as protected if any of
             # them protects it.
@@ -613,10 +656,11 @@ class _Comparison:
                 yield Weakening(resource, what)
 
     def waiting(self) -> Iterator[Waiting]:
+        """Yield each new resource whose name or host is taken by an object being deleted."""
         by_key = {live.key: live for live in self.inventory.going}
         for resource in self.new:
-            # The operator knows a host once. What it does when the old object goes would undo what
-            # it did for a new one of another name.
+            # When the operator cleans up the old object, it removes the host from Pangolin, even if
+            # a new object with another name has the same host.
             same_host = self.inventory.going_for(resource.host)
             live = by_key.get(resource.key) or next(iter(same_host), None)
             if live:
@@ -632,18 +676,19 @@ def differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]
         yield from _published_differences(resource, live)
         return
     yield from spec_changes(resource.spec, live.spec)
-    for label, value in sorted(resource.labels.items()) if resource.labels != live.labels else ():
-        if live.labels.get(label) != value:
-            yield FieldChange(f"metadata.labels.{label}", live.labels.get(label), value)
+    if resource.labels != live.labels:
+        for label, value in sorted(resource.labels.items()):
+            if live.labels.get(label) != value:
+                yield FieldChange(f"metadata.labels.{label}", live.labels.get(label), value)
     if resource.owners == live.owners:
         return
-    planned_owners, live_owners = _owner_view(resource), _owner_view(live)
+    planned_owners, live_owners = _owner_references(resource), _owner_references(live)
     if planned_owners != live_owners:
         yield FieldChange("metadata.ownerReferences", live_owners, planned_owners)
 
 
 def _published_differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]:
-    """Yield what differs in Pangolin itself, which has no labels and no owners."""
+    """Yield the differing fields of an Integration API host, which has no labels and no owners."""
     is_listed_alike = live.shallow and _agrees_with_list(resource.spec, live.spec)
     if not is_listed_alike and resource.spec != live.spec:
         new, old = in_pangolin(resource.spec, live.spec, shallow=live.shallow)
@@ -661,13 +706,14 @@ def _published_differences(resource: Resource, live: LiveResource) -> Iterator[F
 
 
 def spec_changes(new: Spec, old: Spec) -> Iterator[FieldChange]:
-    """Yield the fields that a new spec has and whose old value differs."""
+    """Yield each field that the new spec sets to another value than the old spec."""
     if agree(new, old):
         return
-    for path, (value, before) in unequal(view_of(new), view_of(old), "spec"):
+    for path, (value, before) in unequal(comparable_json(new), comparable_json(old), "spec"):
         yield FieldChange(path, before, value)
 
 
-def _owner_view(owned: Resource | LiveResource) -> list[str]:
+def _owner_references(owned: Resource | LiveResource) -> list[str]:
+    """Return the ownerReferences of a resource as sorted texts, each a name with its uid."""
     # Kubernetes identifies owner references by their uid, so their order is not a difference.
     return sorted(f"{owner.name} ({owner.uid})" for owner in serialise.referenced(owned.owners))

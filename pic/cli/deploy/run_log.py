@@ -58,8 +58,7 @@ def start_lines(context: LogContext) -> tuple[LogLine, ...]:
         *(update.resource.owners for update in changes.updated),
         *(move.resource.owners for move in changes.moved),
         *(live.sources for live in changes.removed),
-        *(record.owners for record in changes.records.created),
-        *(update.record.owners for update in changes.records.updated),
+        *(record.owners for record in changes.records.written),
     ]
     names = sorted({_name(owner) for group in owners for owner in group})
     return tuple(LogLine(logging.DEBUG, "reconcile started", {"ingress": name}) for name in names)

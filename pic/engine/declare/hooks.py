@@ -270,8 +270,7 @@ def _of_hosts(changes: Changes) -> Iterator[tuple[str, str]]:
 
 def _of_records(changes: RecordChanges, owners: Owners) -> Iterator[tuple[str, str]]:
     """Yield the namespace and the Pulumi name of each Event of a DNS record."""
-    planned = (*changes.created, *(update.record for update in changes.updated))
-    records: list[Record | LiveRecord] = [*planned, *changes.removed]
+    records: list[Record | LiveRecord] = [*changes.written, *changes.removed]
     for record in records:
         for owner in owners.get(record.host, ()):
             yield owner.namespace, record_id(record)

@@ -74,7 +74,7 @@ class Chains:
             explained: The host.
             problems: Those of its row in `pic status`; None if it has no row.
         """
-        if explained.is_silent:
+        if explained.is_pangolin_unread:
             steps = list(self._without_pangolin(explained.host))
         elif explained.live is None or explained.change == CREATED:
             steps = list(_of_absent(explained))
@@ -165,7 +165,11 @@ def is_told(told: Notice | Stop | Step, chain: Sequence[Step]) -> bool:
 def _of_absent(explained: Explanation) -> Iterator[Step]:
     """Yield why Pangolin has nothing for a host. A request gets no further than that."""
     stop, absent = explained.stop, Step(Link.RESOURCE, State.BROKEN, "")
-    if explained.resource is None and (explained.records or explained.in_vain) and not stop.message:
+    if (
+        explained.resource is None
+        and (explained.records or explained.unserved_dns_sources)
+        and not stop.message
+    ):
         return  # the host asks only for a local DNS record
     if explained.failure:
         yield replace(
@@ -221,7 +225,7 @@ def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     # pic plans neither share links nor clients.
     access = readings.of_access(live)
     parts = [live.routing, *(access[it] for it in access if it not in (Part.LINKS, Part.CLIENTS))]
-    is_planned = explained.ending is Ending.EXPOSED and not explained.change.word
+    is_planned = explained.ending is Ending.EXPOSED and not explained.change.action
     if is_planned and all(it.basis is Basis.READ for it in parts):
         when = readings.age(parts, explained.now)
         message += f", and was as planned {when}" if when else ", as planned"

@@ -17,17 +17,17 @@ from pic.model.backends import Backend
 from pic.model.ingress import Ingress
 from pic.model.names import DNS_PREFIX, DNS_REGISTER, SERVICE, normalised
 from pic.model.notices import Ending, Held, HostFate, Notice, Ref, SourceAccount, Stop
-from pic.model.plan import Family, LiveResource, Plan, Resource, Snapshot, TunnelRef
+from pic.model.plan import Family, LiveResource, Plan, Resource, Snapshot
 from pic.model.ports import HostOrPort
 from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
 from pic.planning.changes import Changes
+from pic.planning.classification import Action, HostChange, classify
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.hosts.claims import Claim, Contest, DomainBasis
 from pic.planning.hosts.routes import Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.notice_log import MOST_PORTS
-from pic.planning.problems import Problem
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.keys import SECRET_REFS
 from pic.planning.sources.selection import Selected
@@ -35,9 +35,6 @@ from pic.settings.parse import Settings
 
 if TYPE_CHECKING:
     from pic.planning.hosts.proxies.serving import Reach, Serving
-
-# Each index is made in one pass. Explaining every host of a large cluster then takes one step a
-# host.
 
 Key = tuple[str, str]
 T = TypeVar("T")
@@ -47,21 +44,22 @@ class PlannedAction(NamedTuple):
     """What a deployment does to the object of a host, or to a DNS record.
 
     Attributes:
-        word: The kind of change, as a column shows it; empty for nothing.
-        text: The same as a sentence without its end.
+        action: None if nothing changes, or if pic does not know.
+        text: The action as a sentence without its full stop.
         fields: The paths of the fields that change.
     """
 
-    word: str = ""
+    action: Action | None = None
     text: str = ""
     fields: tuple[str, ...] = ()
 
 
 NO_CHANGE = PlannedAction()
-CREATED = PlannedAction("new", "the next deployment creates it")
-MOVED = PlannedAction("moved", "the next deployment moves it")
-REMOVED = PlannedAction("removed", "the next deployment removes it")
-UNREAD = PlannedAction("", "Pi-hole was not read")
+CREATED = PlannedAction(Action.CREATE, "the next deployment creates it")
+MOVED = PlannedAction(Action.MOVE, "the next deployment moves it")
+REMOVED = PlannedAction(Action.REMOVE, "the next deployment removes it")
+UNREAD = PlannedAction(None, "Pi-hole was not read")
+_ACTIONS = {it.action: it for it in (CREATED, MOVED, REMOVED)}
 
 
 @frozen
@@ -81,8 +79,10 @@ class RecordFact:
     error: str = ""
 
 
-class Lookup:
-    """What a plan has for each host.
+class HostIndex:
+    """Indexes a snapshot, its plan and its changes by host and by Ingress.
+
+    Each index is built once, so explaining every host of a large cluster takes linear time.
 
     Attributes:
         ingresses: The Ingresses by namespace and name.
@@ -91,11 +91,9 @@ class Lookup:
         fates: What became of a host at each Ingress with a rule for it.
         resources: The planned resource of each host.
         held: The held changes of each host.
-        removed: The live object of ours that is removed, by host.
-        changing: The live object that is changed, moved or removed, by host.
         lives: The live objects, by namespace and name.
         failures: Why the last change of a host, or of one of its records, failed.
-        changes: What a deployment does to the object of a host.
+        changes: The classified change of each host. Of two changes, the removal counts.
         notices: The notices about each host.
         records: The DNS records of each host.
     """
@@ -110,15 +108,9 @@ class Lookup:
         self.resources: Mapping[str, Resource] = {it.host: it for it in plan.resources}
         # What is held of a DNS record has its id, such as `app.example.com/A`.
         self.held = _grouped((it.host.partition("/")[0], it) for it in plan.held)
-        self.removed: Mapping[str, LiveResource] = {it.host: it for it in changes.removed}
-        self.changing: Mapping[str, LiveResource] = {
-            **{it.resource.host: it.live for it in changes.updated},
-            **{it.resource.host: it.live for it in changes.moved},
-            **self.removed,
-        }
         self.lives: Mapping[Key, LiveResource] = {it.key: it for it in snapshot.live}
         self.failures = {name.partition("/")[0]: why for name, why in changes.failed.items()}
-        self.changes: Mapping[str, PlannedAction] = dict(_changes(changes))
+        self.changes = {it.host: it for it in classify(changes)}
         self.notices = _grouped(
             (host, it) for it in plan.notices for host in {it.host, *it.hosts} if host
         )
@@ -127,6 +119,7 @@ class Lookup:
     def _fates(
         self, sources: Sequence[SourceAccount]
     ) -> Mapping[str, Sequence[tuple[SourceAccount, HostFate]]]:
+        """Return, for each host, every Ingress that names it, with the outcome at that Ingress."""
         fates: dict[str, list[tuple[SourceAccount, HostFate]]] = defaultdict(list)
         for source in sources:
             known = {fate.host: fate for fate in reversed(source.hosts)}
@@ -139,33 +132,32 @@ class Lookup:
 
 
 def _rules(ingress: Ingress) -> Mapping[str, str]:
+    """Return the normalised hosts of an Ingress, each with its first spelling in the rules."""
     rules: dict[str, str] = {}
-    # A Service may list thousands of ports. Those that get a row have a fate.
+    # A Service may list thousands of ports, and reports show only the first ones.
     most = MOST_PORTS if ingress.kind == SERVICE else None
     for rule in (it for it in islice(ingress.rules, most) if it.host):
         rules.setdefault(rule.host if rule.port else normalised(rule.host), rule.host)
     return rules
 
 
-def _changes(changes: Changes) -> Iterator[tuple[str, PlannedAction]]:
-    """Yield what a deployment does to the object of each host; the last one counts."""
-    for update in changes.updated:
-        fields = tuple(it.path for it in update.fields)
+def _planned_action(change: HostChange | None) -> PlannedAction:
+    """Return what the next deployment does to a host, with the paths of the fields it changes."""
+    if change is None:
+        return NO_CHANGE
+    if change.update:
+        fields = tuple(it.path for it in change.update.fields)
         text = f"the next deployment changes {', '.join(fields)}"
-        yield update.resource.host, PlannedAction("changed", text, fields)
-    for move in changes.moved:
-        yield move.resource.host, MOVED
-    for live in changes.removed:
-        yield live.host, REMOVED
-    for resource in changes.created:
-        yield resource.host, CREATED
+        return PlannedAction(Action.UPDATE, text, fields)
+    return _ACTIONS.get(change.action, NO_CHANGE)
 
 
 def _records(plan: Plan, changes: Changes) -> Iterator[tuple[str, RecordFact]]:
+    """Yield each planned and each removed DNS record with its host and its planned action."""
     changed = {it.key: CREATED for it in changes.records.created}
     for update in changes.records.updated:
         text = f"the next deployment changes it from {update.live.ip}"
-        changed[update.record.key] = PlannedAction("changed", text)
+        changed[update.record.key] = PlannedAction(Action.UPDATE, text)
     rest = NO_CHANGE if changes.records.compared else UNREAD
     for record in plan.records:
         change = changed.get(record.key, rest)
@@ -175,6 +167,7 @@ def _records(plan: Plan, changes: Changes) -> Iterator[tuple[str, RecordFact]]:
 
 
 def _grouped(pairs: Iterable[tuple[str, T]]) -> Mapping[str, Sequence[T]]:
+    """Return the values of (host, value) pairs as one list for each host."""
     groups: dict[str, list[T]] = defaultdict(list)
     for host, it in pairs:
         groups[host].append(it)
@@ -215,7 +208,7 @@ class PathFact:
 
 @frozen
 class Claimant:
-    """An Ingress that has a rule for a host, and what became of that."""
+    """An Ingress that has a rule for a host, and whether it gets the host."""
 
     source: SourceAccount
     rule: str
@@ -242,9 +235,9 @@ class Explanation(HostOrPort):
         namespaces: Those in which pic has looked for its Ingresses; empty for all.
         is_direct: Whether the stack publishes in Pangolin itself, and so has no objects.
         reach: What its visitors reach at a proxy now; None if it leads to none.
-        is_silent: Whether Pangolin has not answered, so that no host was planned.
-        in_vain: The sources that ask for its DNS record in a stack that manages none.
-        unoffered: As in `Explainer`.
+        is_pangolin_unread: Whether Pangolin has not answered, so that no host was planned.
+        unserved_dns_sources: The sources that ask for its DNS record in a stack that manages none.
+        unoffered: The digests that a usual run does not accept, so no report offers them.
     """
 
     host: str
@@ -266,24 +259,24 @@ class Explanation(HostOrPort):
     namespaces: tuple[str, ...] = ()
     is_direct: bool = False
     reach: "Reach | None" = None
-    is_silent: bool = False
-    in_vain: tuple[Ref, ...] = ()
+    is_pangolin_unread: bool = False
+    unserved_dns_sources: tuple[Ref, ...] = ()
     unoffered: frozenset[str] = frozenset()
 
     def approval(self, held: Held) -> str:
-        """Return how to approve a held change, as a sentence without its end."""
+        """Return the instruction that approves a held change, without a full stop."""
         if held.digest in self.unoffered:
             return "pic leaves what was set in Pangolin, so change it there"
         return f"To approve the change, {wording.step(Approve(held.digest))}"
 
     @property
     def is_kept(self) -> bool:
-        """Whether it stays as it is without waiting for an acknowledgement."""
+        """Whether pic leaves the live host unchanged because of a problem in its sources."""
         return bool(self.claimants) and self.claimants[0].fate.is_kept
 
     @property
     def is_unknown(self) -> bool:
-        """Whether it has only DNS records, and Pi-hole has not said whether they exist."""
+        """Whether the host has only DNS records, and pic could not read them from Pi-hole."""
         is_unread = any(it.change == UNREAD for it in self.records)
         return self.observed and is_unread and not (self.resource or self.live)
 
@@ -307,17 +300,20 @@ class Explainer:
     unoffered: frozenset[str] = frozenset()
 
     @cached_property
-    def _lookup(self) -> Lookup:
-        return Lookup(self.snapshot, self.plan, self.changes)
+    def _index(self) -> HostIndex:
+        """The plan and the snapshot, indexed by host."""
+        return HostIndex(self.snapshot, self.plan, self.changes)
 
     @cached_property
     def _serving(self) -> "Serving":
+        """Tells which routes an ingress controller or a Gateway serves for a host."""
         from pic.planning.hosts.proxies.serving import Serving  # noqa: PLC0415 - few need it
 
         return Serving(self.snapshot, self.settings)
 
     @cached_property
-    def _in_vain(self) -> Mapping[str, Sequence[Ref]]:
+    def _unserved_dns_sources(self) -> Mapping[str, Sequence[Ref]]:
+        """The sources that request a DNS record, by host; empty if the stack manages DNS."""
         if self.settings.capabilities.records:
             return {}
         sources = self.snapshot.ingresses
@@ -331,47 +327,49 @@ class Explainer:
         if listed := source.annotations.get(f"{DNS_PREFIX}hosts"):
             return sorted(set(map(normalised, lists.items(listed))))
         claimed = (it.host for it in self.log.every(Claim, source.key))
-        return sorted({*self._lookup.rules[source.key], *claimed})
+        return sorted({*self._index.rules[source.key], *claimed})
 
     @cached_property
     def hosts(self) -> frozenset[str]:
         """Every host that the plan, an Ingress, a live object or the register names."""
-        lookup = self._lookup
-        named = (host for rules in lookup.rules.values() for host in rules)
-        parts = (lookup.fates, lookup.resources, lookup.removed, lookup.records, self.register)
-        return frozenset(chain(named, self._in_vain, *parts)) - {""}
+        index = self._index
+        named = (host for rules in index.rules.values() for host in rules)
+        parts = (index.fates, index.resources, index.changes, index.records, self.register)
+        return frozenset(chain(named, self._unserved_dns_sources, *parts)) - {""}
 
     def source(self, key: Key) -> SourceAccount | None:
         """Return what became of an Ingress; None if it was not read."""
-        return self._lookup.sources.get(key)
+        return self._index.sources.get(key)
 
     def hosts_of(self, source: SourceAccount) -> list[str]:
-        """Return the hosts that an Ingress asks for; those of its rules if it is ignored."""
+        """Return the hosts that an Ingress asks for, even if pic ignores the Ingress."""
         fated = [fate.host for fate in source.hosts if fate.host]
-        hosts = fated or list(self._lookup.rules.get(source.about.key, ()))
-        if self._in_vain and (ingress := self._lookup.ingresses.get(source.about.key)):
+        hosts = fated or list(self._index.rules.get(source.about.key, ()))
+        if self._unserved_dns_sources and (ingress := self._index.ingresses.get(source.about.key)):
             hosts += [it for it in self._record_names(ingress) if it not in hosts]
         return hosts
 
     def explain(self, host: str) -> Explanation:
-        """Explain a host that `hosts` has."""
-        lookup = self._lookup
+        """Return everything that the plan, the register and the cluster say about a host."""
+        index = self._index
         claimants = tuple(sorted(self._claimants(host), key=lambda it: _rank(it.fate)))
-        resource, removed = lookup.resources.get(host), lookup.removed.get(host)
-        held = tuple(lookup.held.get(host, ()))
+        resource, change = index.resources.get(host), index.changes.get(host)
+        held = tuple(index.held.get(host, ()))
+
+        ending, stop = Ending.HELD if held else None, Stop()
+        if claimants:
+            ending, stop = claimants[0].fate.ending, claimants[0].fate.stop
+        elif change and change.action is Action.REMOVE:
+            stop = Stop("", self.plan.departures.get(change.subject.key, ""))
+
+        live = change.live if change else None
         contest = self.log.last(Contest, host)
-        first = claimants[0].fate if claimants else None
-        stop = first.stop if first else Stop()
-        if removed and not first:
-            stop = Stop("", self.plan.departures.get(removed.key, ""))
-        live = lookup.changing.get(host)
         if live is None and contest and contest.live:
-            # The snapshot may have more of it than planning saw, from the watcher's audit.
-            live = lookup.lives.get(contest.live.key, contest.live)
-        ending = first.ending if first else (Ending.HELD if held else None)
+            # The watcher's audit may have added details to the snapshot since planning read it.
+            live = index.lives.get(contest.live.key, contest.live)
         if resource and resource.held:
-            # The guard keeps it live, although no source may count for it any more.
-            live, ending = live or lookup.lives.get(resource.key), Ending.HELD
+            # The guard keeps the host, although perhaps no source asks for it any more.
+            live, ending = live or index.lives.get(resource.key), Ending.HELD
         return Explanation(
             host,
             ending,
@@ -382,39 +380,43 @@ class Explainer:
             resource,
             held,
             live,
-            lookup.changes.get(host, NO_CHANGE),
+            _planned_action(change),
             self.register.get(host),
-            tuple(lookup.notices.get(host, ())),
+            tuple(index.notices.get(host, ())),
             tuple(self._records(host)),
-            lookup.failures.get(host, ""),
+            index.failures.get(host, ""),
             bool(self.snapshot.cluster_id),
             self.snapshot.now,
             self.settings.namespaces,
             self.settings.capabilities.direct,
             reach=self._serving.at(live) if live and self.settings.has_proxies else None,
-            is_silent=self.snapshot.silent is not None,
-            in_vain=tuple(self._in_vain.get(host, ())),
+            is_pangolin_unread=self.snapshot.silent is not None,
+            unserved_dns_sources=tuple(self._unserved_dns_sources.get(host, ())),
             unoffered=self.unoffered,
         )
 
     def _records(self, host: str) -> Iterator[RecordFact]:
-        for record in self._lookup.records.get(host, ()):
+        """Yield the DNS records of a host, each with its error from `pic status`."""
+        for record in self._index.records.get(host, ()):
             yield replace(record, error=self.record_errors.get((host, record.family), ""))
 
     def _claimants(self, host: str) -> Iterator[Claimant]:
-        for source, fate in self._lookup.fates.get(host, ()):
+        """Yield each Ingress that has a rule for a host, with its class and its outcome."""
+        for source, fate in self._index.fates.get(host, ()):
             if self.snapshot.silent and fate.ending is Ending.IGNORED:
                 continue  # without an answer of Pangolin, planning has not looked at it
             key = source.about.key
             claim = self._claim(host, key)
-            rule = claim.rule_host if claim else self._lookup.rules.get(key, {}).get(host, host)
+            rule = claim.rule_host if claim else self._index.rules.get(key, {}).get(host, host)
             yield Claimant(source, rule, tuple(self._class_facts(key)), fate)
 
     def _claim(self, host: str, key: Key) -> Claim | None:
+        """Return the claim of the Ingress with this key on a host; None if it has made none."""
         return next((it for it in self.log.every(Claim, key) if it.host == host), None)
 
     def _class_facts(self, key: Key) -> Iterator[Fact]:
-        ingress = self._lookup.ingresses.get(key)
+        """Yield the values that decide whether pic selects a source: class, Gateway, `enabled`."""
+        ingress = self._index.ingresses.get(key)
         if ingress is None:
             return
         selected = self.log.last(Selected, key)
@@ -430,6 +432,7 @@ class Explainer:
             yield Fact("enabled", str(ingress.annotations[enabled]), f"annotation {enabled}")
 
     def _facts(self, host: str, resource: Resource | None) -> Iterator[Fact]:
+        """Yield the tunnel, domain and access settings of a host, each with where it was set."""
         contest = self.log.last(Contest, host)
         if contest is None:
             return
@@ -441,23 +444,22 @@ class Explainer:
             yield self._tunnel(head, selected)
         if head.basis is None:
             return
-        yield Fact("domain", head.domain, _basis(head.basis))
-        moved = f"annotation {annotations.PREFIX}subdomain"
-        yield Fact(
-            "subdomain",
-            head.subdomain or "none",
-            moved if head.options.subdomain else f"host {head.rule_host}",
-        )
+        yield Fact("domain", head.domain, _domain_origin(head.basis))
+        origin = f"host {head.rule_host}"
+        if head.options.subdomain:
+            origin = f"annotation {annotations.PREFIX}subdomain"
+        yield Fact("subdomain", head.subdomain or "none", origin)
         yield from self._access(contest.claims, resource)
-        yield from _access_as_code(contest.claims, resource)
+        yield from _access_annotations(contest.claims, resource)
         if head.ingress.route:
             return
         regex = f"{annotations.PREFIX}path-regex"
         given = regex in head.ingress.annotations
         origin = f"annotation {regex}" if given else DEFAULT
-        yield Fact("path-regex", _word(head.options.path_regex), origin)
+        yield Fact("path-regex", _true_or_false(head.options.path_regex), origin)
 
     def _tunnel(self, head: Claim, selected: Selected) -> Fact:
+        """Return the tunnel of a claim with its status, and the setting that names the tunnel."""
         is_default = (
             selected.tunnel_origin == wording.setting("defaultTunnel")
             and self.settings.default_tunnel == _DEFAULTS.default_tunnel
@@ -467,15 +469,14 @@ class Explainer:
             return Fact("tunnel", f"{selected.tunnel} (cannot be used)", origin)
         state = f" (status: {head.tunnel.waiting})" if head.tunnel.waiting else ""
         ref = head.tunnel.ref
-        # A site of Pangolin is in no namespace.
-        name = (
-            _ref(ref, head.ingress.home)
-            if self.snapshot.schema.namespaced
-            else ", ".join(ref.sites)
-        )
+        if self.snapshot.schema.namespaced:
+            name = f"{ref.namespace or head.ingress.home}/{ref.name}"
+        else:
+            name = ", ".join(ref.sites)  # A site of Pangolin is in no namespace.
         return Fact("tunnel", f"{name}{state}", origin)
 
     def _access(self, claims: Sequence[Claim], resource: Resource | None) -> Iterator[Fact]:
+        """Yield the values of `sso` and `block-access` for a host, each with where it was set."""
         http = resource.spec.http if resource else None
         by_default = self.settings.default_login and resource and not resource.held
         logins = [claim for claim in claims if claim.options.sso]
@@ -486,10 +487,10 @@ class Explainer:
         ):
             key = f"{annotations.PREFIX}{name}"
             given = [it.ingress for it in asked or claims if key in it.ingress.annotations]
-            origin, members = DEFAULT, _naming_members(asked)
+            origin, members = DEFAULT, _members_annotation(asked)
             if name == "sso" and members:
                 origin = members
-            elif default := self._of_gateway(asked, key):
+            elif default := self._gateway_annotation(asked, key):
                 origin = default
             elif given:
                 origin = f"annotation {key} of {given[0].about.short}"
@@ -497,15 +498,18 @@ class Explainer:
                 origin = _misspelling(name, asked[0])
             elif is_on:
                 origin = wording.setting("defaultLogin") if name == "sso" and by_default else LIVE
-            yield Fact(name, _word(bool(is_on or asked)), origin)
+            yield Fact(name, _true_or_false(bool(is_on or asked)), origin)
 
-    def _of_gateway(self, claims: Sequence[Claim], key: str) -> str:
-        """Return the annotation of a Gateway that one of these routes inherits; empty for none."""
-        selections = (self.log.last(Selected, it.ingress.key) for it in claims)
-        names = (it.class_name for it in selections if it and key in it.inherited)
-        return next((f"annotation {key} of Gateway {name}" for name in names), "")
+    def _gateway_annotation(self, claims: Sequence[Claim], key: str) -> str:
+        """Name the Gateway from which a claiming route inherits an annotation; empty for none."""
+        for claim in claims:
+            selected = self.log.last(Selected, claim.ingress.key)
+            if selected and key in selected.inherited:
+                return f"annotation {key} of Gateway {selected.class_name}"
+        return ""
 
     def _paths(self, host: str) -> Iterator[PathFact]:
+        """Yield each path of a host with its backend, and then the paths that cannot be used."""
         routing = self.log.last(Routes, host)
         if routing is None:
             return
@@ -521,31 +525,32 @@ class Explainer:
             origin = origin if target.method else ""
             yield PathFact(route.written, route.ingress.about, backend, origin, target=target)
         for ingress, problem in routing.broken:
-            yield _broken(ingress.about, problem)
+            yield PathFact("", ingress.about, problem=problem.message)
 
 
 def _misspelling(name: str, claim: Claim) -> str:
-    """Return the annotation that a source has misspelt. Roles and users require a login too."""
+    """Name the annotation that the source of a claim has misspelt, for `sso` or `block-access`.
+
+    A misspelt annotation for roles or users also turns `sso` on, so that one may be named.
+    """
     meant = {annotations.LOOK_ALIKES.meant(key) for key in claim.ingress.annotations}
     candidates = (name, *annotations.MEMBERS) if name == "sso" else ()
     right = next((it for it in candidates if it in meant), name)
     return f"another spelling of {annotations.PREFIX}{right} at {claim.ingress.about.short}"
 
 
-def _naming_members(claims: Sequence[Claim]) -> str:
-    """Return what requires a login because it names someone; empty if nothing does."""
-    keys = [f"{annotations.PREFIX}{name}" for name in annotations.MEMBERS]
-    found = (
-        f"annotation {key} of {claim.ingress.about.short}"
-        for claim in claims
-        for key in keys
-        if key in claim.ingress.annotations
-    )
-    return next(found, "")
+def _members_annotation(claims: Sequence[Claim]) -> str:
+    """Name the first annotation that lists roles or users, and so requires a login; else empty."""
+    for claim in claims:
+        for name in annotations.MEMBERS:
+            key = f"{annotations.PREFIX}{name}"
+            if key in claim.ingress.annotations:
+                return f"annotation {key} of {claim.ingress.about.short}"
+    return ""
 
 
-def _access_as_code(claims: Sequence[Claim], resource: Resource | None) -> Iterator[Fact]:
-    """Yield what Ingresses say about who may pass, and how requests go on, as they write it."""
+def _access_annotations(claims: Sequence[Claim], resource: Resource | None) -> Iterator[Fact]:
+    """Yield the annotations for rules, members, secrets and headers, as the sources write them."""
     for name in annotations.ACCESS_AS_CODE:
         key = f"{annotations.PREFIX}{name}"
         for claim in claims:
@@ -559,32 +564,35 @@ def _access_as_code(claims: Sequence[Claim], resource: Resource | None) -> Itera
 
 
 def _secret(lock: str, claim: Claim, resource: Resource | None) -> str:
-    """Name the Secret of a lock. What names no Secret may be the password itself."""
-    if (asked := claim.options.access.locks.get(lock)) is None:
+    """Name the Secret of a password, a PIN or a basic login, with its version if it is planned.
+
+    An invalid annotation is never quoted, because it may contain the password itself.
+    """
+    asked = claim.options.access.locks.get(lock)
+    if asked is None:
         return "cannot be used"
-    planned = Stamp.of((resource.spec.access.locks if resource else {}).get(lock, asked))
-    return (planned if planned.secret == Stamp.of(asked).secret else Stamp.of(asked)).title
-
-
-def _broken(ingress: Ref, problem: Problem) -> PathFact:
-    return PathFact("", ingress, problem=problem.message)
+    stamp = Stamp.of(asked)
+    if resource:
+        planned = Stamp.of(resource.spec.access.locks.get(lock, asked))
+        if planned.secret == stamp.secret:
+            return planned.title
+    return stamp.title
 
 
 def _rank(fate: HostFate) -> int:
+    """Return a sort key that puts the Ingress that has a host before those that do not get it."""
     order = (Ending.EXPOSED, Ending.HELD, Ending.REFUSED, Ending.IGNORED)
     return order.index(fate.ending)
 
 
-def _basis(basis: DomainBasis) -> str:
+def _domain_origin(basis: DomainBasis) -> str:
+    """Name the setting, annotation or other source that decided the base domain of a host."""
     if basis is DomainBasis.SETTING:
         return wording.setting("domains")
     is_annotation = basis is DomainBasis.ANNOTATION
     return f"annotation {annotations.PREFIX}domain-name" if is_annotation else basis.value
 
 
-def _ref(ref: TunnelRef, namespace: str) -> str:
-    return f"{ref.namespace or namespace}/{ref.name}"
-
-
-def _word(flag: bool | None) -> str:  # noqa: FBT001 - it turns a flag into a word
+def _true_or_false(flag: bool | None) -> str:  # noqa: FBT001 - it turns a flag into a word
+    """Return a flag as an annotation spells it."""
     return "true" if flag else "false"

@@ -75,8 +75,8 @@ def entries(explained: Explanation, steps: Sequence[Step] = ()) -> Iterator[Entr
     yield from chain.links(steps)
     yield from _paths(explained, steps)
     yield from (("record", _record(record)) for record in explained.records)
-    if explained.in_vain:
-        yield "record", _in_vain(explained)
+    if explained.unserved_dns_sources:
+        yield "record", _unmanaged_record(explained)
     for claimant in explained.claimants:
         yield "source", _source(claimant, explained)
         yield from map(_fact, claimant.facts)
@@ -128,7 +128,7 @@ def _of_source(source: SourceAccount, absent: Mapping[str, str]) -> Iterator[Ent
 def _headline(explained: Explanation, steps: Sequence[Step]) -> str:
     """Say what is live. What a deployment would make of it follows as an entry."""
     host, ending, resource = explained.host, explained.ending, explained.resource
-    if explained.is_silent:
+    if explained.is_pangolin_unread:
         return f"{host} may or may not be exposed"
     if not explained.observed and ending is Ending.EXPOSED:
         return f"{host} would be exposed{f': {resource.policy.label}' if resource else ''}"
@@ -157,7 +157,7 @@ def _fault(explained: Explanation, steps: Sequence[Step]) -> str:
 
 def _unasked(explained: Explanation) -> str:
     """Say that no Ingress asks for a host, as far as this stack reads the cluster."""
-    if explained.in_vain:
+    if explained.unserved_dns_sources:
         return "requested only as a DNS record"
     if not explained.namespaces:
         return "not requested by any Ingress"
@@ -198,7 +198,7 @@ def _live_access(explained: Explanation) -> str:
 def access_after(explained: Explanation, resource: Resource) -> str:
     """Return who can open a host after a deployment, which leaves what others have set."""
     live = explained.live
-    is_unchanged = live and live.published and not explained.change.word
+    is_unchanged = live and live.published and not explained.change.action
     return (live if live and is_unchanged else resource).policy.label
 
 
@@ -224,7 +224,7 @@ def _next_deployment(explained: Explanation, steps: Sequence[Step]) -> str:
     now, resource = _live_access(explained), explained.resource
     if resource is None:
         return explained.change.text or ("pic does not expose this host" if now else "")
-    if not (explained.observed and explained.change.word):
+    if not (explained.observed and explained.change.action):
         return ""
     run = "a full deployment" if any(it.needs_full_run for it in steps) else "the next deployment"
     text, after = _change(explained.change, run), access_after(explained, resource)
@@ -299,8 +299,8 @@ def _record(record: RecordFact) -> str:
     return f"{record.family} {record.ip}, {record.error or state}"
 
 
-def _in_vain(explained: Explanation) -> str:
-    sources = groups.listed([it.title for it in explained.in_vain])
+def _unmanaged_record(explained: Explanation) -> str:
+    sources = groups.listed([it.title for it in explained.unserved_dns_sources])
     return (
         f"{DNS_REGISTER} of {sources} asks for a DNS record, but this stack does not manage"
         f" Pi-hole. Unless another stack does, add pihole to {wording.setting('targets')}"
@@ -347,7 +347,7 @@ def as_json(
         "pathsInForce": _json_in_force(live),
         "knowledge": _json_knowledge(live, explained.now) if live and live.published else None,
         "records": list(map(_json_record, explained.records)),
-        "recordProblem": _in_vain(explained) if explained.in_vain else None,
+        "recordProblem": _unmanaged_record(explained) if explained.unserved_dns_sources else None,
         "held": [held_json(held) for held in explained.held],
         "planned": {**_key(resource.key), "spec": spec(resource.spec)} if resource else None,
         "live": {**_key(live.key), "change": explained.change.text or None} if live else None,

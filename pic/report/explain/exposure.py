@@ -17,6 +17,7 @@ from pic.model.notices import Ending, Level, Notice, SourceAccount
 from pic.model.plan import LiveResource, ReadFailure, Resource, hosts_unread
 from pic.model.policy import AccessLevel
 from pic.model.register import moment
+from pic.planning.classification import Action
 from pic.planning.explain.explanation import CREATED, UNREAD, Claimant, Explainer, Explanation
 from pic.planning.explain.past import HostHistory, What
 from pic.planning.explain.steps import Step
@@ -301,12 +302,12 @@ def _exposed(explained: Explanation, readiness: str) -> HostState:
 
 
 def _leaves(explained: Explanation) -> bool:
-    return "removed" in (explained.change.word, _record_change(explained))
+    return Action.REMOVE in (explained.change.action, _record_change(explained))
 
 
 def _record_change(explained: Explanation) -> str:
     """Return what a deployment does to the first DNS record of a host that it changes."""
-    return next((it.change.word for it in explained.records if it.change.word), "")
+    return next((it.change.action for it in explained.records if it.change.action), "")
 
 
 def _access(explained: Explanation, shown: Resource | LiveResource | None) -> str:
@@ -320,7 +321,7 @@ def _access(explained: Explanation, shown: Resource | LiveResource | None) -> st
 def _before(explained: Explanation) -> str:
     """Return who could open a host, where a deployment changes that."""
     live, resource = explained.live, explained.resource
-    if not (live and resource and explained.change.word):
+    if not (live and resource and explained.change.action):
         return ""
     before = live.policy.label
     return "" if before == access_after(explained, resource) else before
@@ -328,7 +329,7 @@ def _before(explained: Explanation) -> str:
 
 def _change(explained: Explanation) -> str:
     held = "held" if explained.held else ""
-    return explained.change.word or held or _record_change(explained)
+    return explained.change.action or held or _record_change(explained)
 
 
 def _backends(shown: Resource | LiveResource | None) -> Sequence[str]:

@@ -94,9 +94,8 @@ def _namespaces(review: Review) -> Mapping[str, str]:
     changed = [it for it in review.hosts if it.action is not Action.KEEP]
     # If a host has two resources, the one that stays names the namespace, so it comes last.
     changed.sort(key=lambda it: it.action is not Action.REMOVE)
-    records = (*changes.records.created, *(it.record for it in changes.records.updated))
     return {
-        **{it.host: it.owners[0].namespace for it in records if it.owners},
+        **{it.host: it.owners[0].namespace for it in changes.records.written if it.owners},
         **{it.host: it.namespace for it in review.outside},
         **{it.host: it.namespace for it in changes.collected},
         **{it.host: (it.live or it.subject).namespace for it in changed},

@@ -22,6 +22,6 @@ def test_specs_that_agree_differ_in_no_field() -> None:
 
     assert (Spec(targets=(ROOT,)), Spec(targets=(WITH_DEFAULT,))) in agreeing
     assert not any(
-        any(changes.unequal(changes.view_of(new), changes.view_of(old), ""))
+        any(changes.unequal(changes.comparable_json(new), changes.comparable_json(old), ""))
         for new, old in agreeing
     )
