@@ -1,8 +1,9 @@
-"""Decides what to declare for a host while changes of it wait.
+"""Decides what to declare for a host or a DNS record while changes of it are held.
 
-A hold freezes only its own subject: a held move keeps the namespace, a held retarget the address,
-and a held weakening the protection. Whatever closes goes through. Protection that cannot be written
-is never an error: the host is *withheld*, which means blocked, or not published if it is gone.
+A hold stops only its own change: a held move keeps the namespace, a held retarget the backends, and
+a held widening the protection. A change that keeps visitors out is always deployed. If pic cannot
+write the approved protection, that is no error: the host is *withheld*, which means blocked, or not
+published if it has no live resource.
 """
 
 from collections.abc import Sequence
@@ -30,11 +31,11 @@ from pic.planning.ownership.next_register import Withheld
 
 @frozen
 class Hold:
-    """What becomes of a host.
+    """What a run does with one host.
 
     Attributes:
-        resource: What to declare; None for nothing.
-        withheld: What the register has to remember instead; None if that is the declaration.
+        resource: The resource to declare; None to declare nothing.
+        withheld: What the register has to remember instead; None if it remembers `resource`.
     """
 
     resource: Resource | None
@@ -43,7 +44,7 @@ class Hold:
 
 @dataclass
 class PlanBuilder:
-    """What a run declares, while the guard works on it.
+    """The hosts and DNS records that a run declares, while the guard is still changing them.
 
     Attributes:
         resources: By host, like `withheld`.
@@ -57,7 +58,7 @@ class PlanBuilder:
     untouched: set[str] = field(default_factory=set)
 
     def put(self, host: str, result: Hold) -> None:
-        """Replace what becomes of a host."""
+        """Replace what the run declares and remembers for a host."""
         self.resources.pop(host, None)
         self.withheld.pop(host, None)
         if result.resource:
@@ -65,20 +66,20 @@ class PlanBuilder:
         if result.withheld:
             self.withheld[host] = result.withheld
 
-    def hold(self, waiting: Sequence[GuardedChange]) -> None:
-        """Take out the changes that wait."""
-        of_hosts: dict[str, list[GuardedChange]] = {}
-        # What moves away may have to stay, as a removal.
-        for change in sorted(waiting, key=lambda it: not it.vacates):
+    def hold(self, held: Sequence[GuardedChange]) -> None:
+        """Undo the held changes, so that the run does not deploy them."""
+        by_host: dict[str, list[GuardedChange]] = {}
+        # Moves come first: a held removal of the same record has to put that record back.
+        for change in sorted(held, key=lambda it: not it.vacates):
             if isinstance(change.subject, HostSubject):
-                of_hosts.setdefault(change.subject.id, []).append(change)
+                by_host.setdefault(change.subject.id, []).append(change)
             else:
                 self._hold_record(change, change.subject)
-        for host, changes in of_hosts.items():
+        for host, changes in by_host.items():
             self.put(host, hold(changes))
 
     def _hold_record(self, change: GuardedChange, subject: RecordSubject) -> None:
-        """Plan a record as it is. One that is gone is not made again."""
+        """Declare a DNS record with its live address; drop it if it is not live or given up."""
         if subject.live is None or change.vacates:
             self.records.pop(subject.id, None)
             return
@@ -88,14 +89,17 @@ class PlanBuilder:
         self.records[subject.id] = Record(subject.live.host, subject.live.ip, owners, held=True)
 
     def block_unfinished_moves(self, hosts: HostSubjects, notices: NoticeLog) -> None:
-        """Block each host that has to stay as it is, with parts of two namespaces."""
+        """Block each host that is kept as it is, although its move was interrupted.
+
+        Such a host may have the backend of one namespace and the password of the other.
+        """
         for resource in [it for it in self.resources.values() if it.held and not it.port]:
             host = hosts.live(resource.host)
             if host is None or not host.is_moving:
                 continue
-            locks = {*resource.spec.access.locks, *host.ending}
+            locks = {*resource.spec.access.locks, *host.locks_to_clear}
             if locks or host.has_former_backend:
-                self.put(host.id, _between_namespaces(resource, host, sorted(locks)))
+                self.put(host.id, _blocked_without_locks(resource, host, sorted(locks)))
                 message = (
                     f"{host.id} is blocked, because its move to namespace {host.owners[0]} was"
                     " interrupted. pic finishes the move once the host has no other problem"
@@ -103,8 +107,8 @@ class PlanBuilder:
                 notices.put(Notice(Reason.HOST_FAILED, host.about, message, host.id))
 
 
-def _between_namespaces(resource: Resource, host: HostSubject, locks: Sequence[str]) -> Hold:
-    """Block a host, and end the passwords that may belong to either namespace."""
+def _blocked_without_locks(resource: Resource, host: HostSubject, locks: Sequence[str]) -> Hold:
+    """Return a host as withheld: blocked, and without passwords of an uncertain namespace."""
     policy = replace(resource.spec.policy, blocked=True)
     for lock in locks:
         # Should someone lift the block, visitors still meet a login.
@@ -114,37 +118,38 @@ def _between_namespaces(resource: Resource, host: HostSubject, locks: Sequence[s
 
 
 def hold(changes: Sequence[GuardedChange]) -> Hold:
-    """Return what becomes of a host, given all changes of it that wait."""
-    hosts = {it.verdict: it.subject for it in changes if isinstance(it.subject, HostSubject)}
-    if removed := next((hosts[it] for it in REMOVALS if it in hosts), None):
+    """Return what the run does with one host, given all its held changes."""
+    by_verdict = {it.verdict: it.subject for it in changes if isinstance(it.subject, HostSubject)}
+    if removed := next((by_verdict[it] for it in REMOVALS if it in by_verdict), None):
         return as_it_is(removed)
-    host = next(iter(hosts.values()))
+    host = next(iter(by_verdict.values()))
     resource, live = host.planned, host.live
-    if resource is None or Verdict.SHADOWING in hosts or any(it.vacates for it in changes):
+    if resource is None or Verdict.SHADOWING in by_verdict or any(it.vacates for it in changes):
         return Hold(None)
-    foreign = [lock for it in changes for lock in it.foreign_locks]
+    foreign_locks = [lock for it in changes for lock in it.foreign_locks]
     is_only_access = all(it.is_about_access for it in changes)
     if host.is_moved_by(resource) and not is_only_access:
-        return as_it_is(host) if foreign else _unmoved(resource, host)
-    parts = frozenset(part for it in changes for part in it.parts)
+        return as_it_is(host) if foreign_locks else _hold_move(resource, host)
+    held_parts = frozenset(part for it in changes for part in it.parts)
     wanted = weakening.after(resource, host.current)
-    if foreign:
-        # The guard has judged the access with these locks. Without them, nothing may open.
-        parts |= frozenset(Part) - {Part.BLOCKED, Part.ENABLED}
-        wanted = _without_locks(resource, host, foreign)
-    limit = wanted.taking(host.approved, parts)
-    if host.current is None and (foreign or any(it.ignores_limit for it in changes)):
-        # A copy of what others had set would be pic's own, which the settings may allow to end.
-        return Hold(None, Withheld(resource, limit))
+    if foreign_locks:
+        # The guard has judged the access with these locks. Without them, no part may widen.
+        held_parts |= frozenset(Part) - {Part.BLOCKED, Part.ENABLED}
+        wanted = _without_locks(resource, host, foreign_locks)
+    allowed = wanted.taking(host.approved, held_parts)
+    if host.current is None and (foreign_locks or any(it.ignores_limit for it in changes)):
+        # A new resource could only copy the protection that others had set. The copy would count as
+        # pic's own, and the settings may allow that to end without an approval.
+        return Hold(None, Withheld(resource, allowed))
     if not is_only_access:
         if live is None:
             return Hold(None)
-        resource = _at_its_address(resource, live, is_private=wanted.private)
-    return _restricted(resource, host, limit, wanted)
+        resource = _with_live_backends(resource, live, is_private=wanted.private)
+    return _restricted(resource, host, allowed, wanted)
 
 
-def _unmoved(resource: Resource, host: HostSubject) -> Hold:
-    """Keep a host where it is. Owners who only ask for another way to it can still close it."""
+def _hold_move(resource: Resource, host: HostSubject) -> Hold:
+    """Keep a host in its namespace. If its owners stay the same, they can still protect it."""
     # A move is one step. The access of the new namespace must not open the old backend.
     if host.live is None or moves.changes_owners(host.entry, resource):
         return as_it_is(host)
@@ -153,26 +158,24 @@ def _unmoved(resource: Resource, host: HostSubject) -> Hold:
 
 
 def _without_locks(resource: Resource, host: HostSubject, locks: Sequence[Part]) -> AccessPolicy:
-    """Return what would be in force if a resource did not ask for some locks."""
-    left = weakening.surviving(resource, host.current)
-    policy = weakening.after(resource, host.current).taking(
-        replace(left, managed=frozenset()), locks
-    )
+    """Return the access that a host would have if its resource did not ask for some locks."""
+    in_place = replace(weakening.surviving(resource, host.current), managed=frozenset())
+    policy = weakening.after(resource, host.current).taking(in_place, locks)
     for lock in host.approved.managed.intersection(locks):
         policy = policy.setting(lock, None)
     return policy
 
 
 def as_it_is(host: HostSubject) -> Hold:
-    """Keep a host in its live form. Someone may have edited it, so what was approved counts."""
+    """Keep a host in its live form, but undo any edit that widens its approved access."""
     if host.live is None:
         return Hold(None)
     resource = live_form(host.live)
     return _restricted(resource, host, host.approved, weakening.after(resource, host.live))
 
 
-def _at_its_address(resource: Resource, live: LiveResource, *, is_private: bool) -> Resource:
-    """Return a host that leads where it does now, with a visibility if it can have that there."""
+def _with_live_backends(resource: Resource, live: LiveResource, *, is_private: bool) -> Resource:
+    """Return a host in its live form, made private or public if its live backends allow that."""
     kept = live_form(live)
     if resource.namespace == kept.namespace:
         # A live resource in Pangolin has no owners, and the register would forget its source.
@@ -190,42 +193,51 @@ def _at_its_address(resource: Resource, live: LiveResource, *, is_private: bool)
 
 
 def _restricted(
-    resource: Resource, host: HostSubject, limit: AccessPolicy, wanted: AccessPolicy
+    resource: Resource, host: HostSubject, allowed: AccessPolicy, wanted: AccessPolicy
 ) -> Hold:
-    """Declare what is wanted as far as it lets in nobody whom a limit keeps out."""
-    policy, live = restrict(limit, wanted), host.current
+    """Return a host with as much of the wanted access as lets in nobody new.
+
+    The host is withheld if pic cannot write such an access.
+
+    Args:
+        resource: The resource to declare, whose access is replaced.
+        host: The host that the resource is for.
+        allowed: The access that must not be widened.
+        wanted: The access that the host would have without the hold.
+    """
+    policy, live = restrict(allowed, wanted), host.current
     if policy.private != bool(resource.spec.access.private) and live:
-        resource = _at_its_address(resource, live, is_private=policy.private)
-    # What pic has set and the policy no longer has must end, and not just be forgotten.
-    is_kept = live is not None and weakening.keeps(resource, live)
-    policy = replace(policy, managed=policy.managed | (limit.managed if is_kept else set()))
-    spec = resource.spec.with_policy(_writable(policy, wanted, resource, host))
+        resource = _with_live_backends(resource, live, is_private=policy.private)
+    # A part that pic has set and the policy lacks must be cleared in Pangolin, so it stays managed.
+    if live and weakening.keeps(resource, live):
+        policy = replace(policy, managed=policy.managed | allowed.managed)
+    spec = resource.spec.with_policy(_without_unwritable_locks(policy, wanted, resource, host))
     declared = replace(resource, spec=spec)
-    result = weakening.after(declared, live)
-    if policy.private == result.private and not widenings(limit, result):
+    in_force = weakening.after(declared, live)
+    if policy.private == in_force.private and not widenings(allowed, in_force):
         return Hold(declared)
     if policy.emails == ():
         # The register cannot say that a whitelist is on and empty.
-        policy = policy.setting(Part.EMAILS, limit.emails)
+        policy = policy.setting(Part.EMAILS, allowed.emails)
     if live is None or not weakening.keeps(declared, live):
-        return Hold(None, Withheld(resource, replace(limit, managed=policy.managed)))
+        return Hold(None, Withheld(resource, replace(allowed, managed=policy.managed)))
     # Should someone lift the block, visitors still meet a login.
-    http = replace(spec.http, block_access=True, sso=spec.http.sso or not result.has_login)
+    http = replace(spec.http, block_access=True, sso=spec.http.sso or not in_force.has_login)
     blocked = replace(declared, spec=replace(spec, http=http))
-    return Hold(blocked, Withheld(blocked, replace(policy, private=result.private)))
+    return Hold(blocked, Withheld(blocked, replace(policy, private=in_force.private)))
 
 
-def _writable(
+def _without_unwritable_locks(
     policy: AccessPolicy, wanted: AccessPolicy, resource: Resource, host: HostSubject
 ) -> AccessPolicy:
     """Return a policy without the passwords that pic can neither write nor leave in place.
 
     pic reads a Secret only while a source names it, and never gives one to another namespace.
     """
-    is_own = not moves.is_move(host.entry, resource) and not host.entry.withheld
-    if host.is_moving:
-        is_own = False  # the password in Pangolin may still be that of the former namespace
-    in_place = weakening.surviving(resource, host.current).locks if is_own else {}
+    in_place = weakening.surviving(resource, host.current).locks
+    # During a move, the password in Pangolin may still be that of the former namespace.
+    if moves.is_move(host.entry, resource) or host.is_moving or host.entry.withheld:
+        in_place = {}
     for lock, stamp in policy.locks.items():
         if stamp and stamp != wanted.locks.get(lock) and lock not in in_place:
             policy = policy.setting(lock, None)

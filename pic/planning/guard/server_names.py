@@ -1,8 +1,8 @@
 """Finds new hosts and DNS records that would take the name of a server that pic depends on.
 
-Publishing such a name may be intended, as for the web interface of the Pi-hole. So it waits for an
-acknowledgement, and what exists already stays. `hosts.api_host` has the one host that no
-acknowledgement publishes.
+Their verdict is `shadowing`. To publish such a name may be intended, as for the web interface of
+the Pi-hole. So it is held for an approval, and what exists already stays. `hosts.api_host` has the
+one host that no approval publishes.
 """
 
 from collections.abc import Collection, Iterator
@@ -28,7 +28,7 @@ _STAYS = "unpublished"
 def changes(
     request: PlanRequest, subjects: HostSubjects | RecordSubjects, moving: Collection[str]
 ) -> Iterator[GuardedChange]:
-    """Yield what would be new under such a name, unless it waits to move anyway."""
+    """Yield a change for each new host or record with a server's name, except those in `moving`."""
     if not request.snapshot.shows_what_is_new:
         return
     settings = request.settings
@@ -37,22 +37,27 @@ def changes(
         (settings.pihole_server_name, Server.PIHOLE),
         (settings.pangolin_url, Server.PANGOLIN),
     )
-    named = {servers.key_of(name): it for url, it in addresses if (name := servers.name_in(url))}
-    named |= request.snapshot.servers
-    if not named:
+    by_name = {servers.key_of(name): it for url, it in addresses if (name := servers.name_in(url))}
+    by_name |= request.snapshot.servers
+    if not by_name:
         return
-    new = _hosts(subjects) if isinstance(subjects, HostSubjects) else _records(request, subjects)
-    for subject, place, asking in new:
-        server = named.get(servers.key_of(subject.id.partition("/")[0]))
+    new = (
+        _new_hosts(subjects)
+        if isinstance(subjects, HostSubjects)
+        else _new_records(request, subjects)
+    )
+    for subject, place, source in new:
+        server = by_name.get(servers.key_of(subject.id.partition("/")[0]))
         if server and subject.id not in moving:
             reason = (
-                f"{asking} asks for the name of {server.words}, so it could receive pic's requests"
+                f"{source} asks for the name of {server.words}, so it could receive pic's requests"
                 " and credentials"
             )
             yield GuardedChange(Verdict.SHADOWING, subject, (_STAYS, place), reason)
 
 
-def _hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:
+def _new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:
+    """Yield each host that is new for its namespace, its new state in words, and its source."""
     for host, planned in hosts.planned.items():
         known = hosts.known.get(host)
         is_kept = known and (known.live or known.entry.namespace == planned.namespace)
@@ -62,9 +67,10 @@ def _hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:
             yield subject, place, planned.owners[0].about.title
 
 
-def _records(
+def _new_records(
     request: PlanRequest, records: RecordSubjects
 ) -> Iterator[tuple[RecordSubject, str, str]]:
+    """Yield each record that is new for its namespace, its new state in words, and its source."""
     # `known` is empty without an answer of Pi-hole, and the provider may get one all the same.
     for name, planned in records.planned.items():
         if name in records.live_ids or not planned.owners:

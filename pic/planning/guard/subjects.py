@@ -1,7 +1,7 @@
-"""Makes hosts and DNS records into the subjects that `pic.planning.guard.judge` decides about.
+"""Defines the subjects of the guard: the hosts and DNS records whose changes it judges.
 
-A subject has an id, a register entry, a live form and a planned form. This module says how the
-forms of each kind differ, and in which words. Digests are made of these words, so they must stay.
+A subject has an id, a register entry, a live form and a planned form. This module says how the live
+and the planned form differ, and in which words. Digests are made of these words, so they must stay.
 """
 
 from collections import Counter
@@ -31,7 +31,7 @@ from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import Switch
 from pic.settings.parse import Settings
 
-# What stays and what would come in its place, as a report shows them.
+# The old and the new value of a change, as a report shows them.
 Difference = tuple[str, str]
 REMOVALS = (Verdict.REMOVED, Verdict.OUTSIDE)
 _ADDRESS = attrgetter("ip", "port")
@@ -39,14 +39,19 @@ _ADDRESS = attrgetter("ip", "port")
 
 @frozen
 class HostSubject:
-    """A host that pic remembers or has live.
+    """A host that the guard judges, with what the register, the target and the plan have of it.
 
     Attributes:
-        stack: The other stack whose register has the entry; empty for ours.
-        objects: `live`, and what else protects the host: one that is going, or is taken over.
+        id: The host name.
+        entry: Its entry in the register. For an unregistered host, it is made from the live object.
+        live: Its live object of this stack; None if it has none.
+        planned: The resource that the sources ask for; None if the host would be removed.
+        stack: The other stack whose register has the entry; empty for this stack.
+        objects: `live`, and each other object whose protection counts: a second one, one that the
+            plan takes over, or one that is being deleted.
         is_confirmed: Whether its last write is known to be complete.
-        ending: The locks that an unconfirmed write was to end, and that the entry no longer has.
-        is_awaited: Whether its source may just not have arrived yet, as after a rebuild.
+        locks_to_clear: The passwords and PINs that an unconfirmed write was to remove.
+        is_awaited: Whether its source may just not have arrived yet, as in a rebuilt cluster.
     """
 
     id: str
@@ -56,12 +61,12 @@ class HostSubject:
     stack: str = ""
     objects: tuple[LiveResource, ...] = ()
     is_confirmed: bool = True
-    ending: frozenset[str] = frozenset()
+    locks_to_clear: frozenset[str] = frozenset()
     is_awaited: bool = False
 
     @property
     def port(self) -> Port | None:
-        """Its port, if it is one."""
+        """The public port that the subject stands for; None for a host name."""
         return self.entry.port
 
     @property
@@ -71,128 +76,134 @@ class HostSubject:
 
     @property
     def is_moving(self) -> bool:
-        """Whether a run has begun to move it to its namespace, and may not have finished."""
+        """Whether a run has begun to move the host to another namespace, and may have failed."""
         return moves.is_unfinished(self.entry, self.live, is_confirmed=self.is_confirmed)
 
     @property
     def has_former_backend(self) -> bool:
-        """Whether it still leads to a backend of the namespace that it has moved from."""
+        """Whether the host still leads to a backend of the namespace that it has moved from."""
         return moves.has_former_backend(self.entry, self.live)
 
     @property
     def approved(self) -> AccessPolicy:
-        """Who may get in without another acknowledgement."""
+        """The access that the host may have without a new approval."""
         policy = weakening.approved(self.entry, self.objects, is_confirmed=self.is_confirmed)
-        # To keep these for a hold would put the old namespace's password before the new backend.
-        # Of a move by release 0.2, the register has only `moved_from`.
-        if self.ending and (self.is_moving or self.entry.moved_from):
-            for lock in self.ending:
+        # A hold that kept these locks would put the old namespace's password before the new
+        # backend. Of a move by release 0.2, the register has only `moved_from`.
+        if self.locks_to_clear and (self.is_moving or self.entry.moved_from):
+            for lock in self.locks_to_clear:
                 policy = policy.setting(Part(lock), None)
         return policy
 
     @property
     def namespace(self) -> str:
-        """The namespace that has its object now."""
+        """The namespace that has the host's object now."""
         return self.live.namespace if self.live else self.entry.namespace
 
     @property
     def owners(self) -> tuple[str, ...]:
-        """The namespaces that own it now."""
+        """The namespaces that own the host now. Behind a Gateway, there may be several."""
         return self.entry.tenants or (self.namespace,)
 
     def is_moved_by(self, resource: Resource) -> bool:
-        """Say whether a resource would give it other owners, or its object another namespace."""
+        """Say whether a resource gives the host other owners, or its object another namespace."""
         if resource.namespace != self.namespace:
             return True
         return self.namespace == self.entry.namespace and moves.is_move(self.entry, resource)
 
     @property
     def place(self) -> str:
-        """What stays while its removal is held."""
+        """The host's owners and access in the words of a report, such as `shop (login)`."""
         owners = " and ".join(self.owners) or self.entry.owners_in_words
         return f"{owners} ({protections.shown(self.approved)})"
 
     @property
     def named_place(self) -> str:
-        """The same, as a digest names it."""
-        return _named(self.namespace, self.entry.declared)
+        """The host's namespace and access in the words of a digest of release 0.2."""
+        return _for_digest(self.namespace, self.entry.declared)
 
     @property
     def about(self) -> Ref:
-        """What a notice is about: the Ingress that would change the host, whose owner must know."""
-        planned, live = self.planned, self.live
-        if owners := (planned.owners if planned else ()) or (live.owners if live else ()):
-            return owners[0].about
+        """The object for a notice about the host: its first source, or else its resource."""
+        live = self.live
+        for resource in (self.planned, live):
+            if resource and resource.owners:
+                return resource.owners[0].about
         if live and live.published:
             return live.about
         return Ref(KIND, self.entry.namespace, live.name if live else self.id)
 
     def claim(self) -> tuple[Difference, Difference, str] | None:
-        """Return how it would go to another namespace, in words and for a digest, and who asks."""
+        """Return the move to another namespace that the plan makes; None if the host stays.
+
+        Returns:
+            The old and the new owner as a report shows them, the same for a digest of release 0.2,
+            and a sentence that says which source asks for the move.
+        """
         entry, planned = self.entry, self.planned
         if planned is None or not moves.is_move(entry, planned):
             return None
-        old, new = _within(entry.namespace, self.stack), planned.namespace
-        named = _named(old, entry.declared), _named(new, planned.spec.policy)
-        asking = planned.owners[0].about.title
-        reason = f"{asking} asks for the host from another namespace"
+        old, new = _with_stack(entry.namespace, self.stack), planned.namespace
+        for_digest = _for_digest(old, entry.declared), _for_digest(new, planned.spec.policy)
+        source = planned.owners[0].about.title
+        reason = f"{source} asks for the host from another namespace"
         if moves.changes_owners(entry, planned):
-            old = _within(entry.owners_in_words, self.stack)
+            old = _with_stack(entry.owners_in_words, self.stack)
             if planned.tenants:
                 new = " and ".join(planned.tenants)
-                reason = f"the routes of {new} ask for the host through {asking}"
+                reason = f"the routes of {new} ask for the host through {source}"
         after = protections.shown(weakening.after(planned, self.current))
-        places = f"{old} ({protections.shown(self.approved)})", f"{new} ({after})"
-        return places, named, reason
+        difference = f"{old} ({protections.shown(self.approved)})", f"{new} ({after})"
+        return difference, for_digest, reason
 
     def foreign_secrets(self) -> dict[Part, str]:
-        """Return the Secrets that it would get from a namespace that does not own it, by lock."""
+        """Return the new Secrets of the host's locks that are in no owner's namespace, by lock."""
         planned = self.planned
         if planned is None or not planned.tenants or not self.entry.owners:
             return {}
-        # The Gateway may name a Secret for all its hosts, and what the host has was approved.
+        # The Gateway may name a Secret for all its hosts, and a Secret in use has been approved.
         trusted = {planned.namespace, *planned.tenants}
-        had = {Stamp.of(it).secret for it in self.entry.access.locks.values()}
+        in_use = {Stamp.of(it).secret for it in self.entry.access.locks.values()}
         stamps = {Part(lock): Stamp.of(it) for lock, it in planned.spec.access.locks.items()}
         return {
             lock: it.secret
             for lock, it in stamps.items()
-            if it.namespace not in trusted and it.secret not in had
+            if it.namespace not in trusted and it.secret not in in_use
         }
 
     def other_tunnel(self) -> Difference | None:
-        """Return both tunnels if the new one is in another namespace. An unknown one is not."""
+        """Return the old and the new tunnel if they are in different namespaces; else None."""
         if self.planned is None or self.planned.held:
             return None
         old, new = self.entry.tunnel, tunnel_of(self.planned)
-        if old == new or not (old and new):
-            return None
-        return (old, new) if old.partition("/")[0] != new.partition("/")[0] else None
+        if old and new and old.partition("/")[0] != new.partition("/")[0]:
+            return old, new
+        return None
 
     def other_address(self) -> Difference | None:
-        """Return the addresses if a live one is gone, or the tunnel has another name."""
+        """Return the old and the new backends if the host loses a backend or a site; else None."""
         if self.live is None or self.planned is None or self.planned.held:
             return None
         if self.has_former_backend:
             return None  # its move has passed the guard, and only has to be finished
         old, new = self.live.spec, self.planned.spec
-        was, will = old.tunnel, new.tunnel
-        renamed = was and will and was.name != will.name and not {*was.sites} <= {*will.sites}
-        if renamed or not {*map(_ADDRESS, old.targets)} <= {*map(_ADDRESS, new.targets)}:
+        loses_site = old.tunnel and new.tunnel and set(old.tunnel.sites) - set(new.tunnel.sites)
+        loses_backend = set(map(_ADDRESS, old.targets)) - set(map(_ADDRESS, new.targets))
+        if loses_site or loses_backend:
             return _addresses(old.targets), _addresses(new.targets)
         return None
 
     def with_tunnels(self, addresses: Difference) -> Difference:
-        """Add the names of both tunnels to the addresses, if they differ."""
-        was, will = (it and it.spec.tunnel for it in (self.live, self.planned))
-        if not (was and will) or was.name == will.name:
+        """Return the old and the new backends, each with its tunnel if the tunnel changes too."""
+        old, new = (it and it.spec.tunnel for it in (self.live, self.planned))
+        if not (old and new) or old.name == new.name:
             return addresses
-        return f"{addresses[0]} through {was.name}", f"{addresses[1]} through {will.name}"
+        return f"{addresses[0]} through {old.name}", f"{addresses[1]} through {new.name}"
 
 
 @frozen
 class RecordSubject:
-    """A DNS record that pic remembers or has live. Its members are those of `HostSubject`."""
+    """A DNS record that the guard judges. Its fields are those of `HostSubject`."""
 
     id: str
     entry: RecordEntry
@@ -203,29 +214,29 @@ class RecordSubject:
 
     @property
     def port(self) -> None:
-        """A port has no records."""
+        """None, because a DNS record never stands for a public port."""
         return None
 
     @property
     def namespace(self) -> str | None:
-        """The namespace that has it now; None if unknown, since only the register tells."""
+        """The namespace that owns the record; None if the register does not say."""
         return self.entry.namespace or None
 
     @property
     def owners(self) -> tuple[str, ...]:
-        """The same; empty if unknown."""
+        """The namespace that owns the record, as a tuple; empty if the register does not say."""
         return (self.entry.namespace,) if self.entry.namespace else ()
 
     @property
     def place(self) -> str:
-        """What stays while its removal is held."""
+        """The live address of the record; empty if the record is not live."""
         return self.live.ip if self.live else ""
 
     named_place = place
 
     @property
     def about(self) -> Ref:
-        """What a notice is about. Those who ask for the record, or had it, must know."""
+        """The object for a notice about the record, with its planned and its former sources."""
         sources = [it.about for it in self.planned.owners] if self.planned else []
         kind, _, name = self.entry.source.partition("/")
         if name:
@@ -233,23 +244,27 @@ class RecordSubject:
         return Ref("DNS record", "", self.id, sources=tuple(dict.fromkeys(sources)))
 
     def claim(self) -> tuple[Difference, Difference, str] | None:
-        """Return how it would go to another namespace, in words and for a digest, and who asks."""
+        """Return the planned move to another namespace, or None, as `HostSubject` does."""
         entry, planned = self.entry, self.planned
         if planned is None or not planned.owners or not entry.namespace:
             return None
         owner = planned.owners[0]
         if owner.namespace in ("", entry.namespace):
             return None
-        old = _within(entry.namespace, self.stack)
-        places = (f"{old} ({entry.ip})", f"{owner.namespace} ({planned.ip})")
-        return places, places, f"{owner.about.title} asks for the record from another namespace"
+        old = _with_stack(entry.namespace, self.stack)
+        difference = (f"{old} ({entry.ip})", f"{owner.namespace} ({planned.ip})")
+        return (
+            difference,
+            difference,
+            f"{owner.about.title} asks for the record from another namespace",
+        )
 
     def other_tunnel(self) -> Difference | None:
         """Return None: a record has no tunnel."""
         return None
 
     def other_address(self) -> Difference | None:
-        """Return both addresses if they differ, unless the record only follows its proxy."""
+        """Return the old and the new address if they differ, unless the record follows a proxy."""
         live, planned = self.live, self.planned
         if planned and planned.proxy and planned.proxy == self.entry.proxy:
             return None
@@ -261,21 +276,23 @@ Subject = HostSubject | RecordSubject
 
 @frozen
 class GuardedChange:
-    """What a plan would do to a subject, and why that needs an acknowledgement.
+    """A change of one host or DNS record that may need an approval.
 
     Attributes:
-        vacates: Whether the subject goes while the change is held, as its namespace gave it up.
-        named: What a digest of release 0.2 names in place of `difference`.
+        verdict: The kind of the change, such as a removal or a move.
+        difference: The old and the new value, as a report shows them.
+        reason: The sentence that tells the user why the change is held.
+        vacates: Whether the owner has given the subject up, so that it is removed while its move to
+            another namespace is held.
+        named: What a digest of release 0.2 covers in place of `difference`.
         earlier: The same for the releases before that.
-        parts: The parts of the host's access that do not open while it is held.
-        is_loss: Whether it is the end of a login or a block, and no other weakening.
+        parts: The parts of the host's access that must not widen while the change is held.
+        is_loss: Whether the change ends a login or a block, unlike other widenings.
         ignores_limit: Whether it is held however many changes of its kind the settings allow.
         foreign_locks: The locks that would come from the Secret of another namespace.
         passes_in_time: Whether it only waits until earlier removals leave `pic:removalWindow`.
-        tokens: For a change of the way through a proxy, what the register notes of its approval.
-        meanwhile: As in `Held`.
-        is_withheld: As in `Held`.
-        opens: As in `Held`.
+        tokens: For a change at a proxy, what the register notes once the change is approved.
+        meanwhile: As in `Held`, like `is_withheld` and `opens`.
     """
 
     verdict: Verdict
@@ -297,12 +314,12 @@ class GuardedChange:
 
     @property
     def is_about_access(self) -> bool:
-        """Whether a host can take its new backends while this change is held."""
+        """Whether the change concerns only access, so that new backends pass while it is held."""
         return bool(self.foreign_locks) or (self.verdict is Verdict.WEAKENED and not self.tokens)
 
     @property
     def token(self) -> Difference:
-        """What its digest in release 0.2 names."""
+        """The old and the new value that the digest of release 0.2 covers."""
         return self.named or self.difference
 
 
@@ -312,15 +329,17 @@ def ids_of(changes: Iterable[GuardedChange]) -> set[str]:
 
 
 class HostSubjects:
-    """The hosts of a plan.
+    """Finds the hosts that the guard judges in one plan.
+
+    Several methods take `staying`: the hosts that exist after the run.
 
     Attributes:
         planned: The planned resources by host.
         known: The planned hosts that pic remembers or has live, by host.
-        entries: All that the register has of this kind.
-        live_ids: The hosts of our live objects.
+        entries: The register's entries of all hosts.
+        live_ids: The hosts of this stack's live objects.
         live_counts: How many of those objects each namespace has.
-        count: Of how many hosts a limit allows a share.
+        count: The number of hosts, of which a limit allows a share.
     """
 
     def __init__(
@@ -330,21 +349,21 @@ class HostSubjects:
         self._memory, self._inventory = request.memory, inventory
         self._ours = inventory.ours
         self.planned = planned
-        self.known = {it.id: it for it in filter(None, map(self._subject, planned.values()))}
+        self.known = {it.id: it for it in filter(None, map(self._known_host, planned.values()))}
         self.entries = self._memory.register.hosts.values()
         self.live_ids = {live.host for live in self._ours}
         self.live_counts = Counter(live.namespace for live in self._ours)
         self.count = max(sum(not it.gone for it in self.entries), len(self._ours))
 
     def why_retargeted(self) -> str:
-        """Return why a change over the limit is held."""
+        """Return the sentence for new backends that are held by `pic:maxRetargeted`."""
         return (
             "too many hosts would change their backend or tunnel in one run"
             f" ({wording.setting('maxRetargeted')})"
         )
 
     def why_removed(self) -> str:
-        """Return why a removal over the limit is held."""
+        """Return the sentence for a removal that is held by `pic:maxRemovals`."""
         return (
             f"the removals would exceed the limit for hosts ({wording.setting('maxRemovals')},"
             f" {wording.setting('removalWindow')})"
@@ -352,63 +371,71 @@ class HostSubjects:
 
     @cached_property
     def _ingresses(self) -> Mapping[str, Ingress]:
+        """The sources in the snapshot, by their uid as a label has it."""
         return {names.label_value(it.uid): it for it in self._snapshot.ingresses}
 
     @cached_property
-    def _existing(self) -> frozenset[str]:
+    def _existing_uids(self) -> frozenset[str]:
+        """The uids of all sources that exist, including those that pic cannot parse."""
         unreadable = (names.label_value(it.uid) for it in self._snapshot.unreadable)
         return frozenset((*self._ingresses, *unreadable))
 
     def gone(self, staying: Collection[str]) -> Iterator[HostSubject]:
-        """Yield each live object that pic would delete: Kubernetes deletes the others itself."""
+        """Yield each live host that pic would delete, except those that Kubernetes deletes."""
         for live in self._ours:
-            if live.host and live.host not in staying and not self._is_collected(live):
+            if live.host and live.host not in staying and not self._is_garbage(live):
                 entry = self._memory.entry(live.host) or entry_of_live(live)
-                yield self._host(entry, live, None)
+                yield self._host_subject(entry, live, None)
 
     def live(self, host: str) -> HostSubject | None:
-        """Return a host with its live object, whether it is planned or not; None without one."""
+        """Return the subject of a live host, whether it is planned or not; None if not live."""
         lives = self._inventory.ours_for(host)
         if not lives:
             return None
         if host in self.known:
             return self.known[host]
-        return self._host(self._memory.entry(host) or entry_of_live(lives[0]), lives[0], None)
+        return self._host_subject(
+            self._memory.entry(host) or entry_of_live(lives[0]), lives[0], None
+        )
 
     def with_a_past(self, resource: Resource) -> HostSubject | None:
-        """Return a planned host that has or had protection to compare with; None for a new one."""
+        """Return the subject of a planned host with earlier access; None for a new host.
+
+        Unlike `known`, this also finds a host that is taken over, is being deleted, or has only an
+        expired entry with a protection.
+        """
         if known := self.known.get(resource.host):
             return known
-        objects = self._others(resource.host, resource)
+        objects = self._objects(resource.host, resource)
         entry = entry_of_live(objects[0]) if objects else self._memory.last_entry(resource.host)
-        return self._host(entry, None, resource) if entry else None
+        return self._host_subject(entry, None, resource) if entry else None
 
     def current(self, resource: Resource) -> LiveResource | None:
         """Return the live object that a resource is written to; None if it needs a new one."""
-        objects = self._others(resource.host, resource)
+        objects = self._objects(resource.host, resource)
         own = (it for it in objects if it.key == resource.key)
         return next((it for it in (*own, *objects) if not it.going), None)
 
     def leaving(self, staying: Collection[str]) -> dict[str, AccessPolicy]:
-        """Return the protection of each live host that the run removes.
+        """Return the access of each live host that the run removes, for the register to keep.
 
         Tenants can write an operator's objects, so those count only while the register is empty.
         """
-        going = [it for it in self.gone(staying) if it.live]
+        removed = list(self.gone(staying))
         if self._memory.register.hosts:
-            going = [it for it in going if it.live and it.live.published]
-        return {it.id: it.approved for it in going}
+            removed = [it for it in removed if it.live and it.live.published]
+        return {it.id: it.approved for it in removed}
 
     def keep_a_source(self, staying: Collection[str]) -> bool:
-        """Say whether the Ingress of a live host has one of those that stay."""
+        """Say whether a source of some live host is also a source of a host that stays."""
         owners = (owner for host in staying for owner in self.planned[host].owners)
-        exposed = {names.label_value(owner.uid) for owner in owners}
-        return any(exposed & _owner_uids(live) for live in self._ours)
+        staying_uids = {names.label_value(owner.uid) for owner in owners}
+        return any(staying_uids & _owner_uids(live) for live in self._ours)
 
     def may_vacate(self, host: str) -> bool:
-        """Say whether a host may go that the plan gives to another namespace.
+        """Say whether the owner has given up a host that the plan moves to another namespace.
 
-        It stays if its owner only asks for it through a Gateway of another namespace, or back.
+        That is not so if the owner only starts or stops using a Gateway of another namespace.
         """
         return moves.changes_owners(self.known[host].entry, self.planned[host])
 
@@ -419,22 +446,24 @@ class HostSubjects:
         return bool(owners) and all(map(self._is_off, owners))
 
     def _is_off(self, ingress: Ingress) -> bool:
+        """Say whether a source has switched pic off, or belongs to a proxy and does not opt in."""
         if selection.controller_of(ingress, self._settings):
             return not selection.opts_in(ingress)
         return annotations.read(ingress.annotations).enabled is Switch.OFF
 
     def yields(self, subject: Subject) -> bool:
-        """Say whether a live host goes because another stack had it first."""
+        """Say whether a live host is removed because another stack had it first."""
         conflict = stack_conflicts.conflict_over(subject.id, self._inventory, self._memory)
         return conflict is not None and conflict.is_lost
 
     def collected(self, staying: Collection[str]) -> Iterator[str]:
-        """Yield the other remembered hosts, of which Kubernetes leaves no object."""
+        """Yield the registered hosts that do not stay, and leave no object for pic to delete."""
         for host in self._memory.register.hosts.keys() - staying:
-            if all(map(self._is_collected, self._inventory.ours_for(host))):
+            if all(map(self._is_garbage, self._inventory.ours_for(host))):
                 yield host
 
-    def _subject(self, resource: Resource) -> HostSubject | None:
+    def _known_host(self, resource: Resource) -> HostSubject | None:
+        """Return the subject of a planned host that is live or registered; None for a new host."""
         entry, lives = self._memory.entry(resource.host), self._inventory.ours_for(resource.host)
         live = lives[0] if lives else None
         if len(lives) > 1:
@@ -443,48 +472,50 @@ class HostSubjects:
             live = min(lives, key=lambda it: preferred.index(it.key) if it.key in preferred else 2)
         if live and (entry is None or entry.namespace != live.namespace):
             entry = entry_of_live(live)
-        theirs = None if live else self._memory.inherited(resource.host)
-        stack = theirs.stack if theirs else ""
-        return self._host(entry, live, resource, stack) if entry else None
+        inherited = None if live else self._memory.inherited(resource.host)
+        stack = inherited.stack if inherited else ""
+        return self._host_subject(entry, live, resource, stack) if entry else None
 
-    def _host(
+    def _host_subject(
         self, entry: HostEntry, live: LiveResource | None, planned: Resource | None, stack: str = ""
     ) -> HostSubject:
+        """Return the subject for an entry, completed by the host's objects and last write."""
         host = entry.host
-        others = (it for it in self._others(host, planned) if it is not live)
+        others = (it for it in self._objects(host, planned) if it is not live)
         objects = (live, *others) if live else tuple(others)
         is_confirmed = self._memory.is_confirmed(host)
-        ended = self._memory.access_to_clear(host)
-        unnamed = (it for it in LOCKS if it not in entry.access.locks)
-        ending = frozenset(it for it in unnamed if getattr(ended, it) is not None)
+        to_clear = self._memory.access_to_clear(host)
+        unset_locks = (it for it in LOCKS if it not in entry.access.locks)
+        locks_to_clear = frozenset(it for it in unset_locks if getattr(to_clear, it) is not None)
         # An operator's object says itself whose it is.
         is_awaited = bool(live and live.published) and self._memory.is_awaited(host)
         return HostSubject(
-            host, entry, live, planned, stack, objects, is_confirmed, ending, is_awaited
+            host, entry, live, planned, stack, objects, is_confirmed, locks_to_clear, is_awaited
         )
 
-    def _others(self, host: str, planned: Resource | None) -> list[LiveResource]:
+    def _objects(self, host: str, planned: Resource | None) -> list[LiveResource]:
+        """Return a host's live objects: this stack's, one to take over, those being deleted."""
         inventory = self._inventory
         taken = inventory.taken_over(host, planned.key) if planned else ()
         # A host that loses its object for a moment must not lose its login with it.
         return [*inventory.ours_for(host), *taken, *inventory.going_for(host)]
 
-    def _is_collected(self, live: LiveResource) -> bool:
+    def _is_garbage(self, live: LiveResource) -> bool:
         """Say whether Kubernetes deletes an object, since every Ingress that owns it is gone."""
         if not live.owners or is_outside(live.namespace, self._settings):
             return False
-        is_gone = _owner_uids(live).isdisjoint(self._existing)
-        return is_gone and all(self._sees(owner.kind) for owner in live.owners)
+        is_gone = _owner_uids(live).isdisjoint(self._existing_uids)
+        return is_gone and all(self._can_see(owner.kind) for owner in live.owners)
 
-    def _sees(self, kind: str) -> bool:
-        """Say whether an owner of a kind would be in the snapshot if it existed."""
+    def _can_see(self, kind: str) -> bool:
+        """Say whether a source of some kind would be in the snapshot if it existed."""
         # Without any Gateway, the API server may just not serve the Gateway API at the moment.
         has_kind = kind in (names.INGRESS, names.SERVICE) or bool(self._snapshot.gateways)
         return has_kind and self._settings.reads(kind)
 
 
 class RecordSubjects:
-    """The DNS records of a plan, by their id. Its members are those of `HostSubjects`."""
+    """Finds the DNS records that the guard judges. Its members are those of `HostSubjects`."""
 
     def __init__(
         self, request: PlanRequest, planned: Mapping[str, Record], perhaps_wanted: Collection[str]
@@ -503,11 +534,11 @@ class RecordSubjects:
         self.count = len(self._live)
 
     def why_retargeted(self) -> str:
-        """Return why a change over the limit is held."""
+        """Return the sentence for a new address that is held by `pic:maxRetargeted`."""
         return f"too many records would change in one run ({wording.setting('maxRetargeted')})"
 
     def why_removed(self) -> str:
-        """Return why a removal over the limit is held."""
+        """Return the sentence for a removal that is held by `pic:maxRemovals`."""
         return f"the removals would exceed the limit for records ({wording.setting('maxRemovals')})"
 
     def gone(self, staying: Collection[str]) -> Iterator[RecordSubject]:
@@ -515,17 +546,17 @@ class RecordSubjects:
         return map(self._subject, sorted(self.live_ids.difference(staying)))
 
     def live(self, name: str) -> RecordSubject | None:
-        """Return a record that is live, whether it is planned or not; else None."""
+        """Return the subject of a live record, whether it is planned or not; None if not live."""
         return self._subject(name) if name in self._live else None
 
     def keep_a_source(self, staying: Collection[str]) -> bool:
-        """Say whether the Ingress of a live record has one of those that stay."""
+        """Say whether the source of some live record is also a source of a record that stays."""
         owners = {(it.namespace, it.entry) for name in staying for it in self.planned[name].owners}
         entries = filter(None, map(self._memory.record, self._live))
         return any((entry.namespace, entry.source) in owners for entry in entries)
 
     def may_vacate(self, name: str) -> bool:
-        """Say whether a record would go if no other namespace claimed it."""
+        """Say whether a record would be removed if no other namespace asked for it."""
         return name not in self._never_removed
 
     def is_disabled(self, _subject: Subject) -> bool:
@@ -533,13 +564,13 @@ class RecordSubjects:
         return False
 
     def yields(self, subject: Subject) -> bool:
-        """Say whether a live record goes because another stack had it first."""
+        """Say whether a live record is removed because another stack had it first."""
         conflict = conflicts.of_record(subject.id, self._foreign.get(subject.id, ()), self._memory)
         return conflict is not None and conflict.is_lost
 
     @cached_property
     def _foreign(self) -> Mapping[str, list[LiveRecord]]:
-        """The records of others that have the id of one of ours."""
+        """The live records of other owners that have the id of one of this stack's, by that id."""
         found: dict[str, list[LiveRecord]] = {}
         for record in (self._snapshot.records or ()) if self._memory.other_stacks else ():
             if not record.ours and record_id(record) in self._live:
@@ -548,14 +579,17 @@ class RecordSubjects:
 
     @cached_property
     def _never_removed(self) -> Collection[str]:
-        """The records that may not be ours, or that an Ingress may want which pic cannot read."""
+        """The ids of the live records that may not be ours, or may have an unreadable source."""
         live = self._live.values()
         sure = set(map(record_id, change_reasons.counted(live, ())))
         return (self.live_ids - sure) | self.live_ids.intersection(self._perhaps_wanted)
 
     def _subject(self, name: str) -> RecordSubject:
-        if name not in self._live and (theirs := self._memory.inherited_record(name)):
-            return RecordSubject(name, theirs.entry, None, self.planned.get(name), theirs.stack)
+        """Return the subject of a record, with an empty entry if no register has the record."""
+        if name not in self._live and (inherited := self._memory.inherited_record(name)):
+            return RecordSubject(
+                name, inherited.entry, None, self.planned.get(name), inherited.stack
+            )
         entry = self._memory.record(name) or RecordEntry(name, "", "")
         live = self._live.get(name)
         is_awaited = live is not None and (live.doubt == UNPROVEN or self._memory.is_awaited(name))
@@ -563,21 +597,22 @@ class RecordSubjects:
 
 
 def is_outside(namespace: str | None, settings: Settings) -> bool:
-    """Say whether `pic:namespaces` leaves a namespace out. An unknown one may be listed."""
+    """Say whether `pic:namespaces` leaves a namespace out; False if the namespace is unknown."""
     listed = settings.namespaces
     return bool(listed) and namespace is not None and namespace not in listed
 
 
-def _within(namespace: str, stack: str) -> str:
+def _with_stack(namespace: str, stack: str) -> str:
     return f"{namespace} of stack {stack}" if stack else namespace
 
 
-def _named(namespace: str, policy: AccessPolicy) -> str:
+def _for_digest(namespace: str, policy: AccessPolicy) -> str:
+    """Return a namespace and an access in the words of a digest of release 0.2."""
     return f"{namespace} ({protections.token(policy)})"
 
 
 def _owner_uids(live: LiveResource) -> set[str]:
-    """Return the uids of the owners, as labels have them."""
+    """Return the uids of the sources of a live object, as labels have them."""
     return {names.label_value(owner.uid) for owner in live.sources} - {""}
 
 

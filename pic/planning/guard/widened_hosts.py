@@ -1,6 +1,7 @@
-"""Finds the hosts that more visitors would reach, and words that as changes to acknowledge.
+"""Finds the hosts whose access a plan widens, and describes each widening as a change to hold.
 
-A host has at most two: one for the end of its login or its block, and one for everything else.
+A host has at most two such changes: one for the end of its login or its block, and one for all
+other widenings. Reports and settings call their verdict `weakened`.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -25,7 +26,7 @@ from pic.planning.sources import annotations
 from pic.planning.sources.keys import SECRET_REFS
 from pic.planning.sources.selection import controller_of
 
-# What stays of a part while its change waits. Digests are made of these words, so they must stay.
+# What a host keeps while the widening of a part is held. Digests contain these words: keep them.
 _STAYS = {
     Part.ROLES: "roles",
     Part.USERS: "users",
@@ -47,13 +48,14 @@ _NOT_OURS = (
 def weakened(
     request: PlanRequest, hosts: HostSubjects, moving: Collection[str]
 ) -> Iterator[GuardedChange]:
-    """Yield each change that lets more visitors reach a host.
+    """Yield each planned change that lets more visitors reach a host.
 
     Args:
         request: What the plan is made for.
         hosts: The hosts of the plan.
-        moving: The hosts whose move to another namespace needs an acknowledgement. It names
-            login, block and visibility of both places, so it includes their loss, and no other.
+        moving: The hosts whose move to another namespace needs an approval. That approval shows the
+            old and the new login, block and visibility, so it covers their loss, but no other
+            widening.
     """
     ingresses = {ingress.key: ingress for ingress in request.snapshot.ingresses}
     for name, resource in hosts.planned.items():
@@ -63,11 +65,12 @@ def weakened(
         if name in moving:
             before = replace(before, private=wanted.private)
         if counted(before, wanted):
-            # No acknowledgement decides about what the CRD cannot keep (`expressed`).
-            is_judged = name not in moving and request.snapshot.schema.protection
-            judged = _Judged(host, resource, wanted, ingresses, names_loss=is_judged)
-            for change in judged.changes(before):
-                yield _with_setting(request, _with_list(request, change, ingresses), host)
+            # If the CRD has no fields for login and block, a hold cannot keep them (`expressed`).
+            holds_loss = name not in moving and request.snapshot.schema.protection
+            widened = _WidenedHost(host, resource, wanted, ingresses, holds_loss=holds_loss)
+            for change in widened.changes(before):
+                reworded = _with_allow_list_reason(request, change, ingresses)
+                yield _with_default_login_reason(request, reworded, host)
 
 
 def default_logins(
@@ -92,6 +95,7 @@ def default_logins(
 
 
 def _lacks_login_annotations(resource: Resource, ingresses: Mapping[Key, Ingress]) -> bool:
+    """Say whether all sources of a host are Ingresses without an annotation for a login."""
     keys = {f"{annotations.PREFIX}{it}" for it in (change_reasons.SSO, *annotations.MEMBERS)}
     sources = [ingresses.get(owner.about.key) for owner in resource.owners]
     # A route may inherit its login from its Gateway.
@@ -100,8 +104,10 @@ def _lacks_login_annotations(resource: Resource, ingresses: Mapping[Key, Ingress
     )
 
 
-def _with_setting(request: PlanRequest, change: GuardedChange, host: HostSubject) -> GuardedChange:
-    """Name `pic:defaultLogin` if a host would lose the login that this setting gave it."""
+def _with_default_login_reason(
+    request: PlanRequest, change: GuardedChange, host: HostSubject
+) -> GuardedChange:
+    """Return a change whose reason names `pic:defaultLogin`, if that gave the lost login."""
     is_off = host.entry.login_by_default and not request.settings.default_login
     if not (is_off and change.is_loss and Part.SSO in change.parts):
         return change
@@ -109,10 +115,10 @@ def _with_setting(request: PlanRequest, change: GuardedChange, host: HostSubject
     return replace(change, reason=f"{cause}, and {change.reason}")
 
 
-def _with_list(
+def _with_allow_list_reason(
     request: PlanRequest, change: GuardedChange, ingresses: Mapping[Key, Ingress]
 ) -> GuardedChange:
-    """Correct why a block would end, if an address allow list may have been its cause."""
+    """Return a change whose reason names address allow lists, if it unblocks a proxy's host."""
     source = ingresses.get(change.subject.about.key)
     has_proxy = change.subject.about.kind == GATEWAY or (
         source and controller_of(source, request.settings)
@@ -131,32 +137,34 @@ def _with_list(
 
 
 @frozen
-class _Judged:
-    """A host that would be more open.
+class _WidenedHost:
+    """Describes the widenings of one host.
 
     Attributes:
-        wanted: What would be in force.
-        names_loss: Whether the end of its login or its block is a change to acknowledge.
+        resource: The host as it is planned.
+        wanted: The access that the host would have after the run.
+        holds_loss: Whether the end of its login or its block is a change of its own to approve.
     """
 
     host: HostSubject
     resource: Resource
     wanted: AccessPolicy
     ingresses: Mapping[Key, Ingress]
-    names_loss: bool
+    holds_loss: bool
 
     def changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
-        """Yield what waits once the parts that only close have arrived.
+        """Yield the changes to hold, given the access that the host has before the run.
 
-        The next run finds the same, so the digests stay. Earlier releases made them of the whole
-        change, and that digest counts too.
+        The run deploys the parts that keep visitors out, so the changes are measured from that
+        result. The next run then finds the same changes and digests. Earlier releases measured from
+        `before`, and their digest counts too.
         """
-        whole = {it.is_loss: it.token for it in self._changes(before)}
+        earlier_tokens = {it.is_loss: it.token for it in self._changes(before)}
         is_unmanaged = self._loses_unmanaged(before)
         opens = before.level is not AccessLevel.PUBLIC and self.wanted.label == AccessLevel.PUBLIC
         for change in self._changes(restrict(before, self.wanted)):
             reason = f"{change.reason}. {_NOT_OURS}" if is_unmanaged else change.reason
-            earlier = whole.get(change.is_loss)
+            earlier = earlier_tokens.get(change.is_loss)
             yield replace(
                 change, reason=reason, earlier=earlier, ignores_limit=is_unmanaged, opens=opens
             )
@@ -170,21 +178,25 @@ class _Judged:
         return not {*counted(before, self.wanted)} <= {*by_annotations}
 
     def _changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
+        """Yield a change for the lost login or block, and another for all other widenings."""
         found = counted(before, self.wanted)
         lost = [it.token for it in found if it.token in _PARTS]
         others = [it for it in found if it.token not in _PARTS]
-        ending = frozenset(part for it in lost for part in _PARTS[it])
+        lost_parts = frozenset(part for it in lost for part in _PARTS[it])
         if others and before.private != self.wanted.private:
             # With another visibility it is another resource, so no part can pass on its own.
-            yield self._replacement(others, lost)
+            yield self._visibility_change(others, lost)
             return
-        if lost and self.names_loss:
-            yield self._loss(lost, ending)
+        if lost and self.holds_loss:
+            yield self._lost_login_or_block(lost, lost_parts)
         if others:
             difference = _difference(others)
-            yield self._opening(difference, difference, others, frozenset(Part) - ending)
+            yield self._other_widenings(
+                difference, difference, others, frozenset(Part) - lost_parts
+            )
 
-    def _loss(self, lost: Sequence[str], parts: frozenset[Part]) -> GuardedChange:
+    def _lost_login_or_block(self, lost: Sequence[str], parts: frozenset[Part]) -> GuardedChange:
+        """Return the change that ends a login or a block, with the annotations that are missing."""
         host, what = self.host, " and ".join(lost)
         names = [change_reasons.BLOCK] if BLOCK in lost else []
         if LOGIN in lost:
@@ -216,26 +228,27 @@ class _Judged:
             meanwhile=meanwhile,
         )
 
-    def _replacement(self, found: Sequence[Widening], lost: Collection[str]) -> GuardedChange:
+    def _visibility_change(self, found: Sequence[Widening], lost: Collection[str]) -> GuardedChange:
+        """Return the single change for a host that becomes private, or stops being private."""
         # The digest must name what comes instead, since that is not judged again.
         stays, place = _STAYS[Part.PRIVATE], "on the internet: "
         if self.wanted.private:
             stays, place = "login on the internet", ""
         labels = protections.shown(self.wanted), protections.token(self.resource.spec.policy)
         difference, token = ((stays, f"{_difference(found)[1]} ({place}{it})") for it in labels)
-        change = self._opening(difference, token, found, frozenset(Part))
-        is_unblocked = BLOCK in lost
-        return replace(
-            change, reason=change.reason + f". The {BLOCK} would also end" * is_unblocked
-        )
+        change = self._other_widenings(difference, token, found, frozenset(Part))
+        if BLOCK in lost:
+            return replace(change, reason=f"{change.reason}. The {BLOCK} would also end")
+        return change
 
-    def _opening(
+    def _other_widenings(
         self,
         difference: Difference,
         token: Difference,
         found: Sequence[Widening],
         parts: frozenset[Part],
     ) -> GuardedChange:
+        """Return one change for widenings such as a new role, a new password or a removed rule."""
         remarks = dict.fromkeys(it.remark for it in found if it.remark)
         reason = "; ".join((f"more visitors would get in: {difference[1]}", *remarks))
         change = GuardedChange(
@@ -252,6 +265,7 @@ class _Judged:
 
 
 def _difference(found: Sequence[Widening]) -> Difference:
+    """Return what a host keeps while some widenings are held, and the list of those widenings."""
     stays = " and ".join(dict.fromkeys(_STAYS[it.part] for it in found))
     return stays, ", ".join(it.token for it in found)
 
@@ -262,7 +276,7 @@ def report_opened(
     declared: Mapping[str, Resource],
     notices: NoticeLog,
 ) -> None:
-    """Warn of each host that a run opens only because `pic:maxWeakened` is not set."""
+    """Warn of each widening that a run deploys only because `pic:maxWeakened` is not set."""
     if request.settings.max_weakened is not None or request.closes_only:
         return
     for change in opened:
@@ -282,10 +296,10 @@ def report_opened(
 def expressed(
     request: PlanRequest, resources: Mapping[str, Resource], notices: NoticeLog
 ) -> dict[str, Resource]:
-    """Return the resources without the protection that the CRD lacks, and report each loss.
+    """Return the resources without login and block if the CRD lacks them, and report each loss.
 
-    pic cannot hold what the API server drops. The register remembers it, so it comes back with the
-    CRD.
+    pic cannot hold what the API server drops. The register remembers the protection, so it comes
+    back when the CRD is restored.
     """
     if request.snapshot.schema.protection:
         return dict(resources)
@@ -299,9 +313,9 @@ def expressed(
             )
             about = resource.owners[0].about if resource.owners else Ref(KIND, *resource.key)
             notices.put(Notice(Reason.PROTECTION_UNSUPPORTED, about, message, host))
-    return {host: _without_fields(resource) for host, resource in resources.items()}
+    return {host: _without_protection(resource) for host, resource in resources.items()}
 
 
-def _without_fields(resource: Resource) -> Resource:
+def _without_protection(resource: Resource) -> Resource:
     http = replace(resource.spec.http, sso=None, block_access=None)
     return replace(resource, spec=replace(resource.spec, http=http))
