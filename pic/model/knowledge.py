@@ -30,3 +30,8 @@ class Knowledge:
     basis: Basis = Basis.READ
     at: str = ""
     why: str = ""
+
+    @property
+    def is_read(self) -> bool:
+        """Whether the target has said it."""
+        return self.basis is Basis.READ

@@ -135,7 +135,8 @@ class Schema:
         h2c: It forwards HTTP/2 without TLS.
         routes_by_path: It is known to route by path, which an operator may ignore.
         namespaced: Its hosts and tunnels are objects in namespaces, and can have owner references.
-        shallow: Its list leaves out paths, so the register keeps the form of a host's targets.
+        partial_list: Its list of hosts leaves out their paths and some of their protection. So pic
+            reads hosts one by one, and the register keeps the form of their targets.
     """
 
     # The defaults are those of the current CRD.
@@ -148,7 +149,7 @@ class Schema:
     h2c: bool = False
     routes_by_path: bool = False
     namespaced: bool = True
-    shallow: bool = False
+    partial_list: bool = False
 
 
 CURRENT_CRD = Schema()

@@ -277,7 +277,8 @@ class LiveResource(HostOrPort):
         status: `status.status`; empty before the operator has written it.
         going: The deletion of the object or of its namespace; None if neither is being deleted.
         published: The id of a resource in Pangolin itself; else `NO_ID`.
-        shallow: Whether only what the list of Pangolin shows is known: of the targets, the address.
+        routing: How pic knows the paths and the other settings of its targets. Unless it has read
+            them, `spec` has only the address of each target.
         found: Who gets into a resource in Pangolin itself, whoever has set it; else None.
         unread: Why pic does not know who passes. Then `spec` has what pic remembers.
         offered: Whether others made it, and `pic:takeOver` names its host.
@@ -303,7 +304,7 @@ class LiveResource(HostOrPort):
     status: str = ""
     going: Deletion | None = None
     published: ResourceId = NO_ID
-    shallow: bool = False
+    routing: Knowledge = Knowledge()
     found: AccessPolicy | None = None
     unread: str = ""
     offered: bool = False
@@ -321,15 +322,6 @@ class LiveResource(HostOrPort):
         if part in self.policy.remembered:
             return Knowledge(Basis.REMEMBERED, self.remembered_at)
         return Knowledge(Basis.READ, self.read_at)
-
-    @property
-    def routing(self) -> Knowledge:
-        """How pic knows the paths and the other settings of its targets."""
-        if not self.shallow:
-            return Knowledge(Basis.READ, self.read_at)
-        if self.unread:
-            return Knowledge(Basis.UNKNOWN, why=self.unread)
-        return Knowledge(Basis.REMEMBERED, self.remembered_at)
 
     @property
     def policy(self) -> AccessPolicy:

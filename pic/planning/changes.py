@@ -167,15 +167,15 @@ def _target_agrees(planned: Backend, live: Backend) -> bool:
     return planned.path == live.path
 
 
-def in_pangolin(planned: Spec, live: Spec, *, shallow: bool) -> tuple[Json, Json]:
+def in_pangolin(planned: Spec, live: Spec, *, listed_only: bool) -> tuple[Json, Json]:
     """Return the planned and the live spec of an Integration API host as comparable JSON.
 
     Args:
         planned: What should be there.
         live: What is there.
-        shallow: Whether only what the list shows is known of the live one.
+        listed_only: Whether only what the list shows is known of the live one.
     """
-    new, old = (_comparable(spec, shallow=shallow) for spec in (planned, live))
+    new, old = (_comparable(spec, listed_only=listed_only) for spec in (planned, live))
     absent = _null_target_fields((*new.targets, *old.targets))
     return _api_json(new, absent), _api_json(old, absent)
 
@@ -192,13 +192,13 @@ def _agrees_with_list(planned: Spec, live: Spec) -> bool:
     )
 
 
-def _comparable(spec: Spec, *, shallow: bool) -> Spec:
+def _comparable(spec: Spec, *, listed_only: bool) -> Spec:
     """Return a copy of a spec without the fields that must not count as differences.
 
     The base domain is left out, because both specs are for the same host name.
     """
     targets, access = spec.targets, spec.access
-    if shallow:
+    if listed_only:
         # The list of Pangolin shows the addresses alone. The register knows the rest.
         targets = tuple(Backend(ip, port) for ip, port in sorted(map(_ADDRESS, targets)))
     else:
@@ -689,9 +689,9 @@ def differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]
 
 def _published_differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]:
     """Yield the differing fields of an Integration API host, which has no labels and no owners."""
-    is_listed_alike = live.shallow and _agrees_with_list(resource.spec, live.spec)
+    is_listed_alike = not live.routing.is_read and _agrees_with_list(resource.spec, live.spec)
     if not is_listed_alike and resource.spec != live.spec:
-        new, old = in_pangolin(resource.spec, live.spec, shallow=live.shallow)
+        new, old = in_pangolin(resource.spec, live.spec, listed_only=not live.routing.is_read)
         for path, (planned, found) in unequal(new, old, "spec"):
             # pic neither reads nor writes the lists under a shared policy, so it cannot empty one.
             if not (live.policy.shared and found is None and planned == []):

@@ -54,7 +54,7 @@ def _doubted(planned: RunContext, observed: RunContext) -> frozenset[ResourceId]
     if observed is planned:
         return frozenset()
     differing = {it.live.published for it in observed.changes.updated}
-    as_planned = {it.published: it for it in planned.snapshot.live if it.shallow}
+    as_planned = {it.published: it for it in planned.snapshot.live if not it.routing.is_read}
     entries = planned.memory.register.hosts
     doubted = set()
     for live in observed.snapshot.live:

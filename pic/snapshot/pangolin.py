@@ -37,7 +37,7 @@ SCHEMA_API = Schema(
     h2c=True,
     routes_by_path=True,
     namespaced=False,
-    shallow=True,
+    partial_list=True,
 )
 SCHEMA_TARGET = Schema(single_target=True, tunnel_namespace=False, protection=False)
 

@@ -116,7 +116,7 @@ def stale(
         if last is None or (last.published.private and resource.host not in declared):
             continue  # a private host is not declared while their list is unread
         live = by_identity.get(last.identity)
-        if live and live.shallow and live.unread:
+        if live and live.routing.why:
             continue  # its refresh would fail too
         wanted = resource if owner_references else replace(resource, owners=())
         differs = live and (resource.host in by_hand or any(differences(wanted, live)))

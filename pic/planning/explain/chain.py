@@ -255,7 +255,7 @@ def _of_notices(explained: Explanation) -> Iterator[Step]:
 
 def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     reasons = {it.reason for it in explained.notices}
-    if live.knowledge(Part.BLOCKED).basis is not Basis.READ:
+    if not live.knowledge(Part.BLOCKED).is_read:
         yield Step(Link.PROTECTION, State.NOT_CHECKED, "pic has not read whether it is blocked")
         return
     if not live.policy.blocked or Reason.ALLOW_LIST_BYPASSED in reasons:

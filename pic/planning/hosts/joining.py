@@ -43,7 +43,7 @@ def among(
 
     added = set(map(key, planned.targets))
     # Pangolin's list has no paths. A host that is kept for this reason is read and planned again.
-    if not live.shallow:
+    if live.routing.is_read:
         added -= set(map(key, live.spec.targets))
     served = paths.served([it.target for it in routes])
     adding = {

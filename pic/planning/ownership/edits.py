@@ -10,7 +10,6 @@ from typing import Any
 from pic.model import serialise
 from pic.model.access import Access
 from pic.model.backends import HealthCheck
-from pic.model.knowledge import Basis
 from pic.model.plan import LiveResource
 from pic.model.policy import MEMBERS, Part
 from pic.model.register import HostEntry
@@ -28,7 +27,7 @@ def has_edited_targets(live: LiveResource, entry: HostEntry) -> bool:
     defaults. So this tries each declaration that could have led to the live targets.
     """
     deployed = serialise.deployed_form(entry.form)
-    if not (deployed and live.published) or live.routing.basis is not Basis.READ:
+    if not (deployed and live.published) or not live.routing.is_read:
         return False
     checks = list({it.health for it in live.spec.targets if it.health})
     if len(checks) > _MOST_CHECKS:

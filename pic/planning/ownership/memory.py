@@ -203,7 +203,7 @@ class Memory:
         earlier_keys: Those of the stack in `pic:adoptFrom`; None if it has no register.
         now: The time of the API server; empty if it is unknown.
         other_stacks: The other stacks, but for that in `pic:adoptFrom`; None if there is none.
-        keeps_forms: Whether an entry has the form of its targets, as `Schema.shallow` asks.
+        keeps_forms: Whether an entry has the form of its targets, as `Schema.partial_list` asks.
         writes: The record of writes.
         carried: As in `StateMemory`.
     """
@@ -447,7 +447,7 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
         earlier_keys=frozenset(entry.key for entry in earlier.hosts.values()) if earlier else None,
         now=timestamp(moment(snapshot.now)) if snapshot.now else "",
         other_stacks=other_stacks_of(snapshot, (ownership.stack, ownership.earlier), settings),
-        keeps_forms=snapshot.schema.shallow,
+        keeps_forms=snapshot.schema.partial_list,
         carried=snapshot.state.carried if snapshot.state else NO_REGISTER,
         writes=snapshot.writes.get(ownership.stack, NO_WRITES).with_failed(
             snapshot.failures.get(ownership.stack, ())

@@ -276,7 +276,7 @@ def _paths(explained: Explanation, steps: Sequence[Step]) -> Iterator[Entry]:
 
 def _in_force(live: LiveResource | None) -> Sequence[Backend] | None:
     """Return the targets of a live host; None if pic has not read them."""
-    return live.spec.targets if live and live.routing.basis is Basis.READ else None
+    return live.spec.targets if live and live.routing.is_read else None
 
 
 def _route(target: Backend, explained: Explanation) -> str:

@@ -168,7 +168,7 @@ def _backends(update: Update, fields: Sequence[FieldChange]) -> Iterator[str]:
     parts = [(found, it) for it in fields if (found := _TARGET.fullmatch(it.path))]
     if not parts:
         return
-    if update.live.shallow:
+    if not update.live.routing.is_read:
         # The list of Pangolin shows only addresses, so the old paths are unknown.
         before, after = (", ".join(_bare(it, host) for it in side) or ABSENT for side in (old, new))
         yield f"backend: {before} → {after}"

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from pic.model.knowledge import Basis
 from pic.model.notices import Reason
 from pic.model.plan import TunnelRef
 from pic.model.policy import MEMBERS
@@ -45,7 +44,7 @@ def _lost_members(host: HostUnderCheck) -> list[str]:
     lost = []
     for part in MEMBERS:
         had, has = getattr(host.entry.access, part) or (), getattr(host.live.spec.access, part)
-        is_read = has is not None and host.live.knowledge(part).basis is Basis.READ
+        is_read = has is not None and host.live.knowledge(part).is_read
         # A role that was only renamed still gets in.
         if is_read and len(has) < len(had):
             lost += [it for it in had if it not in has]

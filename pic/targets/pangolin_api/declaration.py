@@ -6,6 +6,7 @@ from dataclasses import replace
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.model import names
+from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import (
     OBJECT,
     PUBLIC_TYPE,
@@ -59,7 +60,7 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarat
 
 def _switches(resource: Resource, live: LiveResource) -> bool:
     """Say whether access and targets change together, so that the provider has to pause."""
-    if live.shallow:
+    if not live.routing.is_read:
         return False
     paths = (field.path for field in differences(resource, live))
     return len({path.startswith(("spec.targets", "spec.tunnelRef")) for path in paths}) == 2
@@ -113,8 +114,8 @@ def _lacks_secret(resource: Resource, secrets: Secrets) -> bool:
 def _declaration(
     resource: Resource, rows: _Rows, live: LiveResource | None, secrets: Secrets
 ) -> Declaration:
-    unread = live.unread if resource.held and live and live.shallow else None
-    if unread == "":
+    routing = live.routing if resource.held and live else Knowledge()
+    if routing.basis is Basis.REMEMBERED:
         # Its paths are unknown, so declaring it could open more than is open now.
         raise PangolinError(
             f"host {resource.host} has to stay unchanged, but pic could not read all of its"
@@ -125,8 +126,8 @@ def _declaration(
     if live and live.renamed and (resource.leaves or resource.keeps_rename):
         wanted = _as_renamed(wanted, rows.published, live)
     properties = {**inputs.encode(wanted), OBJECT: "/".join(resource.key)}
-    if unread:
-        properties[UNREAD] = unread
+    if routing.why:
+        properties[UNREAD] = routing.why
     if live and _lacks_secret(resource, secrets):
         properties[KEEPS_LOCKS] = True
     # Pangolin cannot turn the one kind into the other, so the engine replaces the resource.
@@ -165,7 +166,7 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     host = port.name if port else host
     number = live.published if live else NO_ID
     placed, detail = sites.placed(published, resource, number), published.detail(number)
-    if resource.held and live and live.shallow:
+    if resource.held and live and not live.routing.is_read:
         placed = []  # the provider leaves them
     # Only a move needs the id, so a host that has lost its base domain can still be closed.
     domain = "" if port else domain or (_NO_DOMAIN if live else "")

@@ -2,7 +2,7 @@
 
 Pangolin knows no namespace. The register says whose a host is, else the engine's state. Where
 neither does, `owners` tells by its backend. The list of Pangolin shows neither block nor paths, so
-a resource that was not read on its own is *shallow*. No I/O.
+pic only remembers those of a resource that it has not read on its own. No I/O.
 """
 
 from collections import Counter
@@ -12,6 +12,7 @@ from dataclasses import replace
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.ingress import Ingress, Owner
+from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource, Resource, Snapshot, Spec, TunnelRef
 from pic.model.policy import Part
 from pic.model.published import PublicResource, Published
@@ -130,6 +131,12 @@ def of_row(
         unread = specs.unlisted(row)
     is_made = offered or bool(row.targets) or row.nice_id.startswith(MARK)
     spec = specs.spec(published, row, entry, is_made=is_made)
+    read_at = reading.at if reading else ""
+    routing = Knowledge(Basis.REMEMBERED, published.deep_read)
+    if detail:
+        routing = Knowledge(Basis.READ, read_at)
+    elif unread:
+        routing = Knowledge(Basis.UNKNOWN, why=unread)
     return LiveResource(
         namespace=entry.namespace,
         name=entry.name,
@@ -138,13 +145,13 @@ def of_row(
         labels=labels,
         spec=spec,
         published=row.id,
-        shallow=detail is None,
+        routing=routing,
         found=specs.policy(published, row, entry, spec),
         unread=unread,
         offered=offered,
         lock_ids=row.lock_ids,
         suspended=row.name == naming.suspended(row.host) or (row.enabled and not spec.enabled),
-        read_at=reading.at if reading else "",
+        read_at=read_at,
         remembered_at=published.deep_read,
     )
 
@@ -214,7 +221,8 @@ class _Conversion:
                 live = self._ours(row, entry, self.memory.ownership.stack, ingresses)
                 tunnel = TunnelRef.of_entry(entry)
                 spec = replace(live.spec, tunnel=tunnel and replace(tunnel, namespace=None))
-                yield replace(live, spec=spec, unread=self.published.private_unread)
+                unknown = Knowledge(Basis.UNKNOWN, why=self.published.private_unread)
+                yield replace(live, spec=spec, routing=unknown, unread=unknown.why)
 
     def _order(self, row: PublicResource) -> tuple[bool, bool, int]:
         """Of two resources of a host, the one of the visibility that pic remembers comes first."""
@@ -293,7 +301,7 @@ class _Conversion:
             labels,
             spec=Spec(name=row.name),
             published=row.id,
-            shallow=True,
+            routing=Knowledge(Basis.REMEMBERED),
         )
 
 

@@ -5,7 +5,6 @@ from dataclasses import replace
 
 from pic.cluster.status import StatusRow
 from pic.core.remedies import Deploy
-from pic.model.knowledge import Basis
 from pic.model.plan import LiveResource, Spec
 from pic.model.problems import HostProblem, Link, ReadyState, not_in_force, remark, unverified
 from pic.model.published import PublicResource, Published
@@ -58,7 +57,7 @@ def _row(live: LiveResource, row: PublicResource, published: Published, planned:
         phase,
         url=f"{'https' if row.ssl else 'http'}://{live.host}" if has_url else "",
         access="" if live.unread else live.policy.label,
-        path=served_path((live.spec if live.routing.basis is Basis.READ else planned).targets),
+        path=served_path((live.spec if live.routing.is_read else planned).targets),
         ruled=bool(live.policy.rules or live.policy.shared),
         sites=tuple(sorted(sites.items())) if len(sites) > 1 else (),
         is_direct=True,

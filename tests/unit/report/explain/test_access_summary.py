@@ -7,6 +7,7 @@ import pytest
 from pic.model.access import Access, rule
 from pic.model.backends import Backend
 from pic.model.endpoints import NOT_LISTED
+from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import Ending, Stop
 from pic.model.plan import HttpConfig, LiveResource, Snapshot, Spec
 from pic.model.policy import OPEN, AccessPolicy
@@ -205,7 +206,10 @@ def test_nothing_is_promised_about_unread_access(policy, fact) -> None:
 
 @pytest.mark.parametrize(("unread", "fact"), [("", "100 minutes"), ("403", 403)])
 def test_unread_paths_are_not_as_planned(unread, fact) -> None:
-    host = explained(OPEN, replace(LIVE, shallow=True, unread=unread, remembered_at=EARLIER))
+    routing = (
+        Knowledge(Basis.UNKNOWN, why=unread) if unread else Knowledge(Basis.REMEMBERED, EARLIER)
+    )
+    host = explained(OPEN, replace(LIVE, routing=routing, unread=unread, remembered_at=EARLIER))
 
     assert says(text_of(host), fact)
     assert "as planned" not in text_of(host)

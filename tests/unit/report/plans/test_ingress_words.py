@@ -7,6 +7,7 @@ import pytest
 from pic.model.access import Access
 from pic.model.backends import Backend, HealthCheck
 from pic.model.ingress import Owner, PathType
+from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import HttpConfig, LiveResource, Resource, Spec
 from pic.planning.changes import FieldChange, Update, differences
 from pic.planning.sources.paths import translate
@@ -138,7 +139,9 @@ def test_another_ingress_is_a_new_source_and_shows_no_uid() -> None:
 
 def test_of_a_listed_resource_only_the_addresses_are_compared() -> None:
     spec = Spec(targets=(Backend("old.apps.svc.cluster.local", 80),))
-    live = LiveResource("apps", "pic-wiki", "uid", "wiki.org", spec=spec, shallow=True)
+    live = LiveResource(
+        "apps", "pic-wiki", "uid", "wiki.org", spec=spec, routing=Knowledge(Basis.REMEMBERED)
+    )
     update = Update(host(backend("/a")), live, (FieldChange("spec.targets[0].ip", "old", "new"),))
 
     assert ingress_words.differences(update) == ["backend: old:80 → wiki:80"]

@@ -125,7 +125,7 @@ def test_only_a_full_look_finds_a_block_of_the_dashboard(publisher: Publisher) -
 
     assert not publisher.situation().changes.needs_run
     [live] = publisher.situation(everything=True).snapshot.live
-    assert (live.shallow, live.spec.http.block_access) == (False, True)
+    assert (live.routing.is_read, live.spec.http.block_access) == (True, True)
 
 
 def test_a_resource_that_is_deleted_in_the_dashboard_is_made_again(publisher: Publisher) -> None:
