@@ -280,7 +280,7 @@ class LiveResource(HostOrPort):
         routing: How pic knows the paths and the other settings of its targets. Unless it has read
             them, `spec` has only the address of each target.
         found: Who gets into a resource in Pangolin itself, whoever has set it; else None.
-        unread: Why pic does not know who passes. Then `spec` has what pic remembers.
+        access: Whether pic knows who gets in at all. If not, `spec` has what pic remembers.
         offered: Whether others made it, and `pic:takeOver` names its host.
         lock_ids: As in `PublicResource`.
         suspended: Whether pic may enable it, since it has disabled it itself or blocks it instead.
@@ -306,7 +306,7 @@ class LiveResource(HostOrPort):
     published: ResourceId = NO_ID
     routing: Knowledge = Knowledge()
     found: AccessPolicy | None = None
-    unread: str = ""
+    access: Knowledge = Knowledge()
     offered: bool = False
     lock_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
     suspended: bool = False

@@ -701,7 +701,7 @@ def _published_differences(resource: Resource, live: LiveResource) -> Iterator[F
     if live.offered:
         yield FieldChange("madeBy", "others", "pic")
     # A private host that pic cannot list is held without being declared.
-    if live.unread and (resource.adopts or not resource.held):
+    if live.access.why and (resource.adopts or not resource.held):
         yield FieldChange("spec.access", "unknown", "as asked")
 
 

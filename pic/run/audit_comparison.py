@@ -59,7 +59,7 @@ def _doubted(planned: RunContext, observed: RunContext) -> frozenset[ResourceId]
     doubted = set()
     for live in observed.snapshot.live:
         assumed = as_planned.get(live.published)
-        if assumed is None or live.unread or live.host not in entries:
+        if assumed is None or live.access.why or live.host not in entries:
             continue
         own = entries[live.host].declared
         others_differ = unmanaged.of(live.policy, own) != unmanaged.of(assumed.policy, own)

@@ -164,7 +164,7 @@ def _still_unconfirmed(
         if host in changing or not is_registered:
             return True
         # A host that matches the plan is confirmed, unless pic has not read all of it.
-        return live is not None and (not live.routing.is_read or bool(live.unread))
+        return live is not None and (not live.routing.is_read or bool(live.access.why))
 
     hosts = set(writes.unconfirmed)
     if writes.is_all:

@@ -166,7 +166,7 @@ class Destruction:
         detailed = tuple(live for live in full_removal(context).removed if live.key in left)
         lacking = {live.key for live in strays.resources}
         if blind := [it for it in detailed if it.key in lacking and it.routing.why]:
-            raise PangolinError(f"host {blind[0].host} cannot be imported: {blind[0].unread}")
+            raise PangolinError(f"host {blind[0].host} cannot be imported: {blind[0].access.why}")
         plan = repair.as_live(replace(removal, removed=detailed), state)
         # What the state has stays declared, or this pass would already delete it.
         recorded = (Record(entry.host, entry.ip, ()) for entry in state.records.values())

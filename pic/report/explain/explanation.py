@@ -192,7 +192,7 @@ def _live_access(explained: Explanation) -> str:
     live = explained.live
     if live is None or live.is_bare or explained.change == CREATED:
         return ""
-    return UNKNOWN if live.unread else live.policy.label
+    return UNKNOWN if live.access.why else live.policy.label
 
 
 def access_after(explained: Explanation, resource: Resource) -> str:

@@ -132,11 +132,12 @@ def of_row(
     is_made = offered or bool(row.targets) or row.nice_id.startswith(MARK)
     spec = specs.spec(published, row, entry, is_made=is_made)
     read_at = reading.at if reading else ""
+    access = Knowledge(Basis.UNKNOWN, why=unread) if unread else Knowledge()
     routing = Knowledge(Basis.REMEMBERED, published.deep_read)
     if detail:
         routing = Knowledge(Basis.READ, read_at)
     elif unread:
-        routing = Knowledge(Basis.UNKNOWN, why=unread)
+        routing = access
     return LiveResource(
         namespace=entry.namespace,
         name=entry.name,
@@ -147,7 +148,7 @@ def of_row(
         published=row.id,
         routing=routing,
         found=specs.policy(published, row, entry, spec),
-        unread=unread,
+        access=access,
         offered=offered,
         lock_ids=row.lock_ids,
         suspended=row.name == naming.suspended(row.host) or (row.enabled and not spec.enabled),
@@ -222,7 +223,7 @@ class _Conversion:
                 tunnel = TunnelRef.of_entry(entry)
                 spec = replace(live.spec, tunnel=tunnel and replace(tunnel, namespace=None))
                 unknown = Knowledge(Basis.UNKNOWN, why=self.published.private_unread)
-                yield replace(live, spec=spec, routing=unknown, unread=unknown.why)
+                yield replace(live, spec=spec, routing=unknown, access=unknown)
 
     def _order(self, row: PublicResource) -> tuple[bool, bool, int]:
         """Of two resources of a host, the one of the visibility that pic remembers comes first."""

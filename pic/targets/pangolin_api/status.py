@@ -26,7 +26,7 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
     specs = {resource.key: resource.spec for resource in request.plan.resources}
     for live in Inventory(request.snapshot.live, request.memory).ours:
         if live.published == UNLISTED:
-            message = f"pic cannot list the private resources: {live.unread}"
+            message = f"pic cannot list the private resources: {live.access.why}"
             yield StatusRow(live.host, *live.key, ReadyState.READY, is_direct=True).having(
                 unverified(message)
             )
@@ -56,7 +56,7 @@ def _row(live: LiveResource, row: PublicResource, published: Published, planned:
         ReadyState.READY,
         phase,
         url=f"{'https' if row.ssl else 'http'}://{live.host}" if has_url else "",
-        access="" if live.unread else live.policy.label,
+        access="" if live.access.why else live.policy.label,
         path=served_path((live.spec if live.routing.is_read else planned).targets),
         ruled=bool(live.policy.rules or live.policy.shared),
         sites=tuple(sorted(sites.items())) if len(sites) > 1 else (),

@@ -161,7 +161,7 @@ class PangolinApi(Target):
         )
         moving = publishing.taken_over(request.snapshot, planned)
         lives = request.snapshot.live
-        unmanaged = {it.key: it for it in lives if it.policy.shared or it.unread or it.twin}
+        unmanaged = {it.key: it for it in lives if it.policy.shared or it.access.why or it.twin}
         for resource in planned:
             if live := unmanaged.get(resource.key):
                 notices.put(rules.unmanaged(resource, live))

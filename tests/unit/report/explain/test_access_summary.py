@@ -124,7 +124,7 @@ def test_without_a_reading_the_sentence_says_what_it_rests_on() -> None:
     listed = AccessPolicy(password="", remembered=frozenset({"rules"}))
 
     assert says(sentence(listed), FOREIGN)
-    assert says(sentence(OPEN, replace(LIVE, unread="403")), 403)
+    assert says(sentence(OPEN, replace(LIVE, access=Knowledge(Basis.UNKNOWN, why="403"))), 403)
 
 
 def test_a_port_a_private_host_and_one_without_a_target() -> None:
@@ -209,7 +209,7 @@ def test_unread_paths_are_not_as_planned(unread, fact) -> None:
     routing = (
         Knowledge(Basis.UNKNOWN, why=unread) if unread else Knowledge(Basis.REMEMBERED, EARLIER)
     )
-    host = explained(OPEN, replace(LIVE, routing=routing, unread=unread, remembered_at=EARLIER))
+    host = explained(OPEN, replace(LIVE, routing=routing, access=access, remembered_at=EARLIER))
 
     assert says(text_of(host), fact)
     assert "as planned" not in text_of(host)
