@@ -25,7 +25,7 @@ class StateResource:
         urn: The name of the resource in the engine.
         key: Namespace and name of its object, or of what the register calls its host.
         inputs: The object as the last deployment declared it.
-        published: The id of a resource in Pangolin itself; else `NO_ID`.
+        pangolin_id: The id that Pangolin knows it by; `NO_ID` if only an operator knows that.
         imported: Whether it was declared as something that is live already.
         lock_ids: The id that each lock had when pic wrote it.
         unclaimed: Whether others made it, and no update has succeeded since its import.
@@ -36,7 +36,7 @@ class StateResource:
     urn: str
     key: tuple[str, str]
     inputs: Raw
-    published: ResourceId = NO_ID
+    pangolin_id: ResourceId = NO_ID
     imported: bool = field(default=False, compare=False)
     lock_ids: Raw = field(default_factory=dict, compare=False)
     unclaimed: bool = field(default=False, compare=False)
@@ -46,7 +46,7 @@ class StateResource:
     @property
     def identity(self) -> ResourceId | tuple[str, str]:
         """The same as that of its live resource."""
-        return self.published or self.key
+        return self.pangolin_id or self.key
 
 
 @frozen
@@ -208,11 +208,11 @@ def _resource(entry: Raw) -> StateResource:
     is_public, number = entry.get("type") == PUBLIC_TYPE, text(entry.get("id"))
     name = text(inputs.get(OBJECT)) if is_public else number
     has_id = is_public and number.removeprefix("-").isdecimal()
-    published = ResourceId(number) if has_id else NO_ID
+    pangolin_id = ResourceId(number) if has_id else NO_ID
     namespace, _, name = name.partition("/")
     outputs = mapping(entry.get("outputs"), "outputs") if is_public else {}
     return StateResource(
-        *(text(entry.get("urn")), (namespace, name), inputs, published),
+        *(text(entry.get("urn")), (namespace, name), inputs, pangolin_id),
         imported=bool(entry.get("importID")),
         lock_ids=mapping(outputs.get(LOCK_IDS), LOCK_IDS),
         unclaimed=bool(outputs.get(UNCLAIMED)),

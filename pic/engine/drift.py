@@ -99,7 +99,7 @@ def find(state: StackState, context: RunContext) -> Drift:
     compared = {
         name: it
         for name, it in state.resources.items()
-        if target_of(it.urn) not in silent and not (is_blind and it.published.private)
+        if target_of(it.urn) not in silent and not (is_blind and it.pangolin_id.private)
     }
     objects = [it for it in snapshot.live if not (is_blind and it.spec.access.private)]
     records = None

@@ -276,7 +276,7 @@ class LiveResource(HostOrPort):
         generation: Counts the changes of the spec; 0 if absent.
         status: `status.status`; empty before the operator has written it.
         going: The deletion of the object or of its namespace; None if neither is being deleted.
-        published: The id of a resource in Pangolin itself; else `NO_ID`.
+        pangolin_id: The id that Pangolin knows it by; `NO_ID` if only an operator knows that.
         routing: How pic knows the paths and the other settings of its targets. Unless it has read
             them, `spec` has only the address of each target.
         found: Who gets into a resource in Pangolin itself, whoever has set it; else None.
@@ -303,7 +303,7 @@ class LiveResource(HostOrPort):
     generation: int = 0
     status: str = ""
     going: Deletion | None = None
-    published: ResourceId = NO_ID
+    pangolin_id: ResourceId = NO_ID
     routing: Knowledge = Knowledge()
     found: AccessPolicy | None = None
     access: Knowledge = Knowledge()
@@ -336,7 +336,7 @@ class LiveResource(HostOrPort):
     @property
     def is_bare(self) -> bool:
         """Whether it is in Pangolin without a target, so that the proxy has no route for it."""
-        return bool(self.published) and not self.spec.targets
+        return bool(self.pangolin_id) and not self.spec.targets
 
     @property
     def key(self) -> tuple[str, str]:
@@ -351,12 +351,12 @@ class LiveResource(HostOrPort):
     @property
     def about(self) -> Ref:
         """What a notice about it names. A resource in Pangolin itself has no object."""
-        return Ref(KIND, *self.key, shown=f"Host {self.host}" if self.published else "")
+        return Ref(KIND, *self.key, shown=f"Host {self.host}" if self.pangolin_id else "")
 
     @property
     def identity(self) -> ResourceId | tuple[str, str]:
         """What the engine's state knows it by: its id in Pangolin, or namespace and name."""
-        return self.published or self.key
+        return self.pangolin_id or self.key
 
 
 class Family(StrEnum):

@@ -620,7 +620,7 @@ class _Comparison:
             if live is None:
                 continue
             # Pangolin itself has no owners to compare.
-            compared = resource if live.published else self.declared(resource)
+            compared = resource if live.pangolin_id else self.declared(resource)
             fields = tuple(differences(compared, live))
             if live.policy.locks:
                 fields += tuple(self.unverified_secrets(resource, live, fields))
@@ -672,7 +672,7 @@ def differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]
 
     Defaults of the CRD, and fields and labels of other controllers, do not count.
     """
-    if live.published:
+    if live.pangolin_id:
         yield from _published_differences(resource, live)
         return
     yield from spec_changes(resource.spec, live.spec)

@@ -76,15 +76,15 @@ def what_to_read(
     hosts = _PlannedHosts(plan, memory)
     questions = []
     for live in snapshot.live:
-        if live.published not in rows:
+        if live.pangolin_id not in rows:
             continue
-        level = read_options.resources.get(live.published, DetailLevel.LIST)
+        level = read_options.resources.get(live.pangolin_id, DetailLevel.LIST)
         if memory.kind_of(live) in USABLE:
             level = max(level, minimum, hosts.level_needed(live))
         if level < DetailLevel.SETTINGS and (live.port or live.policy.private):
             continue  # the list shows all the protection that these can have
         if level > DetailLevel.LIST:
-            questions.append(Question(rows[live.published], level, hosts.managed_parts(live)))
+            questions.append(Question(rows[live.pangolin_id], level, hosts.managed_parts(live)))
     return questions
 
 

@@ -53,18 +53,18 @@ def _doubted(planned: RunContext, observed: RunContext) -> frozenset[ResourceId]
     """
     if observed is planned:
         return frozenset()
-    differing = {it.live.published for it in observed.changes.updated}
-    as_planned = {it.published: it for it in planned.snapshot.live if not it.routing.is_read}
+    differing = {it.live.pangolin_id for it in observed.changes.updated}
+    as_planned = {it.pangolin_id: it for it in planned.snapshot.live if not it.routing.is_read}
     entries = planned.memory.register.hosts
     doubted = set()
     for live in observed.snapshot.live:
-        assumed = as_planned.get(live.published)
+        assumed = as_planned.get(live.pangolin_id)
         if assumed is None or live.access.why or live.host not in entries:
             continue
         own = entries[live.host].declared
         others_differ = unmanaged.of(live.policy, own) != unmanaged.of(assumed.policy, own)
-        if live.published in differing or others_differ:
-            doubted.add(live.published)
+        if live.pangolin_id in differing or others_differ:
+            doubted.add(live.pangolin_id)
     return frozenset(doubted)
 
 

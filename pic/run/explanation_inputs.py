@@ -101,7 +101,7 @@ def with_all_access(stack_status: StackStatus, explained: Iterable[Explanation])
 
     This takes several requests to the Integration API for each host.
     """
-    ids = frozenset(it.live.published for it in explained if it.live and it.live.published)
+    ids = frozenset(it.live.pangolin_id for it in explained if it.live and it.live.pangolin_id)
     if not ids:
         return stack_status
     context = read_in_detail(stack_status.context, ids, DetailLevel.WHOLE)

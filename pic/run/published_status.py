@@ -73,7 +73,7 @@ def reusable_readings(context: RunContext, found: StatusReport) -> dict[Resource
     for live in context.snapshot.live:
         for problem in problems.get(live.key, ()):
             if problem.link in _UNLISTED_LINKS and problem.readiness is not ReadyState.READY:
-                readings.pop(live.published, None)
+                readings.pop(live.pangolin_id, None)
     return readings
 
 
@@ -102,7 +102,7 @@ def still_published(context: RunContext, lives: Collection[LiveResource]) -> tup
         TargetError: It does not answer.
     """
     ids = {row.id for row in list_published(context)}
-    return tuple(sorted({live.host for live in lives if live.published in ids}))
+    return tuple(sorted({live.host for live in lives if live.pangolin_id in ids}))
 
 
 def _of_objects(context: RunContext) -> StatusReport:

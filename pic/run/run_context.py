@@ -191,7 +191,7 @@ def read_settings(context: RunContext, lives: Iterable[LiveResource]) -> RunCont
     A run can declare a live host only if it has read more than the host's row in Pangolin's list.
     """
     return read_in_detail(
-        context, [it.published for it in lives if not it.routing.is_read], DetailLevel.SETTINGS
+        context, [it.pangolin_id for it in lives if not it.routing.is_read], DetailLevel.SETTINGS
     )
 
 

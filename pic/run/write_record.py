@@ -53,8 +53,8 @@ def begin(context: RunContext, warn: Warn, *, keeps_reasons: bool = False) -> Ru
     begun = {it.host: _access_to_clear(it, memory) for it in changes.written}
     writes = memory.writes
     # A write can give a lock a new id, so the known ids of these resources are dropped.
-    rewritten = {it.live.published for it in changes.updated}
-    rewritten |= {it.live.published for it in changes.moved}
+    rewritten = {it.live.pangolin_id for it in changes.updated}
+    rewritten |= {it.live.pangolin_id for it in changes.moved}
     writes = replace(
         writes,
         unconfirmed={**writes.unconfirmed, **begun},
@@ -171,9 +171,9 @@ def _still_unconfirmed(
         hosts.update(memory.register.hosts)
     lock_ids = {}
     for host, live in lives.items():
-        if host not in done and (known := writes.lock_ids.get(live.published)):
+        if host not in done and (known := writes.lock_ids.get(live.pangolin_id)):
             locks = planned[host].spec.access.locks if host in planned else live.policy.locks
-            lock_ids[live.published] = {lock: it for lock, it in known.items() if lock in locks}
+            lock_ids[live.pangolin_id] = {lock: it for lock, it in known.items() if lock in locks}
     lock_ids.update(new_ids.values())
     return Writes(
         {host: memory.access_to_clear(host) for host in hosts if is_unconfirmed(host)},
@@ -190,7 +190,7 @@ def _read_lock_ids(
         For each host, the id of its resource and the id of each lock.
     """
     locks = {it.host: it.spec.access.locks for it in locked}
-    others = {it.published for it in context.snapshot.live if it is not lives.get(it.host)}
+    others = {it.pangolin_id for it in context.snapshot.live if it is not lives.get(it.host)}
     found = {}
     # Without an answer the hosts stay unconfirmed, and the next run takes the ids from the state.
     with contextlib.suppress(TargetError):

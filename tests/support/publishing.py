@@ -105,11 +105,11 @@ class Publisher:
         return self.carry_out(self.situation(**others))
 
     def carry_out(self, situation: RunContext) -> RunContext:
-        live = {it.host: it.published for it in situation.snapshot.live if it.labels}
+        live = {it.host: it.pangolin_id for it in situation.snapshot.live if it.labels}
         for declaration in self.declarations(situation):
             self.apply(declaration, live.get(declaration.name, 0))
         for removed in situation.changes.removed:
-            self.client.delete(removed.published)
+            self.client.delete(removed.pangolin_id)
         self.remember(situation.plan.register)
         return situation
 

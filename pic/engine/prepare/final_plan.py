@@ -150,7 +150,7 @@ def _fitted(context: RunContext, state: StackState | None, mode: RunMode) -> Run
     state = state or StackState()
     if context.settings.migrates:
         # The engine forgets the operator's objects before its first pass.
-        published = {name: it for name, it in state.resources.items() if it.published}
+        published = {name: it for name, it in state.resources.items() if it.pangolin_id}
         state = replace(state, resources=published)
     # This plans again, so it has to come before the steps that edit the plan.
     strays = repair.strays(context.changes, state)

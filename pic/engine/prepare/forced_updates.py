@@ -31,8 +31,10 @@ def with_locks(context: RunContext, state: StackState) -> RunContext:
     lock_ids, unconfirmed = dict(before.lock_ids), dict(before.unconfirmed)
     memory = context.memory
     for resource, live in _locked(context):
-        entry, noted = state.resources.get(resource.host), lock_ids.pop(live.published, {})
-        vouched = _vouched(resource, entry) if entry and entry.published == live.published else {}
+        entry, noted = state.resources.get(resource.host), lock_ids.pop(live.pangolin_id, {})
+        vouched = (
+            _vouched(resource, entry) if entry and entry.pangolin_id == live.pangolin_id else {}
+        )
         ids = {}
         for lock in resource.spec.access.locks.keys() & live.lock_ids.keys():
             now = live.lock_ids[lock]
@@ -42,7 +44,7 @@ def with_locks(context: RunContext, state: StackState) -> RunContext:
                 ids[lock] = vouched[lock]
             else:
                 unconfirmed.setdefault(resource.host, memory.access_to_clear(resource.host))
-        lock_ids |= {live.published: ids} if ids else {}
+        lock_ids |= {live.pangolin_id: ids} if ids else {}
     writes = replace(before, lock_ids=lock_ids, unconfirmed=unconfirmed)
     if writes == before:
         return context
@@ -64,7 +66,7 @@ def _vouched(resource: Resource, entry: StateResource) -> Mapping[str, int]:
 
 def with_repairs(context: RunContext, state: StackState) -> RunContext:
     """Count a repair for each host that the plan updates, where the engine sees no change."""
-    updated = {it.resource.host for it in context.changes.updated if it.live.published}
+    updated = {it.resource.host for it in context.changes.updated if it.live.pangolin_id}
     updated &= state.resources.keys()
     if not updated:
         return context

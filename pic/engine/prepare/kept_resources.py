@@ -112,7 +112,7 @@ def _without_private(context: RunContext, state: StackState) -> RunContext:
     """Keep the private hosts as the state has them, if Pangolin does not list those."""
     if not unread.private_hosts(context):
         return context
-    names = {name for name, resource in state.resources.items() if resource.published.private}
+    names = {name for name, resource in state.resources.items() if resource.pangolin_id.private}
     # The declaration leaves out those that are planned as private. No other may take their place.
     planned = (
         it for it in context.plan.resources if it.spec.access.private or it.host not in names
@@ -150,16 +150,16 @@ def adopted(context: RunContext, state: StackState) -> list[str]:
     return [
         state.resources[name].urn
         for name, live in _disowned(context, state).items()
-        if live.published and STACK_LABEL in live.labels and not state.resources[name].unclaimed
+        if live.pangolin_id and STACK_LABEL in live.labels and not state.resources[name].unclaimed
     ]
 
 
 def _disowned_notice(live: LiveResource) -> Notice:
     if STACK_LABEL in live.labels:
         message = "another stack has taken it over, so this stack neither changes nor deletes it"
-        about = Ref("Resource" if live.published else KIND, live.namespace, live.name)
+        about = Ref("Resource" if live.pangolin_id else KIND, live.namespace, live.name)
         return Notice(Reason.NO_LONGER_OURS, about, message, live.host or None)
-    if live.published:
+    if live.pangolin_id:
         message = (
             "its resource in Pangolin has another niceId now, so pic neither changes nor deletes"
             " it. Someone has renamed it, or restored Pangolin. If an Ingress asks for the host,"

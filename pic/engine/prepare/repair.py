@@ -113,7 +113,7 @@ def stale(
     urns, by_hand = [], relocked(state, snapshot.published)
     for resource in plan.resources:
         last = state.resources.get(resource.host)
-        if last is None or (last.published.private and resource.host not in declared):
+        if last is None or (last.pangolin_id.private and resource.host not in declared):
             continue  # a private host is not declared while their list is unread
         live = by_identity.get(last.identity)
         if live and live.routing.why:
@@ -130,10 +130,10 @@ def relocked(state: StackState, published: Published | None) -> dict[str, list[s
     live = {row.id: row.lock_ids for row in (published.resources if published else ())}
     found = {
         name: [
-            lock for lock, now in live[it.published].items() if it.lock_ids.get(lock, now) != now
+            lock for lock, now in live[it.pangolin_id].items() if it.lock_ids.get(lock, now) != now
         ]
         for name, it in state.resources.items()
-        if it.lock_ids and it.published in live
+        if it.lock_ids and it.pangolin_id in live
     }
     return {name: locks for name, locks in found.items() if locks}
 
@@ -166,7 +166,7 @@ def _stale_records(snapshot: Snapshot, plan: Plan, state: StackState) -> Iterato
 
 def _same(resource: Resource, last: StateResource, declared: Mapping[str, Raw]) -> bool:
     """Say whether the last deployment declared a resource like this."""
-    if last.published:
+    if last.pangolin_id:
         return declared.get(resource.host) == last.inputs
     before = live_resource(last.inputs)
     return (
@@ -294,5 +294,5 @@ def unplanned_removals(
     return tuple(
         live
         for live in snapshot.live
-        if live.host in hosts and (live.key, live.published.private) in planned
+        if live.host in hosts and (live.key, live.pangolin_id.private) in planned
     )

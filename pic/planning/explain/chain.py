@@ -105,7 +105,7 @@ class Chains:
             steps += _resource(explained, live)
         steps += [it for it in _of_notices(explained) if not is_told(it, steps)]
         steps += _block(explained, live)
-        if live.published:
+        if live.pangolin_id:
             steps += self._online_sites(live)
         elif all(it.link is not Link.SITE for it in steps):
             steps.append(self._tunnel(live))
@@ -120,7 +120,7 @@ class Chains:
 
     def _online_sites(self, live: LiveResource) -> Iterator[Step]:
         """Yield the sites that the row does not complain about."""
-        for number in sorted({it.site for it in self._targets.get(live.published, ())}):
+        for number in sorted({it.site for it in self._targets.get(live.pangolin_id, ())}):
             site = self._sites.get(number)
             if site is None or not site.online:
                 continue
@@ -210,17 +210,17 @@ def _of_problem(problem: HostProblem, live: LiveResource) -> Step:
         problem.link, state, problem.message, problem.advice, problem.reason, problem.may_stop
     )
     step = replace(step, needs_full_run=problem.remedy == Deploy("--full"))
-    is_unfinished = live.is_bare if live.published else live.status != "Ready"
+    is_unfinished = live.is_bare if live.pangolin_id else live.status != "Ready"
     if step.link is Link.RESOURCE and step.state is State.PENDING and is_unfinished:
         step = replace(step, may_stop=True)
-    if step.link is Link.RESOURCE and is_unfinished and not (live.published or step.fix):
+    if step.link is Link.RESOURCE and is_unfinished and not (live.pangolin_id or step.fix):
         step = replace(step, fix="Check that the Pangolin operator runs, and read its log")
     return step
 
 
 def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     message = "it exists in Pangolin"
-    if not live.published:
+    if not live.pangolin_id:
         message = "the operator reports it as ready"
     # pic plans neither share links nor clients.
     access = readings.of_access(live)
@@ -265,7 +265,7 @@ def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     if Reason.BLOCK_ACCESS in reasons:
         message += " by the annotation pangolin.ingress.k8s.io/block-access"
         fix = "If that is not intended, remove the annotation"
-    elif live.published and entry and not (entry.block_access or entry.withheld):
+    elif live.pangolin_id and entry and not (entry.block_access or entry.withheld):
         message += ", and pic did not set the block"
         fix = "If that is not intended, remove the block in Pangolin"
         if explained.resource and not explained.resource.policy.blocked:

@@ -225,7 +225,7 @@ def _with_absence(change: GuardedChange, draft: PlanBuilder) -> GuardedChange:
     if not change.vacates or subject.id in draft.resources or subject.id in draft.records:
         return change
     fate = "is not published"
-    if isinstance(subject.live, LiveResource) and subject.live.published:
+    if isinstance(subject.live, LiveResource) and subject.live.pangolin_id:
         fate = "goes offline"
     elif subject.live:
         # Pangolin may go on serving a host whose object is removed.

@@ -22,7 +22,7 @@ def found(live: LiveResource) -> AccessPolicy:
         own = live.spec.policy
         policy = replace(own, shared=policy.shared, certificate=policy.certificate)
     # Tenants can edit an operator's object, and pic takes back what it has switched off itself.
-    is_meant = policy.enabled or (live.published and not live.suspended)
+    is_meant = policy.enabled or (live.pangolin_id and not live.suspended)
     return policy if is_meant else replace(policy, enabled=True)
 
 
@@ -33,7 +33,7 @@ def surviving(resource: Resource, live: LiveResource | None) -> AccessPolicy:
 
 def keeps(resource: Resource, live: LiveResource) -> bool:
     """Say whether a host keeps its resource in Pangolin. Another visibility needs another one."""
-    return bool(live.published) and live.policy.private == bool(resource.spec.access.private)
+    return bool(live.pangolin_id) and live.policy.private == bool(resource.spec.access.private)
 
 
 def after(resource: Resource, live: LiveResource | None) -> AccessPolicy:

@@ -214,7 +214,7 @@ def dropped(
 
 def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
     """Return why a host would lose its login, where that may be none that pic has set."""
-    if live is None or not live.published or not serialise.is_unconfirmed(entry.form):
+    if live is None or not live.pangolin_id or not serialise.is_unconfirmed(entry.form):
         return reason
     return (
         f"{reason}. If no Ingress ever asked for a login, this is Pangolin's default login for new"

@@ -399,7 +399,7 @@ class Memory:
         """Return who owns a live object."""
         kind = self.ownership.of(live)
         # No tenant writes to Pangolin, so there the marker of the stack is proof enough.
-        if live.published:
+        if live.pangolin_id:
             return kind
         if kind is OwnerKind.EARLIER and self.earlier_keys is not None:
             return kind if live.key in self.earlier_keys else OwnerKind.STRANGER
@@ -495,10 +495,10 @@ def _with_visibility(register: Register, snapshot: Snapshot, ownership: Ownershi
     if not planned or snapshot.published is None or snapshot.published.private_unread:
         return register
     lives = [it for it in snapshot.live if it.host in planned]
-    planned -= {it.host for it in lives if it.published.private}
+    planned -= {it.host for it in lives if it.pangolin_id.private}
     hosts = dict(register.hosts)
     for live in lives:
-        if live.host in planned and live.published and ownership.of(live) is OwnerKind.OURS:
+        if live.host in planned and live.pangolin_id and ownership.of(live) is OwnerKind.OURS:
             sso, access = bool(live.spec.http.sso), live.spec.access.kept
             hosts[live.host] = replace(hosts[live.host], sso=sso, access=access)
     return replace(register, hosts=hosts)

@@ -249,7 +249,7 @@ class RegisterBuilder:
     def _former_uid(self, resource: Resource) -> str:
         """The register is written before a move, so it has to vouch for both objects."""
         lives = self.inventory.ours_for(resource.host)
-        if former := [it for it in lives if it.key != resource.key and not it.published]:
+        if former := [it for it in lives if it.key != resource.key and not it.pangolin_id]:
             return former[0].uid
         old = self.memory.register.hosts.get(resource.host)
         return old.former_uid if old and old.key == resource.key else ""

@@ -26,7 +26,7 @@ def uncleared_access(resource: Resource, live: LiveResource, memory: Memory) -> 
     if to_clear is NO_ACCESS:
         return to_clear
     locks = live.policy.locks
-    is_gone = {"private": live.published.public, **{it: it not in locks for it in LOCKS}}
+    is_gone = {"private": live.pangolin_id.public, **{it: it not in locks for it in LOCKS}}
     gone: dict[str, Any] = {name: None for name in is_gone if is_gone[name]}
     return replace(to_clear, **gone).without_parts_of(resource.spec.access)
 
@@ -35,7 +35,7 @@ def with_access_cleared(
     resources: Sequence[Resource], snapshot: Snapshot, memory: Memory
 ) -> Iterator[Resource]:
     """Yield the planned resources, each declaring its `uncleared_access` as empty."""
-    lives = {it.key: it for it in snapshot.live if it.published}
+    lives = {it.key: it for it in snapshot.live if it.pangolin_id}
     for resource in resources:
         live = lives.get(resource.key)
         to_clear = uncleared_access(resource, live, memory) if live else NO_ACCESS
@@ -56,7 +56,7 @@ def unverified_locks(
 
     Pangolin shows only the id of a lock, and each write changes that id.
     """
-    written = memory.writes.lock_ids.get(live.published, {})
+    written = memory.writes.lock_ids.get(live.pangolin_id, {})
     for lock in resource.spec.access.locks:
         if lock in written:
             # A snapshot file has no ids.

@@ -198,7 +198,7 @@ def _live_access(explained: Explanation) -> str:
 def access_after(explained: Explanation, resource: Resource) -> str:
     """Return who can open a host after a deployment, which leaves what others have set."""
     live = explained.live
-    is_unchanged = live and live.published and not explained.change.action
+    is_unchanged = live and live.pangolin_id and not explained.change.action
     return (live if live and is_unchanged else resource).policy.label
 
 
@@ -345,7 +345,7 @@ def as_json(
         "settings": list(map(_json_fact, explained.facts)),
         "paths": list(map(_json_path, explained.paths)),
         "pathsInForce": _json_in_force(live),
-        "knowledge": _json_knowledge(live, explained.now) if live and live.published else None,
+        "knowledge": _json_knowledge(live, explained.now) if live and live.pangolin_id else None,
         "records": list(map(_json_record, explained.records)),
         "recordProblem": _unmanaged_record(explained) if explained.unserved_dns_sources else None,
         "held": [held_json(held) for held in explained.held],

@@ -99,7 +99,8 @@ class ChangeBlocks:
 
     def _updated(self, update: Update) -> Iterator[str]:
         if update.live.offered:
-            yield f"pic takes over this host, which has the id {update.live.published} in Pangolin."
+            number = update.live.pangolin_id
+            yield f"pic takes over this host, which has the id {number} in Pangolin."
         if self.verbose:
             yield from [f"source: {update.source_move}"] if update.source_move else []
             yield from map(ingress_words.field, tables.all_fields(update))

@@ -216,7 +216,7 @@ def _updated(update: Update) -> Row:
     source, differences = ingress_words.source(host), ingress_words.differences(update)
     why = [source]
     if live.offered:
-        why = [f"{source} asks for the host, which has the id {live.published} in Pangolin"]
+        why = [f"{source} asks for the host, which has the id {live.pangolin_id} in Pangolin"]
     if len(differences) <= _MOST_DIFFERENCES:
         why, differences = [", ".join((*why, *differences))], []
     else:

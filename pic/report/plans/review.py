@@ -413,7 +413,7 @@ def _json_update(update: Update) -> Json:
         "host": update.resource.host,
         **_json_place(update.resource.key),
         **({"sourceMoves": update.source_move} if update.source_move else {}),
-        **({"takenOver": update.live.published} if update.live.offered else {}),
+        **({"takenOver": update.live.pangolin_id} if update.live.offered else {}),
         "fields": [
             {"path": field.path, "old": field.old, "new": field.new} for field in update.fields
         ],

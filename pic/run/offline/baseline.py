@@ -46,11 +46,11 @@ class Baseline:
         register = replace(self.plan.register or Register(), status=RegisterStatus.READ)
         numbered = enumerate(self.plan.resources, 1)
         hosts = [_as_live(resource, number, self._settings) for number, resource in numbered]
-        objects = tuple(it for it in hosts if not it.published)
+        objects = tuple(it for it in hosts if not it.pangolin_id)
         snapshot = replace(snapshot, live=objects, registers={config.label: register})
         # A target forgets what it has not read itself, so its contents are added afterwards.
         snapshot = plan_steps.with_ownership(config, snapshot)
-        live = (*snapshot.live, *(it for it in hosts if it.published))
+        live = (*snapshot.live, *(it for it in hosts if it.pangolin_id))
         records = None
         if config.settings.capabilities.records or self.plan.records:
             records = tuple(LiveRecord(it.host, it.ip, ours=True) for it in self.plan.records)
@@ -78,5 +78,5 @@ def _as_live(resource: Resource, number: int, settings: Settings) -> LiveResourc
     if resource.labels.get(names.KIND_LABEL) == names.GATEWAY:
         live = replace(live, labels={**live.labels, names.UID_LABEL: ""})
     if resource.spec.access.private:
-        return replace(live, published=ResourceId.of_private(number))
-    return replace(live, published=ResourceId(number))
+        return replace(live, pangolin_id=ResourceId.of_private(number))
+    return replace(live, pangolin_id=ResourceId(number))

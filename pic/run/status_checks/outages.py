@@ -43,7 +43,7 @@ def _has_lost_domain(host: HostUnderCheck, snapshot: Snapshot) -> bool:
 def _unready_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:
     """Yield a problem if the PangolinTunnel of a host's PangolinResource is not ready."""
     ref = host.live.spec.tunnel
-    if ref is None or host.live.published:
+    if ref is None or host.live.pangolin_id:
         return
     namespace = ref.namespace or host.live.namespace
     for it in snapshot.tunnels or ():

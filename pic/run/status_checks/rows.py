@@ -76,10 +76,10 @@ def _lost_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProbl
         return
     # Pangolin deletes the targets of a site together with the site.
     is_lost = live.is_bare
-    if tunnel and not live.published:
+    if tunnel and not live.pangolin_id:
         key = tunnel.namespace or live.namespace, tunnel.name
         is_lost = all((it.namespace, it.name) != key for it in snapshot.tunnels or ())
     if is_lost:
-        noun = "site" if live.published else "tunnel"
+        noun = "site" if live.pangolin_id else "tunnel"
         advice = f"Once the host has a {noun} that exists, {wording.step(Deploy())}"
         yield HostProblem(Link.SITE, ReadyState.ERROR, host.stop.message, advice=advice)

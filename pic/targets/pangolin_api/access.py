@@ -41,7 +41,7 @@ def of(live: model.Live, asked: Access, known: Members | None) -> Access:
 
 def _unread(live: model.Live) -> Iterator[str]:
     """Yield the parts of which Pangolin has not said what is in force."""
-    yield from live.access.why
+    yield from live.unread
     if live.policy is not None:
         yield from ("roles", "users", "emails", "rules")
     if live.flag(model.WHITELIST) is None:

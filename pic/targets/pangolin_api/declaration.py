@@ -43,7 +43,7 @@ MOST_PAUSING = 4000
 def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
     """Return the declarations of all hosts of a plan. The engine imports those that are live."""
     rows = _Rows.of(snapshot.published or Published())
-    live = {it.key: it for it in snapshot.live if it.published}
+    live = {it.key: it for it in snapshot.live if it.pangolin_id}
     pausing = sum(_switches(it, live[it.key]) for it in plan.resources if it.key in live)
     # While their list is unread, private hosts stay as the state has them.
     is_blind = bool(rows.published.private_unread)
@@ -133,17 +133,17 @@ def _declaration(
     # Pangolin cannot turn the one kind into the other, so the engine replaces the resource.
     # A host that comes from another namespace has no live resource under its key.
     has_other = (wanted.nice_id, not wanted.private) in rows.ids
-    is_replaced = live.published.private != wanted.private if live else has_other
+    is_replaced = live.pangolin_id.private != wanted.private if live else has_other
     if is_replaced and not wanted.private:
         properties[WAS_PRIVATE] = True
-    import_id = str(live.published) if live and resource.adopts and not is_replaced else ""
+    import_id = str(live.pangolin_id) if live and resource.adopts and not is_replaced else ""
     # The engine hangs if a delete fails that it has put first. A failed create is a plain failure.
     return Declaration(resource.host, properties, import_id, creates_first=is_replaced)
 
 
 def _as_renamed(wanted: Wanted, published: Published, live: LiveResource) -> Wanted:
     """Keep the host that someone has given a resource: to move it back would publish it again."""
-    row = next(it for it in published.resources if it.id == live.published)
+    row = next(it for it in published.resources if it.id == live.pangolin_id)
     base = next((it.base for it in published.domains if it.id == row.domain_id), "")
     subdomain = row.host.removesuffix(base).rstrip(".") or None
     return replace(
@@ -164,7 +164,7 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     # The name of a stray has its object after the host.
     port = Port.named(resource.host.partition("/")[0])
     host = port.name if port else host
-    number = live.published if live else NO_ID
+    number = live.pangolin_id if live else NO_ID
     placed, detail = sites.placed(published, resource, number), published.detail(number)
     if resource.held and live and not live.routing.is_read:
         placed = []  # the provider leaves them
@@ -202,7 +202,7 @@ def marker(label: str, stack_id: str) -> str:
 def _nice_id(resource: Resource, host: str, rows: _Rows, live: LiveResource | None) -> str:
     stack = resource.labels.get(names.STACK_LABEL, "").removeprefix(f"{PROJECT}.")
     nice = naming.nice_id(stack, resource.labels.get(names.STACK_ID_LABEL, ""), host)
-    own = live.published if live else NO_ID
+    own = live.pangolin_id if live else NO_ID
     # A second resource of the host, which only waits for its deletion, keeps its own.
     # A public and a private one may have the same.
     is_second = own and rows.ids.get((nice, own.private), own) != own

@@ -10,7 +10,7 @@ from pic.targets.base.hooks import Owners, TargetHooks, saying
 def _owners(snapshot: Snapshot, plan: Plan) -> Owners:
     ingresses = {it.key: it for it in snapshot.ingresses}
     owners: dict[str, Sequence[Owner]] = {}
-    for live in (it for it in snapshot.live if it.published):
+    for live in (it for it in snapshot.live if it.pangolin_id):
         keys = (source.about.key for source in live.sources)
         owners[live.host] = [ingresses[key].owner for key in keys if key in ingresses]
     owners.update({it.host: it.owners for it in plan.resources})

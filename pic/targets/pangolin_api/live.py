@@ -68,7 +68,7 @@ def observed(
 
 def with_live(snapshot: Snapshot, memory: Memory, markers: Markers) -> Snapshot:
     """Return a snapshot whose live resources include those in Pangolin."""
-    objects = [live for live in snapshot.live if not live.published]
+    objects = [live for live in snapshot.live if not live.pangolin_id]
     ours = {live.key: live for live in objects if memory.kind_of(live) in _OURS}
     operated = {live.key: live for live in snapshot.operated} | ours
     others = tuple(live for live in objects if live.key not in ours)
@@ -84,9 +84,9 @@ def taken_over(snapshot: Snapshot, resources: Iterable[Resource]) -> Mapping[str
     """Return what an operator made in Pangolin and a plan takes over, by host."""
     rows = {row.id: row for row in (snapshot.published or Published()).resources}
     moving = {live.host for live in snapshot.operated}
-    lives = {live.key: live for live in snapshot.live if live.published and live.host in moving}
+    lives = {live.key: live for live in snapshot.live if live.pangolin_id and live.host in moving}
     planned = (lives[it.key] for it in resources if it.key in lives)
-    found = {live.host: rows[live.published] for live in planned if live.published in rows}
+    found = {live.host: rows[live.pangolin_id] for live in planned if live.pangolin_id in rows}
     return {
         host: row for host, row in found.items() if row.targets and not row.nice_id.startswith(MARK)
     }
@@ -98,7 +98,7 @@ def with_unlisted(snapshot: Snapshot, planned: tuple[Resource, ...]) -> tuple[Re
         return planned
     by_host = {it.host: it for it in planned}
     for live in snapshot.live:
-        if live.published == UNLISTED:
+        if live.pangolin_id == UNLISTED:
             asked = by_host.get(live.host)
             owners = asked.owners if asked and asked.key == live.key else ()
             by_host[live.host] = replace(live_form(live), owners=owners, adopts=False)
@@ -145,7 +145,7 @@ def of_row(
         host=row.host,
         labels=labels,
         spec=spec,
-        published=row.id,
+        pangolin_id=row.id,
         routing=routing,
         found=specs.policy(published, row, entry, spec),
         access=access,
@@ -301,7 +301,7 @@ class _Conversion:
             row.host,
             labels,
             spec=Spec(name=row.name),
-            published=row.id,
+            pangolin_id=row.id,
             routing=Knowledge(Basis.REMEMBERED),
         )
 

@@ -117,5 +117,5 @@ def _may_meet_private_resource(snapshot: Snapshot, plan: Plan, memory: Memory) -
         memory.stored.known, memory.limits.settings
     ):
         return True
-    existing = {live.host for live in snapshot.live if live.published}
+    existing = {live.host for live in snapshot.live if live.pangolin_id}
     return any(it.host not in existing and not it.port for it in plan.resources)

@@ -147,16 +147,16 @@ class ApiRules(HostRules):
         self, applicant: Applicant, other: LiveResource, kind: OwnerKind, way_out: str
     ) -> Problem | None:
         """Return that a resource in Pangolin has a host, which this stack did not make."""
-        if not other.published:
+        if not other.pangolin_id:
             return None
-        host, is_private = applicant.host, other.published.private
+        host, is_private = applicant.host, other.pangolin_id.private
         if kind is OwnerKind.OTHER_STACK:
             usual = self._of_stack(applicant, other)
         else:
             usual = (
                 _of_earlier() if kind is OwnerKind.EARLIER else self._of_stranger(applicant, other)
             )
-        way_out = way_out or self._untaken.get(other.published) or usual
+        way_out = way_out or self._untaken.get(other.pangolin_id) or usual
         message = (
             f"the {'private ' * is_private}resource {other.spec.name!r} ({other.name}) of Pangolin"
             f" already exposes {host}, and {way_out}"
@@ -182,7 +182,7 @@ class ApiRules(HostRules):
             return "a stack with this name and another id created it. See the warning StackRebuilt"
         if not name or STACK_ID_LABEL in other.labels:
             return way_out
-        if (other.published.private or applicant.is_private) and not stack:
+        if (other.pangolin_id.private or applicant.is_private) and not stack:
             return way_out
         also = "" if stack else f" and {wording.setting('takeOver')} to {host}"
         return (
@@ -194,7 +194,9 @@ class ApiRules(HostRules):
         """Return what to do about a resource that no stack made."""
         rows = (self._published or Published()).resources
         noun = "port" if other.port else "host"
-        is_hindered = any(hindrance(it, self._snapshot) for it in rows if it.id == other.published)
+        is_hindered = any(
+            hindrance(it, self._snapshot) for it in rows if it.id == other.pangolin_id
+        )
         # pic takes a resource over only for a public host.
         if is_hindered or applicant.is_private:
             return _WAY_OUT.format(noun)

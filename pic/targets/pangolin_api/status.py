@@ -25,14 +25,14 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
     listed = {row.id: row for row in published.resources}
     specs = {resource.key: resource.spec for resource in request.plan.resources}
     for live in Inventory(request.snapshot.live, request.memory).ours:
-        if live.published == UNLISTED:
+        if live.pangolin_id == UNLISTED:
             message = f"pic cannot list the private resources: {live.access.why}"
             yield StatusRow(live.host, *live.key, ReadyState.READY, is_direct=True).having(
                 unverified(message)
             )
-        elif live.published:
+        elif live.pangolin_id:
             planned = specs.get(live.key, Spec(enabled=False))
-            row = _row(live, listed[live.published], published, planned)
+            row = _row(live, listed[live.pangolin_id], published, planned)
             if (live.namespace, live.host) in request.closed_ports and live.key not in specs:
                 problem = not_in_force("it is still open, although its Service asks to close it")
                 row = row.having(problem.cured_by(Deploy()))

@@ -37,7 +37,7 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     rows = {it.host: it for it in _named(snapshot, settings) if not rules.hindrance(it, snapshot)}
     if not rows:
         return snapshot
-    rest = tuple(it for it in snapshot.live if not it.published or it.host not in rows)
+    rest = tuple(it for it in snapshot.live if not it.pangolin_id or it.host not in rows)
 
     def planned(*lives: LiveResource) -> Iterator[Resource]:
         trial = replace(snapshot, live=(*rest, *lives))
@@ -49,11 +49,11 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     # Only planning knows who gets a host: classes, policies and contests decide.
     offers = {it.host: _offer(published, rows[it.host], it) for it in planned()}
     taken = {
-        offers[it.host].published: offers[it.host]
+        offers[it.host].pangolin_id: offers[it.host]
         for it in planned(*offers.values())
         if it.host in offers and _keeps(it, offers[it.host], memory)
     }
-    return replace(snapshot, live=tuple(taken.get(it.published, it) for it in snapshot.live))
+    return replace(snapshot, live=tuple(taken.get(it.pangolin_id, it) for it in snapshot.live))
 
 
 def _named(snapshot: Snapshot, settings: Settings) -> list[PublicResource]:
@@ -64,7 +64,7 @@ def _named(snapshot: Snapshot, settings: Settings) -> list[PublicResource]:
     """
     hosts, earlier = frozenset(settings.take_over), short_name(settings.adopt_from)
     ids = {
-        it.published
+        it.pangolin_id
         for it in snapshot.live
         # Only what is foreign has its niceId for a name.
         if it.offered or not it.labels or naming.is_of_stack(it.name, earlier)
@@ -102,7 +102,7 @@ def ways_out(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[
     waits = "pic takes a resource over only for a public host that has no other problem"
     if not _guard_holds(memory):
         waits += ", and only if that gives nobody new access"
-    offers = {it.published for it in snapshot.live if it.offered}
+    offers = {it.pangolin_id for it in snapshot.live if it.offered}
     return {
         row.id: (
             f"{wording.setting('takeOver')} names it, but {rules.hindrance(row, snapshot) or waits}"
@@ -116,7 +116,7 @@ def notices(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -> Ite
     """Yield what a judged plan takes over, and what it leaves although there is no conflict."""
     snapshot = request.snapshot
     planned = {it.key: it for it in plan.resources}
-    offers = {it.published: it for it in snapshot.live if it.offered and it.key in planned}
+    offers = {it.pangolin_id: it for it in snapshot.live if it.offered and it.key in planned}
     for row in _named(snapshot, request.settings):
         title = f"the resource {row.name!r} ({row.nice_id}) of Pangolin"
         if live := offers.get(row.id):

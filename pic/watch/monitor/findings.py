@@ -118,7 +118,7 @@ def _remembered(lives: list[LiveResource]) -> dict[str, frozenset[Part]]:
     shared: dict[frozenset[Part], frozenset[Part]] = {}
     by_host = {}
     for live in lives:
-        if live.published:
+        if live.pangolin_id:
             parts = live.policy.remembered
             by_host[live.host] = shared.setdefault(parts, parts)
     return by_host

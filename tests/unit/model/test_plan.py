@@ -24,7 +24,7 @@ def test_a_planned_and_a_live_record_of_a_host_and_family_have_one_id(
 
 
 def test_a_text_names_the_host_of_a_resource_without_an_object_and_json_keeps_its_key():
-    resource = replace(live("a.example.com"), published=ResourceId(7))
+    resource = replace(live("a.example.com"), pangolin_id=ResourceId(7))
     notice = Notice(Reason.HELD, resource.about, "")
 
     assert "a.example.com" in notice.about.title

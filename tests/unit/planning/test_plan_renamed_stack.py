@@ -31,7 +31,7 @@ def test_an_object_with_our_id_and_another_name_leads_to_the_setting():
 
 
 def test_in_pangolin_the_register_tells_the_earlier_name():
-    row = replace(live(A), labels={STACK_LABEL: "pic-0123-a"}, published=ResourceId(7))
+    row = replace(live(A), labels={STACK_LABEL: "pic-0123-a"}, pangolin_id=ResourceId(7))
 
     assert says(conflict(row, **{OLD: register([entry(A)])}), *WAY)
     assert "adoptFrom" not in conflict(row)

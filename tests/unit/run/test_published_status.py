@@ -185,7 +185,8 @@ def test_a_look_finds_the_hosts_that_are_still_there(publisher: Publisher) -> No
 
     # Another resource of the same host is not the one that was removed.
     assert (
-        published_status.still_published(situation, [replace(live, published=ResourceId(99))]) == ()
+        published_status.still_published(situation, [replace(live, pangolin_id=ResourceId(99))])
+        == ()
     )
 
 

@@ -64,7 +64,7 @@ class Relay(Target):
     def observe(self, snapshot, _memory, _settings):
         if self.name in snapshot.unread:
             return snapshot
-        host = replace(live(HOST, sso=True, owned=False, tunnel=TUNNEL), published=ResourceId(1))
+        host = replace(live(HOST, sso=True, owned=False, tunnel=TUNNEL), pangolin_id=ResourceId(1))
         return replace(snapshot, live=(host,))
 
     def plan(self, request, notices):

@@ -65,9 +65,9 @@ class World:
     def deploy(self, **settings):
         """Deploy, and check that the next run has nothing to do and holds the same."""
         situation = self.publisher.situation(**settings)
-        lives = {it.host: it.published for it in situation.snapshot.live if it.labels}
+        lives = {it.host: it.pangolin_id for it in situation.snapshot.live if it.labels}
         for live in situation.changes.removed:
-            self.delete(live.published)
+            self.delete(live.pangolin_id)
         for declaration in self.publisher.declarations(situation):
             self.apply(inputs.decode(declaration.inputs), lives.get(declaration.name, 0))
         self.publisher.remember(situation.plan.register)

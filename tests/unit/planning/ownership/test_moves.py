@@ -20,7 +20,7 @@ STRICT = settled(max_retargeted=0, host_policy={"prod": (HOST,)})
 
 
 def in_pangolin(namespace, backend):
-    return replace(live(HOST, namespace), published=ResourceId(1), spec=live(HOST, backend).spec)
+    return replace(live(HOST, namespace), pangolin_id=ResourceId(1), spec=live(HOST, backend).spec)
 
 
 def interrupted(source, move=MOVE):
@@ -55,7 +55,7 @@ def test_a_move_that_cannot_be_finished_blocks_the_host_until_it_can():
 
     kept = plan(world, STRICT)
     after = deployed(world, kept)
-    blocked = replace(after.live[0], published=ResourceId(1))
+    blocked = replace(after.live[0], pangolin_id=ResourceId(1))
     mended = plan(replace(after, live=(blocked,), ingresses=(ingress(HOST),), writes={}), STRICT)
 
     assert result(kept) == ("prod", OLD, "blocked")

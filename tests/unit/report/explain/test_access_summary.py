@@ -22,7 +22,7 @@ from tests.support.wording import says
 
 HOST = "web.example.com"
 SPEC = Spec(targets=(Backend("web", 80),))
-LIVE = LiveResource("apps", "web", "7", HOST, spec=SPEC, published=ResourceId(7))
+LIVE = LiveResource("apps", "web", "7", HOST, spec=SPEC, pangolin_id=ResourceId(7))
 NOW, EARLIER = "2026-01-01T12:00:00Z", "2026-01-01T10:20:00Z"
 STAMP = "apps/door 1 1"
 
@@ -131,7 +131,7 @@ def test_a_port_a_private_host_and_one_without_a_target() -> None:
     members = Access(roles=("Devs",), private=True)
     private = AccessPolicy(sso=True, roles=("Devs",), private=True, clients=2)
 
-    hidden = replace(LIVE, published=ResourceId(-7))
+    hidden = replace(LIVE, pangolin_id=ResourceId(-7))
 
     assert says(sentence(OPEN, replace(LIVE, host="udp:53")), "UDP", 53)
     assert says(sentence(private, hidden, sso=True, access=members), "Devs", 2, FOREIGN)
@@ -152,7 +152,7 @@ def test_the_headline_and_the_page_agree_with_the_sentence(everything) -> None:
 
 
 def test_an_object_of_an_operator_has_no_sentence() -> None:
-    operated = explained(OPEN, replace(LIVE, published=ResourceId(0)))
+    operated = explained(OPEN, replace(LIVE, pangolin_id=ResourceId(0)))
 
     assert "whoGetsIn" not in explanation.as_json(operated)
     assert exposure.row(operated).who == ""
@@ -206,9 +206,8 @@ def test_nothing_is_promised_about_unread_access(policy, fact) -> None:
 
 @pytest.mark.parametrize(("unread", "fact"), [("", "100 minutes"), ("403", 403)])
 def test_unread_paths_are_not_as_planned(unread, fact) -> None:
-    routing = (
-        Knowledge(Basis.UNKNOWN, why=unread) if unread else Knowledge(Basis.REMEMBERED, EARLIER)
-    )
+    access = Knowledge(Basis.UNKNOWN, why=unread) if unread else Knowledge()
+    routing = access if unread else Knowledge(Basis.REMEMBERED, EARLIER)
     host = explained(OPEN, replace(LIVE, routing=routing, access=access, remembered_at=EARLIER))
 
     assert says(text_of(host), fact)

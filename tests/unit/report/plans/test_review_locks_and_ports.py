@@ -26,7 +26,7 @@ def resource(host=HOST, *, sso=False, **access):
 
 def live(of, **others):
     return LiveResource(
-        "apps", "web", "7", of.host, spec=of.spec, published=ResourceId(7), **others
+        "apps", "web", "7", of.host, spec=of.spec, pangolin_id=ResourceId(7), **others
     )
 
 

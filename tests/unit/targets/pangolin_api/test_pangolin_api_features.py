@@ -41,7 +41,7 @@ def publisher(tmp_path):
 def deploy(publisher: Publisher, **settings):
     """Deploy as `Publisher.deploy` does, with what only the provider knows."""
     situation = publisher.situation(**settings)
-    live = {it.host: it.published for it in situation.snapshot.live if it.labels}
+    live = {it.host: it.pangolin_id for it in situation.snapshot.live if it.labels}
     client = publisher.client
     for declaration in publisher.declarations(situation):
         wanted = inputs.decode(declaration.inputs)
@@ -155,7 +155,7 @@ def test_a_second_resource_of_ours_on_a_port_goes(publisher):
     deploy(publisher)
     twin = raw(publisher, PORT)
 
-    assert [it.published for it in publisher.situation().changes.removed] == [twin.id]
+    assert [it.pangolin_id for it in publisher.situation().changes.removed] == [twin.id]
 
 
 def test_a_port_of_others_is_a_conflict_until_it_is_taken_over(publisher):
@@ -263,7 +263,7 @@ def test_a_public_twin_of_a_private_host_goes(publisher):
     [ours] = private.resources(publisher.client.reader)
     twin = HandMade.of(publisher.server, niceId=ours.nice_id)
 
-    assert [it.published for it in publisher.situation().changes.removed] == [twin.id]
+    assert [it.pangolin_id for it in publisher.situation().changes.removed] == [twin.id]
 
 
 def test_a_public_resource_of_others_is_a_conflict_for_a_private_host(publisher):

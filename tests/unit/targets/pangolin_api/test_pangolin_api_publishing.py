@@ -189,7 +189,7 @@ def test_a_second_resource_of_a_host_is_deleted(publisher: Publisher) -> None:
     situation = publisher.situation()
 
     assert [live.spec.name for live in situation.changes.removed] == [HOST]
-    assert situation.changes.removed[0].published != first["resourceId"]
+    assert situation.changes.removed[0].pangolin_id != first["resourceId"]
 
 
 def test_the_host_of_someone_else_is_refused_with_the_name_of_the_resource(

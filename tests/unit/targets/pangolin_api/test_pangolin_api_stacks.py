@@ -96,7 +96,7 @@ def test_of_two_resources_that_of_the_earlier_entry_stays(publisher, year, keeps
     situation = publisher.situation()
 
     plan = situation.plan
-    assert [it.published for it in situation.changes.removed] == ([] if keeps else [number])
+    assert [it.pangolin_id for it in situation.changes.removed] == ([] if keeps else [number])
     assert (plan.held, plan.no_host_survives) == ((), False)
     assert says(said(plan, Reason.CREATED_TWICE if keeps else Reason.HOST_CONFLICT), "pic.shop")
 

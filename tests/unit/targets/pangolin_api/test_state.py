@@ -66,7 +66,7 @@ def test_the_state_knows_a_resource_by_its_id_and_whose_it_is(publisher: Publish
 
     [planned] = situation.plan.resources
     resource = state.resources[HOST]
-    assert (resource.key, resource.published) == (planned.key, publisher.id_of())
+    assert (resource.key, resource.pangolin_id) == (planned.key, publisher.id_of())
     assert state.identities == {publisher.id_of()}
     assert PangolinApi().remember(HOST, resource, Published()) == HostEntry(HOST, *planned.key)
 
@@ -265,7 +265,7 @@ def test_changes_of_hosts_in_pangolin_are_counted() -> None:
 
 def test_a_live_resource_is_known_by_its_id_or_by_its_name() -> None:
     assert LiveResource("prod", "web", "1", HOST).identity == ("prod", "web")
-    assert LiveResource("prod", "web", "1", HOST, published=ResourceId(7)).identity == 7
+    assert LiveResource("prod", "web", "1", HOST, pangolin_id=ResourceId(7)).identity == 7
 
 
 def test_a_run_reads_a_stray_whole_before_it_imports_it(publisher: Publisher) -> None:

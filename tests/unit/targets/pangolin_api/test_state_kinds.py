@@ -192,12 +192,12 @@ def test_a_repair_moves_a_resource_back_to_its_host_without_a_refresh(publisher)
     update = Update(situation.plan.resources[0], situation.snapshot.live[0], ())
     situation = replace(situation, changes=replace(situation.changes, updated=(update,)))
     moved = {"subdomain": "store", "domainId": publisher.server.domain_id}
-    publisher.server.ask("POST", f"/resource/{last.published}", moved)
+    publisher.server.ask("POST", f"/resource/{last.pangolin_id}", moved)
 
     (declared,) = scope.declarations(driving.final(situation, state).context)[-1].resources
 
     assert [*resource.differences(last.inputs, declared.inputs)] == [("repairs", False)]
     link = operations.SharedClient(lambda: publisher.client)
-    outputs = operations.update(link, last.published, last.inputs, declared.inputs)
+    outputs = operations.update(link, last.pangolin_id, last.inputs, declared.inputs)
     assert [*map(publisher.server.reach, (HOST, "store.example.com"))] == ["open", "nothing"]
     assert [*resource.differences(outputs, last.inputs)] == []

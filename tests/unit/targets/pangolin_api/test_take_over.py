@@ -332,7 +332,7 @@ def test_none_is_taken_while_ours_for_the_host_has_another_name(publisher):
 
     situation = publisher.situation()
 
-    assert [it.published for it in situation.snapshot.live if it.offered] == []
+    assert [it.pangolin_id for it in situation.snapshot.live if it.offered] == []
     assert says(said(situation, Reason.HOST_CONFLICT))
     assert made.nice_id in said(situation, Reason.HOST_CONFLICT)
 

@@ -177,7 +177,7 @@ def test_a_second_resource_of_a_host_keeps_its_own_marker(publisher: Publisher) 
         situation.config, replace(situation.snapshot, published=both)
     )
     [planned] = situation.plan.resources
-    live = max(snapshot.live, key=lambda it: it.published)
+    live = max(snapshot.live, key=lambda it: it.pangolin_id)
     stray = replace(planned, host="stray", name=live.name, held=True)
 
     [declared] = TARGET.declare(Plan((stray,)), snapshot, situation.settings).resources
