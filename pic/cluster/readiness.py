@@ -8,12 +8,12 @@ with the spec, as far as the status reports it.
 from urllib.parse import urlsplit
 
 from pic.core.json_values import Raw, integer, mapping, sequence, text
-from pic.model.plan import LiveResource
 from pic.model.problems import ReadyState as ReadyState  # noqa: PLC0414 - what judge returns
 from pic.planning.sources import deletions
+from pic.snapshot.operator_object import OperatorObject
 
 
-def judge(live: LiveResource, status: Raw) -> tuple[ReadyState, str]:
+def judge(live: OperatorObject, status: Raw) -> tuple[ReadyState, str]:
     """Return what pic concludes from the status of an object, and the message for it.
 
     Args:
@@ -54,7 +54,7 @@ def _ready_condition(status: Raw) -> Raw:
     return next((condition for condition in parsed if condition.get("type") == "Ready"), {})
 
 
-def _is_stale(live: LiveResource, status: Raw, condition: Raw) -> bool:
+def _is_stale(live: OperatorObject, status: Raw, condition: Raw) -> bool:
     """Say whether the status is about an earlier generation; without one it counts as current.
 
     The API server raises `metadata.generation` with each change of the spec. An operator writes the
@@ -64,7 +64,7 @@ def _is_stale(live: LiveResource, status: Raw, condition: Raw) -> bool:
     return observed is not None and observed < live.generation
 
 
-def _contradiction(live: LiveResource, status: Raw) -> str:
+def _contradiction(live: OperatorObject, status: Raw) -> str:
     """Return where a status of `Ready` contradicts the spec; an empty text for nowhere."""
     # Some operators lose these fields again, and an absent one says nothing.
     published = _published_host(status)
@@ -83,7 +83,7 @@ def _published_host(status: Raw) -> str:
     return from_url or text(status.get("fullDomain")).lower()
 
 
-def _miscounted(live: LiveResource, count: int) -> str:
+def _miscounted(live: OperatorObject, count: int) -> str:
     targets = live.spec.targets
     # An operator that ignores paths makes one target of all paths that lead to the same backend.
     fewest = len({(target.ip, target.port, target.method) for target in targets})

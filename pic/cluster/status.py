@@ -16,6 +16,7 @@ from pic.model.problems import HostProblem, Link, ReadyState, Risk, worst
 from pic.planning.ownership.memory import OwnerKind, Ownership
 from pic.planning.sources.paths import served_path
 from pic.snapshot import pangolin
+from pic.snapshot.operator_object import OperatorObject
 from pic.snapshot.parse import identity
 
 # Of the JSON: it changes when readers have to change.
@@ -185,7 +186,7 @@ def _unreadable(raw: Raw, ownership: Ownership, error: MalformedError) -> Status
     return StatusRow("", namespace, name, ReadyState.READY).having(problem)
 
 
-def object_row(live: LiveResource, raw: Raw) -> StatusRow:
+def object_row(live: OperatorObject, raw: Raw) -> StatusRow:
     """Return what the operator says of an object. With an empty `raw`, that is only its phase."""
     status = mapping(raw.get("status"), "status")
     ready_state, message = readiness.judge(live, status)

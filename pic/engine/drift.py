@@ -12,11 +12,10 @@ from pic.core.frozen import frozen
 from pic.engine.outcome.events import owner_of, target_of
 from pic.engine.prepare import repair, unread
 from pic.model.access import NAMES
-from pic.model.plan import Family, LiveRecord, LiveResource, Resource
+from pic.model.plan import Family, FieldChange, LiveRecord, LiveResource, Resource
 from pic.model.policy import AccessLevel, is_bypassed
 from pic.model.published import Published
 from pic.model.resource_id import ResourceId
-from pic.planning.changes import FieldChange, differences
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.report.plans.ingress_words import name_of, shown_value
@@ -182,7 +181,7 @@ def _declared(
                 )
                 for it in by_hand.get(host, ())
             )
-            if fields := (*differences(declared, live), *locks, *_bypassed(declared, live)):
+            if fields := (*live.differences(declared), *locks, *_bypassed(declared, live)):
                 yield DriftedObject(host, resource.key, DriftKind.CHANGED, fields)
 
 

@@ -11,10 +11,10 @@ Every value is frozen and equal to another one with equal fields, so plans can b
 has checked the types, and each docstring says what stands for an absent field.
 """
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from enum import StrEnum
-from typing import Protocol
+from typing import ClassVar, Protocol
 
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
@@ -32,10 +32,10 @@ from pic.model.ingress import (
     Owner,
     Service,
 )
-from pic.model.knowledge import Basis, Knowledge
+from pic.model.knowledge import Knowledge
 from pic.model.notices import Held, Notice, Ref, SourceAccount
 from pic.model.operators import CURRENT_CRD, Organization, Schema, Tunnel
-from pic.model.policy import OPEN, SWITCHES, AccessPolicy, Part, declared
+from pic.model.policy import OPEN, AccessPolicy, Part, declared
 from pic.model.ports import HostOrPort
 from pic.model.proxies import IngressRoute, ProxyRule
 from pic.model.published import Published
@@ -259,35 +259,37 @@ class Spec:
 
 
 @frozen
-class LiveResource(HostOrPort):
-    """A PangolinResource in the cluster, ours or not, or a resource in Pangolin itself.
+class FieldChange:
+    """One field that differs; `None` means that the field is absent."""
 
-    `pic.planning.ownership.memory` tells apart whose it is. A resource in Pangolin has no labels
-    and no owners: `pic.targets.pangolin_api.live` gives it those of its host in the register.
+    path: str
+    old: object
+    new: object
+
+
+@frozen
+class LiveResource(HostOrPort):
+    """A host as its target has it, ours or not. This is all that other code may know of it.
+
+    Each target has a subclass with the rest of what it reads: `OperatorObject` for a
+    PangolinResource in the cluster, and `PangolinHost` for a resource in Pangolin itself.
+    `pic.planning.ownership.memory` tells whose it is.
 
     Attributes:
+        namespace: Like `name` and `labels`, it comes from the register if the target has none.
         host: Its public host; empty if the object does not determine one.
         owners: The Ingresses in its owner references.
         spec: Only the fields that pic could have written.
-        owned: The spec fields that field manager `pic` owns, as dotted paths; None if unknown,
-            because the object has no `managedFields`.
-        managed: Whether `pic` is among its field managers.
-        edits: The spec fields that a user wrote with kubectl, as dotted paths by field manager.
-        generation: Counts the changes of the spec; 0 if absent.
-        status: `status.status`; empty before the operator has written it.
         going: The deletion of the object or of its namespace; None if neither is being deleted.
-        pangolin_id: The id that Pangolin knows it by; `NO_ID` if only an operator knows that.
-        routing: How pic knows the paths and the other settings of its targets. Unless it has read
-            them, `spec` has only the address of each target.
-        found: Who gets into a resource in Pangolin itself, whoever has set it; else None.
+        routing: How pic knows the paths and the other settings of its backends. Unless it has read
+            them, `spec` has only the address of each backend.
         access: Whether pic knows who gets in at all. If not, `spec` has what pic remembers.
-        offered: Whether others made it, and `pic:takeOver` names its host.
-        lock_ids: As in `PublicResource`.
-        suspended: Whether pic may enable it, since it has disabled it itself or blocks it instead.
-        renamed: The host that someone has given it in place of `host`; else empty.
         twin: Why another resource of its host may decide who gets in; empty without one.
-        read_at: When the oldest of the parts that were read was read, in RFC 3339.
-        remembered_at: When a deployment last compared the other parts with the register.
+        pangolin_id: The id that Pangolin knows it by; `NO_ID` if only an operator knows that.
+        lock_ids: The id of its password, PIN code and basic authentication, by lock.
+        offered: Whether others made it, and `pic:takeOver` names its host.
+        is_observed: Whether pic has read what is in force, which only administrators can change.
+            Otherwise it knows only what an object asks for, and tenants may have edited that.
     """
 
     namespace: str
@@ -297,46 +299,59 @@ class LiveResource(HostOrPort):
     labels: Mapping[str, str] = field(default_factory=dict)
     owners: tuple[Owner, ...] = ()
     spec: Spec = Spec()
-    owned: frozenset[str] | None = None
-    managed: bool = False
-    edits: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
-    generation: int = 0
-    status: str = ""
     going: Deletion | None = None
-    pangolin_id: ResourceId = NO_ID
     routing: Knowledge = Knowledge()
-    found: AccessPolicy | None = None
     access: Knowledge = Knowledge()
-    offered: bool = False
-    lock_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
-    suspended: bool = False
-    renamed: str = ""
     twin: str = ""
-    read_at: str = field(default="", compare=False)
-    remembered_at: str = field(default="", compare=False)
+    pangolin_id: ResourceId = NO_ID
+    lock_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
+    offered: bool = False
+
+    is_observed: ClassVar[bool] = False
+
+    def differences(self, resource: "Resource") -> Iterator[FieldChange]:
+        """Yield the fields that pic plans for it and whose live value differs."""
+        raise NotImplementedError
 
     def knowledge(self, part: Part) -> Knowledge:
         """Return how pic knows a part of `policy`."""
-        if why := self.policy.unread(part):
-            return Knowledge(Basis.UNKNOWN, why=why)
-        if part in self.policy.remembered:
-            return Knowledge(Basis.REMEMBERED, self.remembered_at)
-        return Knowledge(Basis.READ, self.read_at)
+        del part
+        return self.access
 
     @property
     def policy(self) -> AccessPolicy:
-        """Who gets in. Of an operator's object, pic knows only what the object says."""
-        own = self.spec.policy
-        if self.found is None:
-            return own
-        switches = {part: getattr(own, part) for part in SWITCHES}
-        is_same = all(getattr(self.found, part) == it for part, it in switches.items())
-        return self.found if is_same else replace(self.found, **switches)
+        """Who gets in, as far as pic knows."""
+        return self.spec.policy
+
+    @property
+    def held_spec(self) -> Spec:
+        """What pic declares to keep it as it is."""
+        return replace(self.spec, targets=tuple(map(_without_default, self.spec.targets)))
+
+    @property
+    def declared_tunnel(self) -> TunnelRef | None:
+        """Its tunnel as pic has declared it; None if pic has not."""
+        return self.spec.tunnel
+
+    @property
+    def has_fields_of_pic(self) -> bool:
+        """Whether the target says that some stack of pic has written to it, whatever its labels."""
+        return False
+
+    @property
+    def is_unfinished(self) -> bool:
+        """Whether it still lacks something that it needs to serve visitors."""
+        return self.is_bare
 
     @property
     def is_bare(self) -> bool:
-        """Whether it is in Pangolin without a target, so that the proxy has no route for it."""
-        return bool(self.pangolin_id) and not self.spec.targets
+        """Whether Pangolin is known to have no backend for it, and so no route."""
+        return self.is_observed and not self.spec.targets
+
+    @property
+    def is_disabled_by_others(self) -> bool:
+        """Whether an administrator has disabled it, so that pic must not simply enable it."""
+        return False
 
     @property
     def key(self) -> tuple[str, str]:
@@ -350,13 +365,18 @@ class LiveResource(HostOrPort):
 
     @property
     def about(self) -> Ref:
-        """What a notice about it names. A resource in Pangolin itself has no object."""
-        return Ref(KIND, *self.key, shown=f"Host {self.host}" if self.pangolin_id else "")
+        """What a notice about it names."""
+        return Ref(KIND, *self.key)
 
     @property
     def identity(self) -> ResourceId | tuple[str, str]:
         """What the engine's state knows it by: its id in Pangolin, or namespace and name."""
         return self.pangolin_id or self.key
+
+
+def _without_default(target: Backend) -> Backend:
+    # The CRD sets a default priority on every target, also on the one of the whole host.
+    return target if target.path is not None else replace(target, priority=None, match=None)
 
 
 class Family(StrEnum):

@@ -12,18 +12,18 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field, fields, replace
 from operator import attrgetter
-from typing import Any, NamedTuple, TypeGuard
+from typing import NamedTuple, TypeGuard
 
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import serialise
-from pic.model.access import NAMES, NO_ACCESS, as_json
+from pic.model.access import NAMES
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.notices import Held, acknowledging, digest_of
 from pic.model.plan import (
     Family,
-    HttpConfig,
+    FieldChange,
     LiveRecord,
     LiveResource,
     Plan,
@@ -125,13 +125,6 @@ def _record_order(record: Record | LiveRecord) -> tuple[str, Family, str]:
 
 _FIELDS_EXCEPT_TARGETS = attrgetter(*(it.name for it in fields(Spec) if it.name != "targets"))
 _TARGET_FIELDS = attrgetter(*(it.name for it in fields(Backend)))
-_ADDRESS = attrgetter("ip", "port")
-_BASE_DOMAIN: dict[str, Any] = dict.fromkeys(("domain_name", "domain_id", "subdomain"))
-# The fields that Pangolin's list of resources shows, besides the addresses of the targets.
-_LISTED_FIELDS = attrgetter(
-    *(it.name for it in fields(Spec) if it.name not in ("protocol", "http", "targets", "access")),
-    *(f"http.{it.name}" for it in fields(HttpConfig) if it.name not in _BASE_DOMAIN),
-)
 
 
 def comparable_json(spec: Spec) -> Json:
@@ -167,69 +160,6 @@ def _target_agrees(planned: Backend, live: Backend) -> bool:
     return planned.path == live.path
 
 
-def in_pangolin(planned: Spec, live: Spec, *, listed_only: bool) -> tuple[Json, Json]:
-    """Return the planned and the live spec of an Integration API host as comparable JSON.
-
-    Args:
-        planned: What should be there.
-        live: What is there.
-        listed_only: Whether only what the list shows is known of the live one.
-    """
-    new, old = (_comparable(spec, listed_only=listed_only) for spec in (planned, live))
-    absent = _null_target_fields((*new.targets, *old.targets))
-    return _api_json(new, absent), _api_json(old, absent)
-
-
-def _agrees_with_list(planned: Spec, live: Spec) -> bool:
-    """Return True if the fields in Pangolin's list of resources certainly match the planned spec.
-
-    This is a fast check for unchanged hosts. After False, the caller compares field by field.
-    """
-    return (
-        _LISTED_FIELDS(planned) == _LISTED_FIELDS(live)
-        and planned.access in (NO_ACCESS, live.access)
-        and sorted(map(_ADDRESS, planned.targets)) == sorted(map(_ADDRESS, live.targets))
-    )
-
-
-def _comparable(spec: Spec, *, listed_only: bool) -> Spec:
-    """Return a copy of a spec without the fields that must not count as differences.
-
-    The base domain is left out, because both specs are for the same host name.
-    """
-    targets, access = spec.targets, spec.access
-    if listed_only:
-        # The list of Pangolin shows the addresses alone. The register knows the rest.
-        targets = tuple(Backend(ip, port) for ip, port in sorted(map(_ADDRESS, targets)))
-    else:
-        access = replace(access, checked=None)  # each target has its own health check
-    http = replace(spec.http, **_BASE_DOMAIN)
-    return replace(spec, protocol=None, http=http, targets=targets, access=access)
-
-
-def _null_target_fields(targets: tuple[Backend, ...]) -> Json:
-    """Return the keys to set to null in each target that lacks them.
-
-    Only the planned keys are compared, so the removal of a rewrite or of a health check shows only
-    if the planned target has its key.
-    """
-    absent: Json = {}
-    if any(target.rewrite for target in targets):
-        absent.update(rewritePath=None, rewritePathType=None)
-    if any(target.health and not target.health.enabled for target in targets):
-        absent.update(healthCheck=None)
-    return absent
-
-
-def _api_json(spec: Spec, absent: Json) -> Json:
-    """Return a spec as JSON with its access settings. `absent` has defaults for its targets."""
-    view = comparable_json(spec)
-    if "targets" in view:
-        view["targets"] = [{"path": None, **absent, **serialise.target(it)} for it in spec.targets]
-    # Empty access settings stay in the JSON, because they ask to delete the live value.
-    return {**view, "access": as_json(spec.access)}
-
-
 def unequal(new: object, old: object, path: str) -> Iterator[tuple[str, tuple[object, object]]]:
     """Yield the path of each planned field that differs, with its planned and its live value."""
     # The keys of the planned map decide. The live map also has the defaults of the CRD.
@@ -251,15 +181,6 @@ def _are_maps(value: object) -> TypeGuard[list[Mapping[str, object]]]:
 
 
 DIGEST_LENGTH = 12
-
-
-@frozen
-class FieldChange:
-    """One field that differs; `None` means that the field is absent."""
-
-    path: str
-    old: object
-    new: object
 
 
 @frozen
@@ -619,9 +540,7 @@ class _Comparison:
             live = self.ours_or_adopted.get(resource.key)
             if live is None:
                 continue
-            # Pangolin itself has no owners to compare.
-            compared = resource if live.pangolin_id else self.declared(resource)
-            fields = tuple(differences(compared, live))
+            fields = tuple(live.differences(self.declared(resource)))
             if live.policy.locks:
                 fields += tuple(self.unverified_secrets(resource, live, fields))
             if fields:
@@ -667,53 +586,9 @@ class _Comparison:
                 yield Waiting(resource, live)
 
 
-def differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]:
-    """Yield the fields that pic plans and whose live value differs.
-
-    Defaults of the CRD, and fields and labels of other controllers, do not count.
-    """
-    if live.pangolin_id:
-        yield from _published_differences(resource, live)
-        return
-    yield from spec_changes(resource.spec, live.spec)
-    if resource.labels != live.labels:
-        for label, value in sorted(resource.labels.items()):
-            if live.labels.get(label) != value:
-                yield FieldChange(f"metadata.labels.{label}", live.labels.get(label), value)
-    if resource.owners == live.owners:
-        return
-    planned_owners, live_owners = _owner_references(resource), _owner_references(live)
-    if planned_owners != live_owners:
-        yield FieldChange("metadata.ownerReferences", live_owners, planned_owners)
-
-
-def _published_differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]:
-    """Yield the differing fields of an Integration API host, which has no labels and no owners."""
-    is_listed_alike = not live.routing.is_read and _agrees_with_list(resource.spec, live.spec)
-    if not is_listed_alike and resource.spec != live.spec:
-        new, old = in_pangolin(resource.spec, live.spec, listed_only=not live.routing.is_read)
-        for path, (planned, found) in unequal(new, old, "spec"):
-            # pic neither reads nor writes the lists under a shared policy, so it cannot empty one.
-            if not (live.policy.shared and found is None and planned == []):
-                yield FieldChange(path, found, planned)
-    if live.renamed and not resource.keeps_rename:
-        yield FieldChange("host", live.renamed, live.host)
-    if live.offered:
-        yield FieldChange("madeBy", "others", "pic")
-    # A private host that pic cannot list is held without being declared.
-    if live.access.why and (resource.adopts or not resource.held):
-        yield FieldChange("spec.access", "unknown", "as asked")
-
-
 def spec_changes(new: Spec, old: Spec) -> Iterator[FieldChange]:
     """Yield each field that the new spec sets to another value than the old spec."""
     if agree(new, old):
         return
     for path, (value, before) in unequal(comparable_json(new), comparable_json(old), "spec"):
         yield FieldChange(path, before, value)
-
-
-def _owner_references(owned: Resource | LiveResource) -> list[str]:
-    """Return the ownerReferences of a resource as sorted texts, each a name with its uid."""
-    # Kubernetes identifies owner references by their uid, so their order is not a difference.
-    return sorted(f"{owner.name} ({owner.uid})" for owner in serialise.referenced(owned.owners))

@@ -17,7 +17,6 @@ from pic.model.policy import Part
 from pic.model.published import DetailLevel, Question
 from pic.model.resource_id import ResourceId
 from pic.model.serialise import form
-from pic.planning.changes import differences
 from pic.planning.ownership.memory import USABLE, Memory
 
 
@@ -145,7 +144,7 @@ class _PlannedHosts:
             return False
         if planned.spec.access.rules and policy.unread(Part.RULES):
             return False
-        return not any(differences(planned, live))
+        return not any(live.differences(planned))
 
 
 def _replaces_whitelist_with_sso(planned: Resource, live: LiveResource) -> bool:

@@ -21,11 +21,11 @@ from pic.model.plan import (
     KUBECTL,
     VERSION,
     HttpConfig,
-    LiveResource,
     Spec,
     TunnelRef,
 )
 from pic.settings.parse import ResourceSchema
+from pic.snapshot.operator_object import OperatorObject
 from pic.snapshot.parse import deletion, identity
 
 _LEAF: Raw = {}
@@ -55,7 +55,7 @@ def fixed_schema(setting: ResourceSchema) -> Schema | None:
             assert_never(setting)
 
 
-def live_resource(body: Raw) -> LiveResource:
+def live_resource(body: Raw) -> OperatorObject:
     """Parse a PangolinResource.
 
     Raises:
@@ -68,7 +68,7 @@ def live_resource(body: Raw) -> LiveResource:
     managers = sequence(metadata.get("managedFields"), "metadata.managedFields")
     # One manager can have several entries: one for each operation and subresource.
     ours = [entry for entry in managers if _manager(entry) == FIELD_MANAGER]
-    return LiveResource(
+    return OperatorObject(
         namespace=namespace,
         name=name,
         uid=text(metadata.get("uid")),

@@ -18,11 +18,11 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.access import LOCKS
 from pic.model.operators import Schema
-from pic.model.plan import LiveRecord, Plan, Unanswered
+from pic.model.plan import FieldChange, LiveRecord, Plan, Unanswered
 from pic.model.published import Published
 from pic.model.register import moment
 from pic.model.secrets import Secret
-from pic.planning.changes import Changes, FieldChange, RecordChanges
+from pic.planning.changes import Changes, RecordChanges
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.run import audit_comparison, fingerprint, readers

@@ -13,6 +13,7 @@ from pic.planning.ownership.memory import Ownership, recall
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
+from pic.snapshot.operator_object import OperatorObject
 from pic.targets.operator import declaration
 
 STACK = "pic.prod"
@@ -43,7 +44,7 @@ def wanted(host: str, namespace: str = "prod", *, sso: bool = False) -> Resource
 
 def make_live(resource: Resource) -> LiveResource:
     """Return the live object of a deployed resource."""
-    return LiveResource(
+    return OperatorObject(
         resource.namespace,
         resource.name,
         f"uid-of-{resource.name}",

@@ -13,7 +13,7 @@ from pic.model.notices import (
     Stop,
     Verdict,
 )
-from pic.model.plan import LiveResource, Plan
+from pic.model.plan import Plan
 from pic.planning.changes import Changes
 from pic.planning.explain.past import Deployment, Happening, HostHistory, What
 from pic.planning.guard.refusals import Refusal
@@ -21,6 +21,7 @@ from pic.report import page
 from pic.report.explain import exposure
 from pic.report.explain.exposure import ExposureReport, HostRow, HostState
 from pic.report.plans.review import Review, StackRef, build
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.deployed import wanted
 
 NOW = "2026-11-29T09:00:00Z"
@@ -105,7 +106,7 @@ def shown(count: int, title: str = "What stack prod exposes") -> ExposureReport:
 def review(*refusals: Refusal) -> Review:
     """Return a review in which something becomes public, goes, and is held."""
     created = wanted("shop.example.com")
-    gone = LiveResource("apps", "pic-apps-old", "uid", "old.example.com")
+    gone = OperatorObject("apps", "pic-apps-old", "uid", "old.example.com")
     why = "no Ingress asks for its login any more"
     waits = Held(
         "admin.example.com", Verdict.WEAKENED, "apps", "login", "", why, "dea6b2c4b0ea53d5"

@@ -1,7 +1,7 @@
 """Builds small clusters in which namespaces compete for hosts, and plans them with a register."""
 
 from collections.abc import Iterable
-from dataclasses import replace
+from dataclasses import fields, replace
 from unittest.mock import ANY
 
 from pic.model.backends import Backend
@@ -10,11 +10,14 @@ from pic.model.names import labels, object_name
 from pic.model.notices import Held, Verdict, acknowledging
 from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Snapshot, Spec, TunnelRef
 from pic.model.register import HostEntry, RecordEntry, Register
+from pic.model.resource_id import ResourceId
 from pic.planning.decision_log import DecisionLog
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources.annotations import PREFIX
 from pic.settings.parse import Settings, TargetName
+from pic.snapshot.operator_object import OperatorObject
 from pic.snapshot.register import read as read_registers
+from pic.targets.pangolin_api.host import PangolinHost
 from pic.targets.registry import build_plan
 from tests.support.api import config_maps_of
 from tests.support.memories import CLUSTER, NOW, OURS, STACK_ID, register
@@ -56,7 +59,7 @@ def live(  # noqa: PLR0913 - one argument for each thing that tests vary
     """Return the live object that pic has made for the host of an Ingress."""
     subdomain, _, domain = host.partition(".")
     uid = f"uid-{namespace}-{ingress_name}"
-    return LiveResource(
+    return OperatorObject(
         namespace,
         object_name(namespace, ingress_name, host),
         f"uid-of-{host}",
@@ -72,6 +75,12 @@ def live(  # noqa: PLR0913 - one argument for each thing that tests vary
             targets=(Backend(f"web.{namespace}.svc.cluster.local", 80, "http"),),
         ),
     )
+
+
+def in_pangolin(host: LiveResource, number: int = 7, **changes) -> PangolinHost:
+    """Return the same host as a resource in Pangolin itself."""
+    common = {it.name: getattr(host, it.name) for it in fields(LiveResource)}
+    return PangolinHost(**{**common, "pangolin_id": ResourceId(number), **changes})
 
 
 def cluster(
@@ -131,7 +140,7 @@ def digest(snapshot: Snapshot, settings: Settings | None = None) -> str:
 def deployed(snapshot: Snapshot, planned: Plan) -> Snapshot:
     """Return a cluster that has the objects, the records and the register of a plan."""
     objects = (
-        LiveResource(*it.key, f"uid-of-{it.host}", it.host, it.labels, it.owners, it.spec)
+        OperatorObject(*it.key, f"uid-of-{it.host}", it.host, it.labels, it.owners, it.spec)
         for it in planned.resources
     )
     records = tuple(LiveRecord(it.host, it.ip, ours=True) for it in planned.records)

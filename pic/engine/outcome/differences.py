@@ -5,8 +5,8 @@ from dataclasses import replace
 from pic.backend.state import StackState
 from pic.core.frozen import frozen
 from pic.core.json_values import mapping
-from pic.model.plan import Spec
-from pic.planning.changes import FieldChange, spec_changes, unequal
+from pic.model.plan import FieldChange, Spec
+from pic.planning.changes import spec_changes, unequal
 from pic.snapshot import register
 
 # A state knows roles and users only by their ids, which a spec has behind this sign.

@@ -18,7 +18,7 @@ from pic.core.errors import EngineError
 from pic.core.json_values import Raw, mapping, text
 from pic.engine.outcome import differences
 from pic.engine.outcome.events import host_of, owner_of
-from pic.model.plan import WAS_PRIVATE, Spec
+from pic.model.plan import WAS_PRIVATE, FieldChange, Spec
 from pic.model.register import HostEntry
 from pic.planning import changes
 from pic.planning.explain.past import ADOPTED, AFTER_GAP, REASONS, Deployment, Happening, What
@@ -229,7 +229,7 @@ def _between(before: StackState, after: StackState, deployment: Deployment) -> I
         record = new or old
         if record and (old is None or new is None or old.ip != new.ip):
             what = What.REMOVED if new is None else What.CHANGED if old else What.EXPOSED
-            fields = (changes.FieldChange("ip", old.ip, new.ip),) if old and new else ()
+            fields = (FieldChange("ip", old.ip, new.ip),) if old and new else ()
             yield Happening(
                 *(deployment.time, record.host, what, record.ip),
                 fields=fields,

@@ -57,7 +57,9 @@ def register_is_incomplete(context: RunContext, outputs: Raw) -> bool:
         entry = entries.get(record_id(record)) if record.ours else None
         if (record.ours and record.doubt) or (entry and entry.gone):
             return True
-    unknown = (live for live in snapshot.live if live.managed and live.key not in memory.hosts)
+    unknown = (
+        live for live in snapshot.live if live.has_fields_of_pic and live.key not in memory.hosts
+    )
     return any(memory.kind_of(live) in _DOUBTFUL for live in unknown)
 
 

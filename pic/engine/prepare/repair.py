@@ -29,7 +29,7 @@ from pic.model.plan import (
     record_id,
 )
 from pic.model.published import Published
-from pic.planning.changes import Changes, differences
+from pic.planning.changes import Changes
 from pic.planning.ownership.inventory import live_form
 from pic.run import fingerprint
 from pic.run.run_context import RunContext
@@ -119,7 +119,7 @@ def stale(
         if live and live.routing.why:
             continue  # its refresh would fail too
         wanted = resource if owner_references else replace(resource, owners=())
-        differs = live and (resource.host in by_hand or any(differences(wanted, live)))
+        differs = live and (resource.host in by_hand or any(live.differences(wanted)))
         if live is None or (differs and _same(wanted, last, declared)):
             urns.append(last.urn)
     return (*urns, *_stale_records(snapshot, plan, state), *_lost_buckets(snapshot, plan, state))

@@ -210,7 +210,7 @@ def _of_problem(problem: HostProblem, live: LiveResource) -> Step:
         problem.link, state, problem.message, problem.advice, problem.reason, problem.may_stop
     )
     step = replace(step, needs_full_run=problem.remedy == Deploy("--full"))
-    is_unfinished = live.is_bare if live.pangolin_id else live.status != "Ready"
+    is_unfinished = live.is_unfinished
     if step.link is Link.RESOURCE and step.state is State.PENDING and is_unfinished:
         step = replace(step, may_stop=True)
     if step.link is Link.RESOURCE and is_unfinished and not (live.pangolin_id or step.fix):

@@ -10,8 +10,8 @@ from enum import StrEnum
 
 from pic.core import wording
 from pic.core.frozen import frozen
+from pic.model.plan import FieldChange
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
-from pic.planning.changes import FieldChange
 
 
 class What(StrEnum):

@@ -29,8 +29,8 @@ def restrict(
             draft.put(name, Hold(replace(port, spec=replace(port.spec, enabled=False))))
         elif name in changing:
             draft.put(name, _kept(host, draft))
-            if host.live and host.live.renamed and name in draft.resources:
-                # To give it its name back would publish it there.
+            if name in draft.resources:
+                # To give a renamed host its name back would publish it there.
                 draft.resources[name] = replace(draft.resources[name], keeps_rename=True)
     draft.records = _live_records(draft, request)
     draft.untouched.update(register.records)

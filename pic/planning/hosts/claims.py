@@ -23,7 +23,7 @@ from pic.planning.desired import Refusal
 from pic.planning.hosts import api_host
 from pic.planning.hosts.rules import Applicant, HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.inventory import Inventory, declared_tunnel
+from pic.planning.ownership.inventory import Inventory
 from pic.planning.problems import Problem
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import IngressOptions
@@ -415,7 +415,7 @@ class ClaimReader:
             candidates += self._owned(ingress)
         by_tunnel: dict[TunnelRef, set[str]] = {}
         for live in candidates:
-            tunnel = declared_tunnel(live)
+            tunnel = live.declared_tunnel
             if tunnel and live.namespace == ingress.home:
                 by_tunnel.setdefault(tunnel, set()).add(live.host)
         # Its owner may just have deleted the Ingress and created it again.

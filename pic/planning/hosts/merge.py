@@ -29,7 +29,7 @@ from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.routes import Resolver, Route, Routes
 from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel, crd_name
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.inventory import Inventory, held_spec
+from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import OwnerKind
 from pic.planning.problems import Problem
 from pic.planning.sources import deletions, locks
@@ -259,7 +259,7 @@ class Merger:
         live = contest.live
         if live is None:
             return None
-        spec = held_spec(live)
+        spec = live.held_spec
         has_login = live.policy.has_login
         entry = self.inventory.remembered(contest.host, live.namespace)
         if entry and entry.withheld:

@@ -22,7 +22,7 @@ def found(live: LiveResource) -> AccessPolicy:
         own = live.spec.policy
         policy = replace(own, shared=policy.shared, certificate=policy.certificate)
     # Tenants can edit an operator's object, and pic takes back what it has switched off itself.
-    is_meant = policy.enabled or (live.pangolin_id and not live.suspended)
+    is_meant = policy.enabled or live.is_disabled_by_others
     return policy if is_meant else replace(policy, enabled=True)
 
 

@@ -2,17 +2,15 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import replace
 from functools import cached_property
 from operator import attrgetter
 
 from pic.core import wording
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
-from pic.model.backends import Backend
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Resource, Spec, TunnelRef
+from pic.model.plan import LiveResource, Resource, TunnelRef
 from pic.model.register import HostEntry
 from pic.planning.ownership.memory import USABLE, Memory, OwnerKind
 
@@ -234,15 +232,6 @@ def _by_key(by_host: Mapping[str, list[LiveResource]]) -> tuple[LiveResource, ..
     return tuple(sorted(lives, key=_KEY))
 
 
-def declared_tunnel(live: LiveResource) -> TunnelRef | None:
-    """Return the tunnel of a live object as pic has declared it; None if pic has not."""
-    owned, tunnel = live.owned, live.spec.tunnel
-    # None if the API server recorded no owners, empty for an object that pic takes over.
-    if not owned or "tunnelRef.namespace" in owned:
-        return tunnel
-    return TunnelRef(tunnel.name) if tunnel and "tunnelRef" in owned else None
-
-
 def live_form(live: LiveResource) -> Resource:
     """Return the resource that declares a live object exactly as it is."""
     return Resource(
@@ -251,44 +240,10 @@ def live_form(live: LiveResource) -> Resource:
         name=live.name,
         owners=live.owners,
         labels=live.labels,
-        spec=held_spec(live),
+        spec=live.held_spec,
         held=True,
         adopts=True,
     )
-
-
-def held_spec(live: LiveResource) -> Spec:
-    """Return the spec that keeps a live object as it is: the live fields that pic owns.
-
-    Defaults of the CRD are left out, and so is what other field managers wrote. To declare those
-    would make pic their owner.
-    """
-    spec, owned = live.spec, live.owned
-    spec = replace(spec, targets=tuple(map(_without_default, spec.targets)))
-    # None if the API server recorded no owners, empty for an object that pic takes over. In both
-    # cases pic declares all fields.
-    if not owned:
-        return spec
-    http = spec.http
-    return Spec(
-        enabled=spec.enabled if "enabled" in owned else None,
-        name=spec.name if "name" in owned else None,
-        protocol=spec.protocol if "protocol" in owned else None,
-        tunnel=declared_tunnel(live),
-        http=replace(
-            http,
-            domain_name=http.domain_name if "httpConfig.domainName" in owned else None,
-            subdomain=http.subdomain if "httpConfig.subdomain" in owned else None,
-            domain_id=http.domain_id if "httpConfig.domainId" in owned else None,
-        ),
-        targets=spec.targets if owned & {"targets", "target"} else (),
-        single=spec.single,
-    )
-
-
-def _without_default(target: Backend) -> Backend:
-    # The CRD sets a default priority on every target, also on the one of the whole host.
-    return target if target.path is not None else replace(target, priority=None, match=None)
 
 
 def repaired_label_notices(inventory: Inventory, plan: Sequence[Resource]) -> list[Notice]:

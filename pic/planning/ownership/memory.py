@@ -155,7 +155,7 @@ class Ownership:
         label = live.labels.get(names.STACK_LABEL)
         if label is not None:
             return self._of_stack(label, live.labels.get(names.STACK_ID_LABEL, ""))
-        return OwnerKind.STRIPPED if live.managed else self.without_manager(live)
+        return OwnerKind.STRIPPED if live.has_fields_of_pic else self.without_manager(live)
 
     def without_manager(self, live: LiveResource) -> OwnerKind:
         """Return who owns an object without a stack label, whatever its field managers are."""

@@ -7,9 +7,9 @@ from dataclasses import replace
 from itertools import groupby
 
 from pic.core.text import table, visible
+from pic.model.plan import FieldChange
 from pic.model.register import GoneBy
 from pic.model.serialise import Json
-from pic.planning.changes import FieldChange
 from pic.planning.explain.past import AFTER_GAP, REASONS, Deployment, Happening, HostHistory, What
 from pic.report.plans import ingress_words, text
 

@@ -8,9 +8,9 @@ from pic.model.access import LOCKS, NAMES
 from pic.model.backends import UNKNOWN_PORT, Backend
 from pic.model.ingress import Owner, services_at
 from pic.model.pass_through import OPTIONS
-from pic.model.plan import LiveResource, Resource
+from pic.model.plan import FieldChange, LiveResource, Resource
 from pic.model.policy import AccessLevel
-from pic.planning.changes import FieldChange, Update
+from pic.planning.changes import Update
 from pic.report.layout import groups
 from pic.report.plans import tables
 

@@ -11,6 +11,7 @@ from pic.model.access import LOCKS, NAMES
 from pic.model.backends import Backend
 from pic.model.notices import Notice
 from pic.model.plan import (
+    FieldChange,
     LiveResource,
     Plan,
     Record,
@@ -19,7 +20,7 @@ from pic.model.plan import (
 )
 from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
-from pic.planning.changes import FieldChange, Update
+from pic.planning.changes import Update
 from pic.planning.ownership import unconfirmed_writes
 from pic.report.layout import groups
 from pic.report.layout.sections import Column, Row, Section

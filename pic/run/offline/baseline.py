@@ -2,15 +2,13 @@
 
 from dataclasses import replace
 
-from pic.model import names
 from pic.model.notices import Ending, acknowledging
-from pic.model.plan import LiveRecord, LiveResource, Plan, Resource, Snapshot
+from pic.model.plan import LiveRecord, Plan, Snapshot
 from pic.model.register import Register, RegisterStatus
-from pic.model.resource_id import ResourceId
 from pic.planning.decision_log import FullDecisionLog
 from pic.run import plan_steps
 from pic.run.stack_config import StackConfig
-from pic.settings.parse import Settings
+from pic.targets import registry
 
 
 class Baseline:
@@ -44,13 +42,15 @@ class Baseline:
     def deployed_in(self, config: StackConfig, snapshot: Snapshot) -> Snapshot:
         """Return a snapshot of files in which the base's hosts, records and register are live."""
         register = replace(self.plan.register or Register(), status=RegisterStatus.READ)
-        numbered = enumerate(self.plan.resources, 1)
-        hosts = [_as_live(resource, number, self._settings) for number, resource in numbered]
-        objects = tuple(it for it in hosts if not it.pangolin_id)
+        hosts = [
+            registry.of_hosts(self._settings).as_deployed(resource, number, self._settings)
+            for number, resource in enumerate(self.plan.resources, 1)
+        ]
+        objects = tuple(it for it in hosts if not it.is_observed)
         snapshot = replace(snapshot, live=objects, registers={config.label: register})
         # A target forgets what it has not read itself, so its contents are added afterwards.
         snapshot = plan_steps.with_ownership(config, snapshot)
-        live = (*snapshot.live, *(it for it in hosts if it.pangolin_id))
+        live = (*snapshot.live, *(it for it in hosts if it.is_observed))
         records = None
         if config.settings.capabilities.records or self.plan.records:
             records = tuple(LiveRecord(it.host, it.ip, ours=True) for it in self.plan.records)
@@ -61,22 +61,3 @@ def _hosts_with_ending(plan: Plan, *endings: Ending) -> set[str]:
     """Return the hosts whose planning had one of the given results, such as refused or held."""
     fates = (fate for source in plan.sources for fate in source.hosts)
     return {it.host for it in fates if it.host and it.ending in endings}
-
-
-def _as_live(resource: Resource, number: int, settings: Settings) -> LiveResource:
-    """Return a planned resource as pic would read it back after a deployment.
-
-    `number` is a made-up id, which is unique within the baseline.
-    """
-    live = LiveResource(
-        *resource.key, str(number), resource.host, resource.labels, spec=resource.spec
-    )
-    if not settings.capabilities.direct:
-        owners = resource.owners if settings.owner_references else ()
-        return replace(live, owners=owners, managed=True)
-    # Pangolin stores no owners. A deployment finds the source of a host again, but no Gateway.
-    if resource.labels.get(names.KIND_LABEL) == names.GATEWAY:
-        live = replace(live, labels={**live.labels, names.UID_LABEL: ""})
-    if resource.spec.access.private:
-        return replace(live, pangolin_id=ResourceId.of_private(number))
-    return replace(live, pangolin_id=ResourceId(number))

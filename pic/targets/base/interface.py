@@ -15,7 +15,7 @@ from pic.backend.state import StackState, StateResource
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw
-from pic.model.plan import LiveRecord, Plan, Resource, Snapshot
+from pic.model.plan import LiveRecord, LiveResource, Plan, Resource, Snapshot
 from pic.model.published import HostReading, PublicResource, Published, Question
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
@@ -364,6 +364,10 @@ class Target(ABC):
         """Return what a deployment declared for a host; a target of hosts overrides this."""
         del entry, published
         raise MalformedError(f"{self.name} has no host {host}")
+
+    def as_deployed(self, resource: Resource, number: int, settings: Settings) -> LiveResource:
+        """Return the live host that deploying a resource would leave. `number` becomes its id."""
+        raise NotImplementedError
 
     def remember(self, host: str, entry: StateResource, published: Published) -> HostEntry:
         """Return the same as an entry of the register."""

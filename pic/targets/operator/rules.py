@@ -23,6 +23,7 @@ from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel,
 from pic.planning.problems import Problem, ProblemError
 from pic.settings.kinds import ORGANIZATION, TUNNEL, tunnel_search
 from pic.settings.parse import Settings
+from pic.snapshot.operator_object import OperatorObject
 
 
 class TunnelError(ProblemError):
@@ -262,7 +263,7 @@ def edit_notices(live: Sequence[LiveResource], planned: Sequence[Resource]) -> I
         live: The live objects.
         planned: What pic declares, after the guard has judged it: it keeps what is held.
     """
-    edited = {it.key: it for it in live if it.edits}
+    edited = {it.key: it for it in live if isinstance(it, OperatorObject) and it.edits}
     if not edited:
         return
     for resource in planned:
@@ -274,7 +275,7 @@ def edit_notices(live: Sequence[LiveResource], planned: Sequence[Resource]) -> I
                 yield Notice(Reason.EDITED_BY_HAND, about, message, resource.host)
 
 
-def _changes(live: LiveResource, resource: Resource) -> Iterator[str]:
+def _changes(live: OperatorObject, resource: Resource) -> Iterator[str]:
     new, old = serialise.spec(resource.spec), serialise.spec(live.spec)
     for manager, paths in live.edits.items():
         for path in paths:

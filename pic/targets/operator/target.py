@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from pic.backend.state import StateResource
 from pic.core import wording
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import Plan, Resource, Snapshot
+from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.published import Published
 from pic.model.register import HostEntry
 from pic.planning.desired import Desired
@@ -19,6 +19,7 @@ from pic.planning.plan import desired_hosts
 from pic.settings.kinds import BY_NAME, RESOURCE, watched_namespaces
 from pic.settings.parse import Settings, TargetName, Unpublish
 from pic.settings.permissions import Permission
+from pic.snapshot.operator_object import OperatorObject
 from pic.snapshot.pangolin import live_resource
 from pic.targets.base.interface import Declarations, StatusRequest, Target
 from pic.targets.operator import declaration, rules
@@ -73,7 +74,8 @@ class OperatorTarget(Target):
 
         if not request.objects:
             ours = Inventory(request.snapshot.live, request.memory).ours
-            report = status.sort_rows(status.object_row(live, {}) for live in ours)
+            objects = (it for it in ours if isinstance(it, OperatorObject))
+            report = status.sort_rows(status.object_row(live, {}) for live in objects)
         else:
             report = status.build_report(request.objects, request.memory.ownership)
         return iter(report.rows)
@@ -122,6 +124,12 @@ class OperatorTarget(Target):
         """Return the object as it was declared."""
         del host, published
         return live_form(live_resource(entry.inputs))
+
+    def as_deployed(self, resource: Resource, number: int, settings: Settings) -> LiveResource:
+        """Return the object that pic would apply."""
+        owners = resource.owners if settings.owner_references else ()
+        place = *resource.key, str(number), resource.host
+        return OperatorObject(*place, resource.labels, owners, resource.spec, managed=True)
 
     def remember(self, host: str, entry: StateResource, published: Published) -> HostEntry:
         """Return the object as the register would have it, with its Ingresses."""

@@ -21,7 +21,6 @@ from pic.model.ports import Port
 from pic.model.published import Published
 from pic.model.resource_id import NO_ID, ResourceId
 from pic.model.secrets import Stamp
-from pic.planning.changes import differences
 from pic.planning.sources.locks import Secrets
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
@@ -29,6 +28,7 @@ from pic.targets.base.interface import Declaration, Declarations, Provider
 from pic.targets.pangolin_api import access, sites
 from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.client.model import Wanted
+from pic.targets.pangolin_api.host import renamed
 from pic.targets.pangolin_api.provider import inputs
 from pic.targets.pangolin_api.provider.resource import KEEPS_LOCKS, UNREAD
 
@@ -62,7 +62,7 @@ def _switches(resource: Resource, live: LiveResource) -> bool:
     """Say whether access and targets change together, so that the provider has to pause."""
     if not live.routing.is_read:
         return False
-    paths = (field.path for field in differences(resource, live))
+    paths = (field.path for field in live.differences(resource))
     return len({path.startswith(("spec.targets", "spec.tunnelRef")) for path in paths}) == 2
 
 
@@ -123,7 +123,7 @@ def _declaration(
             kind=FailureClass.TEMPORARY,
         )
     wanted = _wanted(resource, rows, live)
-    if live and live.renamed and (resource.leaves or resource.keeps_rename):
+    if live and renamed(live) and (resource.leaves or resource.keeps_rename):
         wanted = _as_renamed(wanted, rows.published, live)
     properties = {**inputs.encode(wanted), OBJECT: "/".join(resource.key)}
     if routing.why:

@@ -25,6 +25,7 @@ from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 from pic.targets.pangolin_api import owners, specs
 from pic.targets.pangolin_api.client import naming
+from pic.targets.pangolin_api.host import PangolinHost
 from pic.targets.pangolin_api.rules import is_usual
 
 # How the niceId of a resource begins that a stack of pic made.
@@ -123,7 +124,7 @@ def of_row(
     labels: Mapping[str, str],
     *,
     offered: bool = False,
-) -> LiveResource:
+) -> PangolinHost:
     """Return a resource as the object of a register's entry."""
     reading, detail = published.readings.get(row.id), published.detail(row.id)
     unread = reading.problem if reading else ""
@@ -138,7 +139,7 @@ def of_row(
         routing = Knowledge(Basis.READ, read_at)
     elif unread:
         routing = access
-    return LiveResource(
+    return PangolinHost(
         namespace=entry.namespace,
         name=entry.name,
         uid=str(row.id),
@@ -278,7 +279,7 @@ class _Conversion:
         entry: HostEntry,
         stack: str,
         ingresses: Mapping[tuple[str, str], Ingress],
-    ) -> LiveResource:
+    ) -> PangolinHost:
         kind, _, name = entry.source.partition("/")
         ingress = ingresses.get(names.source_key(kind, entry.namespace, name))
         owner = Owner(entry.namespace, name, ingress.uid if ingress else "", kind or names.INGRESS)
@@ -294,7 +295,7 @@ class _Conversion:
         labels = {names.STACK_LABEL: row.nice_id} if is_stack else {}
         if other_id := self._other_id(row):
             labels[names.STACK_ID_LABEL] = other_id
-        return LiveResource(
+        return PangolinHost(
             "",
             row.nice_id,
             str(row.id),
@@ -315,7 +316,7 @@ def _twins(rows: Sequence[PublicResource]) -> Mapping[str, list[PublicResource]]
     return twins
 
 
-def _with_twin(live: LiveResource, twin: PublicResource) -> LiveResource:
+def _with_twin(live: PangolinHost, twin: PublicResource) -> PangolinHost:
     """Note that the proxy looks access up by the host, and may find that of another resource."""
     why = f"the resource {twin.name!r} ({twin.nice_id}) has the same host, and may decide instead"
     return replace(live, twin=why, found=live.policy.failing({Part.RULES: why, Part.BLOCKED: why}))

@@ -22,6 +22,7 @@ from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.planning.problems import Problem
 from pic.targets.pangolin_api import members
 from pic.targets.pangolin_api.client import naming
+from pic.targets.pangolin_api.host import renamed
 
 OFFLINE = "offline"
 _MOST_NAMES = 10
@@ -238,7 +239,7 @@ def is_usual(row: PublicResource) -> bool:
 
 def hindrance(row: PublicResource, snapshot: Snapshot) -> str:
     """Return why `pic:takeOver` cannot take a resource, with the remedy; empty if it can."""
-    if any(it.renamed and it.host == row.host for it in snapshot.live):
+    if any(renamed(it) and it.host == row.host for it in snapshot.live):
         return "pic has a resource for the host under another name. Delete one in the dashboard"
     if sum(it.host == row.host for it in (snapshot.published or Published()).resources) > 1:
         return "several resources have the host. Delete the others in Pangolin's dashboard"

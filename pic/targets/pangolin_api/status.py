@@ -12,6 +12,7 @@ from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.paths import served_path
 from pic.targets.base.interface import StatusRequest
 from pic.targets.pangolin_api import forwarding, rules
+from pic.targets.pangolin_api.host import renamed
 from pic.targets.pangolin_api.live import UNLISTED
 from pic.targets.pangolin_api.sites import site_name
 
@@ -75,8 +76,8 @@ def _problems(live: LiveResource, row: PublicResource, planned: Spec) -> Iterato
             " pangolin.ingress.k8s.io/block-access"
         )
         yield replace(problem, advice=advice)
-    if live.renamed:
-        yield _error(f"someone has moved it to {live.renamed}").cured_by(Deploy())
+    if renamed(live):
+        yield _error(f"someone has moved it to {renamed(live)}").cured_by(Deploy())
     if not row.ssl and not row.private and not row.port:
         yield _error("HTTPS is switched off in Pangolin", "Switch it on in the dashboard")
     if live.policy.shared:

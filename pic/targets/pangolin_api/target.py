@@ -10,8 +10,9 @@ from pic.core import wording
 from pic.core.errors import PangolinError
 from pic.core.json_values import Raw
 from pic.core.remedies import Init
+from pic.model import names
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import Plan, Resource, Snapshot, Unanswered
+from pic.model.plan import LiveResource, Plan, Resource, Snapshot, Unanswered
 from pic.model.published import Known, PublicResource, Published
 from pic.model.resource_id import ResourceId
 from pic.planning import detail_levels
@@ -57,6 +58,7 @@ from pic.targets.pangolin_api.client.connection import api_key
 from pic.targets.pangolin_api.client.openapi import Dialect
 from pic.targets.pangolin_api.client.reading import Reader
 from pic.targets.pangolin_api.hooks import HOOKS
+from pic.targets.pangolin_api.host import PangolinHost
 from pic.targets.pangolin_api.provider.resource import differences
 
 if TYPE_CHECKING:
@@ -263,6 +265,18 @@ class PangolinApi(Target):
         """Add the hosts that may pause for the caches, so that they keep no other waiting."""
         del plan
         return usual + len(changes.updated)
+
+    def as_deployed(self, resource: Resource, number: int, settings: Settings) -> LiveResource:
+        """Return the resource as pic would read it back."""
+        del settings
+        labels, made = resource.labels, ResourceId(number)
+        # Pangolin stores no owners. A deployment finds the source of a host again, but no Gateway.
+        if labels.get(names.KIND_LABEL) == names.GATEWAY:
+            labels = {**labels, names.UID_LABEL: ""}
+        if resource.spec.access.private:
+            made = ResourceId.of_private(number)
+        place = *resource.key, str(number), resource.host
+        return PangolinHost(*place, labels, spec=resource.spec, pangolin_id=made)
 
     def decode(self, host: str, entry: StateResource, published: Published | None) -> Resource:
         """Return the host as it was declared."""

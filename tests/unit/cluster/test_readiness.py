@@ -6,6 +6,7 @@ from pic.cluster import readiness
 from pic.cluster.readiness import ReadyState
 from pic.model.backends import Backend
 from pic.model.plan import LiveResource, Spec
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.wording import says
 
 API = Backend("api.prod.svc.cluster.local", 80, "http", "^/api(/|$)", "regex", 110)
@@ -16,7 +17,7 @@ READY = (ReadyState.READY, "")
 
 def live(*targets: Backend, host: str = "app.example.com") -> LiveResource:
     spec = Spec(targets=targets)
-    return LiveResource("prod", "app", "u", host, spec=spec, generation=3, status="Ready")
+    return OperatorObject("prod", "app", "u", host, spec=spec, generation=3, status="Ready")
 
 
 def counted(count: int | None) -> dict[str, object]:

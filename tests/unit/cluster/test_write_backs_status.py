@@ -7,8 +7,9 @@ import pytest
 from pic.cluster.write_backs import IngressAddress, stale_addresses
 from pic.model.access import Access
 from pic.model.ingress import Ingress, Owner, Rule
-from pic.model.plan import LiveResource, Plan, Resource, Snapshot, Spec
+from pic.model.plan import Plan, Resource, Snapshot, Spec
 from pic.settings.parse import Settings, TargetName
+from pic.snapshot.operator_object import OperatorObject
 
 NAME, IP = "pangolin.example.com", "192.0.2.1"
 A, B = "a.example.com", "b.example.com"
@@ -18,7 +19,7 @@ WEB = replace(NEW, addresses=(NAME,), has_own_address=True)
 OWNERS = (Owner("prod", "web", "uid-web"),)
 PUBLIC = Resource(A, "prod", "a", OWNERS, {}, Spec())
 PRIVATE = Resource(B, "prod", "b", OWNERS, {}, Spec(access=Access(private=True)))
-LIVE = LiveResource("prod", "a", "uid-a", A, owners=OWNERS)
+LIVE = OperatorObject("prod", "a", "uid-a", A, owners=OWNERS)
 
 
 def written(ingress, *planned, settings=ON, live=(), removed=(), unsure=()) -> list[str]:
@@ -54,7 +55,7 @@ def test_a_host_that_is_only_imported_for_its_deletion_gives_no_address() -> Non
 
 
 def test_the_address_stays_while_another_stack_serves_the_host() -> None:
-    assert written(WEB, live=[LiveResource("", "a", "1", A)]) == []
+    assert written(WEB, live=[OperatorObject("", "a", "1", A)]) == []
 
 
 def test_an_ingress_loses_the_address_if_its_host_goes_on_for_another_one() -> None:

@@ -7,8 +7,7 @@ from pic.engine import drift
 from pic.engine.drift import Drift, DriftedObject, DriftedRecord, DriftKind
 from pic.model.ingress import Deletion
 from pic.model.names import STACK_LABEL
-from pic.model.plan import LiveRecord, LiveResource
-from pic.planning.changes import FieldChange
+from pic.model.plan import FieldChange, LiveRecord, LiveResource
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from tests.support.deployed import (
     CLUSTER,

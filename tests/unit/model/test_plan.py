@@ -1,14 +1,11 @@
 """The names that the values of a plan have in Pulumi."""
 
-from dataclasses import replace
-
 import pytest
 
 from pic.model import serialise
 from pic.model.notices import Notice, Reason
 from pic.model.plan import RECORD_TYPE, LiveRecord, Record, record_id
-from pic.model.resource_id import ResourceId
-from tests.support.tenants import live
+from tests.support.tenants import in_pangolin, live
 
 
 def test_the_type_of_a_record_is_the_one_that_existing_states_hold() -> None:
@@ -24,7 +21,7 @@ def test_a_planned_and_a_live_record_of_a_host_and_family_have_one_id(
 
 
 def test_a_text_names_the_host_of_a_resource_without_an_object_and_json_keeps_its_key():
-    resource = replace(live("a.example.com"), pangolin_id=ResourceId(7))
+    resource = in_pangolin(live("a.example.com"))
     notice = Notice(Reason.HELD, resource.about, "")
 
     assert "a.example.com" in notice.about.title

@@ -6,9 +6,19 @@ from dataclasses import replace
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.names import NAME_LABEL, NAMESPACE_LABEL, STACK_LABEL, UID_LABEL
-from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Snapshot, Spec, TunnelRef
-from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening, between
+from pic.model.plan import (
+    FieldChange,
+    HttpConfig,
+    LiveResource,
+    Plan,
+    Resource,
+    Snapshot,
+    Spec,
+    TunnelRef,
+)
+from pic.planning.changes import Changes, Move, Update, Weakening, between
 from pic.planning.ownership.memory import Ownership
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.memories import forgetful
 
 STACK = "pic.prod"
@@ -50,7 +60,7 @@ def live(
 ) -> LiveResource:
     owner = Owner(namespace, "web", "uid-1")
     live_spec = spec(host, sso=sso, block=block)
-    return LiveResource(
+    return OperatorObject(
         namespace, f"pic-{host}", f"uid-of-{host}", host, labels(owner), (owner,), live_spec
     )
 

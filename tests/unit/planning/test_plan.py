@@ -6,6 +6,7 @@ from pic.model.names import label_value, labels, object_name
 from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Snapshot, Spec, TunnelRef
 from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import Settings, TargetName
+from pic.snapshot.operator_object import OperatorObject
 from pic.targets.registry import build_plan
 
 HOST = "app.example.com"
@@ -39,7 +40,7 @@ def resource(name: str, stack: str, *, adopts: bool) -> Resource:
 
 
 def live(name: str, host: str = HOST) -> LiveResource:
-    return LiveResource("prod", name, "u", host, labels("pic.prod", "prod", "web", "uid-1"))
+    return OperatorObject("prod", name, "u", host, labels("pic.prod", "prod", "web", "uid-1"))
 
 
 def planned(*objects: LiveResource, stack: str = "pic.prod") -> Plan:

@@ -17,6 +17,7 @@ from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources import deletions
 from pic.settings.parse import Settings, TargetName
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.memories import forgetful
 from tests.support.unworded import sentences, unworded
 from tests.support.wording import says
@@ -31,7 +32,7 @@ A, B = "a.example.com", "b.example.com"
 def live(host: str, namespace: str = "prod", *, going: Deletion | None = GOING) -> LiveResource:
     labels = {STACK_LABEL: STACK}
     owners = (Owner(namespace, "web", "uid-1"),)
-    return LiveResource(
+    return OperatorObject(
         namespace, f"pic-{host}", f"uid-of-{host}", host, labels, owners, going=going
     )
 

@@ -15,6 +15,7 @@ from pic.model.register import GoneBy, HostEntry
 from pic.planning.changes import between
 from pic.planning.ownership.memory import USABLE, recall
 from pic.settings.parse import Settings
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.examples import SCALE
 from tests.support.memories import OURS, entry
 from tests.support.strategies import FEW
@@ -179,7 +180,7 @@ def deployed(world: Snapshot, first: Plan, settings: Settings) -> Snapshot:
 
 
 def made(resource: Resource) -> LiveResource:
-    return LiveResource(
+    return OperatorObject(
         resource.namespace,
         resource.name,
         f"uid-of-{resource.name}",

@@ -6,9 +6,8 @@ import pytest
 
 from pic.model.names import STACK_LABEL
 from pic.model.notices import Reason
-from pic.model.resource_id import ResourceId
 from tests.support.memories import entry, register
-from tests.support.tenants import STACK, cluster, ingress, live, plan
+from tests.support.tenants import STACK, cluster, in_pangolin, ingress, live, plan
 from tests.support.wording import says
 
 A, OLD = "a.example.com", "pic.old"
@@ -31,7 +30,7 @@ def test_an_object_with_our_id_and_another_name_leads_to_the_setting():
 
 
 def test_in_pangolin_the_register_tells_the_earlier_name():
-    row = replace(live(A), labels={STACK_LABEL: "pic-0123-a"}, pangolin_id=ResourceId(7))
+    row = in_pangolin(live(A), labels={STACK_LABEL: "pic-0123-a"})
 
     assert says(conflict(row, **{OLD: register([entry(A)])}), *WAY)
     assert "adoptFrom" not in conflict(row)

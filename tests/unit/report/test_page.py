@@ -9,13 +9,14 @@ from hypothesis import strategies as st
 
 from pic.core.text import visible
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Plan
+from pic.model.plan import Plan
 from pic.planning.changes import Changes
 from pic.planning.explain.past import Happening, HostHistory, What
 from pic.planning.guard.refusals import Refusal
 from pic.report import page
 from pic.report.explain.exposure import Concern, ExposureReport, HostRow, HostState
 from pic.report.plans.review import StackRef, build
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.outline import Outline
 from tests.support.wording import says
 
@@ -113,7 +114,7 @@ def test_a_refusal_that_cannot_be_acknowledged_says_so() -> None:
 
 
 def test_a_review_has_every_change() -> None:
-    removed = tuple(LiveResource("prod", f"pic-{number}", "uid", "") for number in range(5000))
+    removed = tuple(OperatorObject("prod", f"pic-{number}", "uid", "") for number in range(5000))
     changes = Changes("pic.prod", "cluster-1", removed=removed)
     review = build(StackRef("pic", "prod"), Plan(), changes)
 

@@ -8,6 +8,7 @@ import pytest
 
 from pic.model.notices import Held, Notice, Reason, Ref, Verdict
 from pic.model.plan import (
+    FieldChange,
     HttpConfig,
     LiveRecord,
     LiveResource,
@@ -18,15 +19,7 @@ from pic.model.plan import (
     Resource,
     Spec,
 )
-from pic.planning.changes import (
-    Changes,
-    FieldChange,
-    Move,
-    RecordChanges,
-    RecordUpdate,
-    Update,
-    Weakening,
-)
+from pic.planning.changes import Changes, Move, RecordChanges, RecordUpdate, Update, Weakening
 from pic.planning.guard.refusals import Refusal
 from pic.report import page
 from pic.report.layout import groups
@@ -35,6 +28,7 @@ from pic.report.plans import review as reviews
 from pic.report.plans import text as text_report
 from pic.report.plans.review import Review, StackRef, build
 from pic.report.plans.text import View
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.wording import says
 
 PROD = StackRef("pic", "prod")
@@ -46,7 +40,7 @@ def resource(host: str, namespace: str = "prod", *, login: bool = True) -> Resou
 
 
 def live(host: str) -> LiveResource:
-    return LiveResource("prod", f"pic-{host}", "uid", host, spec=Spec(http=HttpConfig(sso=True)))
+    return OperatorObject("prod", f"pic-{host}", "uid", host, spec=Spec(http=HttpConfig(sso=True)))
 
 
 def everything() -> Review:

@@ -10,6 +10,7 @@ from pic.planning.changes import Changes
 from pic.report.plans import change_rows, comment_lists, review
 from pic.report.plans import text as text_report
 from pic.report.plans.review import Review, StackRef
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.wording import says
 
 ADDED, CHANGED, REMOVED = OutsideChange
@@ -17,7 +18,7 @@ NONE = Changes("pic.prod", "")
 
 
 def live(host: str, http: HttpConfig) -> LiveResource:
-    return LiveResource("prod", "raw", "", host, spec=Spec(http=http))
+    return OperatorObject("prod", "raw", "", host, spec=Spec(http=http))
 
 
 PUBLIC, BLOCKED = live("a.org", HttpConfig()), live("a.org", HttpConfig(block_access=True))

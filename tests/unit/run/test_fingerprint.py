@@ -3,9 +3,10 @@
 from dataclasses import replace
 
 from pic.model.ingress import Owner
-from pic.model.plan import LiveResource, Plan, Record
+from pic.model.plan import Plan, Record
 from pic.run import fingerprint
 from pic.settings.parse import PiholeApi, Settings, TargetName
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.deployed import CLUSTER, A, make_situation, wanted
 
 OWNER = Owner("lab", "web", "uid-web")
@@ -49,7 +50,7 @@ def test_the_conditions_name_pihole_only_if_it_is_a_target() -> None:
 
 
 def test_the_digest_depends_on_what_is_being_deleted() -> None:
-    first, second = (LiveResource("prod", name, "uid", A) for name in ("a", "b"))
+    first, second = (OperatorObject("prod", name, "uid", A) for name in ("a", "b"))
 
     digests = {fingerprint.digest(HOST, Settings(), going) for going in ((), (first,), (second,))}
 

@@ -5,9 +5,10 @@ from dataclasses import replace
 from pic.core.json_values import Raw
 from pic.model.ingress import Deletion, Ingress, Namespace, Service
 from pic.model.names import STACK_LABEL, derived_uid
-from pic.model.plan import LiveResource, Snapshot, Unreadable
+from pic.model.plan import Snapshot, Unreadable
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.operator_object import OperatorObject
 from pic.snapshot.pangolin import SCHEMA_TARGET, SCHEMA_TARGETS
 from tests.support.wording import says
 
@@ -102,8 +103,8 @@ def test_everything_in_a_namespace_that_is_being_deleted_is_being_deleted_too() 
         ingresses=(Ingress("old", "x", "u", going=Deletion(since)), Ingress("new", "x", "u")),
         namespaces=(Namespace("old", going=Deletion(since)),),
         live=(
-            LiveResource("old", "x", "u", "", going=Deletion(since)),
-            LiveResource("old", "x", "u", "", going=Deletion(since, ("example.org/x",))),
+            OperatorObject("old", "x", "u", "", going=Deletion(since)),
+            OperatorObject("old", "x", "u", "", going=Deletion(since, ("example.org/x",))),
         ),
         now=since,
     )

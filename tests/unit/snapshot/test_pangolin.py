@@ -10,8 +10,9 @@ from pic.core.json_values import Raw
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.operators import Schema
-from pic.model.plan import HttpConfig, LiveResource, Spec, TunnelRef
+from pic.model.plan import HttpConfig, Spec, TunnelRef
 from pic.snapshot import pangolin
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.wording import says
 
 CRDS = Path(__file__).parents[3] / "dev" / "crds"
@@ -77,7 +78,7 @@ def test_every_field_of_a_resource_is_parsed() -> None:
         "status": {"status": "Ready", "fullDomain": "other.example.com"},
     }
 
-    assert pangolin.live_resource(body) == LiveResource(
+    assert pangolin.live_resource(body) == OperatorObject(
         namespace="prod",
         name="pic-x",
         uid="uid-9",

@@ -10,7 +10,6 @@ from pic.core.errors import TargetError
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.operators import Organization, Schema
 from pic.model.plan import TunnelRef, Unanswered
-from pic.model.resource_id import ResourceId
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.plan import desired_hosts
@@ -24,7 +23,7 @@ from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry
 from pic.targets.base.interface import Declaration, Declarations, Provider, Target
 from tests.support.memories import entry
-from tests.support.tenants import cluster, ingress, live, settled
+from tests.support.tenants import cluster, in_pangolin, ingress, live, settled
 from tests.support.wording import says
 
 HOST, NEW = "a.example.com", "new.example.com"
@@ -64,7 +63,7 @@ class Relay(Target):
     def observe(self, snapshot, _memory, _settings):
         if self.name in snapshot.unread:
             return snapshot
-        host = replace(live(HOST, sso=True, owned=False, tunnel=TUNNEL), pangolin_id=ResourceId(1))
+        host = in_pangolin(live(HOST, sso=True, owned=False, tunnel=TUNNEL))
         return replace(snapshot, live=(host,))
 
     def plan(self, request, notices):

@@ -10,10 +10,10 @@ import pytest
 from pic.backend.state import StackState, StateResource
 from pic.cluster.listing import PANGOLIN
 from pic.model.ingress import Deletion
-from pic.model.plan import LiveResource
 from pic.model.register import GoneBy, timestamp
 from pic.run import fingerprint
 from pic.settings.parse import Settings
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.api import (
     CLUSTER,
     REGISTER,
@@ -79,7 +79,7 @@ def test_20_up_tells_what_is_still_being_deleted_when_it_has_nothing_to_do(
     fill_cluster(api, [], going())
     api.set_objects(REGISTER, *register_after_it_went())
     situation = make_situation((), (), Settings(cluster_id=CLUSTER))
-    kept = LiveResource("prod", NAME, "old", HOST, going=Deletion())
+    kept = OperatorObject("prod", NAME, "old", HOST, going=Deletion())
     digest = fingerprint.digest(situation.plan, situation.settings, (kept,))
     engine = FakeEngine(root, {**outputs_of(situation, cluster=CLUSTER), "digest": digest})
     engines(engine)

@@ -10,6 +10,7 @@ from pic.model.plan import LiveRecord, LiveResource, Resource, Spec
 from pic.planning.changes import Changes, Move, RecordChanges, Weakening
 from pic.planning.guard import refusals as guard
 from pic.settings.parse import Settings
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.wording import says
 
 DEFAULT = Settings()
@@ -17,7 +18,7 @@ UNCHANGED = Changes("pic.prod", "cluster-1")
 
 
 def live(number: int) -> LiveResource:
-    return LiveResource("prod", f"pic-{number}", f"uid-{number}", f"h{number}.example.com")
+    return OperatorObject("prod", f"pic-{number}", f"uid-{number}", f"h{number}.example.com")
 
 
 def lives(count: int) -> tuple[LiveResource, ...]:

@@ -12,13 +12,14 @@ from pic.core.errors import RefusedError
 from pic.model import bucket_data, names
 from pic.model.access import Access, AccessRule
 from pic.model.ingress import Owner
-from pic.model.plan import HttpConfig, LiveResource, Plan, Record, Resource, Snapshot, Spec
+from pic.model.plan import HttpConfig, Plan, Record, Resource, Snapshot, Spec
 from pic.model.register import bucket_of
 from pic.planning import plan as planning
 from pic.planning.guard import register_capacity
 from pic.planning.ownership.memory import PlanRequest, recall
 from pic.settings.parse import Settings
 from pic.snapshot import register as stored_form
+from pic.snapshot.operator_object import OperatorObject
 from pic.targets.base import register as declaring
 from tests.support.api import ingress
 from tests.support.memories import CLUSTER, NOW, OURS, STACK_ID, entry, register
@@ -67,7 +68,7 @@ class Asking:
 
 def planned(resources, before=None, records=()):
     live = tuple(
-        LiveResource(
+        OperatorObject(
             namespace=it.namespace,
             name=it.name,
             uid=it.host,

@@ -4,7 +4,7 @@ from pic.model.ingress import Ingress, Rule
 from pic.model.names import NAME_LABEL, STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.operators import Tunnel
-from pic.model.plan import LiveResource, Snapshot, Spec, TunnelRef, Unreadable
+from pic.model.plan import Snapshot, Spec, TunnelRef, Unreadable
 from pic.planning.decision_log import DecisionLog
 from pic.planning.hosts.claims import Claim, ClaimReader, Contest
 from pic.planning.hosts.contests import settle
@@ -14,6 +14,7 @@ from pic.planning.ownership.memory import Ownership
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.selection import Selected
 from pic.settings.parse import Settings
+from pic.snapshot.operator_object import OperatorObject
 from pic.targets.operator.rules import OperatorRules
 from tests.support.memories import forgetful
 from tests.support.unworded import sentences, unworded
@@ -59,7 +60,7 @@ def test_the_loser_of_a_contest_gets_a_warning() -> None:
 
 
 def test_an_incumbent_counts_only_while_its_namespace_claims_the_host() -> None:
-    live = LiveResource("test", "x", "u", "a.example", {STACK_LABEL: "pic.prod"})
+    live = OperatorObject("test", "x", "u", "a.example", {STACK_LABEL: "pic.prod"})
     web = claim("a.example", "prod", "web")
 
     contests = list(settle([web], Inventory([live], MEMORY), MEMORY, NoticeLog()))
@@ -77,7 +78,7 @@ def test_only_an_ingress_has_claims() -> None:
 def test_a_host_that_annotations_make_too_long_keeps_no_tunnel() -> None:
     ref = TunnelRef("edge", "net")
     labels = {STACK_LABEL: "pic.prod", NAME_LABEL: "web"}
-    live = LiveResource("prod", "x", "u", "a.example.com", labels, spec=Spec(tunnel=ref))
+    live = OperatorObject("prod", "x", "u", "a.example.com", labels, spec=Spec(tunnel=ref))
     snapshot = Snapshot("cluster-1", tunnels=(Tunnel("net", "edge", status="Ready"),))
     inventory, notices = Inventory([live], MEMORY), DecisionLog()
     claims = ClaimReader(OperatorRules(snapshot, Settings()), inventory, Settings(), notices)

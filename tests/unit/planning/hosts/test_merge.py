@@ -1,10 +1,10 @@
 """Tests what a held resource declares."""
 
 from pic.model.backends import Backend
-from pic.model.plan import HttpConfig, LiveResource, Spec, TunnelRef
+from pic.model.plan import HttpConfig, Spec, TunnelRef
 from pic.model.reasons import Fate
 from pic.planning.hosts.merge import DELETING, HOLDING
-from pic.planning.ownership.inventory import held_spec
+from pic.snapshot.operator_object import OperatorObject
 
 SPEC = Spec(
     enabled=True,
@@ -21,11 +21,11 @@ TARGETS = (Backend("a", 80, "http", "^/a(/|$)", "regex", 106), Backend("b", 80, 
 
 
 def held(*owned: str, spec: Spec = SPEC) -> Spec:
-    return held_spec(LiveResource("prod", "x", "u", "h", spec=spec, owned=frozenset(owned)))
+    return OperatorObject("prod", "x", "u", "h", spec=spec, owned=frozenset(owned)).held_spec
 
 
 def test_without_managed_fields_everything_except_defaults_is_held() -> None:
-    unknown = LiveResource("prod", "x", "u", "h", spec=SPEC)
+    unknown = OperatorObject("prod", "x", "u", "h", spec=SPEC)
 
     expected = Spec(
         enabled=True,
@@ -35,7 +35,7 @@ def test_without_managed_fields_everything_except_defaults_is_held() -> None:
         http=HttpConfig("example.com", "app", sso=True, block_access=False),
         targets=TARGETS,
     )
-    assert held_spec(unknown) == expected
+    assert unknown.held_spec == expected
     assert held() == expected
 
 

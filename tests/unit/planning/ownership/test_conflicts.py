@@ -8,11 +8,12 @@ import pytest
 from pic.model.access import Access
 from pic.model.ingress import Deletion
 from pic.model.notices import Reason, Verdict
-from pic.model.plan import LiveRecord, LiveResource, Maker, Snapshot
+from pic.model.plan import LiveRecord, Maker, Snapshot
 from pic.model.register import Register, moment, timestamp
 from pic.planning.dns.requests import REGISTER, TARGET_IP
 from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import Settings, Tenants
+from pic.snapshot.operator_object import OperatorObject
 from pic.targets.registry import build_plan
 from tests.support.memories import CLUSTER, NOW, entry, register
 from tests.support.tenants import PIHOLE, ingress, places
@@ -55,7 +56,7 @@ class Stacks:
     def apply(self, name, plan):
         self.registers[f"pic.{name}"], self.records[name] = plan.register, plan.records
         self.objects[name] = [
-            LiveResource(it.namespace, it.name, "uid", it.host, it.labels, it.owners, it.spec)
+            OperatorObject(it.namespace, it.name, "uid", it.host, it.labels, it.owners, it.spec)
             for it in plan.resources
         ]
         return plan

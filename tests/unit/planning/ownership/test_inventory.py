@@ -15,6 +15,7 @@ from pic.model.names import (
 from pic.model.plan import LiveResource
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import OwnerKind, Ownership
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.memories import forgetful
 from tests.support.wording import says
 
@@ -34,7 +35,7 @@ def live(
     host: str = HOST,
     managed: bool = False,
 ) -> LiveResource:
-    return LiveResource("prod", name, "uid-9", host, labels or {}, managed=managed)
+    return OperatorObject("prod", name, "uid-9", host, labels or {}, managed=managed)
 
 
 def test_objects_are_found_by_host_sorted_by_name() -> None:
@@ -59,7 +60,7 @@ def test_objects_are_found_by_host_sorted_by_name() -> None:
 
 def test_objects_are_found_by_owner_reference_and_by_label() -> None:
     long = "i" * 80
-    referring = LiveResource(
+    referring = OperatorObject(
         "prod", "a", "u", HOST, {STACK_LABEL: "pic.prod"}, (Owner("prod", "web", "1"),)
     )
     labelled = live("b", {**STACK, NAME_LABEL: label_value(long)})

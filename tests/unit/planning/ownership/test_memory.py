@@ -20,6 +20,7 @@ from pic.model.register import (
 )
 from pic.planning.ownership.memory import Memory, OwnerKind, Ownership, recall
 from pic.settings.parse import Settings
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.memories import CLUSTER, NOW, OURS, STACK_ID, entry, register, remembering
 
 A, B = "a.example.com", "b.example.com"
@@ -37,7 +38,7 @@ def live(
 ) -> LiveResource:
     owners = (Owner(namespace, "web", "uid-1"),)
     all_labels = labels(stack, namespace, "web", "uid-1", stack_id)
-    return LiveResource(namespace, name, "uid-9", A, all_labels, owners)
+    return OperatorObject(namespace, name, "uid-9", A, all_labels, owners)
 
 
 USUAL = object_name("prod", "web", A)

@@ -18,6 +18,7 @@ from pic.model.names import (
 )
 from pic.model.plan import LiveResource
 from pic.planning.ownership.memory import OwnerKind, Ownership
+from pic.snapshot.operator_object import OperatorObject
 
 SEED = {UID_LABEL: "uid-1", NAME_LABEL: "web", NAMESPACE_LABEL: "prod"}
 STACK = {STACK_LABEL: "pic.prod"}
@@ -28,7 +29,7 @@ HOST = "a.example.com"
 
 
 def live(labels: Mapping[str, str] | None = None, *, managed: bool = False) -> LiveResource:
-    return LiveResource("prod", "x", "uid-9", HOST, labels or {}, managed=managed)
+    return OperatorObject("prod", "x", "uid-9", HOST, labels or {}, managed=managed)
 
 
 @pytest.mark.parametrize(
@@ -74,7 +75,7 @@ def test_06_stacks_of_one_name_are_told_apart_by_their_id(
 
 def written(owner: str = "web", uid: str = "uid-1", stack_id: str = "0a0a0a0a") -> LiveResource:
     """Return an object as pic writes it for an Ingress."""
-    return LiveResource(
+    return OperatorObject(
         "prod",
         object_name("prod", owner, HOST),
         "uid-9",

@@ -7,10 +7,18 @@ import pytest
 from pic.model.access import NO_ACCESS
 from pic.model.notices import Reason
 from pic.model.register import LastMove
-from pic.model.resource_id import ResourceId
 from pic.model.writes import Writes
 from tests.support.memories import entry
-from tests.support.tenants import STACK, cluster, deployed, ingress, live, plan, settled
+from tests.support.tenants import (
+    STACK,
+    cluster,
+    deployed,
+    in_pangolin,
+    ingress,
+    live,
+    plan,
+    settled,
+)
 from tests.support.wording import says
 
 HOST = "web.example.com"
@@ -19,13 +27,13 @@ MOVE = LastMove("old", (f"{OLD}:80",))
 STRICT = settled(max_retargeted=0, host_policy={"prod": (HOST,)})
 
 
-def in_pangolin(namespace, backend):
-    return replace(live(HOST, namespace), pangolin_id=ResourceId(1), spec=live(HOST, backend).spec)
+def resource_of(namespace, backend):
+    return in_pangolin(live(HOST, namespace), 1, spec=live(HOST, backend).spec)
 
 
 def interrupted(source, move=MOVE):
     """Return a cluster whose register has the host in prod, while it still leads to old."""
-    world = cluster([source], [in_pangolin("prod", "old")], [entry(HOST, last_move=move)])
+    world = cluster([source], [resource_of("prod", "old")], [entry(HOST, last_move=move)])
     return replace(world, writes={STACK: Writes({HOST: NO_ACCESS})})
 
 
@@ -35,7 +43,7 @@ def result(planned):
 
 
 def test_a_move_whose_backend_is_held_waits_whole_and_is_recorded_when_it_passes():
-    world = cluster([ingress(HOST, sso="true")], [in_pangolin("old", "old")], [entry(HOST, "old")])
+    world = cluster([ingress(HOST, sso="true")], [resource_of("old", "old")], [entry(HOST, "old")])
 
     held = plan(world, STRICT)
     moved = plan(world, replace(STRICT, acknowledge=held.held[0].digest))
@@ -55,7 +63,7 @@ def test_a_move_that_cannot_be_finished_blocks_the_host_until_it_can():
 
     kept = plan(world, STRICT)
     after = deployed(world, kept)
-    blocked = replace(after.live[0], pangolin_id=ResourceId(1))
+    blocked = in_pangolin(after.live[0], 1)
     mended = plan(replace(after, live=(blocked,), ingresses=(ingress(HOST),), writes={}), STRICT)
 
     assert result(kept) == ("prod", OLD, "blocked")
@@ -65,7 +73,7 @@ def test_a_move_that_cannot_be_finished_blocks_the_host_until_it_can():
 
 def test_the_record_of_a_finished_move_goes_with_the_next_change():
     def record(source):
-        world = cluster([source], [in_pangolin("prod", "prod")], [entry(HOST, last_move=MOVE)])
+        world = cluster([source], [resource_of("prod", "prod")], [entry(HOST, last_move=MOVE)])
         return plan(world).register.hosts[HOST].last_move
 
     assert (record(ingress(HOST)), record(ingress(HOST, sso="true"))) == (MOVE, None)

@@ -23,6 +23,7 @@ from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, Ownership, recall
 from pic.planning.ownership.next_register import RegisterBuilder
 from pic.settings.parse import Settings
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.memories import CLUSTER, NOW, OURS, STACK_ID, entry, register, remembering
 
 A, B = "a.example.com", "b.example.com"
@@ -259,7 +260,7 @@ def test_what_only_the_state_knows_is_written_into_the_register() -> None:
 
 
 def test_a_held_host_keeps_the_tunnel_and_the_protection_that_are_live() -> None:
-    protected = LiveResource(
+    protected = OperatorObject(
         "prod",
         entry(A).name,
         "uid",
@@ -297,8 +298,8 @@ def test_a_held_record_without_owners_keeps_the_namespace_that_the_register_has(
 def test_a_live_object_is_remembered_like_a_resource() -> None:
     wanted = entry(A, "prod", "web", sso=True, since="", serial=0)
     spec = Spec(tunnel=TunnelRef("default", "prod"), http=HttpConfig(sso=True))
-    live = LiveResource("prod", wanted.name, "u", A, {}, (Owner("prod", "web", "u"),), spec)
-    bare = LiveResource("prod", wanted.name, "u", A, {})
+    live = OperatorObject("prod", wanted.name, "u", A, {}, (Owner("prod", "web", "u"),), spec)
+    bare = OperatorObject("prod", wanted.name, "u", A, {})
     own = replace(live, spec=Spec(tunnel=TunnelRef("default")))
 
     assert next_register.entry_of_live(live) == wanted

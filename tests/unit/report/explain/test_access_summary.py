@@ -9,7 +9,7 @@ from pic.model.backends import Backend
 from pic.model.endpoints import NOT_LISTED
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import Ending, Stop
-from pic.model.plan import HttpConfig, LiveResource, Snapshot, Spec
+from pic.model.plan import HttpConfig, Snapshot, Spec
 from pic.model.policy import OPEN, AccessPolicy
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
@@ -18,11 +18,13 @@ from pic.planning.explain.explanation import Explanation
 from pic.report.explain import explanation, exposure
 from pic.report.explain.access_summary import FOREIGN, AccessMethods
 from pic.settings.parse import Settings
+from pic.snapshot.operator_object import OperatorObject
+from pic.targets.pangolin_api.host import PangolinHost
 from tests.support.wording import says
 
 HOST = "web.example.com"
 SPEC = Spec(targets=(Backend("web", 80),))
-LIVE = LiveResource("apps", "web", "7", HOST, spec=SPEC, pangolin_id=ResourceId(7))
+LIVE = PangolinHost("apps", "web", "7", HOST, spec=SPEC, pangolin_id=ResourceId(7))
 NOW, EARLIER = "2026-01-01T12:00:00Z", "2026-01-01T10:20:00Z"
 STAMP = "apps/door 1 1"
 
@@ -152,7 +154,7 @@ def test_the_headline_and_the_page_agree_with_the_sentence(everything) -> None:
 
 
 def test_an_object_of_an_operator_has_no_sentence() -> None:
-    operated = explained(OPEN, replace(LIVE, pangolin_id=ResourceId(0)))
+    operated = replace(explained(OPEN), live=OperatorObject("apps", "web", "7", HOST, spec=SPEC))
 
     assert "whoGetsIn" not in explanation.as_json(operated)
     assert exposure.row(operated).who == ""

@@ -4,8 +4,8 @@ import csv
 import io
 from dataclasses import replace
 
+from pic.model.plan import FieldChange
 from pic.model.register import Register
-from pic.planning.changes import FieldChange
 from pic.planning.explain.past import REGISTER, Deployment, Happening, HostHistory, What, tell
 from pic.report.explain import history
 from tests.support.wording import says

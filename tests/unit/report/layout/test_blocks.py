@@ -5,11 +5,12 @@ from dataclasses import replace
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.notices import Held, Notice, Reason, Verdict, acknowledging
-from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Spec
-from pic.planning.changes import Changes, FieldChange, Update
+from pic.model.plan import FieldChange, HttpConfig, LiveResource, Plan, Resource, Spec
+from pic.planning.changes import Changes, Update
 from pic.report.plans import text
 from pic.report.plans.review import Review, StackRef, build
 from pic.report.plans.text import View
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.wording import says
 
 OWNER = Owner("apps", "web", "uid-1")
@@ -22,7 +23,9 @@ def host(name: str, *, sso: bool = True) -> Resource:
 
 
 def live(name: str) -> LiveResource:
-    return LiveResource("apps", "pic-apps-web-1f", "u", name, owners=(OWNER,), spec=host(name).spec)
+    return OperatorObject(
+        "apps", "pic-apps-web-1f", "u", name, owners=(OWNER,), spec=host(name).spec
+    )
 
 
 def reviewed(*notices: Notice, **parts: object) -> Review:

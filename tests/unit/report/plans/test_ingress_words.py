@@ -8,10 +8,11 @@ from pic.model.access import Access
 from pic.model.backends import Backend, HealthCheck
 from pic.model.ingress import Owner, PathType
 from pic.model.knowledge import Basis, Knowledge
-from pic.model.plan import HttpConfig, LiveResource, Resource, Spec
-from pic.planning.changes import FieldChange, Update, differences
+from pic.model.plan import FieldChange, HttpConfig, Resource, Spec
+from pic.planning.changes import Update
 from pic.planning.sources.paths import translate
 from pic.report.plans import ingress_words
+from pic.snapshot.operator_object import OperatorObject
 
 OWNERS = (Owner("apps", "wiki", "uid-1"),)
 STAMP = "apps/door 1 1"
@@ -29,8 +30,8 @@ def host(*backends: Backend, sso: bool = False) -> Resource:
 
 
 def changed(old: Resource, new: Resource) -> list[str]:
-    live = LiveResource("apps", "pic-wiki", "uid", "wiki.org", owners=old.owners, spec=old.spec)
-    return ingress_words.differences(Update(new, live, tuple(differences(new, live))))
+    live = OperatorObject("apps", "pic-wiki", "uid", "wiki.org", owners=old.owners, spec=old.spec)
+    return ingress_words.differences(Update(new, live, tuple(live.differences(new))))
 
 
 @pytest.mark.parametrize(
@@ -139,7 +140,7 @@ def test_another_ingress_is_a_new_source_and_shows_no_uid() -> None:
 
 def test_of_a_listed_resource_only_the_addresses_are_compared() -> None:
     spec = Spec(targets=(Backend("old.apps.svc.cluster.local", 80),))
-    live = LiveResource(
+    live = OperatorObject(
         "apps", "pic-wiki", "uid", "wiki.org", spec=spec, routing=Knowledge(Basis.REMEMBERED)
     )
     update = Update(host(backend("/a")), live, (FieldChange("spec.targets[0].ip", "old", "new"),))

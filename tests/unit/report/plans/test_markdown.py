@@ -14,12 +14,13 @@ from pic.core.text import visible
 from pic.forge import inert, offer
 from pic.model.backends import Backend
 from pic.model.notices import Ending, Notice, Reason, Ref, SourceAccount
-from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Spec
-from pic.planning.changes import Changes, FieldChange, Update
+from pic.model.plan import FieldChange, HttpConfig, Plan, Resource, Spec
+from pic.planning.changes import Changes, Update
 from pic.planning.guard.refusals import Refusal
 from pic.report.layout import markup
 from pic.report.plans import markdown
 from pic.report.plans.review import Review, StackRef, build
+from pic.snapshot.operator_object import OperatorObject
 from tests.support import exposures
 from tests.support.comment_effects import effects
 from tests.support.deployed import wanted
@@ -116,7 +117,7 @@ def resource(number: int) -> Resource:
 def large(count: int) -> Review:
     """Return a review with that many removed, new and changed hosts, and as many notices."""
     resources = [resource(number) for number in range(count)]
-    live = [LiveResource("prod", planned.name, "uid", planned.host) for planned in resources]
+    live = [OperatorObject("prod", planned.name, "uid", planned.host) for planned in resources]
     protected = [replace(it, spec=Spec(http=HttpConfig(sso=True))) for it in live]
     field = FieldChange("spec.name", "prev", "new")
     changes = replace(

@@ -17,6 +17,7 @@ from pic.report.plans import markdown as markdown_report
 from pic.report.plans import review
 from pic.report.plans import text as text_report
 from pic.report.plans.review import Review, StackRef
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.wording import says
 
 PROD = StackRef("pic", "prod")
@@ -35,7 +36,7 @@ def wanted(host: str, http: HttpConfig = PUBLIC, namespace: str = "prod") -> Res
 
 
 def live(host: str, http: HttpConfig = PUBLIC, *, enabled: bool | None = True) -> LiveResource:
-    return LiveResource(
+    return OperatorObject(
         "prod", f"pic-{host}", f"uid-{host}", host, spec=spec(http, enabled=enabled)
     )
 

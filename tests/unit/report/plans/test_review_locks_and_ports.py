@@ -7,12 +7,13 @@ import pytest
 from pic.model.access import Access
 from pic.model.backends import Backend
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Spec, TunnelRef
+from pic.model.plan import FieldChange, HttpConfig, Plan, Resource, Spec, TunnelRef
 from pic.model.policy import AccessPolicy
 from pic.model.resource_id import ResourceId
-from pic.planning.changes import Changes, FieldChange, Update, Weakening
+from pic.planning.changes import Changes, Update, Weakening
 from pic.report import hosts_output
 from pic.report.plans import markdown, review, summary, tables, text
+from pic.targets.pangolin_api.host import PangolinHost
 from tests.support.wording import says
 
 HOST, STAMP = "a.example.com", "apps/door uid-1 5"
@@ -25,7 +26,7 @@ def resource(host=HOST, *, sso=False, **access):
 
 
 def live(of, **others):
-    return LiveResource(
+    return PangolinHost(
         "apps", "web", "7", of.host, spec=of.spec, pangolin_id=ResourceId(7), **others
     )
 

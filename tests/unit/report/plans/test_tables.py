@@ -7,12 +7,14 @@ from pic.model.access import Access
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Plan, Record, Resource, Spec, TunnelRef
+from pic.model.plan import FieldChange, LiveResource, Plan, Record, Resource, Spec, TunnelRef
 from pic.model.policy import AccessPolicy
-from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening
+from pic.planning.changes import Changes, Move, Update, Weakening
 from pic.report.layout.sections import Section
 from pic.report.plans import comment_lists, summary, tables, text
 from pic.report.plans.review import Review, StackRef, build, hide_notices
+from pic.snapshot.operator_object import OperatorObject
+from pic.targets.pangolin_api.host import PangolinHost
 from tests.support.wording import says
 
 PROD = StackRef("pic", "prod")
@@ -28,7 +30,7 @@ def wanted(host: str, namespace: str = "prod") -> Resource:
 
 
 def live(host: str) -> LiveResource:
-    return LiveResource("prod", f"pic-{host}", "uid", host)
+    return OperatorObject("prod", f"pic-{host}", "uid", host)
 
 
 def titles(sections: Iterable[Section]) -> list[str]:
@@ -124,7 +126,7 @@ def test_the_access_of_a_host_has_the_numbers_of_what_limits_and_widens_it() -> 
 
 
 def test_a_lock_of_others_is_not_absent_and_unread_access_is_no_change() -> None:
-    live = LiveResource("apps", "web", "7", "web.example.com", found=AccessPolicy(password=""))
+    live = PangolinHost("apps", "web", "7", "web.example.com", found=AccessPolicy(password=""))
     fields = (FieldChange("spec.access.passwordSecret", None, "apps/door 1 1"), tables.UNREAD)
 
     lock, unread = map(text.field, tables.all_fields(Update(None, live, fields)))

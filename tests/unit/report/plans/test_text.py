@@ -5,13 +5,23 @@ from dataclasses import replace
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import HttpConfig, LiveResource, Plan, Record, Resource, Spec, TunnelRef
-from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening
+from pic.model.plan import (
+    FieldChange,
+    HttpConfig,
+    LiveResource,
+    Plan,
+    Record,
+    Resource,
+    Spec,
+    TunnelRef,
+)
+from pic.planning.changes import Changes, Move, Update, Weakening
 from pic.planning.guard.refusals import Refusal
 from pic.report import page
 from pic.report.plans import markdown, tables
 from pic.report.plans import text as text_report
 from pic.report.plans.review import StackRef, build
+from pic.snapshot.operator_object import OperatorObject
 from tests.support.outline import without_assets
 from tests.support.wording import says
 
@@ -25,7 +35,7 @@ def resource(host: str, http: HttpConfig | None = None, *, held: bool = False) -
 
 
 def live(host: str) -> LiveResource:
-    return LiveResource("prod", f"pic-{host}", "uid", host)
+    return OperatorObject("prod", f"pic-{host}", "uid", host)
 
 
 def test_an_empty_plan_is_one_line_of_counts() -> None:

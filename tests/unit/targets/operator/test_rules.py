@@ -4,11 +4,11 @@ import pytest
 
 from pic.model.notices import Reason
 from pic.model.operators import Organization, Schema, Tunnel
-from pic.model.plan import LiveResource, Snapshot, Spec, TunnelRef
+from pic.model.plan import Snapshot, Spec, TunnelRef
 from pic.planning.hosts.rules import ResolvedTunnel
-from pic.planning.ownership.inventory import declared_tunnel
 from pic.planning.problems import Problem
 from pic.settings.parse import Settings
+from pic.snapshot.operator_object import OperatorObject
 from pic.targets.operator.rules import OperatorRules
 from tests.support.wording import says
 
@@ -140,15 +140,15 @@ REF = TunnelRef("edge", "net")
 def test_the_tunnel_of_a_live_object_is_the_one_that_pic_has_declared(
     owned: frozenset[str] | None, expected: TunnelRef | None
 ) -> None:
-    live = LiveResource("prod", "x", "u", "a.example", spec=Spec(tunnel=REF), owned=owned)
+    live = OperatorObject("prod", "x", "u", "a.example", spec=Spec(tunnel=REF), owned=owned)
 
-    assert declared_tunnel(live) == expected
+    assert live.declared_tunnel == expected
 
 
 def test_a_live_object_may_have_no_tunnel() -> None:
-    live = LiveResource("prod", "x", "u", "a.example", owned=frozenset({"tunnelRef"}))
+    live = OperatorObject("prod", "x", "u", "a.example", owned=frozenset({"tunnelRef"}))
 
-    assert declared_tunnel(live) is None
+    assert live.declared_tunnel is None
 
 
 @pytest.mark.parametrize(

@@ -16,13 +16,15 @@ from pic.engine.drive import driver, inline
 from pic.engine.outcome.events import Outcome
 from pic.engine.prepare import kept_resources, last_run, repair, state_memory
 from pic.model.notices import Reason
-from pic.model.plan import PUBLIC_TYPE, LiveResource
+from pic.model.plan import PUBLIC_TYPE
 from pic.model.published import Published
 from pic.model.register import HostEntry, Register
 from pic.model.resource_id import ResourceId
 from pic.run import fingerprint
 from pic.run.run_context import RunContext, read_settings
+from pic.snapshot.operator_object import OperatorObject
 from pic.targets.pangolin_api import state as public_state
+from pic.targets.pangolin_api.host import PangolinHost
 from pic.targets.pangolin_api.target import PangolinApi
 from tests.support import driving
 from tests.support import engine as mocks
@@ -264,8 +266,8 @@ def test_changes_of_hosts_in_pangolin_are_counted() -> None:
 
 
 def test_a_live_resource_is_known_by_its_id_or_by_its_name() -> None:
-    assert LiveResource("prod", "web", "1", HOST).identity == ("prod", "web")
-    assert LiveResource("prod", "web", "1", HOST, pangolin_id=ResourceId(7)).identity == 7
+    assert OperatorObject("prod", "web", "1", HOST).identity == ("prod", "web")
+    assert PangolinHost("prod", "web", "1", HOST, pangolin_id=ResourceId(7)).identity == 7
 
 
 def test_a_run_reads_a_stray_whole_before_it_imports_it(publisher: Publisher) -> None:

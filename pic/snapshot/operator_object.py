@@ -1,0 +1,89 @@
+"""Defines a PangolinResource in the cluster as a live host. No I/O."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import field, replace
+
+from pic.core.frozen import frozen
+from pic.model import serialise
+from pic.model.plan import FieldChange, LiveResource, Resource, Spec, TunnelRef
+from pic.planning.changes import spec_changes
+
+
+@frozen
+class OperatorObject(LiveResource):
+    """A PangolinResource. pic knows what it asks an operator for, and not what is in force.
+
+    Attributes:
+        owned: The spec fields that field manager `pic` owns, as dotted paths. It is None if the
+            object has no `managedFields`, and empty if pic takes the object over. In both cases
+            pic declares all fields.
+        managed: Whether `pic` is among its field managers.
+        edits: The spec fields that a user wrote with kubectl, as dotted paths by field manager.
+        generation: Counts the changes of the spec; 0 if absent.
+        status: `status.status`; empty before the operator has written it.
+    """
+
+    owned: frozenset[str] | None = None
+    managed: bool = False
+    edits: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    generation: int = 0
+    status: str = ""
+
+    def differences(self, resource: Resource) -> Iterator[FieldChange]:
+        """Yield what differs. Defaults of the CRD, and what others have written, do not count."""
+        yield from spec_changes(resource.spec, self.spec)
+        if resource.labels != self.labels:
+            for label, value in sorted(resource.labels.items()):
+                if self.labels.get(label) != value:
+                    yield FieldChange(f"metadata.labels.{label}", self.labels.get(label), value)
+        if resource.owners == self.owners:
+            return
+        planned_owners, live_owners = _owner_references(resource), _owner_references(self)
+        if planned_owners != live_owners:
+            yield FieldChange("metadata.ownerReferences", live_owners, planned_owners)
+
+    @property
+    def held_spec(self) -> Spec:
+        """The live fields that pic owns. To declare the others would make pic their owner."""
+        spec, owned = super(OperatorObject, self).held_spec, self.owned  # noqa: UP008 - has slots
+        if not owned:
+            return spec
+        http = spec.http
+        return Spec(
+            enabled=spec.enabled if "enabled" in owned else None,
+            name=spec.name if "name" in owned else None,
+            protocol=spec.protocol if "protocol" in owned else None,
+            tunnel=self.declared_tunnel,
+            http=replace(
+                http,
+                domain_name=http.domain_name if "httpConfig.domainName" in owned else None,
+                subdomain=http.subdomain if "httpConfig.subdomain" in owned else None,
+                domain_id=http.domain_id if "httpConfig.domainId" in owned else None,
+            ),
+            targets=spec.targets if owned & {"targets", "target"} else (),
+            single=spec.single,
+        )
+
+    @property
+    def declared_tunnel(self) -> TunnelRef | None:
+        """The part of `tunnelRef` that pic owns; None if it owns none."""
+        owned, tunnel = self.owned, self.spec.tunnel
+        if not owned or "tunnelRef.namespace" in owned:
+            return tunnel
+        return TunnelRef(tunnel.name) if tunnel and "tunnelRef" in owned else None
+
+    @property
+    def has_fields_of_pic(self) -> bool:
+        """Whether `pic` is among its field managers."""
+        return self.managed
+
+    @property
+    def is_unfinished(self) -> bool:
+        """Whether the operator has not reported it as ready."""
+        return self.status != "Ready"
+
+
+def _owner_references(owned: Resource | LiveResource) -> list[str]:
+    """Return the ownerReferences of a resource as sorted texts, each a name with its uid."""
+    # Kubernetes identifies owner references by their uid, so their order is not a difference.
+    return sorted(f"{owner.name} ({owner.uid})" for owner in serialise.referenced(owned.owners))

@@ -1,0 +1,80 @@
+"""Defines a resource in Pangolin itself as a live host. No I/O."""
+
+from collections.abc import Iterator
+from dataclasses import field, replace
+
+from pic.core.frozen import frozen
+from pic.model.knowledge import Basis, Knowledge
+from pic.model.notices import Ref
+from pic.model.plan import KIND, FieldChange, LiveResource, Resource
+from pic.model.policy import SWITCHES, AccessPolicy, Part
+from pic.targets.pangolin_api import spec_changes
+
+
+@frozen
+class PangolinHost(LiveResource):
+    """A resource in Pangolin. It has no labels and no owners, so `live` gives it the register's.
+
+    Attributes:
+        found: Who gets in, whoever has set it; None if that is all in `spec`.
+        suspended: Whether pic may enable it, since it has disabled it itself or blocks it instead.
+        renamed: The host that someone has given it in place of `host`; else empty.
+        read_at: When the oldest of the parts that were read was read, in RFC 3339.
+        remembered_at: When a deployment last compared the other parts with the register.
+    """
+
+    found: AccessPolicy | None = None
+    suspended: bool = False
+    renamed: str = ""
+    read_at: str = field(default="", compare=False)
+    remembered_at: str = field(default="", compare=False)
+
+    is_observed = True
+
+    def differences(self, resource: Resource) -> Iterator[FieldChange]:
+        """Yield what differs in Pangolin, which has no labels and no owners to compare."""
+        listed_only = not self.routing.is_read
+        for change in spec_changes.between(resource.spec, self.spec, listed_only=listed_only):
+            # pic neither reads nor writes the lists under a shared policy, so it cannot empty one.
+            if not (self.policy.shared and change.old is None and change.new == []):
+                yield change
+        if self.renamed and not resource.keeps_rename:
+            yield FieldChange("host", self.renamed, self.host)
+        if self.offered:
+            yield FieldChange("madeBy", "others", "pic")
+        # A private host that pic cannot list is held without being declared.
+        if self.access.why and (resource.adopts or not resource.held):
+            yield FieldChange("spec.access", "unknown", "as asked")
+
+    def knowledge(self, part: Part) -> Knowledge:
+        """Return how pic knows a part of `policy`."""
+        if why := self.policy.unread(part):
+            return Knowledge(Basis.UNKNOWN, why=why)
+        if part in self.policy.remembered:
+            return Knowledge(Basis.REMEMBERED, self.remembered_at)
+        return Knowledge(Basis.READ, self.read_at)
+
+    @property
+    def policy(self) -> AccessPolicy:
+        """Who gets in: what pic has found, with the switches of `spec`."""
+        own = self.spec.policy
+        if self.found is None:
+            return own
+        switches = {part: getattr(own, part) for part in SWITCHES}
+        is_same = all(getattr(self.found, part) == it for part, it in switches.items())
+        return self.found if is_same else replace(self.found, **switches)
+
+    @property
+    def is_disabled_by_others(self) -> bool:
+        """Whether someone has disabled it in the dashboard."""
+        return not (self.policy.enabled or self.suspended)
+
+    @property
+    def about(self) -> Ref:
+        """What a notice about it names. Text shows the host, since there is no object."""
+        return Ref(KIND, *self.key, shown=f"Host {self.host}")
+
+
+def renamed(live: LiveResource) -> str:
+    """Return the host that someone has given a resource in the dashboard; else empty."""
+    return live.renamed if isinstance(live, PangolinHost) else ""

@@ -1,0 +1,87 @@
+"""Compares a planned spec with that of a resource in Pangolin, as far as pic has read it."""
+
+from collections.abc import Iterator
+from dataclasses import fields, replace
+from operator import attrgetter
+from typing import Any
+
+from pic.model import serialise
+from pic.model.access import NO_ACCESS, as_json
+from pic.model.backends import Backend
+from pic.model.plan import FieldChange, HttpConfig, Spec
+from pic.model.serialise import Json
+from pic.planning.changes import comparable_json, unequal
+
+_ADDRESS = attrgetter("ip", "port")
+_BASE_DOMAIN: dict[str, Any] = dict.fromkeys(("domain_name", "domain_id", "subdomain"))
+# The fields that Pangolin's list of resources shows, besides the addresses of the targets.
+_LISTED_FIELDS = attrgetter(
+    *(it.name for it in fields(Spec) if it.name not in ("protocol", "http", "targets", "access")),
+    *(f"http.{it.name}" for it in fields(HttpConfig) if it.name not in _BASE_DOMAIN),
+)
+
+
+def between(planned: Spec, live: Spec, *, listed_only: bool) -> Iterator[FieldChange]:
+    """Yield the planned fields whose live value differs.
+
+    Args:
+        planned: What should be there.
+        live: What is there.
+        listed_only: Whether pic knows of the live one only what Pangolin's list shows.
+    """
+    if (listed_only and _agrees_with_list(planned, live)) or planned == live:
+        return
+    new, old = (_comparable(spec, listed_only=listed_only) for spec in (planned, live))
+    absent = _null_target_fields((*new.targets, *old.targets))
+    for path, (value, found) in unequal(_api_json(new, absent), _api_json(old, absent), "spec"):
+        yield FieldChange(path, found, value)
+
+
+def _agrees_with_list(planned: Spec, live: Spec) -> bool:
+    """Return True if the fields in Pangolin's list of resources certainly match the planned spec.
+
+    This is a fast check for unchanged hosts. After False, the caller compares field by field.
+    """
+    return (
+        _LISTED_FIELDS(planned) == _LISTED_FIELDS(live)
+        and planned.access in (NO_ACCESS, live.access)
+        and sorted(map(_ADDRESS, planned.targets)) == sorted(map(_ADDRESS, live.targets))
+    )
+
+
+def _comparable(spec: Spec, *, listed_only: bool) -> Spec:
+    """Return a copy of a spec without the fields that must not count as differences.
+
+    The base domain is left out, because both specs are for the same host name.
+    """
+    targets, access = spec.targets, spec.access
+    if listed_only:
+        # The list of Pangolin shows the addresses alone. The register knows the rest.
+        targets = tuple(Backend(ip, port) for ip, port in sorted(map(_ADDRESS, targets)))
+    else:
+        access = replace(access, checked=None)  # each target has its own health check
+    http = replace(spec.http, **_BASE_DOMAIN)
+    return replace(spec, protocol=None, http=http, targets=targets, access=access)
+
+
+def _null_target_fields(targets: tuple[Backend, ...]) -> Json:
+    """Return the keys to set to null in each target that lacks them.
+
+    Only the planned keys are compared, so the removal of a rewrite or of a health check shows only
+    if the planned target has its key.
+    """
+    absent: Json = {}
+    if any(target.rewrite for target in targets):
+        absent.update(rewritePath=None, rewritePathType=None)
+    if any(target.health and not target.health.enabled for target in targets):
+        absent.update(healthCheck=None)
+    return absent
+
+
+def _api_json(spec: Spec, absent: Json) -> Json:
+    """Return a spec as JSON with its access settings. `absent` has defaults for its targets."""
+    view = comparable_json(spec)
+    if "targets" in view:
+        view["targets"] = [{"path": None, **absent, **serialise.target(it)} for it in spec.targets]
+    # Empty access settings stay in the JSON, because they ask to delete the live value.
+    return {**view, "access": as_json(spec.access)}
