@@ -44,7 +44,7 @@ class SourceName(StrEnum):
     HTTP_ROUTE = "httproute"
 
 
-class Lead(StrEnum):
+class GatewayTarget(StrEnum):
     """Where Pangolin sends requests: to the Services of the rules, or to the Gateway."""
 
     ROUTES = "routes"
@@ -72,7 +72,7 @@ class GatewayEntry(NamedTuple):
 
     gateway: str
     tunnel: str = ""
-    target: Lead = Lead.ROUTES
+    target: GatewayTarget = GatewayTarget.ROUTES
     service: str = ""
     scheme: Scheme | None = None
     status: StatusCheck | None = None
@@ -85,7 +85,7 @@ _TUNNEL = readers.matching(re.compile(r"([a-z0-9-]+/)?[^/]+"))
 _READERS: Mapping[str, readers.Reader[Any]] = {
     "gateway": readers.matching(re.compile(r"[a-z0-9*?-]+/[a-z0-9*?.-]+"), longest=317),
     "tunnel": lambda value: _TUNNEL(readers.with_commas(value)),
-    "target": readers.one_of(Lead),
+    "target": readers.one_of(GatewayTarget),
     "service": readers.matching(re.compile(r"([a-z0-9-]+/)?[a-z0-9-]+:[a-z0-9-]+")),
     "scheme": readers.one_of(Scheme),
     "status": readers.one_of(StatusCheck),
@@ -103,7 +103,7 @@ def _entry(value: object) -> GatewayEntry:
         raise InvalidValueError
     entry = GatewayEntry(**{key: _READERS[key](item) for key, item in fields.items()})
     # Its author expects the Gateway to see the requests, and perhaps to ask for a login.
-    if (entry.service or entry.trusted) and entry.target is not Lead.GATEWAY:
+    if (entry.service or entry.trusted) and entry.target is not GatewayTarget.GATEWAY:
         raise InvalidValueError
     return entry
 
@@ -762,7 +762,9 @@ class Settings:
     @property
     def has_proxies(self) -> bool:
         """Whether hosts may lead through an ingress controller or a Gateway."""
-        return bool(self.controllers) or any(it.target is Lead.GATEWAY for it in self.gateways)
+        return bool(self.controllers) or any(
+            it.target is GatewayTarget.GATEWAY for it in self.gateways
+        )
 
     @property
     def reads_secrets(self) -> bool:

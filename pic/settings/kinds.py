@@ -12,7 +12,7 @@ from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.plan import VERSION
-from pic.settings.fields import OWN_NAMESPACE, Lead
+from pic.settings.fields import OWN_NAMESPACE, GatewayTarget
 from pic.settings.parse import Settings
 
 NETWORKING, PANGOLIN = "networking.k8s.io", "tunnel.pangolin.io"
@@ -90,7 +90,9 @@ def _has_gateways(settings: Settings) -> bool:
 
 
 def _passes_gateways_by(settings: Settings) -> bool:
-    return _has_gateways(settings) and any(it.target is Lead.ROUTES for it in settings.gateways)
+    return _has_gateways(settings) and any(
+        it.target is GatewayTarget.ROUTES for it in settings.gateways
+    )
 
 
 def _has_proxies(settings: Settings) -> bool:

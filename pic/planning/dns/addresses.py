@@ -109,11 +109,11 @@ class Statuses:
         from pic.planning.hosts.gateway.attachment import covers  # noqa: PLC0415 - as in _parents
 
         attachments = self._attachments(route)
-        serving = [it.door.gateway for it in attachments if covers(it.host, host)]
+        serving = [it.listener.gateway for it in attachments if covers(it.host, host)]
         if not serving and host in map(normalised, route.hosts):
             raise NoAddressError(f"no listener of the route's Gateways takes {host}")
         # The annotation `hosts` may have names that the route has not.
-        serving = serving or [it.door.gateway for it in attachments]
+        serving = serving or [it.listener.gateway for it in attachments]
         # A Gateway that only the tunnel leads to needs no address.
         local = [it for it in serving if it.addresses or not self._is_listed(it)]
         return {it.head.about.title: it for it in local or serving}

@@ -143,10 +143,10 @@ class Chains:
         return Step(Link.SITE, State.OK, f"the operator reports {title} as ready")
 
     def _backends(self, explained: Explanation, live: LiveResource) -> Iterator[Step]:
-        if explained.reach:
+        if explained.virtual_host:
             from pic.planning.explain import proxy_steps  # noqa: PLC0415 - few need it
 
-            yield from proxy_steps.through(explained, live, explained.reach, self._services)
+            yield from proxy_steps.through(explained, live, explained.virtual_host, self._services)
             return
         if not live.spec.targets:
             yield Step(Link.SERVICE, State.NOT_CHECKED, "pic sees no backend to follow")
@@ -247,7 +247,7 @@ def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
 def _of_notices(explained: Explanation) -> Iterator[Step]:
     for notice in explained.notices:
         is_urgent = notice.level is Level.WARNING or notice.reason is Reason.SCHEME_GUESS
-        if _LINKS.get(notice.reason) is Link.PROXY and not explained.reach:
+        if _LINKS.get(notice.reason) is Link.PROXY and not explained.virtual_host:
             continue  # no request passes that Gateway
         if is_urgent and notice.reason in _LINKS:
             yield suspect(_LINKS[notice.reason], notice.message, reason=notice.reason)

@@ -34,7 +34,7 @@ from pic.planning.sources.selection import Selected
 from pic.settings.parse import Settings
 
 if TYPE_CHECKING:
-    from pic.planning.hosts.proxies.serving import Reach, Serving
+    from pic.planning.hosts.proxies.virtual_hosts import VirtualHost, VirtualHosts
 
 Key = tuple[str, str]
 T = TypeVar("T")
@@ -234,7 +234,7 @@ class Explanation(HostOrPort):
         now: When pic read the cluster, in RFC 3339; empty if it has not.
         namespaces: Those in which pic has looked for its Ingresses; empty for all.
         is_direct: Whether the stack publishes in Pangolin itself, and so has no objects.
-        reach: What its visitors reach at a proxy now; None if it leads to none.
+        virtual_host: What its visitors reach at a proxy now; None if it leads to none.
         is_pangolin_unread: Whether Pangolin has not answered, so that no host was planned.
         unserved_dns_sources: The sources that ask for its DNS record in a stack that manages none.
         unoffered: The digests that a usual run does not accept, so no report offers them.
@@ -258,7 +258,7 @@ class Explanation(HostOrPort):
     now: str = ""
     namespaces: tuple[str, ...] = ()
     is_direct: bool = False
-    reach: "Reach | None" = None
+    virtual_host: "VirtualHost | None" = None
     is_pangolin_unread: bool = False
     unserved_dns_sources: tuple[Ref, ...] = ()
     unoffered: frozenset[str] = frozenset()
@@ -305,11 +305,11 @@ class Explainer:
         return HostIndex(self.snapshot, self.plan, self.changes)
 
     @cached_property
-    def _serving(self) -> "Serving":
+    def _virtual_hosts(self) -> "VirtualHosts":
         """Tells which routes an ingress controller or a Gateway serves for a host."""
-        from pic.planning.hosts.proxies.serving import Serving  # noqa: PLC0415 - few need it
+        from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts  # noqa: PLC0415 - few need it
 
-        return Serving(self.snapshot, self.settings)
+        return VirtualHosts(self.snapshot, self.settings)
 
     @cached_property
     def _unserved_dns_sources(self) -> Mapping[str, Sequence[Ref]]:
@@ -389,7 +389,9 @@ class Explainer:
             self.snapshot.now,
             self.settings.namespaces,
             self.settings.capabilities.direct,
-            reach=self._serving.at(live) if live and self.settings.has_proxies else None,
+            virtual_host=self._virtual_hosts.at(live)
+            if live and self.settings.has_proxies
+            else None,
             is_pangolin_unread=self.snapshot.silent is not None,
             unserved_dns_sources=tuple(self._unserved_dns_sources.get(host, ())),
             unoffered=self.unoffered,

@@ -21,9 +21,9 @@ from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.annotations import IngressOptions, Switch
 from pic.planning.sources.foreign import backends, peers, reading
 from pic.planning.sources.foreign.reading import ORIGINS, ForeignAnnotation
-from pic.planning.sources.foreign.words import AnnotationEffect, Controller, Topic, Word
+from pic.planning.sources.foreign.table import AnnotationEffect, AnnotationRow, Controller, Topic
 from pic.planning.sources.paths import PathSyntax
-from pic.settings.fields import GatewayEntry, Lead, SourceName
+from pic.settings.fields import GatewayEntry, GatewayTarget, SourceName
 from pic.settings.parse import ForeignProtection, Settings
 
 _ANY_GATEWAY = GatewayEntry("*/*")
@@ -68,7 +68,7 @@ class Migration:
         is_port = self.kind == names.SERVICE and bool(self.hosts)
         if is_port and found.effect is AnnotationEffect.PROTECTS:
             return reading.FOR_PORTS
-        return found.word.here_in_text
+        return found.row.here_in_text
 
 
 @frozen
@@ -191,7 +191,7 @@ class _Mover:
         for place in dict.fromkeys(backends.at_backends(source, self._at_services)):
             if place.on:
                 found = self._at_services[place.on.namespace, place.on.name][place.key]
-                yield replace(found, word=replace(found.word, key=str(place)))
+                yield replace(found, row=replace(found.row, key=str(place)))
 
     def asked(self, source: Ingress) -> _Asked:
         """Return what a source asks for; for a route, at the Gateway that protects it least."""
@@ -209,14 +209,16 @@ class _Mover:
             return
         hostnames = [names.normalised(host) for host in route.hosts] or [""]
         attached, _ = self._parents.attach(route.route, route.namespace, hostnames)
-        for door in (it.door for it in attached):
-            head = door.gateway.head
+        for listener in (it.listener for it in attached):
+            head = listener.gateway.head
             inherited = annotations.read(head.annotations, head.labels, head.namespace)
             written = {**claiming.gateway_defaults(head), **route.annotations}
             source = replace(route, annotations=written)
             options = claiming.route_options(source, inherited, self._settings)
-            if door.entry.target is Lead.ROUTES:
-                options = claiming.passing_by(options, source, [door], self._settings)
+            if listener.entry.target is GatewayTarget.ROUTES:
+                options = claiming.with_gateway_protections(
+                    options, source, [listener], self._settings
+                )
             yield _Asked(source, options)
 
     def move(self, asked: _Asked, closed: Collection[tuple[str, str]]) -> Migration:
@@ -267,8 +269,8 @@ def _beyond(options: IngressOptions, found: Iterable[ForeignAnnotation]) -> list
 
 
 def _of_gateway(key: str) -> ForeignAnnotation:
-    word = Word(key, Topic.GATEWAY, "protects the route at its Gateway")
-    return ForeignAnnotation(peers.UNLISTED, word, AnnotationEffect.PROTECTS)
+    row = AnnotationRow(key, Topic.GATEWAY, "protects the route at its Gateway")
+    return ForeignAnnotation(peers.UNLISTED, row, AnnotationEffect.PROTECTS)
 
 
 def _of_services(snapshot: Snapshot, controller: Controller) -> Iterator[Migration]:
@@ -331,7 +333,7 @@ def as_json(all_moves: Moves) -> dict[str, object]:
                     {
                         "key": found.key,
                         "effect": found.effect.value,
-                        "there": found.word.there or None,
+                        "there": found.row.there or None,
                         "here": move.advice(found),
                     }
                     for found in move.found

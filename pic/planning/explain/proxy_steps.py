@@ -13,51 +13,55 @@ from pic.planning.explain.explanation import Explanation
 from pic.planning.explain.services import Services
 from pic.planning.explain.steps import State, Step, suspect
 from pic.planning.hosts.proxies.routes import ProxyRoute
-from pic.planning.hosts.proxies.serving import Reach
+from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 
 
 def through(
-    explained: Explanation, live: LiveResource, reach: Reach, services: Services
+    explained: Explanation, live: LiveResource, virtual_host: VirtualHost, services: Services
 ) -> Iterator[Step]:
     """Yield the steps of a host that leads to a proxy, from the proxy's own Service on."""
-    noun = reach.proxy.noun
+    noun = virtual_host.proxy.noun
     for target in live.spec.targets:
         # The last step says how far a request gets.
         *_, last = services.at(target)
         yield replace(last, link=Link.PROXY, message=f"at the {noun}, {last.message}")
     own = {it.source.about for it in explained.claimants if it.fate.ending is not Ending.IGNORED}
-    for about in sorted(own & reach.missed.keys()):
-        yield suspect(Link.PROXY, reach.why_missed(about), reach.cure(about))
-    routes = [it for served in reach.served for it in served.routes if not it.is_bare]
+    for about in sorted(own & virtual_host.outages.keys()):
+        yield suspect(Link.PROXY, virtual_host.why_unserved(about), virtual_host.remedy(about))
+    routes = [it for served in virtual_host.served for it in served.routes if not it.is_bare]
     # Another object's default backend gets only what this host does not ask for.
     routes = [it for it in routes if it.about in own or not it.is_default]
-    if not routes and not reach.missed:
-        message = f"pic finds no route for {reach.host} at the {noun}"
+    if not routes and not virtual_host.outages:
+        message = f"pic finds no route for {virtual_host.host} at the {noun}"
         yield suspect(Link.PROXY, message, "Add a route with this host and a path")
     for route in routes:
         backends = ", ".join(f"{it.namespace}/{it.name}" for it in route.rule.backends)
         message = f"{route.about.title} has {', '.join(route.shown)} → {backends or 'no backend'}"
-        if route.about not in reach.missed:
+        if route.about not in virtual_host.outages:
             yield Step(Link.PROXY, State.OK, message)
         elif route.about not in own:
-            message += f", but the {noun} {reach.missed[route.about]}"
-            fix = reach.cure(route.about) if route.about in reach.lacking else ""
+            message += f", but the {noun} {virtual_host.outages[route.about]}"
+            fix = (
+                virtual_host.remedy(route.about)
+                if route.about in virtual_host.missing_middlewares
+                else ""
+            )
             yield suspect(Link.PROXY, message, fix)
-    yield from _unknown_filters(explained, reach)
+    yield from _unknown_filters(explained, virtual_host)
     yield from behind(routes, services)
 
 
-def _unknown_filters(explained: Explanation, reach: Reach) -> Iterator[Step]:
+def _unknown_filters(explained: Explanation, virtual_host: VirtualHost) -> Iterator[Step]:
     approved = explained.entry.shared if explained.entry else ()
-    for check in reach.checks:
+    for check in virtual_host.filters:
         if (
             check.filter.kind is not FilterKind.UNKNOWN
-            or check.filter.name in reach.lacking.values()
+            or check.filter.name in virtual_host.missing_middlewares.values()
         ):
             continue
         message = str(check)
         if check.is_trusted:
-            message += f". It is trusted in {reach.proxy.setting}"
+            message += f". It is trusted in {virtual_host.proxy.setting}"
         elif check.token in approved:
             message += ". It was approved"
         yield Step(Link.PROXY, State.NOT_CHECKED, message)

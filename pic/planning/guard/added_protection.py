@@ -115,9 +115,9 @@ class _Owners:
             return True
         if not (host.live and host.is_awaited and self._memory.is_inferred(host.id)):
             return False
-        from pic.planning.hosts.proxies.directory import Directory  # noqa: PLC0415 - few runs need it
+        from pic.planning.hosts.proxies.index import ProxyIndex  # noqa: PLC0415 - few runs need it
 
-        proxy = Directory(self._snapshot, self._settings).of(host.live)
+        proxy = ProxyIndex(self._snapshot, self._settings).of(host.live)
         if proxy is None:
             return False
         if source.route:

@@ -38,7 +38,7 @@ from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import RegisterBuilder
 
 if TYPE_CHECKING:
-    from pic.planning.guard.proxies.sharing import Sharing
+    from pic.planning.guard.proxies.sharing import SharedHostGuard
 
 _WITHHELD = ". pic cannot keep the old protection, so the host is {} until you approve"
 
@@ -184,14 +184,14 @@ class _Guard:
 
 def _sharing(
     request: PlanRequest, hosts: HostSubjects, desired: Desired, notices: NoticeLog
-) -> "Sharing | None":
+) -> "SharedHostGuard | None":
     # The settings may just have lost the proxy that a host still leads to.
     had_proxies = any(it.proxy or it.tenants for it in hosts.entries)
     if not (request.settings.has_proxies or had_proxies):
         return None
-    from pic.planning.guard.proxies.sharing import Sharing  # noqa: PLC0415 - few runs need it
+    from pic.planning.guard.proxies.sharing import SharedHostGuard  # noqa: PLC0415 - few runs need it
 
-    return Sharing(request, hosts, desired, notices)
+    return SharedHostGuard(request, hosts, desired, notices)
 
 
 def _held(change: GuardedChange, digest: str) -> Held:

@@ -65,9 +65,9 @@ def desired(
 def _services(request: PlanRequest) -> Services | None:
     snapshot = request.snapshot
     if request.settings.controllers:
-        from pic.planning.hosts.controllers import ways  # noqa: PLC0415 - few runs need it
+        from pic.planning.hosts.controllers import services  # noqa: PLC0415 - few runs need it
 
-        snapshot = ways.with_services(snapshot, request.settings)
+        snapshot = services.with_services(snapshot, request.settings)
     listed = snapshot.services
     return None if listed is None else {(it.namespace, it.name): it for it in listed}
 

@@ -12,7 +12,7 @@ from pic.planning.problems import Problem
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import MOST_SHOWN, PREFIX
 from pic.planning.sources.foreign import reading
-from pic.planning.sources.foreign.words import AnnotationEffect
+from pic.planning.sources.foreign.table import AnnotationEffect
 from pic.settings.parse import ForeignProtection, Settings
 
 

@@ -17,7 +17,7 @@ from pic.planning.explain import readings
 
 if TYPE_CHECKING:
     from pic.planning.explain.explanation import Explanation
-    from pic.planning.hosts.proxies.serving import Reach
+    from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 
 MOST_NAMED = 10
 FOREIGN = " (not set by pic)"
@@ -31,13 +31,13 @@ class AccessMethods:
 
     Attributes:
         own: What pic has set there.
-        now: As in `Explanation`, like `reach`.
+        now: As in `Explanation`, like `virtual_host`.
     """
 
     live: LiveResource
     own: AccessPolicy
     now: str = ""
-    reach: "Reach | None" = None
+    virtual_host: "VirtualHost | None" = None
 
     @classmethod
     def of(cls, explained: "Explanation") -> "AccessMethods | None":
@@ -46,7 +46,7 @@ class AccessMethods:
         if live is None or not live.pangolin_id:
             return None
         own = entry.declared if entry else resource.spec.policy if resource else OPEN
-        return cls(live, OPEN if live.offered else own, explained.now, explained.reach)
+        return cls(live, OPEN if live.offered else own, explained.now, explained.virtual_host)
 
     @property
     def policy(self) -> AccessPolicy:
@@ -88,21 +88,24 @@ class AccessMethods:
 
     def _at_proxy(self) -> list[str]:
         """Return what may still stop a visitor whom Pangolin has let through."""
-        reach = self.reach
-        if reach is None:
+        virtual_host = self.virtual_host
+        if virtual_host is None:
             return []
         found = [
             f"asks for its own login ({', '.join(names)}) at {served.shown}"
-            for served, names in reach.logins
+            for served, names in virtual_host.logins
         ]
-        named = {name for _, names in reach.logins for name in names}
-        for check in reach.checks:
+        named = {name for _, names in virtual_host.logins for name in names}
+        for check in virtual_host.filters:
             name = check.filter.name
             if check.filter.kind is FilterKind.LOGIN and name not in named:
                 found.append(f"may ask for its own login ({name})")
-            elif check.filter.kind is FilterKind.UNKNOWN and name not in reach.lacking.values():
+            elif (
+                check.filter.kind is FilterKind.UNKNOWN
+                and name not in virtual_host.missing_middlewares.values()
+            ):
                 found.append(f"has the filter {name}, whose effect pic does not know")
-        return [f"The {reach.proxy.noun} {it}" for it in dict.fromkeys(found)]
+        return [f"The {virtual_host.proxy.noun} {it}" for it in dict.fromkeys(found)]
 
     def _closed(self) -> str:
         """Return what makes rules and logins irrelevant; empty for nothing."""

@@ -92,7 +92,9 @@ def entries(explained: Explanation, steps: Sequence[Step] = ()) -> Iterator[Entr
 
 def _other_notices(explained: Explanation, steps: Sequence[Step]) -> Iterator[Notice]:
     """Yield the notices that no other entry repeats."""
-    has_logins = explained.reach and explained.reach.logins and AccessMethods.of(explained)
+    has_logins = (
+        explained.virtual_host and explained.virtual_host.logins and AccessMethods.of(explained)
+    )
     for told in groups.besides(explained.held, explained.notices):
         if told.message == explained.stop.message or is_told(told, steps):
             continue
@@ -104,11 +106,14 @@ def _other_notices(explained: Explanation, steps: Sequence[Step]) -> Iterator[No
 
 def _only_lacks_filters(explained: Explanation) -> bool:
     """Say whether each filter that pic does not know is a Middleware that does not exist."""
-    reach = explained.reach
-    if reach is None or not reach.lacking:
+    virtual_host = explained.virtual_host
+    if virtual_host is None or not virtual_host.missing_middlewares:
         return False
-    unknown = (*reach.of_kind(FilterKind.UNKNOWN), *reach.of_kind(FilterKind.UNLISTED))
-    return all(it.filter.name in reach.lacking.values() for it in unknown)
+    unknown = (
+        *virtual_host.of_kind(FilterKind.UNKNOWN),
+        *virtual_host.of_kind(FilterKind.UNLISTED),
+    )
+    return all(it.filter.name in virtual_host.missing_middlewares.values() for it in unknown)
 
 
 def _lines(parts: Iterable[Entry]) -> Iterator[str]:

@@ -9,7 +9,7 @@ from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.planning.explain.moving import Migration, Moves, is_pattern
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.foreign.reading import ForeignAnnotation
-from pic.planning.sources.foreign.words import AnnotationEffect
+from pic.planning.sources.foreign.table import AnnotationEffect
 from pic.report.plans.markdown import code
 
 _PLURALS = {INGRESS: "Ingresses", HTTP_ROUTE: "HTTPRoutes", SERVICE: "Services"}
@@ -60,7 +60,7 @@ def _lines(move: Migration) -> Iterator[str]:
 
 
 def _there(found: ForeignAnnotation) -> str:
-    return f" ({found.word.there})" if found.word.there else ""
+    return f" ({found.row.there})" if found.row.there else ""
 
 
 def _about_pattern(pattern: str) -> str:
@@ -76,7 +76,7 @@ def _said(move: Migration, found: ForeignAnnotation) -> str:
     if found.effect is AnnotationEffect.PROTECTS and move.safeguard:
         is_unexposed = move.kind == SERVICE and not move.hosts
         return f"{move.safeguard}: {move.advice(found)}" if is_unexposed else move.safeguard
-    if found.effect is AnnotationEffect.NONE and found.word.effect is not AnnotationEffect.NONE:
+    if found.effect is AnnotationEffect.NONE and found.row.effect is not AnnotationEffect.NONE:
         return "nothing to do, because this value has no effect"
     return f"{_LABELS[found.effect]}: {move.advice(found)}"
 

@@ -15,7 +15,7 @@ from pic.model import names
 from pic.model.pass_through import BOOLEAN, HOST_PATTERN, OPTIONS
 from pic.model.ports import TCP, UDP
 from pic.planning.dns import requests as dns_requests
-from pic.planning.hosts.proxies import through
+from pic.planning.hosts.proxies import proxy_service
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.access_values import REWRITES
 from pic.planning.sources.keys import SECRET_REFS
@@ -293,7 +293,7 @@ def _host_rules(settings: Settings) -> list[Validation]:
             f"!({_of_controller(settings)}) || !({cel.text(key)} in variables.annotations)",
             f"{key} could reach another host at the ingress controller",
         )
-        for key in (sorted(through.RESERVED) if settings.controllers else ())
+        for key in (sorted(proxy_service.RESERVED) if settings.controllers else ())
     )
     return [*_policy_rules(settings), *grammar, one_host, *reserved]
 

@@ -12,7 +12,7 @@ from pic.run.status_checks.host import HostUnderCheck
 from pic.settings.parse import Settings
 
 if TYPE_CHECKING:
-    from pic.planning.hosts.proxies.serving import Reach
+    from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 
 NO_BACKEND = (Reason.BACKEND_NOT_FOUND, Reason.BACKEND_INVALID)
 _CREATE = "Create it, or correct the backend"
@@ -27,20 +27,20 @@ class Backends:
         self._unreadable = {
             (it.namespace, it.name) for it in snapshot.all_unreadable if it.kind == names.SERVICE
         }
-        self._serving = None
+        self._virtual_hosts = None
         if settings.has_proxies:
-            from pic.planning.hosts.proxies.serving import Serving  # noqa: PLC0415 - few need it
+            from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts  # noqa: PLC0415 - few need it
 
-            self._serving = Serving(snapshot, settings)
+            self._virtual_hosts = VirtualHosts(snapshot, settings)
 
-    def reach(self, host: HostUnderCheck) -> "Reach | None":
+    def virtual_host(self, host: HostUnderCheck) -> "VirtualHost | None":
         """Return the proxy behind a host, with its routes for that host; None without one."""
-        return self._serving.at(host.live) if self._serving else None
+        return self._virtual_hosts.at(host.live) if self._virtual_hosts else None
 
     def problems(self, host: HostUnderCheck) -> Iterator[HostProblem]:
         """Yield an error for each backend that is asked for or in use, and does not exist."""
-        reach = self.reach(host)
-        link = Link.PROXY if reach or host.entry.proxy else Link.SERVICE
+        virtual_host = self.virtual_host(host)
+        link = Link.PROXY if virtual_host or host.entry.proxy else Link.SERVICE
         notices = host.notices_with(*NO_BACKEND)
         for notice in notices:
             advice = (
@@ -51,8 +51,8 @@ class Backends:
         if not notices:
             for message in self._of_targets(host):
                 yield HostProblem(link, ReadyState.ERROR, message, advice=_CREATE)
-        if reach:
-            for message in self._of_routes(host, reach):
+        if virtual_host:
+            for message in self._of_routes(host, virtual_host):
                 yield HostProblem(Link.SERVICE, ReadyState.ERROR, message, advice=_CREATE)
 
     def _of_targets(self, host: HostUnderCheck) -> Iterator[str]:
@@ -63,9 +63,9 @@ class Backends:
             for backend in services_at([target.ip]):
                 yield from self._missing(backend.namespace, backend.service, target.port)
 
-    def _of_routes(self, host: HostUnderCheck, reach: "Reach") -> Iterator[str]:
+    def _of_routes(self, host: HostUnderCheck, virtual_host: "VirtualHost") -> Iterator[str]:
         """Yield a message for each missing Service or port in the owners' routes at the proxy."""
-        for served in reach.served:
+        for served in virtual_host.served:
             if served.about.namespace not in host.owners:
                 continue
             for route in served.routes:

@@ -13,14 +13,14 @@ from pic.run.status_checks.host import HostUnderCheck
 from pic.settings.kinds import LISTENER_SET
 
 if TYPE_CHECKING:
-    from pic.planning.hosts.proxies.serving import Reach
+    from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 
 # Without a status, the operator has said nothing yet.
 _TUNNEL_STATES = {"Error": ReadyState.ERROR, "": ReadyState.READY}
 
 
 def problems(
-    host: HostUnderCheck, reach: "Reach | None", snapshot: Snapshot
+    host: HostUnderCheck, virtual_host: "VirtualHost | None", snapshot: Snapshot
 ) -> Iterator[HostProblem]:
     """Yield what is wrong with the domain, the operator's tunnel and the routes at the proxy."""
     for notice in host.notices_with(Reason.DOMAIN_NOT_VERIFIED)[:1]:
@@ -28,9 +28,9 @@ def problems(
         state = ReadyState.ERROR if _has_lost_domain(host, snapshot) else ReadyState.READY
         yield HostProblem(Link.RESOURCE, state, notice.message, reason=notice.reason, may_stop=True)
     yield from _unready_tunnel(host, snapshot)
-    if reach:
-        yield from _unreached_routes(host, reach)
-        yield from _unattached_routes(host, reach, snapshot)
+    if virtual_host:
+        yield from _unreached_routes(host, virtual_host)
+        yield from _unattached_routes(host, virtual_host, snapshot)
 
 
 def _has_lost_domain(host: HostUnderCheck, snapshot: Snapshot) -> bool:
@@ -57,24 +57,26 @@ def _unready_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostPr
             )
 
 
-def _unreached_routes(host: HostUnderCheck, reach: "Reach") -> Iterator[HostProblem]:
+def _unreached_routes(host: HostUnderCheck, virtual_host: "VirtualHost") -> Iterator[HostProblem]:
     """Yield a problem for each source of a host that its proxy does not serve to Pangolin.
 
     A route may, for example, listen on another entry point than the one that Pangolin connects to.
     """
     # Another route on the host may be meant for another entry point, such as a redirect to HTTPS.
     sources = {it.about for it in host.notices}
-    for about in sorted(reach.missed):
+    for about in sorted(virtual_host.outages):
         is_source = about in sources or f"{about.kind}/{about.name}" == host.entry.source
         if is_source and about.namespace in host.owners:
             # pic cannot read a proxy's entry points. It infers them from the names of ports.
-            state = ReadyState.ERROR if about in reach.lacking else ReadyState.READY
-            message, advice = reach.why_missed(about), reach.cure(about)
+            state = (
+                ReadyState.ERROR if about in virtual_host.missing_middlewares else ReadyState.READY
+            )
+            message, advice = virtual_host.why_unserved(about), virtual_host.remedy(about)
             yield HostProblem(Link.PROXY, state, message, advice=advice, may_stop=True)
 
 
 def _unattached_routes(
-    host: HostUnderCheck, reach: "Reach", snapshot: Snapshot
+    host: HostUnderCheck, virtual_host: "VirtualHost", snapshot: Snapshot
 ) -> Iterator[HostProblem]:
     """Yield a problem for each HTTPRoute of a host that is not attached to its Gateway."""
     for notice in host.notices_with(Reason.ROUTE_NOT_ATTACHED):
@@ -82,7 +84,7 @@ def _unattached_routes(
         command = f"kubectl -n {route.namespace} describe httproute {route.name}"
         yield HostProblem(
             Link.PROXY,
-            ReadyState.ERROR if _is_rejected(route, reach, snapshot) else ReadyState.READY,
+            ReadyState.ERROR if _is_rejected(route, virtual_host, snapshot) else ReadyState.READY,
             notice.message,
             advice=f"Correct the route or its Gateway. For the details, run {command}",
             reason=notice.reason,
@@ -90,9 +92,9 @@ def _unattached_routes(
         )
 
 
-def _is_rejected(route: Ref, reach: "Reach", snapshot: Snapshot) -> bool:
+def _is_rejected(route: Ref, virtual_host: "VirtualHost", snapshot: Snapshot) -> bool:
     """Say whether a route's current status shows that its Gateway accepts it at no listener."""
-    gateways = {(it.kind, it.namespace, it.name) for it in reach.proxy.gateways}
+    gateways = {(it.kind, it.namespace, it.name) for it in virtual_host.proxy.gateways}
     refusals = []
     for source in snapshot.ingresses:
         if source.route and (source.namespace, source.name) == (route.namespace, route.name):

@@ -33,7 +33,7 @@ def checked_report(
             if not row.risks:
                 row = row.having(*protection.problems(host))
             row = row.having(*backends.problems(host), *kept.problems(host))
-            row = row.having(*outages.problems(host, backends.reach(host), snapshot))
+            row = row.having(*outages.problems(host, backends.virtual_host(host), snapshot))
             row = row.having(*_lost_tunnel(host, snapshot), *_differences(host, row))
             by_key[row.key] = age.with_age(replace(row, owners=host.owners), host, snapshot.now)
     for key, row in by_key.items():

@@ -1,6 +1,6 @@
 """Guards the hosts that lead to a proxy, which serves every route of a host.
 
-What `consent` finds holds a host before strangers can reach it. Once they can, the proxy serves
+What `opt_ins` finds holds a host before strangers can reach it. Once they can, the proxy serves
 each change at once, and pic mostly warns. It blocks a host only for an address list, or for an
 unknown filter on a new route of the host's owner.
 """
@@ -19,11 +19,11 @@ from pic.model.register import HostEntry, ProxyEntry
 from pic.planning.desired import Desired
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.holds import Hold, PlanBuilder
-from pic.planning.guard.proxies import consent, detours
+from pic.planning.guard.proxies import bypasses, opt_ins
 from pic.planning.guard.subjects import GuardedChange, HostSubject, HostSubjects, ids_of
 from pic.planning.hosts import weakening
 from pic.planning.hosts.proxies import exposure, strangers
-from pic.planning.hosts.proxies.serving import Reach, RouteFilter, Serving, mark_of
+from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, VirtualHosts, mark_of
 from pic.planning.notice_log import NoticeLog, ReachedThrough
 from pic.planning.ownership import moves
 from pic.planning.ownership.memory import PlanRequest
@@ -32,7 +32,7 @@ from pic.settings.parse import ForeignProtection
 
 
 @frozen
-class _Questions:
+class _Unapproved:
     """What a host exposes without an approval.
 
     Attributes:
@@ -42,7 +42,7 @@ class _Questions:
         owners: The namespaces that own the host.
     """
 
-    reach: Reach
+    virtual_host: VirtualHost
     routes: Mapping[str, str]
     unknown: Sequence[RouteFilter]
     arrivals: Sequence[RouteFilter]
@@ -60,14 +60,14 @@ class _Questions:
     def in_words(self, exposes: str) -> str:
         sentences = []
         if self.unknown:
-            sentences.append(exposure.unknown_in_words(self.reach, self.unknown))
+            sentences.append(exposure.unknown_in_words(self.virtual_host, self.unknown))
         if self.routes:
             routes = " and ".join(self.routes.values())
-            sentences.insert(0, f"the {self.reach.proxy.noun} {exposes} {routes}")
+            sentences.insert(0, f"the {self.virtual_host.proxy.noun} {exposes} {routes}")
         return ". ".join(sentences)
 
 
-class Sharing:
+class SharedHostGuard:
     """Judges the hosts of one plan.
 
     Attributes:
@@ -79,8 +79,8 @@ class Sharing:
         self, request: PlanRequest, hosts: HostSubjects, desired: Desired, notices: NoticeLog
     ) -> None:
         self._request, self._hosts, self._notices = request, hosts, notices
-        self._serving = Serving(request.snapshot, request.settings)
-        self._consent = consent.Consent(request)
+        self._virtual_hosts = VirtualHosts(request.snapshot, request.settings)
+        self._opt_ins = opt_ins.OptIns(request)
         self._behind_proxy = desired.behind_proxy
         self.changes: list[GuardedChange] = []
         self.offers: list[GuardedChange] = []
@@ -89,57 +89,59 @@ class Sharing:
 
     def routes(self, resource: Resource) -> list[str]:
         """Return the routes that a visitor of a host reaches at its proxy, with their paths."""
-        reach = self._serving.at(resource)
-        return [it.shown for it in reach.served] if reach else []
+        virtual_host = self._virtual_hosts.at(resource)
+        return [it.shown for it in virtual_host.served] if virtual_host else []
 
     def _judge(self, planned: Resource) -> None:
         approved, past = self._approved(planned), self._hosts.with_a_past(planned)
-        detour = detours.change(past, planned, self._serving) if past else None
-        if detour and not approved.issuperset(detour.tokens):
-            self.changes.append(detour)
-        if not (reach := self._serving.at(planned)):
+        bypass = bypasses.change(past, planned, self._virtual_hosts) if past else None
+        if bypass and not approved.issuperset(bypass.tokens):
+            self.changes.append(bypass)
+        if not (virtual_host := self._virtual_hosts.at(planned)):
             return
         host = self._hosts.known.get(planned.host)
-        asked = self._questions(planned, reach, approved)
+        unapproved = self._unapproved(planned, virtual_host, approved)
         if (
             host
-            and self._leads_there(host, reach)
+            and self._leads_there(host, virtual_host)
             and not moves.changes_owners(host.entry, planned)
         ):
-            self._judge_served(host, planned, asked)
+            self._judge_served(host, planned, unapproved)
         elif self._request.snapshot.shows_what_is_new:
             new = HostSubject(planned.host, HostEntry(planned.host, *planned.key), None, planned)
             if self._request.settings.foreign_protection is ForeignProtection.HOLD:
-                asked = replace(asked, routes={**asked.routes, **self._unlisted(planned)})
-            if asked.tokens:
+                unapproved = replace(
+                    unapproved, routes={**unapproved.routes, **self._unlisted(planned)}
+                )
+            if unapproved.tokens:
                 # Digests are made of these words, also where a controller is a Gateway too.
-                noun = "ingress controller" if reach.proxy.classes else "Gateway"
+                noun = "ingress controller" if virtual_host.proxy.classes else "Gateway"
                 stays = f"away from the {noun}"
-                self.changes.append(_change(host or new, stays, asked))
+                self.changes.append(_change(host or new, stays, unapproved))
 
-    def _judge_served(self, host: HostSubject, planned: Resource, asked: _Questions) -> None:
+    def _judge_served(self, host: HostSubject, planned: Resource, unapproved: _Unapproved) -> None:
         unlisted = self._unlisted(planned) if self._may_hide_a_list(host, planned) else {}
-        if unlisted or _would_open(host, asked):
-            asked = replace(asked, routes={**asked.routes, **unlisted})
-            change = _change(host, "as closed as it is", asked)
+        if unlisted or _would_open(host, unapproved):
+            unapproved = replace(unapproved, routes={**unapproved.routes, **unlisted})
+            change = _change(host, "as closed as it is", unapproved)
             self.changes.append(replace(change, parts=frozenset(Part)))
-        elif asked.blocks and self._request.snapshot.schema.protection:
-            self.changes.append(_change(host, "blocked", asked))
-        elif asked.tokens:
-            self.offers.append(_change(host, "", asked))
+        elif unapproved.blocks and self._request.snapshot.schema.protection:
+            self.changes.append(_change(host, "blocked", unapproved))
+        elif unapproved.tokens:
+            self.offers.append(_change(host, "", unapproved))
 
-    def _leads_there(self, host: HostSubject, reach: Reach) -> bool:
-        now = self._serving.at(host.live) if host.live and not host.live.going else None
-        return now is not None and now.proxy.address == reach.proxy.address
+    def _leads_there(self, host: HostSubject, virtual_host: VirtualHost) -> bool:
+        now = self._virtual_hosts.at(host.live) if host.live and not host.live.going else None
+        return now is not None and now.proxy.address == virtual_host.proxy.address
 
     def _may_hide_a_list(self, host: HostSubject, planned: Resource) -> bool:
         """Say whether a host would open that had a filter, which pic may just no longer see."""
         if not (host.entry.proxy and host.entry.proxy.filters):
             return False
-        return strangers.enter(self._policy(planned)) and not strangers.enter(host.approved)
+        return strangers.can_enter(self._policy(planned)) and not strangers.can_enter(host.approved)
 
     def _unlisted(self, resource: Resource) -> dict[str, str]:
-        kinds = self._consent.unlisted
+        kinds = self._opt_ins.unlisted
         token = "+".join(("unlisted", *kinds))
         if not kinds or token in self._approved(resource):
             return {}
@@ -167,17 +169,21 @@ class Sharing:
             return ()
         return self._behind_proxy.get(resource.host, ())
 
-    def _questions(self, resource: Resource, reach: Reach, approved: Collection[str]) -> _Questions:
+    def _unapproved(
+        self, resource: Resource, virtual_host: VirtualHost, approved: Collection[str]
+    ) -> _Unapproved:
         entry, policy = self._entry(resource), self._policy(resource)
         before = entry.proxy if entry else None
         owners = resource.tenants or (entry.owners if entry else ()) or (resource.namespace,)
         sources = set(self._sources(resource))
-        others = replace(reach, served=[it for it in reach.served if it.about not in sources])
-        missing = self._consent.missing(others, policy, owners, before.sources if before else ())
+        others = replace(
+            virtual_host, served=[it for it in virtual_host.served if it.about not in sources]
+        )
+        missing = self._opt_ins.missing(others, policy, owners, before.sources if before else ())
         routes = {token: words for token, words in missing if token not in approved}
-        unknown = [it for it in reach.unknown(policy) if it.token not in approved]
+        unknown = [it for it in virtual_host.unknown(policy) if it.token not in approved]
         arrivals = [it for it in unknown if _is_arrival(it, before)]
-        return _Questions(reach, routes, unknown, arrivals, owners)
+        return _Unapproved(virtual_host, routes, unknown, arrivals, owners)
 
     def settle(self, draft: PlanBuilder, passing: Iterable[GuardedChange]) -> None:
         """Close what must be closed among the hosts that a run declares, and note the approvals."""
@@ -191,10 +197,10 @@ class Sharing:
             # What was approved for new owners does not count while their move is held.
             if planned and self._entry(planned) is self._entry(resource):
                 approved |= tokens[host]
-            if reach := self._serving.at(resource):
-                asked = self._questions(resource, reach, approved)
-                draft.resources[host] = self._noted(resource, asked, approved)
-                self._close(draft, asked, is_judged=host in judged)
+            if virtual_host := self._virtual_hosts.at(resource):
+                unapproved = self._unapproved(resource, virtual_host, approved)
+                draft.resources[host] = self._noted(resource, unapproved, approved)
+                self._close(draft, unapproved, is_judged=host in judged)
             elif resource.held and (entry := self._entry(resource)):
                 shared = tuple(sorted(approved))
                 draft.resources[host] = replace(resource, shared=shared, proxy=entry.proxy)
@@ -205,50 +211,56 @@ class Sharing:
         If the settings no longer name the Gateway's Service, nothing else shows that it is a proxy.
         """
         host = self._hosts.known.get(resource.host)
-        if not (resource.held and host and host.live) or self._serving.at(resource):
+        if not (resource.held and host and host.live) or self._virtual_hosts.at(resource):
             return resource
-        if not self._serving.at(host.live):
+        if not self._virtual_hosts.at(host.live):
             return resource
         return replace(resource, owners=host.live.sources, labels=host.live.labels)
 
-    def _noted(self, resource: Resource, asked: _Questions, approved: set[str]) -> Resource:
+    def _noted(self, resource: Resource, unapproved: _Unapproved, approved: set[str]) -> Resource:
         """Return a host with what the register has to remember of its proxy."""
-        reach, entry, policy = asked.reach, self._entry(resource), self._policy(resource)
+        virtual_host, entry, policy = (
+            unapproved.virtual_host,
+            self._entry(resource),
+            self._policy(resource),
+        )
         before = entry.proxy if entry else None
         # A held host may need an approval for the way that it is about to take.
         if approved and not resource.held:
-            present = self._questions(resource, reach, ()).tokens
-            approved = approved & {*present, *(it.token for it in reach.unknown(OPEN))}
-        waiting = {it.route.about for it in asked.arrivals}
-        public = {it.mark for it in reach.served if it.about not in waiting}
-        public.update(self._consent.unlisted)
+            present = self._unapproved(resource, virtual_host, ()).tokens
+            approved = approved & {*present, *(it.token for it in virtual_host.unknown(OPEN))}
+        waiting = {it.route.about for it in unapproved.arrivals}
+        public = {it.mark for it in virtual_host.served if it.about not in waiting}
+        public.update(self._opt_ins.unlisted)
         if before and resource.held:
             public.update(before.public)  # a route that is detached for a while is not new
         sources = {mark_of(it) for it in self._sources(resource)}
         if before:
-            sources.update(it.mark for it in reach.served if it.mark in before.sources)
+            sources.update(it.mark for it in virtual_host.served if it.mark in before.sources)
         proxy = replace(
-            detours.passed(reach, before if resource.held or self._consent.unlisted else None),
-            public=tuple(sorted(public)) if strangers.enter(policy) else (),
+            bypasses.passed(
+                virtual_host, before if resource.held or self._opt_ins.unlisted else None
+            ),
+            public=tuple(sorted(public)) if strangers.can_enter(policy) else (),
             sources=tuple(sorted(sources)),
         )
         return replace(resource, shared=tuple(sorted(approved)), proxy=proxy)
 
-    def _close(self, draft: PlanBuilder, asked: _Questions, *, is_judged: bool) -> None:
-        reach, host = asked.reach, asked.reach.host
+    def _close(self, draft: PlanBuilder, unapproved: _Unapproved, *, is_judged: bool) -> None:
+        virtual_host, host = unapproved.virtual_host, unapproved.virtual_host.host
         resource = draft.resources[host]
         if not self._request.snapshot.schema.protection:
             return
         policy, about = self._policy(resource), self._about(resource)
-        if lists := reach.bypassed(policy):
-            self._notices.put(exposure.list_notice(reach, lists, about, "is blocked"))
+        if lists := virtual_host.bypassed(policy):
+            self._notices.put(exposure.list_notice(virtual_host, lists, about, "is blocked"))
             draft.resources[host] = exposure.blocked(resource)
-        elif asked.blocks:
+        elif unapproved.blocks:
             # The register keeps the access without the block, so that it ends with its cause.
             blocked = exposure.blocked(resource)
             draft.put(host, Hold(blocked, Withheld(blocked, policy)))
             if not is_judged:
-                message = f"{host} is blocked. {exposure.unknown_in_words(reach, asked.arrivals)}"
+                message = f"{host} is blocked. {exposure.unknown_in_words(virtual_host, unapproved.arrivals)}"
                 self._notices.put(Notice(Reason.UNKNOWN_FILTER, about, message, host))
 
     def _about(self, resource: Resource) -> Ref:
@@ -258,19 +270,19 @@ class Sharing:
     def warn(self, declared: Mapping[str, Resource], digests: Digests) -> None:
         """Warn of what visitors can reach, and nobody has approved."""
         offers = {it.subject.id: it for it in self.offers}
-        for resource, reach in self._unblocked(declared):
-            self._log_reached(reach)
+        for resource, virtual_host in self._unblocked(declared):
+            self._log_reached(virtual_host)
             # A host that has to stay at its old proxy has no offer, and still exposes its routes.
             if resource.host not in offers and not resource.held:
                 continue
-            asked = self._questions(resource, reach, resource.shared)
-            if not asked.tokens:
+            unapproved = self._unapproved(resource, virtual_host, resource.shared)
+            if not unapproved.tokens:
                 continue
             reason = Reason.UNKNOWN_FILTER
-            if asked.routes or asked.arrivals:
+            if unapproved.routes or unapproved.arrivals:
                 reason = Reason.SHARED_UNAPPROVED
             message = (
-                f"{asked.in_words('also exposes')}. Visitors of {resource.host} get there already,"
+                f"{unapproved.in_words('also exposes')}. Visitors of {resource.host} get there already,"
                 " and nobody has approved that"
             )
             remedy = None
@@ -282,41 +294,48 @@ class Sharing:
             about = self._about(resource)
             self._notices.put(Notice(reason, about, message, resource.host, remedy=remedy))
 
-    def _unblocked(self, declared: Mapping[str, Resource]) -> Iterator[tuple[Resource, Reach]]:
+    def _unblocked(
+        self, declared: Mapping[str, Resource]
+    ) -> Iterator[tuple[Resource, VirtualHost]]:
         for resource in declared.values():
-            if not resource.spec.http.block_access and (reach := self._serving.at(resource)):
-                yield resource, reach
+            if not resource.spec.http.block_access and (
+                virtual_host := self._virtual_hosts.at(resource)
+            ):
+                yield resource, virtual_host
 
-    def _log_reached(self, reach: Reach) -> None:
+    def _log_reached(self, virtual_host: VirtualHost) -> None:
         """Log the routes that visitors reach, so that no report says that one stays local."""
-        for served in reach.served:
+        for served in virtual_host.served:
             text = (
-                f"visitors of {reach.host} reach {', '.join(served.paths)} through the"
-                f" {reach.proxy.noun}"
+                f"visitors of {virtual_host.host} reach {', '.join(served.paths)} through the"
+                f" {virtual_host.proxy.noun}"
             )
             self._notices.keep(served.about.key, ReachedThrough(text))
 
 
-def _change(host: HostSubject, stays: str, asked: _Questions) -> GuardedChange:
+def _change(host: HostSubject, stays: str, unapproved: _Unapproved) -> GuardedChange:
     # Digests are made of the difference, so its words must stay.
-    difference, reason = (stays, ", ".join(asked.tokens)), asked.in_words("would also expose")
-    return GuardedChange(Verdict.SHARED, host, difference, reason, tokens=asked.tokens)
+    difference, reason = (
+        (stays, ", ".join(unapproved.tokens)),
+        unapproved.in_words("would also expose"),
+    )
+    return GuardedChange(Verdict.SHARED, host, difference, reason, tokens=unapproved.tokens)
 
 
-def _would_open(host: HostSubject, asked: _Questions) -> bool:
+def _would_open(host: HostSubject, unapproved: _Unapproved) -> bool:
     """Say whether it is pic's own change that lets strangers get to an unknown filter."""
-    if not asked.unknown:
+    if not unapproved.unknown:
         return False
-    return not set(asked.unknown) <= set(asked.reach.unknown(host.approved))
+    return not set(unapproved.unknown) <= set(unapproved.virtual_host.unknown(host.approved))
 
 
-def _is_arrival(check: RouteFilter, before: ProxyEntry | None) -> bool:
+def _is_arrival(route_filter: RouteFilter, before: ProxyEntry | None) -> bool:
     """Say whether pic knows that a filter has come with a route that was not public."""
-    route = check.route
+    route = route_filter.route
     # An earlier release has not noted the routes, and neither has a run that could not list them.
-    if check.doubt or before is None or route.about.kind in before.public:
+    if route_filter.doubt or before is None or route.about.kind in before.public:
         return False
-    is_of_gateway = route.door and check.filter in route.door.gateway.head.filters
-    if is_of_gateway and check.filter.name in before.filters and before.public:
+    is_of_gateway = route.listener and route_filter.filter in route.listener.gateway.head.filters
+    if is_of_gateway and route_filter.filter.name in before.filters and before.public:
         return False
     return mark_of(route.about) not in before.public

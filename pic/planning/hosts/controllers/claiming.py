@@ -9,8 +9,8 @@ from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref, Stop
 from pic.model.plan import Snapshot
 from pic.planning.hosts.claims import Claim, ClaimReader, Contest
-from pic.planning.hosts.controllers.ways import Ways
-from pic.planning.hosts.proxies import through
+from pic.planning.hosts.controllers.services import ControllerServices
+from pic.planning.hosts.proxies import proxy_service
 from pic.planning.hosts.proxies.middlewares import Middlewares
 from pic.planning.hosts.proxies.routes import of_traefik
 from pic.planning.hosts.proxies.software import TRAEFIK, Classes
@@ -32,7 +32,7 @@ def claims_of(
 ) -> list[Claim]:
     """Return the claims of all Ingresses that opt in."""
     notices.put(*_of_unknown_classes(request))
-    leader = _Leader(request, notices)
+    ingresses = _ControllerIngresses(request, notices)
     claims: list[Claim] = []
     for ingress in request.snapshot.ingresses:
         entry = selection.controller_of(ingress, request.settings)
@@ -41,7 +41,7 @@ def claims_of(
         if reason := selection.ignored(ingress):
             reader.ignored[ingress.key] = Stop(reason, selection.WHY_IGNORED[reason])
             continue
-        for selected in leader.hosts(ingress, entry):
+        for selected in ingresses.hosts(ingress, entry):
             claims += reader.of(selected)
     return claims
 
@@ -64,42 +64,45 @@ def _of_unknown_classes(request: PlanRequest) -> Iterator[Notice]:
             )
 
 
-class _Leader:
+class _ControllerIngresses:
     """Leads hosts to their controllers."""
 
     def __init__(self, request: PlanRequest, notices: NoticeLog) -> None:
         self._settings, self._schema = request.settings, request.snapshot.schema
-        self._notices, self._ways = notices, Ways(request.snapshot, request.settings)
+        self._notices, self._services = (
+            notices,
+            ControllerServices(request.snapshot, request.settings),
+        )
         self._middlewares = Middlewares(request.snapshot.middlewares)
         self._classes = Classes(request.snapshot)
 
     def hosts(self, ingress: Ingress, entry: ControllerEntry) -> Iterator[Selected]:
         """Yield an Ingress once for each of its hosts."""
-        proxy = self._ways.proxies[entry.class_name]
+        proxy = self._services.proxies[entry.class_name]
         selected = self._selected(ingress, entry)
         self._notices.keep(selected.ingress.key, selected)
         obstacle = self._obstacle(ingress, entry)
         if not ingress.rules:
             yield selected
         for host in dict.fromkeys(names.normalised(rule.host) for rule in ingress.rules):
-            led = through.led(selected, host, proxy, self._schema)
-            problem = obstacle or led.blocked.get(host)
+            proxied = proxy_service.with_proxy_backend(selected, host, proxy, self._schema)
+            problem = obstacle or proxied.blocked.get(host)
             blocked = {host: replace(problem, host=host)} if problem else {}
             self._notices.add(
-                ingress, *led.options.problems, *annotations.slips(ingress), *blocked.values()
+                ingress, *proxied.options.problems, *annotations.slips(ingress), *blocked.values()
             )
-            yield replace(led, blocked=blocked)
+            yield replace(proxied, blocked=blocked)
 
     def _selected(self, ingress: Ingress, entry: ControllerEntry) -> Selected:
         name = entry.class_name
-        for key in sorted(through.RESERVED & ingress.annotations.keys()):
+        for key in sorted(proxy_service.RESERVED & ingress.annotations.keys()):
             message = (
                 f"{key} has no effect, because it could reach another host at the ingress"
                 " controller. Use the controller's own annotations, or the host of the rule"
             )
             self._notices.add(ingress, Problem(Reason.TARGET_CANNOT, message))
         tables = self._classes.of_ingress(name).tables
-        source = replace(ingress, annotations=through.unreserved(ingress.annotations))
+        source = replace(ingress, annotations=proxy_service.unreserved(ingress.annotations))
         # What the controller applies is not lost, so nothing is said about it.
         ours = replace(
             source,
@@ -116,9 +119,9 @@ class _Leader:
     def _obstacle(self, ingress: Ingress, entry: ControllerEntry) -> Problem | None:
         if self._settings.tenants is Tenants.MANY and self._settings.host_policy is None:
             return _needs_policy()
-        if problem := self._ways.problems.get(entry.class_name):
+        if problem := self._services.problems.get(entry.class_name):
             return problem
-        is_plain = self._ways.proxies[entry.class_name].scheme == "http"
+        is_plain = self._services.proxies[entry.class_name].scheme == "http"
         if cause := is_plain and self._redirect(ingress, entry):
             message = (
                 f"the Ingress redirects to HTTPS ({cause}), but {entry.service} speaks plain HTTP,"
@@ -148,14 +151,14 @@ def whole_hosts(
 ) -> Iterator[Contest]:
     """Yield the contests, with all claims blocked where only some lead to one controller.
 
-    The annotations of the others would count for the whole host, so `through.RESERVED` would too.
+    The annotations of the others would count for the whole host, so `proxy_service.RESERVED` would too.
     """
     for contest in contests:
-        ways = {it.ingress.controller: it.ingress for it in contest.claims}
-        if len(ways) == 1:
+        by_controller = {it.ingress.controller: it.ingress for it in contest.claims}
+        if len(by_controller) == 1:
             yield _all_or_none(contest, notices)
             continue
-        first, second, *_ = ways.values()
+        first, second, *_ = by_controller.values()
         message = (
             f"{first.about.title} and {second.about.title} lead to {contest.host} in different"
             " ways, but an ingress controller serves a whole host. Remove the host from one of them"

@@ -55,21 +55,21 @@ def is_pattern(hostname: str) -> bool:
 _NAME = "kubernetes.io/metadata.name"
 
 
-class Door(NamedTuple):
+class AttachedListener(NamedTuple):
     """A listener of one of our Gateways that admits a route.
 
     Attributes:
         hostname: That of the listener, normalised.
-        checked: Whether the status counts.
+        checks_status: Whether the status counts.
         trouble: Why it does not work now; empty if it does.
         parent: What has the listener: the Gateway, or a ListenerSet.
     """
 
     gateway: Gateway
     entry: GatewayEntry
-    listener: Listener
+    spec: Listener
     hostname: str
-    checked: bool
+    checks_status: bool
     trouble: str
     parent: Ingress
 
@@ -78,7 +78,7 @@ class Attachment(NamedTuple):
     """One host of a route at one listener; `waiting` says why it does not count yet."""
 
     host: str
-    door: Door
+    listener: AttachedListener
     waiting: str
 
 
@@ -120,7 +120,7 @@ class Parents:
         self._labels = {it.name: it.labels for it in namespaces}
         self._entries = entries
         # The routes of a namespace nearly all name the same parent.
-        self._doors = cache(self._find_doors)
+        self._attached_listeners = cache(self._find_attached_listeners)
 
     def attach(
         self, route: HttpRoute, namespace: str, hostnames: Sequence[str]
@@ -134,17 +134,17 @@ class Parents:
         """
         attached, excluded = list[Attachment](), list[Exclusion]()
         for parent in route.parents:
-            doors, refusals = self._doors(parent, namespace)
+            listeners, refusals = self._attached_listeners(parent, namespace)
             excluded += refusals
             attached += (
-                Attachment(host, door, door.trouble or _unaccepted(route, parent, door))
-                for door in doors
+                Attachment(host, listener, listener.trouble or _unaccepted(route, parent, listener))
+                for listener in listeners
                 for hostname in hostnames
-                if (host := intersection(hostname, door.hostname)) is not None
+                if (host := intersection(hostname, listener.hostname)) is not None
             )
         return attached, excluded
 
-    def slip(self, route: HttpRoute) -> str:
+    def misspelt_parent(self, route: HttpRoute) -> str:
         """Say which parent is one letter away from an entry, unless both Gateways exist."""
         for ref in (it for it in route.parents if it.kind == GATEWAY):
             for entry in self._entries:
@@ -157,7 +157,9 @@ class Parents:
                     )
         return ""
 
-    def _find_doors(self, ref: ParentRef, namespace: str) -> tuple[list[Door], list[Exclusion]]:
+    def _find_attached_listeners(
+        self, ref: ParentRef, namespace: str
+    ) -> tuple[list[AttachedListener], list[Exclusion]]:
         parent = self._parents.get(ref.key)
         if parent is None and ref.kind == LISTENER_SET:
             return [], [Exclusion(f"{ref} does not exist", None)]
@@ -176,8 +178,12 @@ class Parents:
         ):
             return [], [Exclusion(f"{ref} is not attached: allowedListeners of {top} {why}", top)]
         verdicts = dict(self._listeners(parent, ref, namespace))
-        doors = [_door(gateway, parent, entry, it) for it, why in verdicts.items() if not why]
-        return doors, [_exclusion(ref, top, verdicts)]
+        listeners = [
+            _attached_listener(gateway, parent, entry, it)
+            for it, why in verdicts.items()
+            if not why
+        ]
+        return listeners, [_exclusion(ref, top, verdicts)]
 
     def _listeners(
         self, parent: Gateway, ref: ParentRef, namespace: str
@@ -248,21 +254,25 @@ def _exclusion(ref: ParentRef, gateway: ParentRef, verdicts: Mapping[Listener, s
     return Exclusion(f"{ref}: {'; '.join(rules)}", gateway, not all(verdicts.values()))
 
 
-def _door(gateway: Gateway, parent: Gateway, entry: GatewayEntry, listener: Listener) -> Door:
-    checked = entry.status is StatusCheck.REQUIRE if entry.status else gateway.has_status
+def _attached_listener(
+    gateway: Gateway, parent: Gateway, entry: GatewayEntry, listener: Listener
+) -> AttachedListener:
+    checks_status = entry.status is StatusCheck.REQUIRE if entry.status else gateway.has_status
     parents = [(it.head.about.title, it) for it in (gateway, parent)]
     troubles = [f"Kubernetes is deleting {name}" for name, it in parents if it.head.going]
-    if checked:
+    if checks_status:
         troubles += [f"{name} has {it.trouble}" for name, it in parents if it.trouble]
-    if checked and listener.trouble:
+    if checks_status and listener.trouble:
         troubles += [f"listener {listener.name} of {parents[1][0]} has {listener.trouble}"]
     hostname = normalised(listener.hostname)
-    return Door(gateway, entry, listener, hostname, checked, next(iter(troubles), ""), parent.head)
+    return AttachedListener(
+        gateway, entry, listener, hostname, checks_status, next(iter(troubles), ""), parent.head
+    )
 
 
-def _unaccepted(route: HttpRoute, parent: ParentRef, door: Door) -> str:
+def _unaccepted(route: HttpRoute, parent: ParentRef, listener: AttachedListener) -> str:
     """Return why the status does not say that a route is accepted; empty if it need not."""
-    if not door.checked or route.status is None:
+    if not listener.checks_status or route.status is None:
         return ""
     entries = [entry for entry in route.status if entry.parent == parent]
     if not entries:

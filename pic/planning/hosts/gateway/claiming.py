@@ -23,15 +23,15 @@ from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim, ClaimReader, Contest
 from pic.planning.hosts.gateway import direct
 from pic.planning.hosts.gateway.attachment import (
+    AttachedListener,
     Attachment,
-    Door,
     Exclusion,
     Parents,
     covers,
     is_pattern,
 )
-from pic.planning.hosts.gateway.through import Through
-from pic.planning.hosts.proxies import through
+from pic.planning.hosts.gateway.proxied import GatewayBackends
+from pic.planning.hosts.proxies import proxy_service
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
@@ -40,7 +40,7 @@ from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
 from pic.planning.sources.foreign import reading
 from pic.planning.sources.selection import Selected, options_of
-from pic.settings.fields import Lead
+from pic.settings.fields import GatewayTarget
 from pic.settings.kinds import GATEWAY, LISTENER_SET
 from pic.settings.parse import ForeignProtection, Settings
 
@@ -84,17 +84,17 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
     return replace(strict, problems=(*own.problems, *inherited.problems, *conflict))
 
 
-def passing_by(
-    own: IngressOptions, route: Ingress, doors: Iterable[Door], settings: Settings
+def with_gateway_protections(
+    own: IngressOptions, route: Ingress, listeners: Iterable[AttachedListener], settings: Settings
 ) -> IngressOptions:
     """Add what protects a route only at its Gateway, which requests of Pangolin do not pass."""
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
     if ignoring or reading.is_decided(own, route.annotations):
         return own
     filters, lost = list(route.filters), set[Misplaced]()
-    for door in doors:
-        for head in (door.gateway.head, door.parent):
-            filters += (it for it in head.filters if it.section in ("", door.listener.name))
+    for listener in listeners:
+        for head in (listener.gateway.head, listener.parent):
+            filters += (it for it in head.filters if it.section in ("", listener.spec.name))
             keys = reading.protecting(reading.read(head.annotations), own, {})
             lost |= {replace(it, on=head.about) for it in keys if not it.key.startswith(PREFIX)}
     lost |= {Misplaced(it.name) for it in filters if it.kind is not FilterKind.HARMLESS}
@@ -138,7 +138,7 @@ class RouteClaims:
             partial=bool(snapshot.files and snapshot.files.partial),
             files=snapshot.files,
         )
-        self._through = Through(snapshot)
+        self._backends = GatewayBackends(snapshot)
         self._unread = direct.unread_policies(snapshot)
         heads = (gateway.head for gateway in snapshot.gateways)
         self._defaults = {
@@ -185,7 +185,7 @@ class RouteClaims:
                 route = _Route(source, spec, hostnames, *parents)
                 if stop := _ignored(route):
                     self._reader.ignored[source.key] = stop
-                    if not route.excluded and (slip := self._parents.slip(spec)):
+                    if not route.excluded and (slip := self._parents.misspelt_parent(spec)):
                         self._notices.add(source, Problem(Reason.ROUTE_NOT_ATTACHED, slip))
                 else:
                     yield route
@@ -193,15 +193,19 @@ class RouteClaims:
     def _of_attached(self, route: _Route) -> Iterator[Claim]:
         by_gateway: dict[Key, dict[str, list[Attachment]]] = {}
         for it in route.attached:
-            by_gateway.setdefault(it.door.gateway.head.key, {}).setdefault(it.host, []).append(it)
+            by_gateway.setdefault(it.listener.gateway.head.key, {}).setdefault(it.host, []).append(
+                it
+            )
         for _, by_host in sorted(by_gateway.items()):
-            door = next(iter(by_host.values()))[0].door
-            selected = self._selected(route, door, by_host)
+            listener = next(iter(by_host.values()))[0].listener
+            selected = self._as_ingress(route, listener, by_host)
             if selected.options.enabled is Switch.OFF:
                 self._reader.ignored[route.source.key] = selection.DISABLED
-            elif door.entry.target is Lead.GATEWAY:
+            elif listener.entry.target is GatewayTarget.GATEWAY:
                 for host, attached in by_host.items():
-                    yield from self._claim(self._led(selected, host, [it.door for it in attached]))
+                    yield from self._claim(
+                        self._through_gateway(selected, host, [it.listener for it in attached])
+                    )
             else:
                 yield from map(self._awaiting_policies, self._claim(selected))
 
@@ -220,12 +224,12 @@ class RouteClaims:
 
     def _covering(self, route: _Route, shared: Mapping[str, Owner]) -> Iterator[Claim]:
         """Protect the hosts of other routes, at which a Gateway serves a wildcard route too."""
-        for pattern, door, _ in route.attached:
+        for pattern, listener, _ in route.attached:
             if is_pattern(pattern) and _protects(route.source):
-                selected = self._selected(route, door, {})
+                selected = self._as_ingress(route, listener, {})
                 for host, gateway in shared.items():
-                    if gateway == door.gateway.head.owner and covers(pattern, host):
-                        claims = self._claim(self._led(selected, host, [door]))
+                    if gateway == listener.gateway.head.owner and covers(pattern, host):
+                        claims = self._claim(self._through_gateway(selected, host, [listener]))
                         yield from (replace(it, by_wildcard=True) for it in claims)
 
     def _claim(self, selected: Selected) -> Iterator[Claim]:
@@ -237,34 +241,34 @@ class RouteClaims:
             self._reader.gateways[source.home, claim.host].add(selected.class_name)
             yield claim
 
-    def _selected(self, route: _Route, door: Door, by_host: ByHost) -> Selected:
+    def _as_ingress(self, route: _Route, listener: AttachedListener, by_host: ByHost) -> Selected:
         """Return a route as an Ingress of one Gateway would say it."""
-        head, entry = door.gateway.head, door.entry
+        head, entry = listener.gateway.head, listener.entry
         inherited, of_gateway = self._defaults.get(head.key, ({}, annotations.NO_OPTIONS))
         paths = tuple(path for rule in route.spec.rules for path in rule.paths)
         source = replace(
             route.source,
-            annotations={**inherited, **self._annotations(route.source, door)},
+            annotations={**inherited, **self._annotations(route.source, listener)},
             rules=tuple(Rule(host, paths) for host in by_host),
         )
         options, blocked = route_options(source, of_gateway, self._settings), {}
-        if entry.target is Lead.ROUTES:
+        if entry.target is GatewayTarget.ROUTES:
             blocked = dict(self._blocked(route, by_host))
             options = direct.options(options, route.spec, entry, self._snapshot.schema)
-            doors = (it.door for attached in by_host.values() for it in attached)
-            options = passing_by(options, source, doors, self._settings)
+            listeners = (it.listener for attached in by_host.values() for it in attached)
+            options = with_gateway_protections(options, source, listeners, self._settings)
         tunnel = entry.tunnel or self._settings.default_tunnel
         origin = wording.setting("gateways") if entry.tunnel else wording.setting("defaultTunnel")
         name = f"{head.namespace}/{head.name}"
         return Selected(source, options, tunnel, name, origin, blocked, inherited)
 
-    def _annotations(self, source: Ingress, door: Door) -> Mapping[str, str | None]:
-        if door.entry.target is Lead.ROUTES:
+    def _annotations(self, source: Ingress, listener: AttachedListener) -> Mapping[str, str | None]:
+        if listener.entry.target is GatewayTarget.ROUTES:
             return source.annotations
-        for key in through.RESERVED & source.annotations.keys():
+        for key in proxy_service.RESERVED & source.annotations.keys():
             message = f"{key} has no effect with target: gateway. Use a filter or spec.hostnames"
             self._notices.add(source, Problem(Reason.TARGET_CANNOT, message))
-        return through.unreserved(source.annotations)
+        return proxy_service.unreserved(source.annotations)
 
     def _blocked(self, route: _Route, by_host: ByHost) -> Iterator[tuple[str, Problem]]:
         namespace = route.source.namespace
@@ -278,23 +282,25 @@ class RouteClaims:
         if len(self._by_host[host]) == 1:
             return None
         ports: dict[str, set[str]] = defaultdict(set)
-        for source, (_, door, _) in self._by_host[host]:
+        for source, (_, listener, _) in self._by_host[host]:
             if source.namespace == namespace:
-                ports[f"{door.gateway.head.about}:{door.listener.port}"].add(source.name)
+                ports[f"{listener.gateway.head.about}:{listener.spec.port}"].add(source.name)
         if set[str]().union(*ports.values()) in ports.values():
             return None
         what = f"spec.parentRefs: {host} has different routes at {' and '.join(sorted(ports))}"
         return direct.unsupported(what, "attach all of them to one listener")
 
-    def _led(self, selected: Selected, host: str, doors: Sequence[Door]) -> Selected:
+    def _through_gateway(
+        self, selected: Selected, host: str, listeners: Sequence[AttachedListener]
+    ) -> Selected:
         """Lead a host through a Gateway. Its routes share the way, so one accepted is enough."""
-        led = self._through.lead(selected, host, doors)
-        problem = self._waiting_at(host, doors[0].gateway.head.key) or led.blocked.get(host)
-        return replace(led, blocked={host: replace(problem, host=host)} if problem else {})
+        proxied = self._backends.with_backend(selected, host, listeners)
+        problem = self._waiting_at(host, listeners[0].gateway.head.key) or proxied.blocked.get(host)
+        return replace(proxied, blocked={host: replace(problem, host=host)} if problem else {})
 
     def _find_waiting_at(self, host: str, gateway: Key) -> Problem | None:
         attached = (it for _, it in self._by_host[host])
-        return _waiting([it for it in attached if it.door.gateway.head.key == gateway])
+        return _waiting([it for it in attached if it.listener.gateway.head.key == gateway])
 
     def _of_excluded(
         self, route: _Route, own: Sequence[Claim], shared: Collection[str]

@@ -14,8 +14,8 @@ from pic.model.policy import AccessPolicy
 from pic.model.proxies import ELSEWHERE, FilterKind
 from pic.planning.hosts import weakening
 from pic.planning.hosts.merge import MergedHost
-from pic.planning.hosts.proxies import filters, placement
-from pic.planning.hosts.proxies.serving import Reach, RouteFilter, Serving
+from pic.planning.hosts.proxies import assignment, filters
+from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, VirtualHosts
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.problems import Problem
@@ -28,34 +28,41 @@ class ProxyExposure:
 
     def __init__(self, request: PlanRequest, log: NoticeLog) -> None:
         self._snapshot, self._log = request.snapshot, log
-        self._serving = Serving(request.snapshot, request.settings)
+        self._virtual_hosts = VirtualHosts(request.snapshot, request.settings)
 
     def checked(self, merged: MergedHost) -> MergedHost:
         """Name what else a host serves, and return the host as far as it may be exposed."""
         contest, resource = merged.contest, merged.resource
-        if resource is None or not (reach := self._serving.at(resource)):
+        if resource is None or not (virtual_host := self._virtual_hosts.at(resource)):
             return merged
         merged = replace(merged, is_behind_proxy=True)
         live, policy = contest.live, weakening.after(resource, contest.live)
         sources = [it.ingress.about for it in contest.claims]
-        is_new = not (live and self._serving.at(live))
-        self._log.put(*_of_routes(reach, sources, is_new=is_new))
-        if lists := reach.bypassed(policy):
+        is_new = not (live and self._virtual_hosts.at(live))
+        self._log.put(*_of_routes(virtual_host, sources, is_new=is_new))
+        if lists := virtual_host.bypassed(policy):
             if live and not live.offered and self._snapshot.schema.protection:
-                self._log.put(list_notice(reach, lists, sources[0], "is blocked"))
+                self._log.put(list_notice(virtual_host, lists, sources[0], "is blocked"))
                 return replace(merged, resource=blocked(resource))
-            return self._refused(merged, list_notice(reach, lists, sources[0], "is not exposed"))
+            return self._refused(
+                merged, list_notice(virtual_host, lists, sources[0], "is not exposed")
+            )
         # The guard holds such a host, but it does not judge a plan from files alone.
-        if not (self._snapshot.shows_what_is_new or live) and (unknown := reach.unknown(policy)):
+        if not (self._snapshot.shows_what_is_new or live) and (
+            unknown := virtual_host.unknown(policy)
+        ):
             message = (
-                f"{reach.host} is not exposed until you approve the digest that"
+                f"{virtual_host.host} is not exposed until you approve the digest that"
                 f" {wording.command('diff')} shows for the cluster."
-                f" {unknown_in_words(reach, unknown)}"
+                f" {unknown_in_words(virtual_host, unknown)}"
+            )
+            self._refuse(
+                contest, Notice(Reason.UNKNOWN_FILTER, sources[0], message, virtual_host.host)
             )
             return self._refused(
-                merged, Notice(Reason.UNKNOWN_FILTER, sources[0], message, reach.host)
+                merged, Notice(Reason.UNKNOWN_FILTER, sources[0], message, virtual_host.host)
             )
-        self._log.put(*_of_filters(reach, policy, sources[0]))
+        self._log.put(*_of_filters(virtual_host, policy, sources[0]))
         return merged
 
     def _refused(self, merged: MergedHost, notice: Notice) -> MergedHost:
@@ -69,64 +76,70 @@ def blocked(resource: Resource) -> Resource:
     return replace(resource, spec=replace(resource.spec, http=http))
 
 
-def list_notice(reach: Reach, lists: Sequence[RouteFilter], about: Ref, fate: str) -> Notice:
+def list_notice(
+    virtual_host: VirtualHost, lists: Sequence[RouteFilter], about: Ref, fate: str
+) -> Notice:
     """Return the warning about a host that is closed because of an address list."""
     message = (
-        f"{reach.host} {fate}, because {lists[0]}. The {reach.proxy.noun} sees only the address of"
+        f"{virtual_host.host} {fate}, because {lists[0]}. The {virtual_host.proxy.noun} sees only the address of"
         " the tunnel, so the list cannot tell a stranger from a local visitor. Add a login that"
         f" no allow rule skips, or move the list into rules that end with {_TIGHT_RULES}"
     )
     route = lists[0].route
-    if route.source and not placement.is_own(route, reach.proxy):
+    if route.source and not assignment.is_own(route, virtual_host.proxy):
         message += ". That route counts because no status shows that another proxy serves it"
-    return Notice(Reason.ALLOW_LIST_BYPASSED, about, message, reach.host)
+    return Notice(Reason.ALLOW_LIST_BYPASSED, about, message, virtual_host.host)
 
 
-def unknown_in_words(reach: Reach, checks: Sequence[RouteFilter]) -> str:
+def unknown_in_words(virtual_host: VirtualHost, checks: Sequence[RouteFilter]) -> str:
     """Name some unknown filters, and say how to vouch for them."""
     sentences = list(dict.fromkeys(map(str, checks)))
     names = dict.fromkeys(filters.vouchable(it.filter) for it in checks if not it.doubt)
     if listed := " and ".join(filter(None, names)):
         sentences.append(
             f"If that lets nobody in for having a local address, you can add {listed} to trusted in"
-            f" {reach.proxy.setting}"
+            f" {virtual_host.proxy.setting}"
         )
     return ". ".join(sentences)
 
 
-def _of_routes(reach: Reach, sources: Sequence[Ref], *, is_new: bool) -> Iterator[Notice]:
-    host, proxy, own = reach.host, reach.proxy, set(sources)
-    if others := [it.shown for it in reach.served if it.about not in own]:
+def _of_routes(
+    virtual_host: VirtualHost, sources: Sequence[Ref], *, is_new: bool
+) -> Iterator[Notice]:
+    host, proxy, own = virtual_host.host, virtual_host.proxy, set(sources)
+    if others := [it.shown for it in virtual_host.served if it.about not in own]:
         message = f"the {proxy.noun} also serves {', '.join(others)} at {host}"
         # The plan that opens those paths must show them.
         yield Notice(Reason.HOST_SHARED, sources[0], message, host, urgent=is_new)
-    for served, logins in reach.logins:
+    for served, logins in virtual_host.logins:
         message = (
             f"the {proxy.noun} still asks for its own login ({', '.join(logins)}) at {served.shown}"
         )
         about = served.about if served.about in own else sources[0]
         yield Notice(Reason.CONTROLLER_LOGIN, about, message, host)
-    if reach.served and all(route.is_bare for it in reach.served for route in it.routes):
+    if virtual_host.served and all(
+        route.is_bare for it in virtual_host.served for route in it.routes
+    ):
         message = (
             f"the Ingress has no paths, and pic finds no other route for {host} at the"
             f" {proxy.noun}. Check the host for a typo"
         )
         yield Notice(Reason.TARGET_CANNOT, sources[0], message, host)
-    for source in own & reach.missed.keys():
-        message = f"{reach.why_missed(source)}. {reach.cure(source)}"
+    for source in own & virtual_host.outages.keys():
+        message = f"{virtual_host.why_unserved(source)}. {virtual_host.remedy(source)}"
         yield Notice(Reason.TARGET_CANNOT, source, message, host)
 
 
-def _of_filters(reach: Reach, policy: AccessPolicy, about: Ref) -> Iterator[Notice]:
-    host, lists = reach.host, reach.of_kind(FilterKind.ADDRESS_LIST)
-    if unlisted := reach.open_to_strangers(FilterKind.UNLISTED, policy):
-        yield Notice(Reason.UNKNOWN_FILTER, about, unknown_in_words(reach, unlisted), host)
+def _of_filters(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) -> Iterator[Notice]:
+    host, lists = virtual_host.host, virtual_host.of_kind(FilterKind.ADDRESS_LIST)
+    if unlisted := virtual_host.open_to_strangers(FilterKind.UNLISTED, policy):
+        yield Notice(Reason.UNKNOWN_FILTER, about, unknown_in_words(virtual_host, unlisted), host)
     for check in () if policy.blocked else lists:
         is_closed = set(check.filter.ranges) - {"::/0", "::1/128"} == {ELSEWHERE}
         message = f"{check}, which must admit the address of the tunnel's pod"
         if is_closed:
             message = (
-                f"{check}, which has no usual range of pods. The {reach.proxy.noun} will probably"
+                f"{check}, which has no usual range of pods. The {virtual_host.proxy.noun} will probably"
                 " refuse every visitor. Add the address of the tunnel's pod to the list"
             )
         yield Notice(Reason.TUNNEL_FILTERED, about, message, host, urgent=is_closed)

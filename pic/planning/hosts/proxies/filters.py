@@ -7,7 +7,7 @@ from pic.model import names
 from pic.model.plan import Snapshot
 from pic.model.proxies import Filter, FilterKind, ProxyRule, Reference
 from pic.planning.hosts.proxies import middlewares
-from pic.planning.hosts.proxies.directory import Proxy
+from pic.planning.hosts.proxies.index import Proxy
 from pic.planning.hosts.proxies.middlewares import UNREAD, Middlewares
 from pic.planning.hosts.proxies.routes import ProxyRoute, of_traefik
 from pic.planning.hosts.proxies.software import ENVOY, NGINX, TABLES, TRAEFIK, Software
@@ -117,16 +117,16 @@ def asked_lists(route: ProxyRoute) -> list[Filter]:
 
 
 def _policies(route: ProxyRoute) -> Iterator[Filter]:
-    if route.source is None or route.door is None:
+    if route.source is None or route.listener is None:
         return
     own = [it for it in route.source.filters if it.section in ("", route.rule.name)]
     yield from own
     overrides = any(it.name.startswith(POLICY) for it in own)
-    for head in (route.door.gateway.head, route.door.parent):
+    for head in (route.listener.gateway.head, route.listener.parent):
         for it in head.filters:
             # The SecurityPolicy of a route replaces that of its Gateway, unless it asks to merge.
             is_replaced = overrides and it.kind is FilterKind.LOGIN and it.name.startswith(POLICY)
-            if it.section in ("", route.door.listener.name) and not is_replaced:
+            if it.section in ("", route.listener.spec.name) and not is_replaced:
                 yield it
         yield from map(_unsure, keys.of(head.annotations, route.software.tables))
 

@@ -3,9 +3,9 @@
 from pic.model import names
 from pic.model.notices import Ref
 from pic.model.plan import Snapshot
-from pic.planning.hosts.proxies import placement
-from pic.planning.hosts.proxies.directory import Proxy
+from pic.planning.hosts.proxies import assignment
 from pic.planning.hosts.proxies.filters import Filters
+from pic.planning.hosts.proxies.index import Proxy
 from pic.planning.hosts.proxies.middlewares import PROVIDER, UNREAD, Middlewares, normalised
 from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.software import TRAEFIK
@@ -33,7 +33,7 @@ class Outages:
     def of(self, route: ProxyRoute, proxy: Proxy) -> str:
         """Return what goes wrong, as it completes "the proxy, which …"; empty for nothing."""
         kind = route.about.kind
-        why = "" if route.door else placement.missed(route, proxy)
+        why = "" if route.listener else assignment.why_not_at_port(route, proxy)
         if why := self._missing_middleware(route) or why:
             return f"may answer 404 for this {kind}, because {why}"
         if proxy.scheme == "http" and (cause := self._redirect(route)):
@@ -58,12 +58,12 @@ class Outages:
         if route.software.name != TRAEFIK:
             return ""
         for it in route.rule.extensions:
-            if route.door and it.kind == MIDDLEWARE and ("." in it.name or "@" in it.name):
+            if route.listener and it.kind == MIDDLEWARE and ("." in it.name or "@" in it.name):
                 return f"Traefik finds no ExtensionRef with a dot or an @, such as {it.name}"
-        name = self.lacking(route)
+        name = self.missing_middleware(route)
         return f"pic found no Middleware {name}" if name else ""
 
-    def lacking(self, route: ProxyRoute) -> str:
+    def missing_middleware(self, route: ProxyRoute) -> str:
         """Return a Middleware of a route that does not exist. Traefik drops such a route."""
         if route.software.name != TRAEFIK:
             return ""

@@ -29,7 +29,7 @@ from pic.model.proxies import (
     ProxyRule,
     Reference,
 )
-from pic.planning.hosts.gateway.attachment import Door, Parents
+from pic.planning.hosts.gateway.attachment import AttachedListener, Parents
 from pic.planning.hosts.proxies import traefik_rules
 from pic.planning.hosts.proxies.software import (
     INGRESS_ROUTE,
@@ -59,7 +59,7 @@ class ProxyRoute:
         host: It may be a wildcard, or `EVERY_HOST`.
         software: What serves its class.
         source: The Ingress or HTTPRoute; None for an IngressRoute, or what pic cannot parse.
-        door: The listener that an HTTPRoute is attached to.
+        listener: The listener that an HTTPRoute is attached to.
         entry_points: Those of Traefik to which it is confined; empty for all.
         parents: The IngressRoutes whose requests it gets.
         is_default: Whether it is the default backend of an Ingress.
@@ -73,7 +73,7 @@ class ProxyRoute:
     class_name: str = ""
     annotations: Mapping[str, str | None] = field(default_factory=dict)
     source: Ingress | None = None
-    door: Door | None = None
+    listener: AttachedListener | None = None
     entry_points: frozenset[str] = frozenset()
     parents: tuple[Ref, ...] = ()
     is_default: bool = False
@@ -82,7 +82,7 @@ class ProxyRoute:
     @property
     def is_bare(self) -> bool:
         """Whether it is the rule of an Ingress that only names a host."""
-        return self.source is not None and self.door is None and not self.rule.backends
+        return self.source is not None and self.listener is None and not self.rule.backends
 
     @property
     def shown(self) -> list[str]:
@@ -257,10 +257,17 @@ def _of_http_routes(
         hostnames = [_hostname(it) for it in source.hosts] or [EVERY_HOST]
         attached, _ = parents.attach(source.route, source.namespace, hostnames)
         for it in attached:
-            software = classes.of_gateway(it.door.gateway.head.class_name)
+            software = classes.of_gateway(it.listener.gateway.head.class_name)
             for rule in source.route.proxy_rules:
                 yield ProxyRoute(
-                    source.about, it.host, rule, software, "", source.annotations, source, it.door
+                    source.about,
+                    it.host,
+                    rule,
+                    software,
+                    "",
+                    source.annotations,
+                    source,
+                    it.listener,
                 )
 
 

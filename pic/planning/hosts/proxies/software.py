@@ -4,7 +4,7 @@ from pic.core.frozen import frozen
 from pic.model.names import HTTP_ROUTE, INGRESS
 from pic.model.plan import Snapshot
 from pic.planning.sources.foreign import peers, reading
-from pic.planning.sources.foreign.words import Controller
+from pic.planning.sources.foreign.table import Controller
 
 TRAEFIK, NGINX, ENVOY, CILIUM = "traefik", "nginx", "envoy", "cilium"
 INGRESS_ROUTE = "IngressRoute"

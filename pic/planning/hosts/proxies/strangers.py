@@ -11,18 +11,18 @@ _OPEN = (AccessLevel.PUBLIC, AccessLevel.LOGIN_OR_RULE)
 _DENY_ALL = AccessRule(DENY, "path", "/*")
 
 
-def enter(policy: AccessPolicy) -> bool:
+def can_enter(policy: AccessPolicy) -> bool:
     """Say whether a stranger gets to any part of a host."""
     if policy.level not in _OPEN:
         return False
     return AccessPolicy(rules=policy.rules).level is not AccessLevel.RULES_ONLY
 
 
-def reach(paths: Iterable[PathMatch], policy: AccessPolicy) -> bool:
+def can_reach(paths: Iterable[PathMatch], policy: AccessPolicy) -> bool:
     """Say whether a stranger gets to any of some paths."""
     for match in paths:
         rules = tuple(_DENY_ALL if _denies(it, match) else it for it in policy.rules)
-        if enter(replace(policy, rules=rules)):
+        if can_enter(replace(policy, rules=rules)):
             return True
     return False
 

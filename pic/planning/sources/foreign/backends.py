@@ -8,7 +8,7 @@ from pic.model.names import SERVICE
 from pic.model.notices import Misplaced, Ref
 from pic.model.plan import Snapshot
 from pic.planning.sources.foreign import reading
-from pic.planning.sources.foreign.words import AnnotationEffect
+from pic.planning.sources.foreign.table import AnnotationEffect
 
 _Guards = Mapping[tuple[str, str], Collection[str]]
 

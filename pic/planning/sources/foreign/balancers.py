@@ -6,7 +6,7 @@ pic reaches a Service inside the cluster, so none of this limits who connects to
 import re
 
 from pic.model.names import SERVICE
-from pic.planning.sources.foreign.words import Controller
+from pic.planning.sources.foreign.table import Controller
 
 # A field, which has a row as if it were an annotation.
 SOURCE_RANGES = "spec.loadBalancerSourceRanges"

@@ -1,7 +1,7 @@
 """Lists the annotations of the controllers of clouds and platforms."""
 
 from pic.model.names import INGRESS, SERVICE
-from pic.planning.sources.foreign.words import Controller
+from pic.planning.sources.foreign.table import Controller
 
 ALB = Controller(
     "alb",

@@ -10,7 +10,7 @@ from functools import lru_cache
 from pic.model.proxies import Filter, FilterKind
 from pic.planning.sources.foreign import nginx, peers, proxies, reading, values
 from pic.planning.sources.foreign.snippets import SnippetCheck
-from pic.planning.sources.foreign.words import Controller, Topic, Word
+from pic.planning.sources.foreign.table import AnnotationRow, Controller, Topic
 
 Annotations = Mapping[str, str | None]
 
@@ -30,22 +30,22 @@ _NGINX_LISTS = ("whitelist-source-range", "allowlist-source-range")
 def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[Filter, ...]:
     """Return the filters that are not harmless, by key, except for Traefik's Middlewares."""
     found = []
-    for owner, word, value in _read(annotations, controllers):
-        if word.harmless or word.key in (reading.MIDDLEWARES, reading.SERVICE_MIDDLEWARES):
+    for owner, row, value in _read(annotations, controllers):
+        if row.harmless or row.key in (reading.MIDDLEWARES, reading.SERVICE_MIDDLEWARES):
             continue
-        if word.listed and not reading.asks(word.topic, value):
+        if row.listed and not reading.asks(row.topic, value):
             continue
-        summary = values.summary(owner, word, value)
+        summary = values.summary(owner, row, value)
         kind = _KINDS.get(summary.check)
         if kind is None:
             continue
-        if kind is FilterKind.LOGIN and not _asks_for_login(word, annotations, controllers):
+        if kind is FilterKind.LOGIN and not _asks_for_login(row, annotations, controllers):
             continue
         # The minions of F5's nginx inherit from their master.
         is_master = owner is nginx.F5_NGINX and _text(annotations, reading.MERGEABLE) == "master"
-        whole_host = is_master or summary.escapes or _name(word).startswith(_FOR_THE_HOST)
-        detail, content = _detail(word, kind), values.content(value)
-        found.append(Filter(kind, word.key, detail, content, summary.ranges, whole_host=whole_host))
+        whole_host = is_master or summary.escapes or _name(row).startswith(_FOR_THE_HOST)
+        detail, content = _detail(row, kind), values.content(value)
+        found.append(Filter(kind, row.key, detail, content, summary.ranges, whole_host=whole_host))
     return tuple(found)
 
 
@@ -65,23 +65,23 @@ def aliases(annotations: Annotations, controllers: Collection[Controller]) -> tu
     if all(it is nginx.INGRESS_NGINX for it in controllers):
         return ()
     hosts: set[str] = set()
-    for _, word, value in _read(annotations, controllers):
-        if word.topic is Topic.HOST and reading.asks(word.topic, value):
-            hosts.update(values.hosts(word.key, value))
+    for _, row, value in _read(annotations, controllers):
+        if row.topic is Topic.HOST and reading.asks(row.topic, value):
+            hosts.update(values.hosts(row.key, value))
     return tuple(sorted("" if it == values.ANY_HOST else it for it in hosts))
 
 
 def has_expressions(annotations: Annotations, controllers: Collection[Controller]) -> bool:
     """Say whether the paths of an Ingress may match otherwise than their types say."""
-    for owner, word, value in _read(annotations, controllers):
+    for owner, row, value in _read(annotations, controllers):
         text = value.lower()
-        if word.topic is Topic.REGEX:
-            differs = reading.asks(word.topic, text) or text in reading.OTHER_MATCHERS
-        elif owner is nginx.INGRESS_NGINX and word.topic is Topic.REWRITE:
-            differs = owner in controllers and reading.asks(word.topic, text)
+        if row.topic is Topic.REGEX:
+            differs = reading.asks(row.topic, text) or text in reading.OTHER_MATCHERS
+        elif owner is nginx.INGRESS_NGINX and row.topic is Topic.REWRITE:
+            differs = owner in controllers and reading.asks(row.topic, text)
         else:
             # In that syntax of Traefik, any path may have an expression in braces.
-            differs = (_name(word), text) == ("router.rulesyntax", "v2")
+            differs = (_name(row), text) == ("router.rulesyntax", "v2")
         if differs:
             return True
     return False
@@ -89,16 +89,16 @@ def has_expressions(annotations: Annotations, controllers: Collection[Controller
 
 def _read(
     annotations: Annotations, controllers: Collection[Controller]
-) -> Iterator[tuple[Controller, Word, str]]:
+) -> Iterator[tuple[Controller, AnnotationRow, str]]:
     """Yield each annotation that a controller may read, with its table, its row and its value."""
     for key in sorted(annotations):
         match = reading.find(key)
         value = (annotations[key] or "").strip()
         if match is None or not value or not reading.is_of_a_proxy(*match):
             continue
-        owner, word = match
+        owner, row = match
         if any(it is owner or key.startswith(it.prefixes) for it in controllers):
-            yield owner, word, value
+            yield owner, row, value
 
 
 @lru_cache(maxsize=4096)
@@ -106,25 +106,25 @@ def _applies(controller: Controller, key: str) -> bool:
     match = reading.find(key)
     if match is None or controller in peers.PEERS or key.startswith(controller.doubtful):
         return False
-    owner, word = match
+    owner, row = match
     # A list of denied addresses sees only the tunnel, so it denies nobody.
-    if word.topic is Topic.DENIED or not reading.is_of_a_proxy(owner, word):
+    if row.topic is Topic.DENIED or not reading.is_of_a_proxy(owner, row):
         return False
-    if not word.listed:
+    if not row.listed:
         # A name that suggests a protection may be misspelt, and then nothing protects the host.
-        return word.topic is Topic.UNKNOWN and key.startswith(controller.prefixes)
+        return row.topic is Topic.UNKNOWN and key.startswith(controller.prefixes)
     return owner is controller or reading.has_row(controller, key)
 
 
 def _asks_for_login(
-    word: Word, annotations: Annotations, controllers: Collection[Controller]
+    row: AnnotationRow, annotations: Annotations, controllers: Collection[Controller]
 ) -> bool:
     """Say whether a login has all that it needs, and no other annotation lets visitors skip it."""
-    applying = [it for it in controllers if _applies(it, word.key)]
-    name = _name(word)
+    applying = [it for it in controllers if _applies(it, row.key)]
+    name = _name(row)
 
     def beside(other: str) -> str:
-        return _text(annotations, f"{word.key.partition('/')[0]}/{other}")
+        return _text(annotations, f"{row.key.partition('/')[0]}/{other}")
 
     def has(other: str) -> bool:
         return reading.asks(Topic.DETAIL, beside(other))
@@ -141,25 +141,25 @@ def _asks_for_login(
     if beside("satisfy") == "any" and any(map(beside, _NGINX_LISTS)):
         return False
     needs_both = all(it in (nginx.INGRESS_NGINX, proxies.HAPROXY) for it in applying)
-    if word.topic is Topic.BASIC and needs_both:
+    if row.topic is Topic.BASIC and needs_both:
         return name == "auth-type" and has("auth-secret")
     return beside("auth-on-unauthenticated-request") != "allow"
 
 
-def _detail(word: Word, kind: FilterKind) -> str:
-    if not word.listed:
+def _detail(row: AnnotationRow, kind: FilterKind) -> str:
+    if not row.listed:
         return "pic does not know"
-    if kind is FilterKind.ADDRESS_LIST and word.topic is not Topic.ALLOWED:
+    if kind is FilterKind.ADDRESS_LIST and row.topic is not Topic.ALLOWED:
         return "tests the visitor's address"
     if kind is not FilterKind.UNKNOWN:
         return ""
-    if word.topic is Topic.SNIPPET:
+    if row.topic is Topic.SNIPPET:
         return "has configuration that pic does not understand"
     return "may check visitors in a way that pic cannot read"
 
 
-def _name(word: Word) -> str:
-    return word.key.partition("/")[2].lower()
+def _name(row: AnnotationRow) -> str:
+    return row.key.partition("/")[2].lower()
 
 
 def _text(annotations: Annotations, key: str) -> str:

@@ -1,6 +1,6 @@
 """Lists the annotations of the two controllers that run nginx."""
 
-from pic.planning.sources.foreign.words import Controller
+from pic.planning.sources.foreign.table import Controller
 
 INGRESS_NGINX = Controller(
     "nginx",

@@ -2,7 +2,7 @@
 
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.model.pass_through import OPTIONS
-from pic.planning.sources.foreign.words import Controller
+from pic.planning.sources.foreign.table import Controller
 
 
 def without_passed_on(table: str) -> str:
@@ -145,4 +145,4 @@ UNLISTED = Controller(
 )
 
 PEERS = (CORELYR, HOME_OPERATIONS, NEWT_SIDECAR, P3L1, DXAS90)
-KEYS = frozenset(word.key for peer in PEERS for word in peer.words)
+KEYS = frozenset(row.key for peer in PEERS for row in peer.rows)

@@ -1,7 +1,7 @@
 """Lists the annotations of the other controllers that run a proxy in the cluster."""
 
 from pic.model.names import INGRESS, SERVICE
-from pic.planning.sources.foreign.words import Controller
+from pic.planning.sources.foreign.table import Controller
 
 TRAEFIK = Controller(
     "traefik",

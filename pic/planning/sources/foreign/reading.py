@@ -19,7 +19,7 @@ from pic.model.ports import Port
 from pic.planning.problems import Problem
 from pic.planning.sources.annotations import FALSE, LOOK_ALIKES, PREFIX, IngressOptions
 from pic.planning.sources.foreign import balancers, clouds, nginx, peers, proxies
-from pic.planning.sources.foreign.words import AnnotationEffect, Controller, Topic, Word
+from pic.planning.sources.foreign.table import AnnotationEffect, AnnotationRow, Controller, Topic
 
 CONTROLLERS = (
     nginx.INGRESS_NGINX,
@@ -97,20 +97,20 @@ class ForeignAnnotation:
     """An annotation of another controller on an Ingress.
 
     Attributes:
-        word: Its row in the table, or one that is guessed from its name.
+        row: Its row in the table, or one that is guessed from its name.
         effect: What is lost, with its present value.
         guard: Its key and its place, if it is not an annotation of the source itself.
     """
 
     controller: Controller
-    word: Word
+    row: AnnotationRow
     effect: AnnotationEffect
     guard: Misplaced | None = None
 
     @property
     def key(self) -> str:
         """The annotation."""
-        return self.word.key
+        return self.row.key
 
 
 def read(annotations: Mapping[str, str | None]) -> tuple[ForeignAnnotation, ...]:
@@ -121,8 +121,8 @@ def read(annotations: Mapping[str, str | None]) -> tuple[ForeignAnnotation, ...]
 def _found(annotations: Mapping[str, str | None]) -> Iterator[ForeignAnnotation]:
     for key in sorted(annotations):
         if match := find(key):
-            controller, word = match
-            yield ForeignAnnotation(controller, word, effect(controller, word, annotations[key]))
+            controller, row = match
+            yield ForeignAnnotation(controller, row, effect(controller, row, annotations[key]))
 
 
 def kept(key: str, value: object) -> str | None:
@@ -137,40 +137,40 @@ def kept(key: str, value: object) -> str | None:
         return None
     if text is not None and key.lower() in _VERBATIM:
         return text
-    controller, word = match
+    controller, row = match
     bare = (text or "").strip()
-    if bare and is_of_a_proxy(controller, word) and (stays := _for_filters(*match, bare)):
+    if bare and is_of_a_proxy(controller, row) and (stays := _for_filters(*match, bare)):
         return stays
-    if effect(controller, word, text) is not AnnotationEffect.NONE:
-        return "false" if word.topic in (Topic.OPT_OUT, Topic.NO_LOGIN) else "true"
-    if word.topic is Topic.NO_LOGIN:
+    if effect(controller, row, text) is not AnnotationEffect.NONE:
+        return "false" if row.topic in (Topic.OPT_OUT, Topic.NO_LOGIN) else "true"
+    if row.topic is Topic.NO_LOGIN:
         return "true"
     # The key alone shows whose the source is, and so that it is protected there.
     return "" if controller.switch else None
 
 
-def _for_filters(controller: Controller, word: Word, text: str) -> str:
+def _for_filters(controller: Controller, row: AnnotationRow, text: str) -> str:
     """Return what `filters` needs of a value; empty if its effect says all."""
-    if not asks(word.topic, text):
-        if word.topic is Topic.ALLOWED:
+    if not asks(row.topic, text):
+        if row.topic is Topic.ALLOWED:
             return _EVERYBODY
         # The text is one of a few known words, such as "optional".
-        counts = not word.listed or word.topic in (Topic.CERTIFICATE, Topic.REGEX)
+        counts = not row.listed or row.topic in (Topic.CERTIFICATE, Topic.REGEX)
         return text if counts else ""
-    if word.harmless and word.topic is not Topic.HOST:
+    if row.harmless and row.topic is not Topic.HOST:
         return ""
     from pic.planning.sources.foreign import values  # noqa: PLC0415 - few stacks need it
 
-    if word.topic is Topic.HOST:
+    if row.topic is Topic.HOST:
         # With the last comma, no list of hosts reads like "true" or "false".
-        return "".join(f"{host}," for host in values.hosts(word.key, text))
-    return values.kept(controller, word, text)
+        return "".join(f"{host}," for host in values.hosts(row.key, text))
+    return values.kept(controller, row, text)
 
 
-def is_of_a_proxy(controller: Controller, word: Word) -> bool:
+def is_of_a_proxy(controller: Controller, row: AnnotationRow) -> bool:
     """Say whether a row is one that a proxy may apply."""
     others = (*peers.PEERS, peers.UNLISTED, balancers.LOAD_BALANCERS)
-    return not word.retired and not any(controller is it for it in others)
+    return not row.retired and not any(controller is it for it in others)
 
 
 def kept_at_backend(key: str, value: object) -> str | None:
@@ -190,16 +190,16 @@ def _is_read_at_backend(key: str) -> bool:
     return any(SERVICE in it.kinds for it in (match[0], *sharing))
 
 
-def effect(controller: Controller, word: Word, value: str | None) -> AnnotationEffect:
+def effect(controller: Controller, row: AnnotationRow, value: str | None) -> AnnotationEffect:
     """Return what is lost without an annotation of this value."""
     text = value or ""
-    if not asks(word.topic, text):
+    if not asks(row.topic, text):
         return AnnotationEffect.NONE
-    if word.topic not in (Topic.SNIPPET, Topic.CONDITIONS):
-        return word.effect
+    if row.topic not in (Topic.SNIPPET, Topic.CONDITIONS):
+        return row.effect
     from pic.planning.sources.foreign import values  # noqa: PLC0415 - few stacks need it
 
-    return AnnotationEffect.PROTECTS if values.protects(controller, word, text) else word.effect
+    return AnnotationEffect.PROTECTS if values.protects(controller, row, text) else row.effect
 
 
 def asks(topic: Topic, value: str) -> bool:
@@ -221,7 +221,7 @@ def asks(topic: Topic, value: str) -> bool:
 
 
 @lru_cache(maxsize=4096)
-def find(key: str) -> tuple[Controller, Word] | None:
+def find(key: str) -> tuple[Controller, AnnotationRow] | None:
     """Return the controller and the row of an annotation; None if no controller has its prefix."""
     index = _index()
     if exact := index.exact.get(key):
@@ -235,32 +235,36 @@ def find(key: str) -> tuple[Controller, Word] | None:
     prefix = key[: key.find("/") + 1]
     for begin, match in index.open_ended.get(prefix, ()):
         if key.startswith(begin):
-            controller, word = match
-            return controller, replace(word, key=key)
+            controller, row = match
+            return controller, replace(row, key=key)
     return _guessed(key, index.prefixes.get(prefix))
 
 
 def has_row(controller: Controller, key: str) -> bool:
     """Say whether a controller's own table has a key. `find` gives only the first that has it."""
-    return any(fnmatchcase(key, word.key) for word in _everywhere(controller))
+    return any(fnmatchcase(key, row.key) for row in _everywhere(controller))
 
 
-def _guessed(key: str, owner: Controller | None) -> tuple[Controller, Word] | None:
+def _guessed(key: str, owner: Controller | None) -> tuple[Controller, AnnotationRow] | None:
     """Return a row for an annotation that the table does not have, by its prefix and its name."""
     # A boundary is where the name has a dot, a dash or an underscore.
     prefix, _, words = key.lower().replace("_", "-").partition("/")
     is_peer = "pangolin" in prefix or "newt" in prefix.split(".")[0].split("-")
     if owner is None and not is_peer and not _OF_BLUEPRINTS.fullmatch(words):
         is_closed = balancers.restricts(f"{prefix}/{words}")
-        return (balancers.LOAD_BALANCERS, Word(key, Topic.ALLOWED, _GUESSED)) if is_closed else None
+        return (
+            (balancers.LOAD_BALANCERS, AnnotationRow(key, Topic.ALLOWED, _GUESSED))
+            if is_closed
+            else None
+        )
     protects = _PROTECTING.search(words) or (is_peer and _OF_PANGOLIN.search(words))
     if owner is None:
-        return (peers.UNLISTED, Word(key, Topic.LOGIN, _GUESSED)) if protects else None
+        return (peers.UNLISTED, AnnotationRow(key, Topic.LOGIN, _GUESSED)) if protects else None
     topic, there = (Topic.LOGIN, _GUESSED) if protects else (Topic.UNKNOWN, "")
-    return owner, Word(key, topic, there, listed=False)
+    return owner, AnnotationRow(key, topic, there, listed=False)
 
 
-_Match = tuple[Controller, Word]
+_Match = tuple[Controller, AnnotationRow]
 
 
 @frozen
@@ -284,26 +288,26 @@ def _index() -> _Index:
     for controller in ORIGINS:
         for prefix in controller.prefixes:
             index.prefixes.setdefault(prefix, controller)
-        for word in _everywhere(controller):
-            if word.key.endswith("*"):
-                begin = word.key.removesuffix("*")
+        for row in _everywhere(controller):
+            if row.key.endswith("*"):
+                begin = row.key.removesuffix("*")
                 prefix = begin[: begin.find("/") + 1]
-                index.open_ended.setdefault(prefix, []).append((begin, (controller, word)))
+                index.open_ended.setdefault(prefix, []).append((begin, (controller, row)))
             else:
-                index.exact.setdefault(word.key, (controller, word))
+                index.exact.setdefault(row.key, (controller, row))
     for rows in index.open_ended.values():
         rows.sort(key=lambda row: -len(row[0]))
     return index
 
 
-def _everywhere(controller: Controller) -> Iterator[Word]:
+def _everywhere(controller: Controller) -> Iterator[AnnotationRow]:
     """Yield the rows of a controller with each of its prefixes."""
     first, *others = controller.prefixes or ("",)
-    yield from controller.words
-    for word in controller.words:
-        if word.key.startswith(first):
-            name = word.key.removeprefix(first)
-            yield from (replace(word, key=f"{prefix}{name}") for prefix in others)
+    yield from controller.rows
+    for row in controller.rows:
+        if row.key.startswith(first):
+            name = row.key.removeprefix(first)
+            yield from (replace(row, key=f"{prefix}{name}") for prefix in others)
 
 
 MOST_KEYS = 10
@@ -331,13 +335,13 @@ def implied(
     """
     for guard in source.guards:
         if match := find(guard.key):
-            word = Word(str(guard), match[1].topic, match[1].there)
-            yield ForeignAnnotation(match[0], word, AnnotationEffect.PROTECTS, guard)
+            row = AnnotationRow(str(guard), match[1].topic, match[1].there)
+            yield ForeignAnnotation(match[0], row, AnnotationEffect.PROTECTS, guard)
     # Whoever misspells an annotation of ours does not come from elsewhere for that.
     signs = (
         it.controller
         for it in others
-        if it.word.topic is not Topic.HEALTH or it.controller is clouds.ALB
+        if it.row.topic is not Topic.HEALTH or it.controller is clouds.ALB
     )
     for peer in dict.fromkeys((*signs, *([origin] if origin else ()))):
         switch = peer.switch
@@ -346,16 +350,16 @@ def implied(
         if peer is clouds.ALB:
             if source.kind != SERVICE:
                 there = _INTERNAL.format(switch)
-                word = Word(f"the default scheme of {peer.title}", Topic.INTERNAL, there)
-                yield ForeignAnnotation(peer, word, AnnotationEffect.PROTECTS)
+                row = AnnotationRow(f"the default scheme of {peer.title}", Topic.INTERNAL, there)
+                yield ForeignAnnotation(peer, row, AnnotationEffect.PROTECTS)
         elif not any(
             it.controller is peer and it.effect is AnnotationEffect.PROTECTS for it in others
         ):
             off = "true" if peer is peers.DXAS90 else "false"
-            word = Word(
+            row = AnnotationRow(
                 f"the default login of {peer.title}", Topic.LOGIN, _BY_DEFAULT.format(switch, off)
             )
-            yield ForeignAnnotation(peer, word, AnnotationEffect.PROTECTS)
+            yield ForeignAnnotation(peer, row, AnnotationEffect.PROTECTS)
 
 
 def unguarded(
@@ -364,7 +368,7 @@ def unguarded(
     """Return all that protects a source elsewhere, and that no annotation of ours replaces."""
     found = (*others, *implied(source, others))
     # A Service that lists a port has opted in.
-    counting = [it for it in found if source.kind != SERVICE or it.word.topic is not Topic.OPT_OUT]
+    counting = [it for it in found if source.kind != SERVICE or it.row.topic is not Topic.OPT_OUT]
     return protecting(counting, options, source.annotations)
 
 
@@ -384,7 +388,7 @@ def protecting(
     return tuple(
         it.guard or Misplaced(it.key)
         for it in found
-        if not (denies and it.word.topic is Topic.DENIED)
+        if not (denies and it.row.topic is Topic.DENIED)
     )
 
 
@@ -416,7 +420,7 @@ def unprotected(
         f" require a login, or {public} if it should be public"
     )
     words = filter(None, (find(it.key) for it in options.unguarded))
-    for closest in filter(None, dict.fromkeys(word.closest for _, word in words)):
+    for closest in filter(None, dict.fromkeys(row.closest for _, row in words)):
         message += f". Alternatively, {closest}"
     if options.access.rules:
         message += (
@@ -449,7 +453,7 @@ def without_effect(others: Sequence[ForeignAnnotation], reported: Sequence[str])
 def _here(found: ForeignAnnotation) -> str:
     # What protects is reported here only where an annotation of ours decides, or the settings do.
     protects = found.effect is AnnotationEffect.PROTECTS
-    return "its protection does not apply" if protects else found.word.here_in_text
+    return "its protection does not apply" if protects else found.row.here_in_text
 
 
 def _listed(keys: Sequence[str]) -> str:

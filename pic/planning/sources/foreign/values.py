@@ -12,7 +12,7 @@ from dataclasses import replace
 from pic.model.proxies import coarse_ranges
 from pic.planning.sources.foreign import nginx, proxies, snippets
 from pic.planning.sources.foreign.snippets import SnippetCheck, Summary
-from pic.planning.sources.foreign.words import Controller, Topic, Word
+from pic.planning.sources.foreign.table import AnnotationRow, Controller, Topic
 
 ANY_HOST = "*"
 _KEPT = re.compile(
@@ -46,9 +46,9 @@ def content(value: str) -> str:
     return hashlib.sha256(text.encode(errors="backslashreplace")).hexdigest()[:32]
 
 
-def kept(controller: Controller, word: Word, value: str) -> str:
+def kept(controller: Controller, row: AnnotationRow, value: str) -> str:
     """Return what a snapshot keeps of a value."""
-    found = summary(controller, word, value)
+    found = summary(controller, row, value)
     # Nobody approves a harmless snippet, and a hash would let a reader test guesses at its secrets.
     is_harmless = found.check in (SnippetCheck.NOTHING, SnippetCheck.REQUEST)
     parts = ["#pic", found.check, _NO_HASH if is_harmless else content(value)]
@@ -57,52 +57,52 @@ def kept(controller: Controller, word: Word, value: str) -> str:
     return "|".join((*parts, *found.ranges))
 
 
-def summary(controller: Controller, word: Word, value: str) -> Summary:
+def summary(controller: Controller, row: AnnotationRow, value: str) -> Summary:
     """Return what a value does, also from what a snapshot keeps of it."""
     text = value.strip()
     match = _KEPT.fullmatch(text)
-    if match and match["check"] in _possible(word):
+    if match and match["check"] in _possible(row):
         ranges = _ranges(match["ranges"].split("|"))
         return Summary(SnippetCheck(match["check"]), ranges, bool(match["escapes"]))
-    if not word.listed:
-        name = word.key.partition("/")[2].lower()
+    if not row.listed:
+        name = row.key.partition("/")[2].lower()
         holds_more = _NOT_PLAIN.search(name) or "\n" in text or _ranges(_parts(text))
         return Summary(SnippetCheck.UNKNOWN if holds_more else SnippetCheck.UNLISTED)
-    if word.topic is Topic.ALLOWED:
+    if row.topic is Topic.ALLOWED:
         return Summary(SnippetCheck.ADDRESS, _ranges(_parts(text)))
-    if word.topic is Topic.SNIPPET:
+    if row.topic is Topic.SNIPPET:
         is_nginx = controller in (nginx.INGRESS_NGINX, nginx.F5_NGINX)
         found = snippets.nginx(text) if is_nginx else snippets.haproxy(text)
         return replace(found, ranges=_ranges(found.ranges))
-    if word.topic in _LOGINS:
-        types = _AUTH_TYPES.get(word.key.removesuffix("auth-type"))
+    if row.topic in _LOGINS:
+        types = _AUTH_TYPES.get(row.key.removesuffix("auth-type"))
         return Summary(
             SnippetCheck.LOGIN if types is None or text in types else SnippetCheck.UNKNOWN
         )
     return Summary(SnippetCheck.ADDRESS if _TESTS_ADDRESS.search(text) else SnippetCheck.UNKNOWN)
 
 
-def protects(controller: Controller, word: Word, value: str) -> bool:
+def protects(controller: Controller, row: AnnotationRow, value: str) -> bool:
     """Say whether a snippet or a route's conditions may keep visitors out."""
-    check = summary(controller, word, value).check
+    check = summary(controller, row, value).check
     return (
         check is not SnippetCheck.NOTHING
-        if word.topic is Topic.SNIPPET
+        if row.topic is Topic.SNIPPET
         else check is SnippetCheck.ADDRESS
     )
 
 
-def _possible(word: Word) -> tuple[SnippetCheck, ...]:
+def _possible(row: AnnotationRow) -> tuple[SnippetCheck, ...]:
     """Return what the values of an annotation can check. A summary that says more is forged."""
-    if not word.listed:
+    if not row.listed:
         return (SnippetCheck.UNLISTED, SnippetCheck.UNKNOWN)
-    if word.topic is Topic.ALLOWED:
+    if row.topic is Topic.ALLOWED:
         return (SnippetCheck.ADDRESS,)
-    if word.topic is Topic.SNIPPET:
+    if row.topic is Topic.SNIPPET:
         return tuple(SnippetCheck)
     return (
         SnippetCheck.UNKNOWN,
-        SnippetCheck.LOGIN if word.topic in _LOGINS else SnippetCheck.ADDRESS,
+        SnippetCheck.LOGIN if row.topic in _LOGINS else SnippetCheck.ADDRESS,
     )
 
 

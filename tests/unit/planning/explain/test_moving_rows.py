@@ -10,7 +10,7 @@ from dev.gateway_api.objects import Object, named, route
 from pic.model.names import INGRESS, SERVICE
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.foreign import balancers, reading
-from pic.planning.sources.foreign.words import AnnotationEffect, Controller, Topic, Word
+from pic.planning.sources.foreign.table import AnnotationEffect, AnnotationRow, Controller, Topic
 from tests.support.fakes import run_pic
 from tests.support.routes import with_metadata
 
@@ -30,12 +30,12 @@ def printed(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> Printed:
     return run
 
 
-def key(word: Word) -> str:
-    return word.key.replace("*", "x")
+def key(row: AnnotationRow) -> str:
+    return row.key.replace("*", "x")
 
 
-def written(word: Word) -> dict[str, str]:
-    return {key(word): "false" if word.topic in (Topic.OPT_OUT, Topic.NO_LOGIN) else "true"}
+def written(row: AnnotationRow) -> dict[str, str]:
+    return {key(row): "false" if row.topic in (Topic.OPT_OUT, Topic.NO_LOGIN) else "true"}
 
 
 def ingress(path: str = "/") -> Object:
@@ -50,14 +50,16 @@ def service(annotations: dict[str, str], **spec: object) -> Object:
     return with_metadata(body, annotations=annotations)
 
 
-def lacking(text: str, words: Sequence[Word], place: str = "", advice: str = "") -> list[str]:
+def lacking(
+    text: str, words: Sequence[AnnotationRow], place: str = "", advice: str = ""
+) -> list[str]:
     """Return the rows of which a text does not say both what they did and what to do."""
     entries = text.replace("\n      ", " ").replace("`", "").splitlines()
     return [
-        word.key
-        for word in words
+        row.key
+        for row in words
         if not any(
-            f"{key(word)}{place} ({word.there})" in it and (advice or word.here_in_text) in it
+            f"{key(row)}{place} ({row.there})" in it and (advice or row.here_in_text) in it
             for it in entries
         )
     ]
@@ -68,16 +70,16 @@ def lacking(text: str, words: Sequence[Word], place: str = "", advice: str = "")
 def test_each_row_of_a_controller(printed: Printed, controller: Controller, output: str) -> None:
     body = ingress() if INGRESS in controller.kinds else route()
     objects = [
-        with_metadata(body, name=f"web{number}", annotations=written(word))
-        for number, word in enumerate(controller.words)
+        with_metadata(body, name=f"web{number}", annotations=written(row))
+        for number, row in enumerate(controller.rows)
     ]
 
-    assert lacking(printed(controller.name, objects, output), controller.words) == []
+    assert lacking(printed(controller.name, objects, output), controller.rows) == []
 
 
 @pytest.mark.parametrize("controller", _AT_BACKENDS, ids=lambda it: it.name)
 def test_each_loss_at_the_backend_of_an_ingress(printed: Printed, controller: Controller) -> None:
-    losing = (it for it in controller.words if it.effect is not AnnotationEffect.NONE)
+    losing = (it for it in controller.rows if it.effect is not AnnotationEffect.NONE)
     words = [it for it in losing if reading.kept_at_backend(key(it), "true")]
     annotations = {name: value for it in words for name, value in written(it).items()}
 
@@ -97,7 +99,7 @@ def test_a_backend_claims_only_an_ingress_without_a_class(printed, class_name, i
 
 
 def test_each_row_of_the_load_balancers_has_advice_for_a_port(printed: Printed) -> None:
-    words = balancers.LOAD_BALANCERS.words
+    words = balancers.LOAD_BALANCERS.rows
     annotations = {key(it): "true" for it in words if it.key != balancers.SOURCE_RANGES}
     annotations[f"{PREFIX}tcp-ports"] = "15432:80"
 

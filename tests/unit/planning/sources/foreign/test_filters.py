@@ -187,7 +187,7 @@ def test_what_a_snapshot_keeps_gives_the_same_answers():
     values += [None, "", " ", ",", "false", " true ", "TRUE", "off", "Path", "v2", "\ud800", "[]"]
     for _ in range(1000):
         controller = chance.choice(reading.CONTROLLERS)
-        keys = [it.key.replace("*", "x") for it in controller.words]
+        keys = [it.key.replace("*", "x") for it in controller.rows]
         keys += [f"{it}new" for it in controller.prefixes]
         written = {key: chance.choice(values) for key in chance.sample(keys, len(keys) // 2)}
         proxies = chance.choice([[controller], PROXIES])

@@ -10,7 +10,7 @@ from pic.planning.sources import annotations
 from pic.planning.sources.annotations import NAMES, PREFIX
 from pic.planning.sources.foreign.peers import without_passed_on
 from pic.planning.sources.foreign.reading import CONTROLLERS, find, kept, read
-from pic.planning.sources.foreign.words import REMEDIES, AnnotationEffect, Topic
+from pic.planning.sources.foreign.table import REMEDIES, AnnotationEffect, Topic
 
 NGINX = "nginx.ingress.kubernetes.io/"
 LB = "service.beta.kubernetes.io/"
@@ -128,12 +128,12 @@ def test_annotations_of_no_controller_are_not_found(key: str) -> None:
 
 
 def test_the_table_has_the_annotations_of_many_controllers() -> None:
-    keys = [word.key for controller in CONTROLLERS for word in controller.words]
+    keys = [row.key for controller in CONTROLLERS for row in controller.rows]
 
     assert len(CONTROLLERS) >= 7
     assert len(keys) >= 60
     assert len(set(keys)) == len(keys)
-    assert all(word.there and word.here for it in CONTROLLERS for word in it.words)
+    assert all(row.there and row.here for it in CONTROLLERS for row in it.rows)
     assert {controller.name for controller in CONTROLLERS} >= {
         *("nginx", "traefik", "haproxy", "kong", "contour", "alb", "f5-nginx", "gce")
     }
@@ -143,7 +143,7 @@ def test_every_controller_but_contour_gce_and_cilium_has_words_that_protect() ->
     without = {
         controller.name
         for controller in CONTROLLERS
-        if not any(word.effect is PROTECTS for word in controller.words)
+        if not any(row.effect is PROTECTS for row in controller.rows)
     }
 
     # The first and the last protect with resources of their own, and not with annotations.
@@ -151,7 +151,7 @@ def test_every_controller_but_contour_gce_and_cilium_has_words_that_protect() ->
 
 
 def test_every_topic_has_a_remedy_and_is_used() -> None:
-    used = {word.topic for controller in CONTROLLERS for word in controller.words}
+    used = {row.topic for controller in CONTROLLERS for row in controller.rows}
 
     assert set(REMEDIES) == set(Topic)
     # These are for what the table does not have: other annotations, and policies.
@@ -182,7 +182,7 @@ def test_advice_names_only_annotations_that_pic_has() -> None:
     ],
 )
 def test_advice_names_what_pic_has_in_its_place(key: str, ours: str) -> None:
-    assert f"{PREFIX}{ours}" in read({key: "x"})[0].word.here
+    assert f"{PREFIX}{ours}" in read({key: "x"})[0].row.here
 
 
 def test_no_annotation_of_corelyr_is_unknown_or_taken_for_a_slip() -> None:

@@ -11,36 +11,38 @@ from pic.model.register import ProxyEntry
 from pic.planning.guard.subjects import GuardedChange, HostSubject
 from pic.planning.hosts import weakening
 from pic.planning.hosts.proxies import strangers
-from pic.planning.hosts.proxies.serving import Reach, Serving
+from pic.planning.hosts.proxies.virtual_hosts import VirtualHost, VirtualHosts
 from pic.planning.ownership import moves
 
 
-def passed(reach: Reach, before: ProxyEntry | None = None) -> ProxyEntry:
+def passed(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> ProxyEntry:
     """Return the filters that visitors pass at a proxy, added to those of an earlier entry."""
-    logins = {it.filter.name for it in reach.of_kind(FilterKind.LOGIN)}
+    logins = {it.filter.name for it in virtual_host.of_kind(FilterKind.LOGIN)}
     # A plugin may be a login too, even if it is trusted not to go by addresses.
-    others = {it.filter.name for it in reach.checks if it.may_protect} - logins
-    if before and before.address == reach.proxy.address:
+    others = {it.filter.name for it in virtual_host.filters if it.may_protect} - logins
+    if before and before.address == virtual_host.proxy.address:
         logins.update(before.logins)
         others.update(before.filters)
-    return ProxyEntry(reach.proxy.address, tuple(sorted(logins)), tuple(sorted(others)))
+    return ProxyEntry(virtual_host.proxy.address, tuple(sorted(logins)), tuple(sorted(others)))
 
 
-def change(host: HostSubject, planned: Resource, serving: Serving) -> GuardedChange | None:
+def change(
+    host: HostSubject, planned: Resource, virtual_hosts: VirtualHosts
+) -> GuardedChange | None:
     """Return the change by which a host would leave the protection of its proxy, if it would."""
-    before, reach = host.entry.proxy, serving.at(planned)
-    if host.live and (now := serving.at(host.live)):
-        if reach is None or reach.proxy.address != now.proxy.address:
+    before, virtual_host = host.entry.proxy, virtual_hosts.at(planned)
+    if host.live and (now := virtual_hosts.at(host.live)):
+        if virtual_host is None or virtual_host.proxy.address != now.proxy.address:
             # The register may be older than the login, or from a release that did not note it.
-            now = serving.with_former(now, [it.about for it in planned.owners])
+            now = virtual_hosts.with_former(now, [it.about for it in planned.owners])
         before = passed(now, before)
     if before is None or planned.held or moves.changes_owners(host.entry, planned):
         return None
-    after = passed(reach) if reach else ProxyEntry("")
+    after = passed(virtual_host) if virtual_host else ProxyEntry("")
     if after.address == before.address:
         return None
     lost = set(before.logins) - set(after.logins)
-    if strangers.enter(weakening.after(planned, host.current)):
+    if strangers.can_enter(weakening.after(planned, host.current)):
         lost |= set(before.filters) - set(after.filters)
     if not lost:
         return None

@@ -12,12 +12,12 @@ from pic.model.notices import Ref, digest_of
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.model.policy import AccessPolicy
 from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch
-from pic.planning.hosts.proxies import placement, strangers
-from pic.planning.hosts.proxies.directory import Directory, Proxy
+from pic.planning.hosts.proxies import assignment, strangers
+from pic.planning.hosts.proxies.assignment import RouteAssignment, ServedBy
 from pic.planning.hosts.proxies.filters import Filters, asked_lists, is_trusted
+from pic.planning.hosts.proxies.index import Proxy, ProxyIndex
 from pic.planning.hosts.proxies.middlewares import UNREAD
 from pic.planning.hosts.proxies.outages import Outages
-from pic.planning.hosts.proxies.placement import Place, Placement
 from pic.planning.hosts.proxies.routes import EVERY_PATH, ProxyRoute, ProxyRoutes, of_traefik
 from pic.planning.hosts.proxies.software import NGINX, TRAEFIK
 from pic.planning.sources import selection
@@ -32,7 +32,7 @@ _BY_PATH = "The rules deny its paths, but a path with ..%2F in it can get past s
 
 
 @dataclass(frozen=True, eq=False)
-class Served:
+class ServedObject:
     """An object that serves some paths of a host."""
 
     about: Ref
@@ -100,41 +100,41 @@ class RouteFilter:
 
 
 @frozen
-class Reach:
+class VirtualHost:
     """What the visitors of a host reach at its proxy.
 
     Attributes:
-        missed: The objects that the tunnel's port does not seem to serve, each with the reason.
+        outages: The objects that the tunnel's port does not seem to serve, each with the reason.
         logins: The paths at which the proxy surely asks for a login, and the names of the logins.
-        lacking: Those of `missed` that name a Middleware which does not exist, each with its name.
+        missing_middlewares: Those of `outages` that name a Middleware which does not exist, each with its name.
     """
 
     host: str
     proxy: Proxy
-    served: Sequence[Served]
-    checks: Sequence[RouteFilter]
-    missed: Mapping[Ref, str]
-    logins: Sequence[tuple[Served, Sequence[str]]]
-    lacking: Mapping[Ref, str]
+    served: Sequence[ServedObject]
+    filters: Sequence[RouteFilter]
+    outages: Mapping[Ref, str]
+    logins: Sequence[tuple[ServedObject, Sequence[str]]]
+    missing_middlewares: Mapping[Ref, str]
 
-    def why_missed(self, source: Ref) -> str:
-        """Say why the proxy may not serve one of `missed` to the tunnel."""
-        return f"the tunnel leads to {self.proxy.address}, which {self.missed[source]}"
+    def why_unserved(self, source: Ref) -> str:
+        """Say why the proxy may not serve one of `outages` to the tunnel."""
+        return f"the tunnel leads to {self.proxy.address}, which {self.outages[source]}"
 
-    def cure(self, source: Ref) -> str:
-        """Say what to change about one of `missed`."""
-        if name := self.lacking.get(source):
+    def remedy(self, source: Ref) -> str:
+        """Say what to change about one of `outages`."""
+        if name := self.missing_middlewares.get(source):
             return f"Create the Middleware {name}, or remove it from {source.title}"
         return f"Change the {source.kind}, or the service in {self.proxy.setting}"
 
     def of_kind(self, kind: FilterKind) -> list[RouteFilter]:
         """Return the filters of a kind that are known to apply, and that nobody vouches for."""
-        counting = (it for it in self.checks if not it.doubt and not it.is_trusted)
+        counting = (it for it in self.filters if not it.doubt and not it.is_trusted)
         return [it for it in counting if it.filter.kind is kind]
 
     def open_to_strangers(self, kind: FilterKind, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the filters of a kind that strangers get to under a policy of Pangolin."""
-        return [it for it in self.of_kind(kind) if strangers.reach(it.paths, policy)]
+        return [it for it in self.of_kind(kind) if strangers.can_reach(it.paths, policy)]
 
     def bypassed(self, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the address lists that strangers would pass."""
@@ -142,67 +142,69 @@ class Reach:
 
     def unknown(self, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the filters of which pic cannot tell whether strangers would pass them."""
-        if not self.checks or not strangers.enter(policy):
+        if not self.filters or not strangers.can_enter(policy):
             return []
         found = self.open_to_strangers(FilterKind.UNKNOWN, policy)
-        found += [it for it in self.checks if it.doubt and strangers.reach(it.paths, policy)]
+        found += [it for it in self.filters if it.doubt and strangers.can_reach(it.paths, policy)]
         for it in self.of_kind(FilterKind.ADDRESS_LIST):
-            if not strangers.reach(it.paths, policy):
+            if not strangers.can_reach(it.paths, policy):
                 found.append(replace(it, doubt=_BY_PATH))
         return found
 
 
-class Serving:
+class VirtualHosts:
     """Knows what the proxies of a stack serve."""
 
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
-        self._directory = Directory(snapshot, settings)
-        self._placement = Placement(snapshot, settings, self._directory)
+        self._proxies = ProxyIndex(snapshot, settings)
+        self._assignment = RouteAssignment(snapshot, settings, self._proxies)
         self._routes, self._filters = ProxyRoutes(snapshot), Filters(snapshot, settings)
-        self._reach, self._place = cache(self._find), cache(self._placement.of)
+        self._virtual_host, self._served_by = cache(self._find), cache(self._assignment.of)
         self._filters_of = cache(self._filters.of)
         self._outages = Outages(snapshot, settings, self._filters)
         self._outage = cache(self._outages.of)
-        self._lacking = cache(self._outages.lacking)
+        self._missing_middleware_of = cache(self._outages.missing_middleware)
         self._defaults = cache(self._find_defaults)
 
-    def at(self, resource: Resource | LiveResource) -> Reach | None:
+    def at(self, resource: Resource | LiveResource) -> VirtualHost | None:
         """Return what a visitor of a host reaches; None if the host leads to no proxy."""
-        proxy = self._directory.of(resource)
-        return self._reach(resource.host, proxy) if proxy else None
+        proxy = self._proxies.of(resource)
+        return self._virtual_host(resource.host, proxy) if proxy else None
 
-    def with_former(self, reach: Reach, ingresses: Collection[Ref]) -> Reach:
+    def with_former(self, virtual_host: VirtualHost, ingresses: Collection[Ref]) -> VirtualHost:
         """Add the filters that some Ingresses would have if they still had the proxy's class."""
-        proxy = reach.proxy
+        proxy = virtual_host.proxy
         if not proxy.classes:
-            return reach
+            return virtual_host
         former = [
             replace(it, class_name=proxy.classes[0], software=proxy.software[0])
-            for it in self._routes.at(reach.host)
+            for it in self._routes.at(virtual_host.host)
             if it.about.kind == INGRESS
             and it.about in ingresses
-            and not placement.is_own(it, proxy)
+            and not assignment.is_own(it, proxy)
         ]
-        return replace(reach, checks=[*reach.checks, *self._checks(former, proxy)])
+        return replace(
+            virtual_host, filters=[*virtual_host.filters, *self._route_filters(former, proxy)]
+        )
 
-    def _find(self, host: str, proxy: Proxy) -> Reach:
+    def _find(self, host: str, proxy: Proxy) -> VirtualHost:
         routes = self._reachable(host, proxy)
-        here = [it for it in routes if self._place(it, proxy) is Place.HERE]
+        here = [it for it in routes if self._served_by(it, proxy) is ServedBy.THIS_PROXY]
         served = _by_object(here)
         present = {it.about for it in served}
         absent = [it for it in routes if it.about not in present]
-        return Reach(
+        return VirtualHost(
             host,
             proxy,
             served,
             [
-                *self._checks(here, proxy),
+                *self._route_filters(here, proxy),
                 *self._lists_elsewhere(absent, proxy),
                 *self._ignored_lists(here, proxy),
             ],
             {it.about: why for it in routes if (why := self._outage(it, proxy))},
             list(self._logins([it for it in here if not it.is_bare], proxy)),
-            {it.about: name for it in routes if (name := self._lacking(it))},
+            {it.about: name for it in routes if (name := self._missing_middleware_of(it))},
         )
 
     def _reachable(self, host: str, proxy: Proxy) -> list[ProxyRoute]:
@@ -218,16 +220,21 @@ class Serving:
         found: list[ProxyRoute] = []
         alike: dict[object, list[ProxyRoute]] = defaultdict(list)
         for route in self._routes.defaults():
-            place = self._place(route, proxy)
-            if place is Place.HERE and not (self._filters_of(route, proxy) or asked_lists(route)):
+            served_by = self._served_by(route, proxy)
+            if served_by is ServedBy.THIS_PROXY and not (
+                self._filters_of(route, proxy) or asked_lists(route)
+            ):
                 wishes = (it for it in route.annotations.items() if it[0].startswith(PREFIX))
                 alike[route.class_name, frozenset(wishes)].append(route)
-            elif place is not Place.ELSEWHERE:
+            elif served_by is not ServedBy.ANOTHER_PROXY:
                 found.append(route)
         return [*found, *(route for group in alike.values() for route in _folded(group))]
 
     def _takes_every_path(self, route: ProxyRoute, proxy: Proxy) -> bool:
-        if not placement.is_own(route, proxy) or self._place(route, proxy) is not Place.HERE:
+        if (
+            not assignment.is_own(route, proxy)
+            or self._served_by(route, proxy) is not ServedBy.THIS_PROXY
+        ):
             return False
         # Traefik drops the route if a Middleware that pic cannot read does not exist.
         has_unread = any(it.detail == UNREAD for it in self._filters_of(route, proxy))
@@ -247,16 +254,16 @@ class Serving:
     def _is_down(self, route: ProxyRoute, proxy: Proxy) -> bool:
         if self._outage(route, proxy):
             return True
-        return self._outages.lacks_backend(route) and self._placement.may_be_traefik(proxy)
+        return self._outages.lacks_backend(route) and self._assignment.may_be_traefik(proxy)
 
     def _is_fallback(self, route: ProxyRoute, host: str, proxy: Proxy, priority: int) -> bool:
-        if self._placement.may_be_traefik(proxy):
+        if self._assignment.may_be_traefik(proxy):
             # Traefik prefers the higher priority, whatever the host of the rule.
             return not route.parents and 0 < route.rule.priority < priority
         # nginx and the Gateway API prefer the exact host.
-        return route.host != host and (route.software.name == NGINX or route.door is not None)
+        return route.host != host and (route.software.name == NGINX or route.listener is not None)
 
-    def _checks(self, routes: Sequence[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
+    def _route_filters(self, routes: Sequence[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
         found = [(route, it) for route in routes for it in self._filters_of(route, proxy)]
         # In nginx, one such Ingress turns the paths of all others into expressions.
         is_vague = bool(found) and any(map(_has_expressions, routes))
@@ -265,10 +272,12 @@ class Serving:
             yield RouteFilter(route, it, paths, is_trusted=is_trusted(it, proxy))
 
     def _lists_elsewhere(self, routes: Iterable[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
-        doubtful = [it for it in routes if self._place(it, proxy) is Place.LIKELY_ELSEWHERE]
-        for check in self._checks(doubtful, proxy):
-            if check.filter.kind is FilterKind.ADDRESS_LIST:
-                yield replace(check, doubt=_ELSEWHERE)
+        doubtful = [
+            it for it in routes if self._served_by(it, proxy) is ServedBy.LIKELY_ANOTHER_PROXY
+        ]
+        for route_filter in self._route_filters(doubtful, proxy):
+            if route_filter.filter.kind is FilterKind.ADDRESS_LIST:
+                yield replace(route_filter, doubt=_ELSEWHERE)
 
     def _ignored_lists(self, routes: Iterable[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
         for route in routes:
@@ -278,7 +287,7 @@ class Serving:
 
     def _logins(
         self, routes: Sequence[ProxyRoute], proxy: Proxy
-    ) -> Iterator[tuple[Served, list[str]]]:
+    ) -> Iterator[tuple[ServedObject, list[str]]]:
         asking: dict[ProxyRoute, list[str]] = {}
         for route in routes:
             found = self._filters_of(route, proxy)
@@ -289,7 +298,7 @@ class Serving:
         sure = [
             route
             for route in asking
-            if placement.is_own(route, proxy) or route.source is None
+            if assignment.is_own(route, proxy) or route.source is None
             if not route.is_default and not any(_may_replace(it, route) for it in others)
         ]
         for served in _by_object(sure):
@@ -306,11 +315,11 @@ def _folded(defaults: Sequence[ProxyRoute]) -> Sequence[ProxyRoute]:
     return [*defaults[:_MOST_DEFAULTS], replace(rest[0], about=about)]
 
 
-def _by_object(routes: Iterable[ProxyRoute]) -> list[Served]:
+def _by_object(routes: Iterable[ProxyRoute]) -> list[ServedObject]:
     grouped: dict[Ref, list[ProxyRoute]] = defaultdict(list)
     for route in routes:
         grouped[route.about].append(route)
-    return [Served(about, grouped[about]) for about in sorted(grouped)]
+    return [ServedObject(about, grouped[about]) for about in sorted(grouped)]
 
 
 def _has_expressions(route: ProxyRoute) -> bool:
@@ -328,7 +337,7 @@ def _least_priority(route: ProxyRoute) -> int:
         # The default is the length of the rule, which contains the host.
         return len(route.host)
     # Traefik ignores the annotation on an HTTPRoute.
-    is_plain = route.door is None and re.fullmatch(r"[1-9][0-9]{0,8}", written)
+    is_plain = route.listener is None and re.fullmatch(r"[1-9][0-9]{0,8}", written)
     return int(written) if is_plain else 0
 
 

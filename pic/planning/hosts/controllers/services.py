@@ -6,7 +6,7 @@ from pic.core import wording
 from pic.model.ingress import Service, ServicePort
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
-from pic.planning.hosts.proxies.through import Way
+from pic.planning.hosts.proxies.proxy_service import ProxyService
 from pic.planning.hosts.routes import BackendError, Resolver
 from pic.planning.problems import Problem
 from pic.planning.sources.files import Absences
@@ -29,7 +29,7 @@ def with_services(snapshot: Snapshot, settings: Settings) -> Snapshot:
     return replace(snapshot, services=(*snapshot.services, *unread))
 
 
-class Ways:
+class ControllerServices:
     """The controllers of a stack.
 
     Attributes:
@@ -43,7 +43,7 @@ class Ways:
         self._services = {(it.namespace, it.name): it for it in services or ()}
         read = None if services is None else self._services
         self._resolver = Resolver(read, settings, Absences(snapshot.files))
-        self.proxies: dict[str, Way] = {}
+        self.proxies: dict[str, ProxyService] = {}
         self.problems: dict[str, Problem] = {}
         self._addresses: dict[str, tuple[str, int | None]] = {}
         for entry in settings.controllers:
@@ -65,7 +65,7 @@ class Ways:
             *(word for it in ports for word in (it.port, it.name, it.app_protocol)),
         }
         scheme = entry.scheme.value if entry.scheme else "https" if words & _HTTPS else "http"
-        self.proxies[name] = Way(
+        self.proxies[name] = ProxyService(
             f"the ingress controller {name}",
             "controller",
             backend,

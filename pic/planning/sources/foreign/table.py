@@ -245,7 +245,7 @@ REMEDIES: Mapping[Topic, Remedy] = {
 
 
 @frozen
-class Word:
+class AnnotationRow:
     """An annotation of a controller.
 
     Attributes:
@@ -318,13 +318,15 @@ class Controller:
     retired: str = field(default="", repr=False)
 
     @property
-    def words(self) -> tuple[Word, ...]:
+    def rows(self) -> tuple[AnnotationRow, ...]:
         """Its annotations in the order of the table."""
         prefix = next(iter(self.prefixes), "")
-        retired = (replace(it, retired=True) for it in _words(self.retired, prefix))
-        return (*_words(self.table, prefix), *retired, *_words(self.others, ""))
+        retired = (replace(it, retired=True) for it in _rows(self.retired, prefix))
+        return (*_rows(self.table, prefix), *retired, *_rows(self.others, ""))
 
 
-def _words(table: str, prefix: str) -> tuple[Word, ...]:
+def _rows(table: str, prefix: str) -> tuple[AnnotationRow, ...]:
     rows = (re.split(r"\s*\|\s*", line.strip(), maxsplit=2) for line in table.strip().splitlines())
-    return tuple(Word(f"{prefix}{name}", Topic(topic), there) for name, topic, there in rows)
+    return tuple(
+        AnnotationRow(f"{prefix}{name}", Topic(topic), there) for name, topic, there in rows
+    )

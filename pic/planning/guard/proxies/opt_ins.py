@@ -11,9 +11,9 @@ from pic.core import wording
 from pic.model.ingress import UNLISTED
 from pic.model.policy import AccessPolicy, declared
 from pic.model.widening import widenings
-from pic.planning.hosts.proxies.directory import Proxy
+from pic.planning.hosts.proxies.index import Proxy
 from pic.planning.hosts.proxies.routes import ProxyRoute
-from pic.planning.hosts.proxies.serving import Reach, Served, token_for
+from pic.planning.hosts.proxies.virtual_hosts import ServedObject, VirtualHost, token_for
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
@@ -24,7 +24,7 @@ from pic.settings.kinds import optional_kinds
 _UNREAD = "*"
 
 
-class Consent:
+class OptIns:
     """Tells which routes have not agreed to be exposed.
 
     Attributes:
@@ -39,24 +39,30 @@ class Consent:
         self._options, self._token = cache(_options), cache(_token)
 
     def missing(
-        self, reach: Reach, policy: AccessPolicy, owners: Collection[str], former: Collection[str]
+        self,
+        virtual_host: VirtualHost,
+        policy: AccessPolicy,
+        owners: Collection[str],
+        former: Collection[str],
     ) -> Iterator[tuple[str, str]]:
         """Yield the token and the words for each route that has not agreed.
 
         Args:
-            reach: What the host exposes.
+            virtual_host: What the host exposes.
             policy: Who gets into the host.
             owners: The namespaces that own the host.
             former: The marks of the routes that have asked for the host before.
         """
-        for served in reach.served:
+        for served in virtual_host.served:
             has_withdrawn = served.mark in former
             is_owner = served.about.namespace in owners and not has_withdrawn
             if _only_redirects(served):
                 continue
-            if not self._agrees(served, reach.proxy, policy, is_owner=is_owner):
+            if not self._agrees(served, virtual_host.proxy, policy, is_owner=is_owner):
                 yield self._token(served), served.shown
-            elif served.about.namespace not in owners and self._is_forbidden(served, reach.host):
+            elif served.about.namespace not in owners and self._is_forbidden(
+                served, virtual_host.host
+            ):
                 # The route has agreed, but the platform team has not given it this host.
                 refusal = f"which {wording.setting('hostPolicy')} does not allow"
                 yield self._token(served), f"{served.shown}, {refusal}"
@@ -67,21 +73,21 @@ class Consent:
                 " read",
             )
 
-    def _is_forbidden(self, served: Served, host: str) -> bool:
+    def _is_forbidden(self, served: ServedObject, host: str) -> bool:
         # A default backend asks for no host, so the policy says nothing about it.
         if all(it.is_default for it in served.routes):
             return False
         return policy_refusal(host, served.about.namespace, self._settings) is not None
 
     def _agrees(
-        self, served: Served, proxy: Proxy, policy: AccessPolicy, *, is_owner: bool
+        self, served: ServedObject, proxy: Proxy, policy: AccessPolicy, *, is_owner: bool
     ) -> bool:
         route = next((it for it in served.routes if _is_listed(it, proxy)), served.routes[0])
         options = self._options(route)
         if options.holds or options.unclear or options.enabled in (Switch.OFF, Switch.UNREADABLE):
             return False
         # Another class or Gateway says that the route is meant for other visitors.
-        is_meant = _is_listed(route, proxy) and (is_owner or route.door is not None)
+        is_meant = _is_listed(route, proxy) and (is_owner or route.listener is not None)
         if options.enabled is not Switch.ON and not is_meant:
             return False
         # Its annotations do not count for the host, so it must not rely on them.
@@ -89,24 +95,24 @@ class Consent:
         return not widenings(asked, policy)
 
 
-def _only_redirects(served: Served) -> bool:
+def _only_redirects(served: ServedObject) -> bool:
     return all(it.rule.redirects and not it.rule.backends for it in served.routes)
 
 
 def _is_listed(route: ProxyRoute, proxy: Proxy) -> bool:
-    if route.door:
-        return route.door.gateway.head.about in proxy.listed
+    if route.listener:
+        return route.listener.gateway.head.about in proxy.listed
     return route.class_name in ("", *proxy.classes)
 
 
 def _options(route: ProxyRoute) -> IngressOptions:
     written, enabled = dict(route.annotations), f"{PREFIX}enabled"
-    if route.door and enabled in route.door.gateway.head.annotations:
-        written.setdefault(enabled, route.door.gateway.head.annotations[enabled])
+    if route.listener and enabled in route.listener.gateway.head.annotations:
+        written.setdefault(enabled, route.listener.gateway.head.annotations[enabled])
     return annotations.read(written, route.source.labels if route.source else {})
 
 
-def _token(served: Served) -> str:
+def _token(served: ServedObject) -> str:
     """Return what an approval covers: a route with these paths and these wishes."""
     written = served.routes[0].annotations
     wishes = (f"{key}={value}" for key, value in written.items() if key.startswith(PREFIX))

@@ -27,7 +27,7 @@ RESERVED = frozenset(
 
 
 @frozen
-class Way:
+class ProxyService:
     """The way to a proxy.
 
     Attributes:
@@ -53,7 +53,9 @@ def unreserved(annotations: Mapping[str, str | None]) -> dict[str, str | None]:
     return {key: it for key, it in annotations.items() if key not in RESERVED}
 
 
-def led(selected: Selected, host: str, proxy: Way, schema: Schema) -> Selected:
+def with_proxy_backend(
+    selected: Selected, host: str, proxy: ProxyService, schema: Schema
+) -> Selected:
     """Return a source with one rule, which leads a host to a proxy."""
     options, blocked = replace(selected.options, scheme=proxy.scheme), {}
     if schema.access:
@@ -72,7 +74,7 @@ def led(selected: Selected, host: str, proxy: Way, schema: Schema) -> Selected:
     return replace(selected, ingress=source, options=options, blocked=blocked)
 
 
-def _without_http_check(options: IngressOptions, host: str, proxy: Way) -> IngressOptions:
+def _without_http_check(options: IngressOptions, host: str, proxy: ProxyService) -> IngressOptions:
     """Check only that a port is open. Asked without the host, a proxy would answer 404 for good."""
     check = options.health
     # On another port, the proxy may have a health endpoint of its own.

@@ -8,11 +8,11 @@ from pic.model import names
 from pic.model.ingress import Gateway, Owner, ParentRef, services_at
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource, Snapshot
-from pic.planning.hosts.controllers.ways import Ways
+from pic.planning.hosts.controllers.services import ControllerServices
 from pic.planning.hosts.gateway.attachment import entry_for
-from pic.planning.hosts.gateway.through import Through
+from pic.planning.hosts.gateway.proxied import GatewayBackends
 from pic.planning.hosts.proxies.software import Classes, Software
-from pic.settings.fields import GatewayEntry, Lead
+from pic.settings.fields import GatewayEntry, GatewayTarget
 from pic.settings.parse import Settings
 
 
@@ -54,7 +54,7 @@ class Proxy:
         return wording.setting("controllers") if self.classes else wording.setting("gateways")
 
 
-class Directory:
+class ProxyIndex:
     """The proxies of a stack.
 
     Attributes:
@@ -63,13 +63,13 @@ class Directory:
 
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
         self._settings, self._classes = settings, Classes(snapshot)
-        self._ways = Ways(snapshot, settings)
+        self._controllers = ControllerServices(snapshot, settings)
         self._ports = {(it.namespace, it.name): it.ports for it in snapshot.services or ()}
         self._gateways = {it.head.about: it for it in snapshot.gateways if not it.parent}
-        through = Through(snapshot)
+        backends = GatewayBackends(snapshot)
         self.services: dict[Ref, set[tuple[str, str]]] = {}
         for name, gateway in self._gateways.items():
-            found = through.services(gateway, self._entry(name))
+            found = backends.services(gateway, self._entry(name))
             self.services[name] = {(it.namespace, it.service) for it in found}
         self._at = cache(self._find)
 
@@ -85,7 +85,7 @@ class Directory:
         return None
 
     def _find(self, address: str, port: int, scheme: str, owner: Ref | None) -> Proxy | None:
-        classes = self._ways.classes_at(address, port)
+        classes = self._controllers.classes_at(address, port)
         service = next(((it.namespace, it.service) for it in services_at([address])), ("", ""))
         gateways = [name for name, services in self.services.items() if service in services]
         # pic may have lost sight of the Service, and the host still leads there.
@@ -117,7 +117,7 @@ class Directory:
     def _entry(self, gateway: Ref) -> GatewayEntry | None:
         parent = ParentRef(gateway.kind, gateway.namespace, gateway.name)
         entry = entry_for(parent, self._settings.gateways)
-        return entry if entry and entry.target is Lead.GATEWAY else None
+        return entry if entry and entry.target is GatewayTarget.GATEWAY else None
 
     def _port_names(
         self, service: tuple[str, str], number: int

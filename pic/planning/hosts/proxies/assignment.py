@@ -7,7 +7,7 @@ from functools import cache
 
 from pic.model import names
 from pic.model.plan import Snapshot
-from pic.planning.hosts.proxies.directory import Directory, Proxy
+from pic.planning.hosts.proxies.index import Proxy, ProxyIndex
 from pic.planning.hosts.proxies.routes import ProxyRoute, of_traefik
 from pic.planning.hosts.proxies.software import (
     CILIUM,
@@ -25,23 +25,23 @@ _DEDICATED = "ingress.cilium.io/loadbalancer-mode"
 _USUAL = {"web": "http", "websecure": "https"}
 
 
-class Place(Enum):
+class ServedBy(Enum):
     """Where a route is served.
 
     Attributes:
-        LIKELY_ELSEWHERE: Only a status or the name of a port says so, and those can mislead.
+        LIKELY_ANOTHER_PROXY: Only a status or the name of a port says so, and those can mislead.
     """
 
-    HERE = auto()
-    LIKELY_ELSEWHERE = auto()
-    ELSEWHERE = auto()
+    THIS_PROXY = auto()
+    LIKELY_ANOTHER_PROXY = auto()
+    ANOTHER_PROXY = auto()
 
 
-class Placement:
+class RouteAssignment:
     """Places the routes of a snapshot."""
 
-    def __init__(self, snapshot: Snapshot, settings: Settings, directory: Directory) -> None:
-        self._settings, self._directory, self._classes = settings, directory, Classes(snapshot)
+    def __init__(self, snapshot: Snapshot, settings: Settings, proxies: ProxyIndex) -> None:
+        self._settings, self._proxies, self._classes = settings, proxies, Classes(snapshot)
         self._of_gateways = {it.head.about: it.addresses for it in snapshot.gateways}
         self._of_classes: dict[str, set[str]] = defaultdict(set)
         for source in (*snapshot.ingresses, *snapshot.unchosen):
@@ -50,28 +50,30 @@ class Placement:
                 self._of_classes[name].update(source.addresses)
         self._of_proxy = cache(self._find_addresses)
 
-    def of(self, route: ProxyRoute, proxy: Proxy) -> Place:
+    def of(self, route: ProxyRoute, proxy: Proxy) -> ServedBy:
         """Return whether the tunnel's requests to a proxy can reach a route."""
-        place = Place.HERE if is_own(route, proxy) else self._of_another_class(route, proxy)
-        if place is Place.HERE and _is_at_another_port(route, proxy):
-            return Place.LIKELY_ELSEWHERE
-        return place
+        served_by = (
+            ServedBy.THIS_PROXY if is_own(route, proxy) else self._of_another_class(route, proxy)
+        )
+        if served_by is ServedBy.THIS_PROXY and _is_at_another_port(route, proxy):
+            return ServedBy.LIKELY_ANOTHER_PROXY
+        return served_by
 
-    def _of_another_class(self, route: ProxyRoute, proxy: Proxy) -> Place:
+    def _of_another_class(self, route: ProxyRoute, proxy: Proxy) -> ServedBy:
         if self._has_another_proxy(route, proxy):
-            return Place.ELSEWHERE
+            return ServedBy.ANOTHER_PROXY
         theirs, ours = self._addresses(route), self._of_proxy(proxy)
         if not theirs or not ours or not theirs.isdisjoint(ours):
-            return Place.HERE
+            return ServedBy.THIS_PROXY
         if any(route.software.is_same(it) for it in proxy.software):
-            return Place.LIKELY_ELSEWHERE
-        return Place.ELSEWHERE
+            return ServedBy.LIKELY_ANOTHER_PROXY
+        return ServedBy.ANOTHER_PROXY
 
     def _has_another_proxy(self, route: ProxyRoute, proxy: Proxy) -> bool:
         software = route.software
-        if route.door and software.name != TRAEFIK:
+        if route.listener and software.name != TRAEFIK:
             # Traefik mixes the routes of all its Gateways. Others give each Gateway its Service.
-            has_service = self._directory.services.get(route.door.gateway.head.about)
+            has_service = self._proxies.services.get(route.listener.gateway.head.about)
             if has_service and proxy.gateways:
                 return True
         if route.about.kind == names.INGRESS:
@@ -79,7 +81,7 @@ class Placement:
                 return True
             if not proxy.classes and all(it.name == ENVOY for it in proxy.software):
                 return True
-        is_for_traefik = software.name == TRAEFIK or (software.name == NGINX and not route.door)
+        is_for_traefik = software.name == TRAEFIK or (software.name == NGINX and not route.listener)
         if is_for_traefik and self.may_be_traefik(proxy):
             return False
         return all(software.is_other(it) for it in proxy.software)
@@ -98,8 +100,8 @@ class Placement:
         )
 
     def _addresses(self, route: ProxyRoute) -> AbstractSet[str]:
-        if route.door:
-            return set(route.door.gateway.addresses)
+        if route.listener:
+            return set(route.listener.gateway.addresses)
         if route.source and route.source.addresses and not route.source.has_own_address:
             return set(route.source.addresses)
         if route.about.kind == INGRESS_ROUTE and route.class_name == TRAEFIK:
@@ -114,21 +116,21 @@ class Placement:
 
 def is_own(route: ProxyRoute, proxy: Proxy) -> bool:
     """Say whether a route has a class or a Gateway that is known to lead to a proxy."""
-    if route.door:
-        return route.door.gateway.head.about in proxy.gateways
+    if route.listener:
+        return route.listener.gateway.head.about in proxy.gateways
     return route.about.kind == names.INGRESS and route.class_name in proxy.classes
 
 
 def _is_at_another_port(route: ProxyRoute, proxy: Proxy) -> bool:
-    if route.door:
-        protocols = {it.protocol.lower() for it in route.door.gateway.listeners}
-        return proxy.scheme in protocols and route.door.listener.protocol.lower() != proxy.scheme
+    if route.listener:
+        protocols = {it.protocol.lower() for it in route.listener.gateway.listeners}
+        return proxy.scheme in protocols and route.listener.spec.protocol.lower() != proxy.scheme
     if route.software.name != TRAEFIK or not route.entry_points:
         return False
     return route.entry_points <= proxy.other_port_names
 
 
-def missed(route: ProxyRoute, proxy: Proxy) -> str:
+def why_not_at_port(route: ProxyRoute, proxy: Proxy) -> str:
     """Return why the tunnel's port does not seem to serve an Ingress; empty if it does."""
     name, is_https = route.software.name, proxy.scheme == "https"
     if name in ("", TRAEFIK):
