@@ -1,7 +1,7 @@
-"""Finds the changes that would lead visitors around a login or a list of a proxy.
+"""Finds the changes that would send visitors around a login or an address list of a proxy.
 
 A new class or `target` changes only the backend of a host, so its access in Pangolin looks the
-same. The register remembers what stood in the old way, since the settings may no longer name it.
+same. The register remembers the filters of the old proxy, since the settings may no longer name it.
 """
 
 from pic.model.notices import Verdict, digest_of
@@ -16,7 +16,10 @@ from pic.planning.ownership import moves
 
 
 def passed(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> ProxyEntry:
-    """Return the filters that visitors pass at a proxy, added to those of an earlier entry."""
+    """Return a register entry with the logins and other filters that visitors pass at a proxy.
+
+    It keeps the filters of `before`, if that entry is for the same proxy.
+    """
     logins = {it.filter.name for it in virtual_host.of_kind(FilterKind.LOGIN)}
     # A plugin may be a login too, even if it is trusted not to go by addresses.
     others = {it.filter.name for it in virtual_host.filters if it.may_protect} - logins
@@ -29,7 +32,7 @@ def passed(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> Proxy
 def change(
     host: HostSubject, planned: Resource, virtual_hosts: VirtualHosts
 ) -> GuardedChange | None:
-    """Return the change by which a host would leave the protection of its proxy, if it would."""
+    """Return a weakening if a host's new backend lacks a filter of its old proxy; else None."""
     before, virtual_host = host.entry.proxy, virtual_hosts.at(planned)
     if host.live and (now := virtual_hosts.at(host.live)):
         if virtual_host is None or virtual_host.proxy.address != now.proxy.address:

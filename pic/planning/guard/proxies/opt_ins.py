@@ -1,7 +1,7 @@
-"""Finds what a host exposes at its proxy that needs an approval.
+"""Finds the routes that a proxy would expose at a public host, and that need an approval.
 
-That is each route that has not agreed or that `pic:hostPolicy` does not allow, and each filter that
-pic does not know. Each gets a token, which the register keeps once someone has approved it.
+That is each route that has not opted in, or that `pic:hostPolicy` does not allow. Each gets a
+token, which the register keeps once someone has approved it.
 """
 
 from collections.abc import Collection, Iterator
@@ -25,10 +25,10 @@ _UNREAD = "*"
 
 
 class OptIns:
-    """Tells which routes have not agreed to be exposed.
+    """Tells which routes have not opted in to being exposed.
 
     Attributes:
-        unlisted: The kinds that pic may not list.
+        unlisted: The kinds of routes and filters that pic has no permission to list.
     """
 
     def __init__(self, request: PlanRequest) -> None:
@@ -45,25 +45,25 @@ class OptIns:
         owners: Collection[str],
         former: Collection[str],
     ) -> Iterator[tuple[str, str]]:
-        """Yield the token and the words for each route that has not agreed.
+        """Yield an approval token and a description for each served route that needs an approval.
 
         Args:
-            virtual_host: What the host exposes.
-            policy: Who gets into the host.
+            virtual_host: The routes that the proxy serves at the host.
+            policy: Whom Pangolin lets into the host.
             owners: The namespaces that own the host.
-            former: The marks of the routes that have asked for the host before.
+            former: The marks of the routes that opted in earlier, and no longer do.
         """
         for served in virtual_host.served:
             has_withdrawn = served.mark in former
             is_owner = served.about.namespace in owners and not has_withdrawn
             if _only_redirects(served):
                 continue
-            if not self._agrees(served, virtual_host.proxy, policy, is_owner=is_owner):
+            if not self._opts_in(served, virtual_host.proxy, policy, is_owner=is_owner):
                 yield self._token(served), served.shown
             elif served.about.namespace not in owners and self._is_forbidden(
                 served, virtual_host.host
             ):
-                # The route has agreed, but the platform team has not given it this host.
+                # The route has opted in, but the platform team has not given it this host.
                 refusal = f"which {wording.setting('hostPolicy')} does not allow"
                 yield self._token(served), f"{served.shown}, {refusal}"
         if self._settings.namespaces:
@@ -74,14 +74,20 @@ class OptIns:
             )
 
     def _is_forbidden(self, served: ServedObject, host: str) -> bool:
+        """Say whether `pic:hostPolicy` denies a host to the namespace of a served object."""
         # A default backend asks for no host, so the policy says nothing about it.
         if all(it.is_default for it in served.routes):
             return False
         return policy_refusal(host, served.about.namespace, self._settings) is not None
 
-    def _agrees(
+    def _opts_in(
         self, served: ServedObject, proxy: Proxy, policy: AccessPolicy, *, is_owner: bool
     ) -> bool:
+        """Say whether an object may be exposed, and asks for no more protection than the host has.
+
+        It opts in with `enabled: "true"`. Without that annotation, it must be an HTTPRoute of a
+        listed Gateway, or have the proxy's class in a namespace that owns the host.
+        """
         route = next((it for it in served.routes if _is_listed(it, proxy)), served.routes[0])
         options = self._options(route)
         if options.holds or options.unclear or options.enabled in (Switch.OFF, Switch.UNREADABLE):
@@ -100,12 +106,14 @@ def _only_redirects(served: ServedObject) -> bool:
 
 
 def _is_listed(route: ProxyRoute, proxy: Proxy) -> bool:
+    """Say whether a route has no class, or a class or Gateway that is listed for this proxy."""
     if route.listener:
         return route.listener.gateway.head.about in proxy.listed
     return route.class_name in ("", *proxy.classes)
 
 
 def _options(route: ProxyRoute) -> IngressOptions:
+    """Return what pic's annotations on a route ask for. It inherits `enabled` from its Gateway."""
     written, enabled = dict(route.annotations), f"{PREFIX}enabled"
     if route.listener and enabled in route.listener.gateway.head.annotations:
         written.setdefault(enabled, route.listener.gateway.head.annotations[enabled])
@@ -113,7 +121,7 @@ def _options(route: ProxyRoute) -> IngressOptions:
 
 
 def _token(served: ServedObject) -> str:
-    """Return what an approval covers: a route with these paths and these wishes."""
+    """Return the approval token for an object with its present paths and annotations of pic."""
     written = served.routes[0].annotations
-    wishes = (f"{key}={value}" for key, value in written.items() if key.startswith(PREFIX))
-    return token_for(served.about, *sorted(served.paths), *sorted(wishes))
+    ours = (f"{key}={value}" for key, value in written.items() if key.startswith(PREFIX))
+    return token_for(served.about, *sorted(served.paths), *sorted(ours))

@@ -260,7 +260,8 @@ class SharedHostGuard:
             blocked = exposure.blocked(resource)
             draft.put(host, Hold(blocked, Withheld(blocked, policy)))
             if not is_judged:
-                message = f"{host} is blocked. {exposure.unknown_in_words(virtual_host, unapproved.arrivals)}"
+                why = exposure.unknown_in_words(virtual_host, unapproved.arrivals)
+                message = f"{host} is blocked. {why}"
                 self._notices.put(Notice(Reason.UNKNOWN_FILTER, about, message, host))
 
     def _about(self, resource: Resource) -> Ref:
@@ -282,8 +283,8 @@ class SharedHostGuard:
             if unapproved.routes or unapproved.arrivals:
                 reason = Reason.SHARED_UNAPPROVED
             message = (
-                f"{unapproved.in_words('also exposes')}. Visitors of {resource.host} get there already,"
-                " and nobody has approved that"
+                f"{unapproved.in_words('also exposes')}. Visitors of {resource.host} get there"
+                " already, and nobody has approved that"
             )
             remedy = None
             if offer := offers.get(resource.host):

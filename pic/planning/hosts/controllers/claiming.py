@@ -149,9 +149,9 @@ class _ControllerIngresses:
 def whole_hosts(
     contests: Iterable[Contest], _claims: Sequence[Claim], _snapshot: Snapshot, notices: NoticeLog
 ) -> Iterator[Contest]:
-    """Yield the contests, with all claims blocked where only some lead to one controller.
+    """Yield the contests, and block a host unless all or none of its claims use one controller.
 
-    The annotations of the others would count for the whole host, so `proxy_service.RESERVED` would too.
+    Otherwise the other sources could set the annotations of `proxy_service.RESERVED` for the host.
     """
     for contest in contests:
         by_controller = {it.ingress.controller: it.ingress for it in contest.claims}

@@ -1,4 +1,4 @@
-"""Finds the way to each ingress controller, and the hosts that take it."""
+"""Finds the Service of each ingress controller in `pic:controllers`."""
 
 from dataclasses import replace
 
@@ -6,18 +6,19 @@ from pic.core import wording
 from pic.model.ingress import Service, ServicePort
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
-from pic.planning.hosts.proxies.proxy_service import ProxyService
+from pic.planning.hosts.proxies.proxy_service import HTTPS_PORTS, ProxyService
 from pic.planning.hosts.routes import BackendError, Resolver
 from pic.planning.problems import Problem
 from pic.planning.sources.files import Absences
 from pic.settings.fields import ControllerEntry
 from pic.settings.parse import Settings
 
-_HTTPS = frozenset({443, 8443, "https", "websecure"})
-
 
 def with_services(snapshot: Snapshot, settings: Settings) -> Snapshot:
-    """Take the word of the settings for a Service in a namespace that pic does not read."""
+    """Return a snapshot with the controllers' Services from namespaces that pic does not read.
+
+    pic trusts `pic:controllers` that these Services and their ports exist.
+    """
     if snapshot.services is None or not settings.namespaces:
         return snapshot
     ports: dict[tuple[str, str], list[ServicePort]] = {}
@@ -30,11 +31,11 @@ def with_services(snapshot: Snapshot, settings: Settings) -> Snapshot:
 
 
 class ControllerServices:
-    """The controllers of a stack.
+    """The Services of the ingress controllers of a stack.
 
     Attributes:
-        proxies: The way to each, by its class.
-        problems: Why Pangolin cannot reach some of them, by their class.
+        proxies: The Service of each controller, by ingress class.
+        problems: Why Pangolin cannot reach a controller, by ingress class.
     """
 
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
@@ -50,27 +51,28 @@ class ControllerServices:
             self._add(entry)
 
     def classes_at(self, address: str, port: int) -> list[str]:
-        """Return the classes whose controller has an address, on whichever port."""
+        """Return the ingress classes whose controller's Service has this address and port."""
         places = ((address, None), (address, port))
         return [name for name, place in self._addresses.items() if place in places]
 
     def _add(self, entry: ControllerEntry) -> None:
+        """Record the Service, scheme and address of one controller, or why it is unreachable."""
         name, backend = entry.class_name, entry.backend
         service = self._services.get((backend.namespace, backend.service))
-        ports = [
-            it for it in (service.ports if service else ()) if backend.port in (it.name, it.port)
-        ]
-        words = {
-            backend.port,
-            *(word for it in ports for word in (it.port, it.name, it.app_protocol)),
-        }
-        scheme = entry.scheme.value if entry.scheme else "https" if words & _HTTPS else "http"
+        ports = service.ports if service else ()
+        hints = {backend.port}
+        for it in ports:
+            if backend.port in (it.name, it.port):
+                hints |= {it.port, it.name, it.app_protocol}
+        scheme = "https" if hints & HTTPS_PORTS else "http"
+        if entry.scheme:
+            scheme = entry.scheme.value
         self.proxies[name] = ProxyService(
             f"the ingress controller {name}",
             "controller",
             backend,
             scheme,
-            [it.port for it in (service.ports if service else ()) if it.port in (80, 443)],
+            [it.port for it in ports if it.port in (80, 443)],
             to_backends="use an Ingress of the class pangolin",
             to_http=f"name the controller's port for HTTP in {wording.setting('controllers')}",
         )
@@ -85,11 +87,12 @@ class ControllerServices:
             self._addresses[name] = target.ip, None if target.ip == address else target.port
 
     def _unreachable(self, entry: ControllerEntry, problem: Problem) -> Problem:
-        place, listed = entry.backend.namespace, self._settings.namespaces
+        """Return the problem of a controller whose Service pic cannot resolve, with a remedy."""
+        namespace, listed = entry.backend.namespace, self._settings.namespaces
         why, remedy = problem.message, f"Correct its service in {wording.setting('controllers')}"
-        if listed and place not in listed:
+        if listed and namespace not in listed:
             why = (
-                f"{wording.setting('namespaces')} leaves out {place}, so pic cannot look up the"
+                f"{wording.setting('namespaces')} leaves out {namespace}, so pic cannot look up the"
                 " port's name"
             )
             remedy = f"Give the number of the port in {wording.setting('controllers')}"

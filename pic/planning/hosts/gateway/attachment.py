@@ -1,4 +1,4 @@
-"""Decides at which listeners a route counts, and with which hosts.
+"""Decides to which listeners an HTTPRoute is attached, and with which hostnames.
 
 The spec decides whether a route is attached. The status only says whether it has to wait: it lags
 behind every edit, and a controller in trouble withdraws it from all routes at once.
@@ -33,7 +33,7 @@ from pic.settings.kinds import GATEWAY, LISTENER_SET
 
 
 def covers(pattern: str, hostname: str) -> bool:
-    """Say whether a hostname includes every host that another one includes."""
+    """Say whether every host that `hostname` stands for also matches `pattern`."""
     return pattern in ("", hostname) or (
         pattern.startswith("*.") and hostname.endswith(pattern[1:])
     )
@@ -47,7 +47,7 @@ def intersection(one: str, other: str) -> str | None:
 
 
 def is_pattern(hostname: str) -> bool:
-    """Say whether a hostname stands for many hosts."""
+    """Say whether a hostname is a wildcard or empty, and so stands for many hosts."""
     return not hostname or hostname.startswith("*.")
 
 
@@ -56,13 +56,15 @@ _NAME = "kubernetes.io/metadata.name"
 
 
 class AttachedListener(NamedTuple):
-    """A listener of one of our Gateways that admits a route.
+    """A listener that admits a route, on a Gateway that `pic:gateways` lists.
 
     Attributes:
-        hostname: That of the listener, normalised.
-        checks_status: Whether the status counts.
-        trouble: Why it does not work now; empty if it does.
-        parent: What has the listener: the Gateway, or a ListenerSet.
+        entry: The entry of `pic:gateways` for the Gateway.
+        spec: The listener as its parent declares it.
+        hostname: The listener's hostname, normalised.
+        checks_status: Whether a route must wait until its status says that it is accepted.
+        trouble: Why the listener does not work now; empty if it works.
+        parent: The Gateway or the ListenerSet that declares the listener.
     """
 
     gateway: Gateway
@@ -75,7 +77,7 @@ class AttachedListener(NamedTuple):
 
 
 class Attachment(NamedTuple):
-    """One host of a route at one listener; `waiting` says why it does not count yet."""
+    """One host of a route at one listener. `waiting` says why it is not served yet, or is empty."""
 
     host: str
     listener: AttachedListener
@@ -83,7 +85,7 @@ class Attachment(NamedTuple):
 
 
 class Exclusion(NamedTuple):
-    """The rule that keeps a route from a parent.
+    """Why a parent does not take a route, or would not take some of its hostnames.
 
     Attributes:
         gateway: The Gateway of the parent; None if it is unknown, and perhaps not ours.
@@ -125,7 +127,7 @@ class Parents:
     def attach(
         self, route: HttpRoute, namespace: str, hostnames: Sequence[str]
     ) -> tuple[list[Attachment], list[Exclusion]]:
-        """Return where a route is attached, and for each parent of ours what it excludes.
+        """Return a route's attachments, and for each listed parent why it would refuse a hostname.
 
         Args:
             route: The route.
@@ -145,7 +147,10 @@ class Parents:
         return attached, excluded
 
     def misspelt_parent(self, route: HttpRoute) -> str:
-        """Say which parent is one letter away from an entry, unless both Gateways exist."""
+        """Return a warning if a route's parent is one letter away from a Gateway in the settings.
+
+        It is empty if both Gateways exist.
+        """
         for ref in (it for it in route.parents if it.kind == GATEWAY):
             for entry in self._entries:
                 namespace, _, name = entry.gateway.partition("/")
@@ -160,35 +165,40 @@ class Parents:
     def _find_attached_listeners(
         self, ref: ParentRef, namespace: str
     ) -> tuple[list[AttachedListener], list[Exclusion]]:
+        """Return the listeners of a parentRef that admit a namespace, and why others do not."""
         parent = self._parents.get(ref.key)
         if parent is None and ref.kind == LISTENER_SET:
             return [], [Exclusion(f"{ref} does not exist", None)]
-        top = (parent and parent.parent) or ref
-        entry, gateway = entry_for(top, self._entries), self._parents.get(top.key)
+        gateway_ref = (parent and parent.parent) or ref
+        entry, gateway = entry_for(gateway_ref, self._entries), self._parents.get(gateway_ref.key)
         if entry is None:
             return [], []
-        if gateway is None and self._partial and Ref(*top.key) not in self._absent:
-            gateway = _assumed(top)
+        if gateway is None and self._partial and Ref(*gateway_ref.key) not in self._absent:
+            gateway = _assumed(gateway_ref)
             parent = parent or gateway
             self.assumed.add(gateway.head.about)
         if parent is None or gateway is None:
-            return [], [Exclusion(f"{top} does not exist", top)]
+            return [], [Exclusion(f"{gateway_ref} does not exist", gateway_ref)]
         if parent is not gateway and (
-            why := self._refusal(gateway.allowed, top.namespace, ref.namespace)
+            why := self._refusal(gateway.allowed, gateway_ref.namespace, ref.namespace)
         ):
-            return [], [Exclusion(f"{ref} is not attached: allowedListeners of {top} {why}", top)]
-        verdicts = dict(self._listeners(parent, ref, namespace))
+            return [], [
+                Exclusion(
+                    f"{ref} is not attached: allowedListeners of {gateway_ref} {why}", gateway_ref
+                )
+            ]
+        refusals = dict(self._listeners(parent, ref, namespace))
         listeners = [
             _attached_listener(gateway, parent, entry, it)
-            for it, why in verdicts.items()
+            for it, why in refusals.items()
             if not why
         ]
-        return listeners, [_exclusion(ref, top, verdicts)]
+        return listeners, [_exclusion(ref, gateway_ref, refusals)]
 
     def _listeners(
         self, parent: Gateway, ref: ParentRef, namespace: str
     ) -> Iterator[tuple[Listener, str]]:
-        """Yield the listeners that a reference names, each with why it refuses the route."""
+        """Yield each listener that a parentRef selects, with why it refuses the route, or ""."""
         for listener in parent.listeners:
             if ref.section not in ("", listener.name) or ref.port not in (None, listener.port):
                 continue
@@ -200,6 +210,10 @@ class Parents:
                 yield listener, self._refusal(listener.allowed, ref.namespace, namespace)
 
     def _refusal(self, allowed: Allowed, own: str, namespace: str) -> str:
+        """Return why `allowedRoutes` or `allowedListeners` refuses a namespace; empty if admitted.
+
+        `own` is the namespace of the object that has this field.
+        """
         match allowed.origin:
             case From.ALL:
                 return ""
@@ -225,7 +239,7 @@ def entry_for(gateway: ParentRef, entries: Iterable[GatewayEntry]) -> GatewayEnt
 
 
 def _assumed(ref: ParentRef) -> Gateway:
-    """Return a Gateway that admits whatever names it."""
+    """Return a stand-in for a Gateway that the files lack. It admits every route."""
     everyone = Allowed(From.ALL)
     listener = Listener(
         ref.section, ref.port or 80, "HTTP", "", everyone, takes_routes=True, trouble=""
@@ -235,6 +249,7 @@ def _assumed(ref: ParentRef) -> Gateway:
 
 
 def _unselected(allowed: Allowed, namespace: str, labels: Mapping[str, str] | None) -> str:
+    """Return why a namespace fails the label selector of a listener; empty if it matches."""
     for term in allowed.selector:
         if labels is None and term.key != _NAME:
             return f"selects by label, and pic cannot read the labels of namespace {namespace}"
@@ -243,35 +258,35 @@ def _unselected(allowed: Allowed, namespace: str, labels: Mapping[str, str] | No
     return ""
 
 
-def _exclusion(ref: ParentRef, gateway: ParentRef, verdicts: Mapping[Listener, str]) -> Exclusion:
-    """Return what to say about a hostname that none of these listeners takes."""
-    if not verdicts:
+def _exclusion(ref: ParentRef, gateway: ParentRef, refusals: Mapping[Listener, str]) -> Exclusion:
+    """Return why a parent would refuse a hostname, from the refusals of its listeners."""
+    if not refusals:
         named = [ref.section, f"with port {ref.port}" if ref.port else ""]
         return Exclusion(" ".join(filter(None, [f"{ref} has no listener", *named])), gateway)
     rules = [
-        f"listener {it.name} {why or f'takes only {it.hostname}'}" for it, why in verdicts.items()
+        f"listener {it.name} {why or f'takes only {it.hostname}'}" for it, why in refusals.items()
     ]
-    return Exclusion(f"{ref}: {'; '.join(rules)}", gateway, not all(verdicts.values()))
+    return Exclusion(f"{ref}: {'; '.join(rules)}", gateway, not all(refusals.values()))
 
 
 def _attached_listener(
     gateway: Gateway, parent: Gateway, entry: GatewayEntry, listener: Listener
 ) -> AttachedListener:
+    """Return a listener that admits a route, with the first reason why it does not work now."""
     checks_status = entry.status is StatusCheck.REQUIRE if entry.status else gateway.has_status
-    parents = [(it.head.about.title, it) for it in (gateway, parent)]
-    troubles = [f"Kubernetes is deleting {name}" for name, it in parents if it.head.going]
+    parents = gateway, parent
+    troubles = [f"Kubernetes is deleting {it.head.about.title}" for it in parents if it.head.going]
     if checks_status:
-        troubles += [f"{name} has {it.trouble}" for name, it in parents if it.trouble]
-    if checks_status and listener.trouble:
-        troubles += [f"listener {listener.name} of {parents[1][0]} has {listener.trouble}"]
-    hostname = normalised(listener.hostname)
-    return AttachedListener(
-        gateway, entry, listener, hostname, checks_status, next(iter(troubles), ""), parent.head
-    )
+        troubles += [f"{it.head.about.title} has {it.trouble}" for it in parents if it.trouble]
+        if listener.trouble:
+            title = parent.head.about.title
+            troubles.append(f"listener {listener.name} of {title} has {listener.trouble}")
+    hostname, trouble = normalised(listener.hostname), next(iter(troubles), "")
+    return AttachedListener(gateway, entry, listener, hostname, checks_status, trouble, parent.head)
 
 
 def _unaccepted(route: HttpRoute, parent: ParentRef, listener: AttachedListener) -> str:
-    """Return why the status does not say that a route is accepted; empty if it need not."""
+    """Return why a route's status does not show that a parent accepted it; else empty."""
     if not listener.checks_status or route.status is None:
         return ""
     entries = [entry for entry in route.status if entry.parent == parent]

@@ -1,4 +1,4 @@
-"""Checks whether Pangolin can follow the rules of a route itself, for `target: routes`."""
+"""Checks whether Pangolin can apply the rules of an HTTPRoute itself, for `target: routes`."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -27,7 +27,7 @@ _POLICIES = {
 
 
 def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
-    """Return the first reason why a rule of a route in a namespace would be lost; None for none."""
+    """Return the first reason why Pangolin cannot apply all rules of a route; None if it can."""
     if mistakes := [it for rule in route.rules for it in rule.mistakes]:
         return Problem(*mistakes[0])
     if fields := [field for rule in route.rules for field in rule.unsupported]:
@@ -47,6 +47,7 @@ def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | N
 
 
 def _of_backends(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
+    """Return a problem if a backend lacks a ReferenceGrant or has a BackendTLSPolicy."""
     for where, backend in backends(route):
         if not is_granted(backend, namespace, snapshot.grants):
             message = (
@@ -57,14 +58,14 @@ def _of_backends(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Proble
     if route.tls_policies:
         message = (
             "pic cannot make Pangolin verify the certificate of a backend, as required by"
-            f" {_listed(route.tls_policies)}. To fix this, {_way_out()}"
+            f" {_listed(route.tls_policies)}. To fix this, {_proxy_remedy()}"
         )
         return Problem(Reason.ROUTE_UNSUPPORTED, message)
     return None
 
 
 def unread_policies(snapshot: Snapshot) -> Problem | None:
-    """Return why pic cannot tell what a Gateway does for a route; None if it can."""
+    """Return a problem if pic may not list a kind of policy that could protect a route."""
     unread = {it.kind for it in snapshot.all_unreadable if it.name == UNLISTED} & _POLICIES
     if not unread:
         return None
@@ -77,18 +78,18 @@ def unread_policies(snapshot: Snapshot) -> Problem | None:
 
 
 def unsupported(what: str, remedy: str = "change the route") -> Problem:
-    """Return the problem of a route that cannot be expressed, with both ways out."""
-    return Problem(Reason.ROUTE_UNSUPPORTED, f"{what}. To fix this, {remedy}, or {_way_out()}")
+    """Return the problem of a route that Pangolin cannot express, with the two remedies."""
+    return Problem(Reason.ROUTE_UNSUPPORTED, f"{what}. To fix this, {remedy}, or {_proxy_remedy()}")
 
 
 def options(
     annotated: IngressOptions, route: HttpRoute, entry: GatewayEntry, schema: Schema
 ) -> IngressOptions:
-    """Add to the annotations of a route what its rules and the entry of its Gateway say."""
+    """Return a route's options plus its Gateway's scheme, its header filters and their warnings."""
     result, first = annotated, route.rules[0]
     if entry.scheme and not result.scheme:
         result = replace(result, scheme=entry.scheme.value)
-    # `whole_hosts` checks that all rules have the same.
+    # Pangolin sets headers for a whole host. `whole_hosts` checks that all rules set the same ones.
     if schema.access and first.filters and first.for_host != NO_ACCESS:
         result = replace(result, access=first.for_host.over(result.access))
         if variables := tuple(header_variables.problems(route)):
@@ -104,7 +105,7 @@ def options(
 
 
 def backends(route: HttpRoute) -> Iterator[tuple[str, ServiceBackend]]:
-    """Yield the Services of a route, each with the place of its rule."""
+    """Yield each Service backend of a route, after the field path of its rule."""
     for rule in route.rules:
         for backend in (rule.paths[0].backend, *rule.paths[0].others):
             if isinstance(backend, ServiceBackend):
@@ -112,6 +113,7 @@ def backends(route: HttpRoute) -> Iterator[tuple[str, ServiceBackend]]:
 
 
 def _beyond_operator(route: HttpRoute, schema: Schema) -> list[str]:
+    """Return the fields of a route that the Pangolin operator's CRD cannot express."""
     fields = [] if schema.access else [field for rule in route.rules for field in rule.filters]
     if schema.single_target:
         fields += (
@@ -124,9 +126,10 @@ def _beyond_operator(route: HttpRoute, schema: Schema) -> list[str]:
 
 
 def _listed(fields: Sequence[str]) -> str:
+    """Join the first few fields for a message, and count the rest."""
     rest = f" and {len(fields) - _MOST_FIELDS} more" if len(fields) > _MOST_FIELDS else ""
     return f"{', '.join(fields[:_MOST_FIELDS])}{rest}"
 
 
-def _way_out() -> str:
+def _proxy_remedy() -> str:
     return f"set target: gateway in {wording.setting('gateways')}"

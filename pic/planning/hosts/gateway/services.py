@@ -38,7 +38,7 @@ class GatewayServices:
     def listener_at(
         self, port: ServicePort, gateway: Gateway, attached: Sequence[Listener] = ()
     ) -> Listener | None:
-        """Return a listener that a port of a Service leads to; None if pic cannot tell.
+        """Return the listener to which a port of a Gateway's Service forwards; None if unknown.
 
         Args:
             port: The port.
@@ -60,9 +60,16 @@ class GatewayServices:
         return next((it for it in listeners if it.name in (port.name, port.target)), None)
 
     def _find(self, gateway: Gateway) -> Sequence[Service]:
+        """Return the Services of a Gateway, by the strongest sign that matches any Service.
+
+        The signs are, in order: the Gateway API's own label, a controller's labels together
+        with the Gateway's address, that address alone, and those labels alone.
+        """
         head, trusted = gateway.head, self._trusted_namespaces(gateway)
-        services = [it for it in self._services if not _is_of_another(it, gateway)]
-        if own := [it for it in services if (it.namespace, it.gateway) == _place(gateway)]:
+        services = [it for it in self._services if not _is_of_another_gateway(it, gateway)]
+        if own := [
+            it for it in services if (it.namespace, it.gateway) == _namespaced_name(gateway)
+        ]:
             return own
         addressed = [it for it in services if _has_address(it, gateway)]
         # Anyone can write a label in a namespace of their own.
@@ -84,6 +91,7 @@ class GatewayServices:
         return marked if len({it.namespace for it in marked}) == 1 else ()
 
     def _has_listener(self, service: Service, gateway: Gateway) -> bool:
+        """Say whether any port of a Service forwards to a listener of a Gateway."""
         return any(self.listener_at(port, gateway) for port in service.ports)
 
     def _is_traefik(self, gateway: Gateway) -> bool:
@@ -91,19 +99,20 @@ class GatewayServices:
         return _TRAEFIK in (self._controllers.get(name) or name)
 
     def _trusted_namespaces(self, gateway: Gateway) -> tuple[str, ...]:
-        """Return where the controller runs, by its GatewayClass or its installation guide."""
+        """Return the namespaces in which a Gateway's controller usually creates its Service."""
         if self._is_traefik(gateway):
             return gateway.installation.namespaces or (_TRAEFIK, "kube-system")
         return (*gateway.installation.namespaces, "envoy-gateway-system")
 
     def _is_labelled(self, service: Service, gateway: Gateway) -> bool:
+        """Say whether Envoy Gateway, Cilium or Traefik has labelled a Service for a Gateway."""
         head, labels = gateway.head, service.labels
         if _ENVOY_NAME in labels:
-            return not _is_of_another(service, gateway)
+            return not _is_of_another_gateway(service, gateway)
         if _ENVOY_CLASS in labels:  # with mergeGateways
             return labels[_ENVOY_CLASS] == head.class_name
         if _CILIUM_NAME in labels:
-            return (service.namespace, labels[_CILIUM_NAME]) == _place(gateway)
+            return (service.namespace, labels[_CILIUM_NAME]) == _namespaced_name(gateway)
         if not self._is_traefik(gateway):
             return False
         # The chart gives the same labels to its Service, its GatewayClass and its own Gateway.
@@ -113,16 +122,18 @@ class GatewayServices:
         return labels.get(_NAME) == _TRAEFIK
 
 
-def _place(gateway: Gateway) -> tuple[str, str]:
+def _namespaced_name(gateway: Gateway) -> tuple[str, str]:
     return gateway.head.namespace, gateway.head.name
 
 
-def _is_of_another(service: Service, gateway: Gateway) -> bool:
+def _is_of_another_gateway(service: Service, gateway: Gateway) -> bool:
+    """Say whether Envoy Gateway has labelled a Service as that of a different Gateway."""
     # Envoy Gateway copies labels from any tenant's Gateway to a Service in its own namespace.
     owner = service.labels.get(_ENVOY_NAMESPACE), service.labels.get(_ENVOY_NAME)
-    return _ENVOY_NAME in service.labels and owner != _place(gateway)
+    return _ENVOY_NAME in service.labels and owner != _namespaced_name(gateway)
 
 
 def _has_address(service: Service, gateway: Gateway) -> bool:
+    """Say whether the status of a Gateway names an address or the DNS name of a Service."""
     local = f"{service.name}.{service.namespace}.svc."
     return any(it in service.addresses or it.startswith(local) for it in gateway.addresses)

@@ -1,4 +1,4 @@
-"""Decides whether a proxy serves a route. It does, unless pic knows that another one does."""
+"""Decides whether a proxy serves a route. pic assumes so, unless it knows of another proxy."""
 
 from collections import defaultdict
 from collections.abc import Set as AbstractSet
@@ -22,11 +22,11 @@ from pic.settings.parse import Settings
 
 _DEDICATED = "ingress.cilium.io/loadbalancer-mode"
 # What Traefik's chart calls its entry points.
-_USUAL = {"web": "http", "websecure": "https"}
+_ENTRY_POINT_SCHEMES = {"web": "http", "websecure": "https"}
 
 
 class ServedBy(Enum):
-    """Where a route is served.
+    """Which proxy serves a route, as seen from the proxy behind a host.
 
     Attributes:
         LIKELY_ANOTHER_PROXY: Only a status or the name of a port says so, and those can mislead.
@@ -38,31 +38,32 @@ class ServedBy(Enum):
 
 
 class RouteAssignment:
-    """Places the routes of a snapshot."""
+    """Assigns the routes of a snapshot to proxies, by class, controller and address."""
 
     def __init__(self, snapshot: Snapshot, settings: Settings, proxies: ProxyIndex) -> None:
         self._settings, self._proxies, self._classes = settings, proxies, Classes(snapshot)
-        self._of_gateways = {it.head.about: it.addresses for it in snapshot.gateways}
-        self._of_classes: dict[str, set[str]] = defaultdict(set)
+        self._gateway_addresses = {it.head.about: it.addresses for it in snapshot.gateways}
+        self._class_addresses: dict[str, set[str]] = defaultdict(set)
         for source in (*snapshot.ingresses, *snapshot.unchosen):
             name = selection.class_of(source)
             if source.kind == names.INGRESS and name and not source.has_own_address:
-                self._of_classes[name].update(source.addresses)
-        self._of_proxy = cache(self._find_addresses)
+                self._class_addresses[name].update(source.addresses)
+        self._proxy_addresses = cache(self._find_proxy_addresses)
 
     def of(self, route: ProxyRoute, proxy: Proxy) -> ServedBy:
-        """Return whether the tunnel's requests to a proxy can reach a route."""
-        served_by = (
-            ServedBy.THIS_PROXY if is_own(route, proxy) else self._of_another_class(route, proxy)
-        )
+        """Return whether this proxy serves a route on the tunnel's port, or another one does."""
+        served_by = self._by_class(route, proxy)
         if served_by is ServedBy.THIS_PROXY and _is_at_another_port(route, proxy):
             return ServedBy.LIKELY_ANOTHER_PROXY
         return served_by
 
-    def _of_another_class(self, route: ProxyRoute, proxy: Proxy) -> ServedBy:
+    def _by_class(self, route: ProxyRoute, proxy: Proxy) -> ServedBy:
+        """Return who serves a route, by its class or Gateway and the addresses in their status."""
+        if is_own(route, proxy):
+            return ServedBy.THIS_PROXY
         if self._has_another_proxy(route, proxy):
             return ServedBy.ANOTHER_PROXY
-        theirs, ours = self._addresses(route), self._of_proxy(proxy)
+        theirs, ours = self._route_addresses(route), self._proxy_addresses(proxy)
         if not theirs or not ours or not theirs.isdisjoint(ours):
             return ServedBy.THIS_PROXY
         if any(route.software.is_same(it) for it in proxy.software):
@@ -70,6 +71,7 @@ class RouteAssignment:
         return ServedBy.ANOTHER_PROXY
 
     def _has_another_proxy(self, route: ProxyRoute, proxy: Proxy) -> bool:
+        """Say whether the class or Gateway of a route surely belongs to a different proxy."""
         software = route.software
         if route.listener and software.name != TRAEFIK:
             # Traefik mixes the routes of all its Gateways. Others give each Gateway its Service.
@@ -95,11 +97,13 @@ class RouteAssignment:
         if TRAEFIK in proxy.address or NGINX not in proxy.address:
             return True
         return any(
-            self._classes.of_ingress(name).name == TRAEFIK and addresses & self._of_proxy(proxy)
-            for name, addresses in self._of_classes.items()
+            self._classes.of_ingress(name).name == TRAEFIK
+            and addresses & self._proxy_addresses(proxy)
+            for name, addresses in self._class_addresses.items()
         )
 
-    def _addresses(self, route: ProxyRoute) -> AbstractSet[str]:
+    def _route_addresses(self, route: ProxyRoute) -> AbstractSet[str]:
+        """Return the load balancer addresses at which a route is served; empty if unknown."""
         if route.listener:
             return set(route.listener.gateway.addresses)
         if route.source and route.source.addresses and not route.source.has_own_address:
@@ -107,21 +111,25 @@ class RouteAssignment:
         if route.about.kind == INGRESS_ROUTE and route.class_name == TRAEFIK:
             return set()  # every Traefik takes this class, unless it is told otherwise
         # A new Ingress, one of a branch and an IngressRoute have no status of their own.
-        return self._of_classes.get(route.class_name, set())
+        return self._class_addresses.get(route.class_name, set())
 
-    def _find_addresses(self, proxy: Proxy) -> set[str]:
-        addresses = {it for name in proxy.classes for it in self._of_classes.get(name, ())}
-        return addresses | {it for name in proxy.gateways for it in self._of_gateways.get(name, ())}
+    def _find_proxy_addresses(self, proxy: Proxy) -> set[str]:
+        """Return the load balancer addresses of a proxy's ingress classes and Gateways."""
+        addresses = {it for name in proxy.classes for it in self._class_addresses.get(name, ())}
+        return addresses | {
+            it for name in proxy.gateways for it in self._gateway_addresses.get(name, ())
+        }
 
 
 def is_own(route: ProxyRoute, proxy: Proxy) -> bool:
-    """Say whether a route has a class or a Gateway that is known to lead to a proxy."""
+    """Say whether a route names one of the ingress classes or Gateways of a proxy."""
     if route.listener:
         return route.listener.gateway.head.about in proxy.gateways
     return route.about.kind == names.INGRESS and route.class_name in proxy.classes
 
 
 def _is_at_another_port(route: ProxyRoute, proxy: Proxy) -> bool:
+    """Say whether a route's listener or entry points are on another port than the tunnel's."""
     if route.listener:
         protocols = {it.protocol.lower() for it in route.listener.gateway.listeners}
         return proxy.scheme in protocols and route.listener.spec.protocol.lower() != proxy.scheme
@@ -131,7 +139,7 @@ def _is_at_another_port(route: ProxyRoute, proxy: Proxy) -> bool:
 
 
 def why_not_at_port(route: ProxyRoute, proxy: Proxy) -> str:
-    """Return why the tunnel's port does not seem to serve an Ingress; empty if it does."""
+    """Return why a proxy does not seem to serve a route on the tunnel's port; else empty."""
     name, is_https = route.software.name, proxy.scheme == "https"
     if name in ("", TRAEFIK):
         if _lacks_entry_point(route.entry_points, proxy):
@@ -147,14 +155,16 @@ def why_not_at_port(route: ProxyRoute, proxy: Proxy) -> str:
 
 
 def _lacks_entry_point(named: frozenset[str], proxy: Proxy) -> bool:
+    """Say whether the Traefik entry points that a route names seem to omit the tunnel's port."""
     if not named or named & proxy.port_names:
         return False
-    if named <= proxy.other_port_names or proxy.port_names & _USUAL.keys():
+    if named <= proxy.other_port_names or proxy.port_names & _ENTRY_POINT_SCHEMES.keys():
         return True
-    return all(_USUAL.get(it, proxy.scheme) != proxy.scheme for it in named)
+    return all(_ENTRY_POINT_SCHEMES.get(it, proxy.scheme) != proxy.scheme for it in named)
 
 
 def _needs_tls(route: ProxyRoute) -> bool:
+    """Say whether Traefik's `router.tls` annotations confine a route to HTTPS."""
     if any("/router.tls." in key.lower() for key in route.annotations):
         return True
     return [it.lower() for it in of_traefik(route.annotations, "router.tls")] == ["true"]

@@ -56,9 +56,6 @@ class ProxyExposure:
                 f" {wording.command('diff')} shows for the cluster."
                 f" {unknown_in_words(virtual_host, unknown)}"
             )
-            self._refuse(
-                contest, Notice(Reason.UNKNOWN_FILTER, sources[0], message, virtual_host.host)
-            )
             return self._refused(
                 merged, Notice(Reason.UNKNOWN_FILTER, sources[0], message, virtual_host.host)
             )
@@ -81,9 +78,9 @@ def list_notice(
 ) -> Notice:
     """Return the warning about a host that is closed because of an address list."""
     message = (
-        f"{virtual_host.host} {fate}, because {lists[0]}. The {virtual_host.proxy.noun} sees only the address of"
-        " the tunnel, so the list cannot tell a stranger from a local visitor. Add a login that"
-        f" no allow rule skips, or move the list into rules that end with {_TIGHT_RULES}"
+        f"{virtual_host.host} {fate}, because {lists[0]}. The {virtual_host.proxy.noun} sees only"
+        " the address of the tunnel, so the list cannot tell a stranger from a local visitor. Add a"
+        f" login that no allow rule skips, or move the list into rules that end with {_TIGHT_RULES}"
     )
     route = lists[0].route
     if route.source and not assignment.is_own(route, virtual_host.proxy):
@@ -94,7 +91,7 @@ def list_notice(
 def unknown_in_words(virtual_host: VirtualHost, checks: Sequence[RouteFilter]) -> str:
     """Name some unknown filters, and say how to vouch for them."""
     sentences = list(dict.fromkeys(map(str, checks)))
-    names = dict.fromkeys(filters.vouchable(it.filter) for it in checks if not it.doubt)
+    names = dict.fromkeys(filters.trusted_name(it.filter) for it in checks if not it.doubt)
     if listed := " and ".join(filter(None, names)):
         sentences.append(
             f"If that lets nobody in for having a local address, you can add {listed} to trusted in"
@@ -139,7 +136,7 @@ def _of_filters(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) -> 
         message = f"{check}, which must admit the address of the tunnel's pod"
         if is_closed:
             message = (
-                f"{check}, which has no usual range of pods. The {virtual_host.proxy.noun} will probably"
-                " refuse every visitor. Add the address of the tunnel's pod to the list"
+                f"{check}, which has no usual range of pods. The {virtual_host.proxy.noun} will"
+                " probably refuse every visitor. Add the address of the tunnel's pod to the list"
             )
         yield Notice(Reason.TUNNEL_FILTERED, about, message, host, urgent=is_closed)

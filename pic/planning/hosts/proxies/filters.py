@@ -1,4 +1,4 @@
-"""Finds what stands in front of a route: at the route, its Services and its Gateway."""
+"""Finds the filters in front of a route: on the route, on its Services and on its Gateway."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
@@ -12,6 +12,7 @@ from pic.planning.hosts.proxies.middlewares import UNREAD, Middlewares
 from pic.planning.hosts.proxies.routes import ProxyRoute, of_traefik
 from pic.planning.hosts.proxies.software import ENVOY, NGINX, TABLES, TRAEFIK, Software
 from pic.planning.sources.foreign import filters as keys
+from pic.planning.sources.foreign import values
 from pic.settings.kinds import MIDDLEWARE, POLICY
 from pic.settings.parse import ForeignProtection, Settings
 
@@ -24,7 +25,7 @@ class Filters:
     """Reads the filters of the routes of a snapshot."""
 
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
-        self._middlewares = Middlewares(snapshot.middlewares)
+        self.middlewares = Middlewares(snapshot.middlewares)
         self._traefik_services = snapshot.traefik_services
         self._services = {(it.namespace, it.name): it for it in snapshot.services or ()}
         self._is_strict = settings.foreign_protection is ForeignProtection.HOLD
@@ -32,7 +33,7 @@ class Filters:
     def of(self, route: ProxyRoute, proxy: Proxy) -> tuple[Filter, ...]:
         """Return the filters of a route, without those that are harmless."""
         found = []
-        for it in dict.fromkeys(self._all(route, proxy)):
+        for it in dict.fromkeys(self._with_harmless(route, proxy)):
             if it.kind is FilterKind.HARMLESS:
                 continue
             if it.kind is FilterKind.UNLISTED and self._is_strict:
@@ -54,15 +55,18 @@ class Filters:
             if service := self._services.get((backend.namespace, backend.name)):
                 yield from of_traefik(dict(service.foreign), "service.middlewares")
 
-    def _all(self, route: ProxyRoute, proxy: Proxy) -> Iterator[Filter]:
+    def _with_harmless(self, route: ProxyRoute, proxy: Proxy) -> Iterator[Filter]:
+        """Yield every filter from a route's annotations, rules, backends and policies."""
         software = route.software
         if route.about.kind == names.INGRESS and not route.class_name:
             # A proxy with the class of nginx may be Traefik, which reads its own keys here.
             software = next((it for it in proxy.software if it.name != NGINX), software)
-        for it in self._annotated(route.annotations, "router.middlewares", software):
-            # Proxies read their annotations at Ingresses. Elsewhere, few of them do.
-            if route.about.kind == names.INGRESS or software.name not in (TRAEFIK, NGINX):
-                yield it if route.about.kind == names.INGRESS else _unsure(it)
+        annotated = self._annotated(route.annotations, "router.middlewares", software)
+        if route.about.kind == names.INGRESS:
+            yield from annotated
+        elif software.name not in (TRAEFIK, NGINX):
+            # Few proxies read their annotations on other kinds than Ingresses.
+            yield from map(_without_sure_login, annotated)
         for rule in self._with_nested(route.rule):
             yield from rule.filters
             for extension in rule.extensions:
@@ -71,18 +75,19 @@ class Filters:
                 yield from self._backend(backend, software)
         for it in _policies(route):
             is_ignored = it.name.startswith(_OF_ENVOY) and software.name != ENVOY
-            yield _unsure(it) if is_ignored or not software.name else it
+            yield _without_sure_login(it) if is_ignored or not software.name else it
 
     def _annotated(
         self, annotations: Mapping[str, str | None], middlewares_key: str, software: Software
     ) -> list[Filter]:
+        """Return the filters that annotations add under a proxy, including its Middlewares."""
         found = list(keys.of(annotations, software.tables))
         if software.name in ("", TRAEFIK):
-            found += self._middlewares.filters(of_traefik(annotations, middlewares_key))
-        return found if software.name else [_unsure(it) for it in found]
+            found += self.middlewares.filters(of_traefik(annotations, middlewares_key))
+        return found if software.name else [_without_sure_login(it) for it in found]
 
     def _with_nested(self, rule: ProxyRule) -> Iterator[ProxyRule]:
-        """Yield a rule, and the TraefikServices behind it."""
+        """Yield a rule, and the rule of each TraefikService among its backends, at any depth."""
         waiting, seen = [rule], set()
         while waiting:
             rule = waiting.pop()
@@ -95,28 +100,34 @@ class Filters:
                 waiting.append(self._traefik_services.get((it.namespace, it.name), unread))
 
     def _extension(self, reference: Reference, software: Software) -> Iterator[Filter]:
+        """Yield the filters of a Middleware or another ExtensionRef that a rule names."""
         if reference.kind == MIDDLEWARE and reference.group.startswith(TRAEFIK):
-            for it in self._middlewares.filters([middlewares.full_name(reference)]):
-                yield it if software.name == TRAEFIK else _unsure(it)
+            for it in self.middlewares.filters([middlewares.full_name(reference)]):
+                yield it if software.name == TRAEFIK else _without_sure_login(it)
         elif (reference.group, reference.kind) != _HARMLESS_EXTENSION:
             yield Filter(FilterKind.UNKNOWN, _title(reference), UNREAD)
 
     def _backend(self, reference: Reference, software: Software) -> Iterator[Filter]:
+        """Yield the filters that the annotations of a backend Service add."""
         service = self._services.get((reference.namespace, reference.name))
         if reference.kind != names.SERVICE or service is None or not service.foreign:
             return
         for it in self._annotated(dict(service.foreign), "service.middlewares", software):
-            yield it if software.kind == names.INGRESS else _unsure(it)
+            yield it if software.kind == names.INGRESS else _without_sure_login(it)
 
 
 def asked_lists(route: ProxyRoute) -> list[Filter]:
-    """Return the address lists that an Ingress asks of any proxy, as one may after a migration."""
+    """Return the address lists in the annotations of an Ingress, whichever proxy they are for.
+
+    After a migration, an Ingress may still have the annotations of its former proxy.
+    """
     if route.about.kind != names.INGRESS:
         return []
     return [it for it in keys.of(route.annotations, TABLES) if it.kind is FilterKind.ADDRESS_LIST]
 
 
 def _policies(route: ProxyRoute) -> Iterator[Filter]:
+    """Yield the filters of the policies on an HTTPRoute, its Gateway and its ListenerSet."""
     if route.source is None or route.listener is None:
         return
     own = [it for it in route.source.filters if it.section in ("", route.rule.name)]
@@ -128,11 +139,11 @@ def _policies(route: ProxyRoute) -> Iterator[Filter]:
             is_replaced = overrides and it.kind is FilterKind.LOGIN and it.name.startswith(POLICY)
             if it.section in ("", route.listener.spec.name) and not is_replaced:
                 yield it
-        yield from map(_unsure, keys.of(head.annotations, route.software.tables))
+        yield from map(_without_sure_login, keys.of(head.annotations, route.software.tables))
 
 
-def _unsure(found: Filter) -> Filter:
-    """Return a filter that the proxy may ignore. pic claims no such login."""
+def _without_sure_login(found: Filter) -> Filter:
+    """Return a login as an unlisted filter, since the proxy may ignore it. Keep other filters."""
     if found.kind is not FilterKind.LOGIN:
         return found
     return replace(found, kind=FilterKind.UNLISTED, detail="is a login that this proxy may ignore")
@@ -145,20 +156,20 @@ def _title(reference: Reference) -> str:
 
 
 def is_trusted(found: Filter, proxy: Proxy) -> bool:
-    """Say whether the settings vouch for a filter. They cannot vouch for an address list."""
+    """Say whether `trusted` in a proxy's settings lists a filter. An address list never counts."""
     if found.kind not in (FilterKind.UNKNOWN, FilterKind.UNLISTED):
         return False
-    if vouchable(found) == found.name:
+    if trusted_name(found) == found.name:
         return found.name in map(middlewares.normalised, proxy.trusted)
     for entry in proxy.trusted:
         key, _, value = entry.partition("=")
-        if key == found.name and keys.content_of(key, value) == found.content:
+        if key == found.name and values.content(value) == found.content:
             return True
     return False
 
 
-def vouchable(found: Filter) -> str:
-    """Return how the list `trusted` names a filter; empty if it cannot."""
+def trusted_name(found: Filter) -> str:
+    """Return the entry that would list a filter in `trusted`; empty if it cannot be listed."""
     if "@" in found.name:
         return found.name
     if "/" not in found.name:

@@ -1,4 +1,4 @@
-"""Finds the proxy that a host leads to."""
+"""Finds the proxy, if any, that is the backend of a host."""
 
 from functools import cache
 
@@ -18,17 +18,17 @@ from pic.settings.parse import Settings
 
 @frozen
 class Proxy:
-    """One port of a proxy's Service.
+    """An ingress controller or Gateway, as reached at one port of its Service.
 
     Attributes:
         address: The Service and the port, as `name:port`.
-        classes: The ingress classes that `pic:controllers` leads there.
+        classes: The ingress classes for which `pic:controllers` names this Service.
         gateways: The Gateways that have this Service.
-        listed: Those of them that `pic:gateways` lists with `target: gateway`.
-        software: What serves those classes and Gateways.
-        trusted: What the settings vouch for.
-        port_names: What the Service calls this port and its target.
-        other_port_names: The same for its other ports.
+        listed: The Gateways among them that `pic:gateways` lists with `target: gateway`.
+        software: The programs that serve those classes and Gateways.
+        trusted: The filters that `trusted` lists in the settings of this proxy.
+        port_names: The names of this port and of its target port.
+        other_port_names: The names of the Service's other ports and their target ports.
     """
 
     address: str
@@ -43,19 +43,19 @@ class Proxy:
 
     @property
     def noun(self) -> str:
-        """What messages call it."""
+        """What messages call the proxy."""
         if self.classes and self.listed:
             return "proxy"
         return "ingress controller" if self.classes else "Gateway"
 
     @property
     def setting(self) -> str:
-        """The setting that has its entry."""
+        """The name of the setting that configures the proxy."""
         return wording.setting("controllers") if self.classes else wording.setting("gateways")
 
 
 class ProxyIndex:
-    """The proxies of a stack.
+    """Looks up the proxies of a stack by the address of their Service.
 
     Attributes:
         services: The Services that may be those of each Gateway, by namespace and name.
@@ -74,7 +74,7 @@ class ProxyIndex:
         self._at = cache(self._find)
 
     def of(self, resource: Resource | LiveResource) -> Proxy | None:
-        """Return the proxy that a host leads to; None if it leads straight to its backends."""
+        """Return the proxy that is a resource's backend; None if no backend is a proxy."""
         if resource.port:
             return None
         owners = resource.owners or Owner.of_labels(resource.namespace, resource.labels)
@@ -85,10 +85,11 @@ class ProxyIndex:
         return None
 
     def _find(self, address: str, port: int, scheme: str, owner: Ref | None) -> Proxy | None:
+        """Return the proxy at a backend address, or None. `owner` is the host's Gateway, if any."""
         classes = self._controllers.classes_at(address, port)
         service = next(((it.namespace, it.service) for it in services_at([address])), ("", ""))
         gateways = [name for name, services in self.services.items() if service in services]
-        # pic may have lost sight of the Service, and the host still leads there.
+        # pic may no longer find the Gateway's Service, while the host still has it as backend.
         if owner and owner not in gateways:
             gateways.append(owner)
         if not classes and not gateways:
@@ -115,6 +116,7 @@ class ProxyIndex:
         return self._classes.of_gateway(gateway.head.class_name if gateway else "")
 
     def _entry(self, gateway: Ref) -> GatewayEntry | None:
+        """Return the entry of `pic:gateways` for a Gateway, if it has `target: gateway`."""
         parent = ParentRef(gateway.kind, gateway.namespace, gateway.name)
         entry = entry_for(parent, self._settings.gateways)
         return entry if entry and entry.target is GatewayTarget.GATEWAY else None
@@ -122,6 +124,7 @@ class ProxyIndex:
     def _port_names(
         self, service: tuple[str, str], number: int
     ) -> tuple[frozenset[str], frozenset[str]]:
+        """Return the names of one port of a Service, and the names of all its other ports."""
         own, others = set[str](), set[str]()
         for port in self._ports.get(service, ()):
             named = {it for it in (port.name, port.target) if it and isinstance(it, str)}

@@ -1,4 +1,4 @@
-"""Says what the Middlewares of Traefik do to a visitor. Only the listed types are harmless."""
+"""Turns Traefik's Middlewares into filters. Only the types that are listed here are harmless."""
 
 import re
 from collections import defaultdict
@@ -22,7 +22,7 @@ _HARMLESS = frozenset(
 
 
 def full_name(reference: Reference) -> str:
-    """Return the name by which an annotation calls a Middleware."""
+    """Return a Middleware's name as annotations write it: `namespace-name@kubernetescrd`."""
     if "@" in reference.name:
         return reference.name
     return normalised(f"{reference.namespace}-{reference.name}{PROVIDER}")
@@ -45,8 +45,8 @@ class Middlewares:
             self._by_name[normalised(f"{it.namespace}-{it.name}{PROVIDER}")].append(it)
 
     def filters(self, listed: Iterable[str]) -> Iterator[Filter]:
-        """Yield what some Middlewares, and those in their chains, put in front of a route."""
-        for name, matches in self._called(listed).items():
+        """Yield the logins, address lists and unknown filters of named Middlewares and chains."""
+        for name, matches in self._with_chains(listed).items():
             if not matches:
                 yield Filter(FilterKind.UNKNOWN, name, UNREAD)
             elif all(_LOGINS.intersection(it.types) for it in matches):
@@ -55,11 +55,12 @@ class Middlewares:
                 yield from _risks(name, middleware)
 
     def redirecting(self, listed: Iterable[str]) -> list[str]:
-        """Return those of some Middlewares and their chains that redirect to another scheme."""
-        called = self._called(listed)
+        """Return the names of the listed or chained Middlewares that redirect to another scheme."""
+        called = self._with_chains(listed)
         return [name for name in called if any("redirectScheme" in it.types for it in called[name])]
 
-    def _called(self, listed: Iterable[str]) -> dict[str, list[Middleware]]:
+    def _with_chains(self, listed: Iterable[str]) -> dict[str, list[Middleware]]:
+        """Return the listed Middlewares and all that they chain, by name. A missing one has []."""
         waiting, found = list(listed), dict[str, list[Middleware]]()
         while waiting:
             name = normalised(waiting.pop(0))
@@ -70,6 +71,7 @@ class Middlewares:
 
 
 def _risks(name: str, middleware: Middleware) -> Iterator[Filter]:
+    """Yield a filter if a Middleware is an address list, a plugin, or of an unknown type."""
     if _LISTS.intersection(middleware.types) and "0.0.0.0/0" not in middleware.ranges:
         yield Filter(FilterKind.ADDRESS_LIST, name, ranges=middleware.ranges)
     if middleware.plugins:

@@ -6,7 +6,7 @@ from pic.model.plan import Snapshot
 from pic.planning.hosts.proxies import assignment
 from pic.planning.hosts.proxies.filters import Filters
 from pic.planning.hosts.proxies.index import Proxy
-from pic.planning.hosts.proxies.middlewares import PROVIDER, UNREAD, Middlewares, normalised
+from pic.planning.hosts.proxies.middlewares import PROVIDER, UNREAD, normalised
 from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.software import TRAEFIK
 from pic.settings.kinds import MIDDLEWARE
@@ -14,10 +14,13 @@ from pic.settings.parse import Settings
 
 
 class Outages:
-    """Looks for what the routes of a snapshot lack. What pic has not read is not missing."""
+    """Finds the routes that a proxy drops or cannot serve to the tunnel.
+
+    An object that pic has not read does not count as missing.
+    """
 
     def __init__(self, snapshot: Snapshot, settings: Settings, filters: Filters) -> None:
-        self._filters, self._middlewares = filters, Middlewares(snapshot.middlewares)
+        self._filters, self._middlewares = filters, filters.middlewares
         self._ports = {(it.namespace, it.name): it.ports for it in snapshot.services or ()}
         is_partial = bool(snapshot.files and snapshot.files.partial)
         self._has_all_services = snapshot.services is not None and not is_partial
@@ -31,10 +34,12 @@ class Outages:
         }
 
     def of(self, route: ProxyRoute, proxy: Proxy) -> str:
-        """Return what goes wrong, as it completes "the proxy, which …"; empty for nothing."""
+        """Return why a route may fail, as the end of "the proxy, which …"; empty if it works."""
         kind = route.about.kind
-        why = "" if route.listener else assignment.why_not_at_port(route, proxy)
-        if why := self._missing_middleware(route) or why:
+        why = self._why_traefik_drops(route)
+        if not why and not route.listener:
+            why = assignment.why_not_at_port(route, proxy)
+        if why:
             return f"may answer 404 for this {kind}, because {why}"
         if proxy.scheme == "http" and (cause := self._redirect(route)):
             return f"speaks plain HTTP, so {cause} of this {kind} may redirect visitors for ever"
@@ -54,7 +59,8 @@ class Outages:
                 return True
         return False
 
-    def _missing_middleware(self, route: ProxyRoute) -> str:
+    def _why_traefik_drops(self, route: ProxyRoute) -> str:
+        """Return why Traefik cannot resolve a Middleware of a route; empty if it can."""
         if route.software.name != TRAEFIK:
             return ""
         for it in route.rule.extensions:
@@ -64,7 +70,7 @@ class Outages:
         return f"pic found no Middleware {name}" if name else ""
 
     def missing_middleware(self, route: ProxyRoute) -> str:
-        """Return a Middleware of a route that does not exist. Traefik drops such a route."""
+        """Return the name of a Middleware that a route uses and the cluster lacks; else empty."""
         if route.software.name != TRAEFIK:
             return ""
         for found in self._middlewares.filters(self._filters.middlewares_of(route)):
@@ -74,6 +80,7 @@ class Outages:
         return ""
 
     def _redirect(self, route: ProxyRoute) -> str:
+        """Return what redirects the requests of a route to HTTPS; empty if nothing does."""
         if route.rule.redirects:
             return "a filter"
         if route.software.name != TRAEFIK:

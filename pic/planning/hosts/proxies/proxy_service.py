@@ -1,6 +1,6 @@
-"""Leads a whole host to a proxy in the cluster: a Gateway, or an ingress controller.
+"""Makes the Service of a proxy, a Gateway or an ingress controller, the backend of a whole host.
 
-The proxy follows the rules of the source itself. It finds them by the Host header and TLS name.
+The proxy applies the rules of the source itself. It finds them by the Host header and TLS name.
 """
 
 from collections.abc import Collection, Mapping
@@ -16,7 +16,9 @@ from pic.planning.problems import Problem
 from pic.planning.sources.annotations import PREFIX, IngressOptions
 from pic.planning.sources.selection import Selected
 
-# With these, a source could reach the host of another one at the proxy, past its login.
+# The numbers and names by which pic takes a port of a proxy's Service to speak HTTPS.
+HTTPS_PORTS = frozenset({443, 8443, "https", "websecure"})
+# With these annotations, a source could reach another source's host at the proxy, past its login.
 RESERVED = frozenset(
     f"{PREFIX}{name}"
     for name in (
@@ -28,15 +30,15 @@ RESERVED = frozenset(
 
 @frozen
 class ProxyService:
-    """The way to a proxy.
+    """The Service of a proxy, as the backend to which Pangolin sends the requests for a host.
 
     Attributes:
-        title: What messages call it, such as `Gateway edge/public`.
-        noun: What it is, such as `Gateway`.
-        backend: Its Service; None if pic cannot tell.
-        listening: The ports on which it serves hosts.
-        to_backends: How to lead a host to its own backends instead, as an imperative.
-        to_http: How to reach it by HTTP, as an imperative.
+        title: What messages call the proxy, such as `Gateway edge/public`.
+        noun: The kind of the proxy, such as `Gateway`.
+        backend: The Service and its port; None if pic cannot tell.
+        listening: The ports on which the proxy serves hosts.
+        to_backends: Advice on how to send requests straight to the source's own backends.
+        to_http: Advice on how to reach the proxy by HTTP.
     """
 
     title: str
@@ -49,14 +51,17 @@ class ProxyService:
 
 
 def unreserved(annotations: Mapping[str, str | None]) -> dict[str, str | None]:
-    """Return the annotations that count for a source behind a proxy."""
+    """Return a source's annotations without those that pic ignores behind a proxy."""
     return {key: it for key, it in annotations.items() if key not in RESERVED}
 
 
 def with_proxy_backend(
     selected: Selected, host: str, proxy: ProxyService, schema: Schema
 ) -> Selected:
-    """Return a source with one rule, which leads a host to a proxy."""
+    """Return a copy of a source whose only rule sends all paths of a host to a proxy's Service.
+
+    The host is blocked if the proxy speaks HTTPS, and the target cannot send a TLS server name.
+    """
     options, blocked = replace(selected.options, scheme=proxy.scheme), {}
     if schema.access:
         name = host if proxy.scheme == "https" else None
@@ -75,7 +80,10 @@ def with_proxy_backend(
 
 
 def _without_http_check(options: IngressOptions, host: str, proxy: ProxyService) -> IngressOptions:
-    """Check only that a port is open. Asked without the host, a proxy would answer 404 for good."""
+    """Return the options with a TCP health check in place of an HTTP check of the proxy.
+
+    Pangolin's HTTP check does not name the host, so the proxy would always answer 404.
+    """
     check = options.health
     # On another port, the proxy may have a health endpoint of its own.
     listening = (None, proxy.backend and proxy.backend.port, *proxy.listening)

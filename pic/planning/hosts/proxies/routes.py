@@ -53,16 +53,16 @@ _EVERY_GATEWAY = GatewayEntry("*/*", status=StatusCheck.IGNORE)
 
 @dataclass(frozen=True, eq=False)
 class ProxyRoute:
-    """One rule of an object, for one hostname.
+    """One rule of an Ingress, an HTTPRoute or an IngressRoute, for one hostname.
 
     Attributes:
-        host: It may be a wildcard, or `EVERY_HOST`.
-        software: What serves its class.
+        host: The hostname, which may be a wildcard or `EVERY_HOST`.
+        software: The program that serves the route's class or Gateway.
         source: The Ingress or HTTPRoute; None for an IngressRoute, or what pic cannot parse.
         listener: The listener that an HTTPRoute is attached to.
-        entry_points: Those of Traefik to which it is confined; empty for all.
-        parents: The IngressRoutes whose requests it gets.
-        is_default: Whether it is the default backend of an Ingress.
+        entry_points: The entry points of Traefik to which the route is confined; empty for all.
+        parents: The IngressRoutes that pass requests on to this route.
+        is_default: Whether the route is the default backend of an Ingress.
         port: The port of the Service that a path of an Ingress names.
     """
 
@@ -81,12 +81,12 @@ class ProxyRoute:
 
     @property
     def is_bare(self) -> bool:
-        """Whether it is the rule of an Ingress that only names a host."""
+        """Whether the route is a rule of an Ingress that names a host, but no backend Service."""
         return self.source is not None and self.listener is None and not self.rule.backends
 
     @property
     def shown(self) -> list[str]:
-        """Its paths as a message shows them. Approvals are made of these words."""
+        """The route's paths for a message. Approval tokens hash these words, so they must stay."""
         if self.is_default:
             return ["the default backend"]
         where = ""
@@ -96,7 +96,7 @@ class ProxyRoute:
 
 
 def of_traefik(annotations: Mapping[str, str | None], name: str) -> list[str]:
-    """Return the items of an annotation of Traefik, which ignores the case of the key."""
+    """Return the comma-separated items of a Traefik annotation, whatever the case of its key."""
     values = [it or "" for key, it in annotations.items() if key.lower() == _TRAEFIK + name]
     return [it.strip() for it in ",".join(values).split(",") if it.strip()]
 
@@ -123,9 +123,11 @@ class ProxyRoutes:
         return [it for it in self._with_hostname(EVERY_HOST) if it.is_default]
 
     def _find_named(self, hostname: str) -> list[ProxyRoute]:
+        """Return the routes written for exactly this hostname, without the default backends."""
         return [it for it in self._with_hostname(hostname) if not it.is_default]
 
     def _with_hostname(self, hostname: str) -> list[ProxyRoute]:
+        """Return all routes written for exactly this hostname, sorted by object."""
         found = list(self._others.get(hostname, ()))
         for ingress in self._ingresses.get(hostname, ()):
             found += _of_ingress(ingress, hostname, self._classes)
@@ -145,6 +147,10 @@ class ProxyRoutes:
 
 
 def _matching(route: ProxyRoute, host: str) -> list[ProxyRoute]:
+    """Return a list with the route as it applies to a host; empty if it cannot match the host.
+
+    Only an IngressRoute needs work: its paths come from its `match` expression.
+    """
     if route.rule.paths:
         return [route]
     paths = traefik_rules.paths(traefik_rules.parse(route.rule.expression), host)
@@ -155,6 +161,7 @@ def _matching(route: ProxyRoute, host: str) -> list[ProxyRoute]:
 
 
 def _without_orphans(routes: list[ProxyRoute]) -> list[ProxyRoute]:
+    """Return the routes without the IngressRoutes whose parents are all absent from the list."""
     while True:
         present = {it.about for it in routes}
         kept = [it for it in routes if not it.parents or not present.isdisjoint(it.parents)]
@@ -164,6 +171,7 @@ def _without_orphans(routes: list[ProxyRoute]) -> list[ProxyRoute]:
 
 
 def _of_other_kinds(snapshot: Snapshot, classes: Classes) -> Iterator[ProxyRoute]:
+    """Yield the routes of HTTPRoutes, of IngressRoutes, and of objects that pic cannot parse."""
     sources = (*snapshot.ingresses, *snapshot.unchosen)
     yield from _of_http_routes(sources, snapshot, classes)
     for ingress_route in snapshot.ingress_routes:
@@ -174,6 +182,7 @@ def _of_other_kinds(snapshot: Snapshot, classes: Classes) -> Iterator[ProxyRoute
 
 
 def _hostname(written: str) -> str:
+    """Return a hostname in its normal form, with `EVERY_HOST` for the catch-alls `_` and `*`."""
     host = written.lower().rstrip(".")
     if host in ("_", "*"):
         return EVERY_HOST
@@ -192,6 +201,7 @@ def _hostnames(source: Ingress) -> set[str]:
 
 
 def _of_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Iterator[ProxyRoute]:
+    """Yield the routes that an Ingress has for a hostname, by a rule or by an alias."""
     class_name, written = selection.class_of(ingress), ingress.annotations
     software = classes.of_ingress(class_name)
     fallback = ProxyRoute(
@@ -223,12 +233,14 @@ def _of_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Iterator[P
 
 
 def _services(ingress: Ingress, backend: IngressBackend | None) -> tuple[Reference, ...]:
+    """Return the Service that a backend of an Ingress names; nothing for another backend."""
     if not isinstance(backend, ServiceBackend):
         return ()
     return (Reference("", names.SERVICE, ingress.namespace, backend.service),)
 
 
 def _match(path: IngressPath, software: Software) -> PathMatch:
+    """Return how a proxy matches requests against a path of an Ingress."""
     kind = MatchKind.PREFIX
     if not _PLAIN_PATH.fullmatch(path.path):
         kind = MatchKind.EXPRESSION
@@ -242,6 +254,7 @@ def _match(path: IngressPath, software: Software) -> PathMatch:
 def _of_http_routes(
     sources: Sequence[Ingress], snapshot: Snapshot, classes: Classes
 ) -> Iterator[ProxyRoute]:
+    """Yield a route for each rule of each HTTPRoute, at each listener that may admit it."""
     # A Gateway that pic cannot see may exist, and a selector may admit labels that it cannot read.
     partial = bool(snapshot.files and snapshot.files.partial)
     partial = partial or any(it.kind == names.GATEWAY for it in snapshot.all_unreadable)
@@ -272,6 +285,8 @@ def _of_http_routes(
 
 
 def _unselective(gateway: Gateway) -> Gateway:
+    """Return a Gateway whose selectors test only a namespace's name, and no other label."""
+
     def widened(allowed: Allowed) -> Allowed:
         # pic knows the label with the name of a namespace without reading it.
         known = tuple(it for it in allowed.selector if it.key == "kubernetes.io/metadata.name")
@@ -282,6 +297,7 @@ def _unselective(gateway: Gateway) -> Gateway:
 
 
 def _of_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:
+    """Yield a route for each rule of an IngressRoute, and each host that the rule names."""
     for rule in route.rules:
         term, filters = traefik_rules.parse(rule.expression), list(rule.filters)
         if not traefik_rules.is_readable(term):
@@ -302,6 +318,7 @@ def _of_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:
 
 
 def _of_unreadable(broken: Unreadable) -> Iterator[ProxyRoute]:
+    """Yield a route with an unknown filter for each host of an object that pic cannot parse."""
     unknown = Filter(FilterKind.UNKNOWN, "a spec", "pic cannot parse")
     rule = ProxyRule(paths=(replace(EVERY_PATH, conditional=True),), filters=(unknown,))
     software = OF_INGRESS_ROUTES if broken.kind == INGRESS_ROUTE else Software("", broken.kind)

@@ -1,4 +1,4 @@
-"""Tells which proxy an IngressClass or a GatewayClass stands for."""
+"""Tells which program, such as Traefik or nginx, serves an IngressClass or a GatewayClass."""
 
 from pic.core.frozen import frozen
 from pic.model.names import HTTP_ROUTE, INGRESS
@@ -28,12 +28,12 @@ TABLES = tuple(it for it in reading.CONTROLLERS if it not in peers.PEERS)
 
 @frozen
 class Software:
-    """The program that serves a class.
+    """The program that serves an IngressClass or a GatewayClass.
 
     Attributes:
-        name: Empty if pic does not know it.
-        kind: The kind of the routes of that class.
-        controller: What the object of the class names; empty if pic has no such object.
+        name: The program's name in pic's annotation tables; empty if pic does not know it.
+        kind: The kind of the routes of the class.
+        controller: The controller name in the class object; empty if pic has no such object.
     """
 
     name: str
@@ -42,7 +42,7 @@ class Software:
 
     @property
     def tables(self) -> tuple[Controller, ...]:
-        """The tables of the annotations that count. For an unknown proxy, all of them do."""
+        """The annotation tables that the program reads; all of them for an unknown program."""
         return tuple(it for it in TABLES if self.name in ("", it.name))
 
     def is_same(self, other: "Software") -> bool:
@@ -70,15 +70,16 @@ class Classes:
         self._of_gateways = snapshot.gateway_classes
 
     def of_ingress(self, name: str) -> Software:
-        """Return what serves an ingress class."""
+        """Return the program that serves an ingress class."""
         return _software(name, INGRESS, self._of_ingresses.get(name, ""))
 
     def of_gateway(self, name: str) -> Software:
-        """Return what serves a GatewayClass."""
+        """Return the program that serves a GatewayClass."""
         return _software(name, HTTP_ROUTE, self._of_gateways.get(name, ""))
 
 
 def _software(class_name: str, kind: str, controller: str) -> Software:
+    """Recognise a program by the controller name of its class, or else by the class's name."""
     if controller:
         known = (name for part, name in _BY_CONTROLLER.items() if part in controller)
         return Software(next(known, ""), kind, controller)

@@ -1,4 +1,7 @@
-"""Says whether Pangolin keeps strangers away from a route, so that its filters do not matter."""
+"""Says whether Pangolin keeps strangers away from a route, so that its filters do not matter.
+
+A stranger is a visitor from any address who has no credentials.
+"""
 
 from collections.abc import Iterable
 from dataclasses import replace
@@ -12,14 +15,14 @@ _DENY_ALL = AccessRule(DENY, "path", "/*")
 
 
 def can_enter(policy: AccessPolicy) -> bool:
-    """Say whether a stranger gets to any part of a host."""
+    """Say whether Pangolin's policy lets a stranger get to any path of a host."""
     if policy.level not in _OPEN:
         return False
     return AccessPolicy(rules=policy.rules).level is not AccessLevel.RULES_ONLY
 
 
 def can_reach(paths: Iterable[PathMatch], policy: AccessPolicy) -> bool:
-    """Say whether a stranger gets to any of some paths."""
+    """Say whether Pangolin's policy lets a stranger get to at least one of these paths."""
     for match in paths:
         rules = tuple(_DENY_ALL if _denies(it, match) else it for it in policy.rules)
         if can_enter(replace(policy, rules=rules)):
@@ -48,4 +51,5 @@ def _segments(path: str) -> list[str]:
 
 
 def _covers(pattern: str, segment: str) -> bool:
+    """Say whether one segment of a rule's pattern, which may end in `*`, matches a segment."""
     return pattern == segment or (pattern.endswith("*") and segment.startswith(pattern[:-1]))

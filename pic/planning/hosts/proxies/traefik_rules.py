@@ -42,7 +42,7 @@ class Term:
     operands: tuple["Term", ...] = ()
 
     def matchers(self) -> Iterator["Term"]:
-        """Yield the matchers in it."""
+        """Yield the matchers in this term, at any depth."""
         if not self.operands:
             yield self
         for operand in self.operands:
@@ -51,7 +51,7 @@ class Term:
 
 @lru_cache(maxsize=256)
 def parse(text: str) -> Term:
-    """Parse a rule. Of one that pic cannot parse, only the hosts that it plainly names count."""
+    """Parse a rule. If that fails, return an unreadable term with the hosts that the text names."""
     tokens = deque([*_TOKEN.findall(text), ""])
     try:
         term = _operation(tokens, _OR, 0)
@@ -62,6 +62,7 @@ def parse(text: str) -> Term:
 
 
 def _operation(tokens: deque[str], operator: str, depth: int) -> Term:
+    """Consume operands that `operator` joins, and return their term. `&&` binds before `||`."""
     operands = []
     while True:
         if operator == _OR:
@@ -75,6 +76,7 @@ def _operation(tokens: deque[str], operator: str, depth: int) -> Term:
 
 
 def _operand(tokens: deque[str], depth: int) -> Term:
+    """Consume one matcher, negation or term in parentheses. Raise ValueError at a fault."""
     token = tokens.popleft().lower()
     if depth > _DEEPEST:
         raise ValueError(token)
@@ -96,6 +98,7 @@ def _operand(tokens: deque[str], depth: int) -> Term:
 
 
 def _string(token: str) -> str:
+    """Return the text of a quoted token. Raise ValueError for any other token."""
     if len(token) < 2 or token[0] not in '`"':
         raise ValueError(token)
     return token[1:-1] if token[0] == "`" else token[1:-1].replace("\\\\", "\\")
@@ -107,6 +110,7 @@ def _expect(tokens: deque[str], wanted: str) -> None:
 
 
 def _unreadable(text: str) -> Term:
+    """Return the term for a rule that pic cannot parse, confined to its hosts if they are plain."""
     mark = Term(_UNREADABLE, ("",))
     named = [_NAMED_HOST.findall(alternative) for alternative in text.split(_OR)]
     if not all(named) or re.search(r"!\s*(\(|host)", text, re.IGNORECASE):
@@ -120,6 +124,7 @@ def redacted(text: str) -> str:
 
 
 def _written(term: Term) -> str:
+    """Return a term as the text of a rule, without the values of headers and queries."""
     if not term.operands:
         arguments = term.arguments
         if term.name in _WITH_VALUES:
@@ -179,6 +184,7 @@ def paths(term: Term, host: str) -> tuple[PathMatch, ...]:
 
 
 def _may_fit(term: Term, host: str) -> bool:
+    """Say whether a matcher, or a negated one, may accept a request for a host."""
     if term.name in _HOSTS:
         return any(fnmatchcase(host, it.lower().rstrip(".")) for it in term.arguments)
     if term.name == "hostregexp":
@@ -189,6 +195,7 @@ def _may_fit(term: Term, host: str) -> bool:
 
 
 def _may_match(expression: str, host: str) -> bool:
+    """Say whether a `HostRegexp` may match a host. An invalid expression counts as a match."""
     if re.search(r"(?<!\\[pPx])\{[A-Za-z_]", expression):
         return fnmatchcase(host, re.sub(r"\{.*\}", "*", expression).lower())
     import re2  # noqa: PLC0415 - few rules have an expression

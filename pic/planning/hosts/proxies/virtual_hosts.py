@@ -1,4 +1,4 @@
-"""Tells what a visitor of a host reaches at its proxy, and what stands in front of it."""
+"""Tells which routes a proxy serves at a host, and which filters stand in front of them."""
 
 import re
 from collections import defaultdict
@@ -33,46 +33,47 @@ _BY_PATH = "The rules deny its paths, but a path with ..%2F in it can get past s
 
 @dataclass(frozen=True, eq=False)
 class ServedObject:
-    """An object that serves some paths of a host."""
+    """An Ingress, HTTPRoute or IngressRoute, with those of its routes that serve one host."""
 
     about: Ref
     routes: Sequence[ProxyRoute]
 
     @cached_property
     def paths(self) -> tuple[str, ...]:
-        """Its paths as a message shows them."""
+        """The paths of the routes, as a message shows them."""
         return tuple(dict.fromkeys(path for it in self.routes for path in it.shown))
 
     @cached_property
     def shown(self) -> str:
-        """Its name with those paths."""
+        """The object's title with its paths, for a message."""
         return f"{self.about.title} ({', '.join(self.paths)})"
 
     @cached_property
     def mark(self) -> str:
-        """What the register calls it."""
+        """The short hash by which the register remembers the object."""
         return mark_of(self.about)
 
 
 def mark_of(route: Ref) -> str:
-    """Return a short name for a route, since the register has little room for each host."""
+    """Return the short hash by which the register remembers a route. It has little room."""
     return digest_of(route.title)[:8]
 
 
 def token_for(route: Ref, *parts: str) -> str:
-    """Return what the register calls an approval of something at a route."""
+    """Return the token by which the register remembers that `parts` of a route were approved."""
     kind = "" if route.kind == INGRESS else f"{route.kind}/"
     return f"{kind}{route}@{digest_of(*parts)[:8]}"
 
 
 @frozen
 class RouteFilter:
-    """A filter in front of a route.
+    """A filter, such as a login or an address list, in front of one route.
 
     Attributes:
-        paths: The paths at which it applies.
-        doubt: Why an address list needs an approval, and does not close the host; else empty.
-        is_trusted: Whether the settings vouch for it.
+        paths: The paths at which the filter applies.
+        doubt: Why an address list may not apply. It then needs an approval, but does not close
+            the host. Empty if it surely applies.
+        is_trusted: Whether `trusted` in the settings lists the filter.
     """
 
     route: ProxyRoute
@@ -83,12 +84,12 @@ class RouteFilter:
 
     @property
     def may_protect(self) -> bool:
-        """Whether it may keep visitors of the tunnel out."""
+        """Whether the filter may keep out visitors who come through the tunnel."""
         return not self.doubt and self.filter.kind is not FilterKind.UNLISTED
 
     @property
     def token(self) -> str:
-        """What an approval covers: a filter with this content, in front of this route."""
+        """The approval token for this filter, with this content, in front of this route."""
         return token_for(self.route.about, self.filter.name, self.filter.content, self.doubt)
 
     def __str__(self) -> str:
@@ -101,12 +102,14 @@ class RouteFilter:
 
 @frozen
 class VirtualHost:
-    """What the visitors of a host reach at its proxy.
+    """All routes and filters that a proxy has for one public host.
 
     Attributes:
-        outages: The objects that the tunnel's port does not seem to serve, each with the reason.
-        logins: The paths at which the proxy surely asks for a login, and the names of the logins.
-        missing_middlewares: Those of `outages` that name a Middleware which does not exist, each with its name.
+        served: The objects whose routes the tunnel's requests can reach.
+        outages: Why the proxy may not serve an object to the tunnel, by object.
+        logins: The routes at which the proxy surely asks for a login, with the logins' names.
+        missing_middlewares: The name of a Middleware that does not exist, by the object in
+            `outages` that uses it.
     """
 
     host: str
@@ -118,30 +121,30 @@ class VirtualHost:
     missing_middlewares: Mapping[Ref, str]
 
     def why_unserved(self, source: Ref) -> str:
-        """Say why the proxy may not serve one of `outages` to the tunnel."""
+        """Return a sentence on why the proxy may not serve an object in `outages`."""
         return f"the tunnel leads to {self.proxy.address}, which {self.outages[source]}"
 
     def remedy(self, source: Ref) -> str:
-        """Say what to change about one of `outages`."""
+        """Return advice on how to end the outage of an object in `outages`."""
         if name := self.missing_middlewares.get(source):
             return f"Create the Middleware {name}, or remove it from {source.title}"
         return f"Change the {source.kind}, or the service in {self.proxy.setting}"
 
     def of_kind(self, kind: FilterKind) -> list[RouteFilter]:
-        """Return the filters of a kind that are known to apply, and that nobody vouches for."""
+        """Return the filters of a kind that surely apply, and that the settings do not trust."""
         counting = (it for it in self.filters if not it.doubt and not it.is_trusted)
         return [it for it in counting if it.filter.kind is kind]
 
     def open_to_strangers(self, kind: FilterKind, policy: AccessPolicy) -> list[RouteFilter]:
-        """Return the filters of a kind that strangers get to under a policy of Pangolin."""
+        """Return the filters of a kind at paths where Pangolin's policy lets strangers in."""
         return [it for it in self.of_kind(kind) if strangers.can_reach(it.paths, policy)]
 
     def bypassed(self, policy: AccessPolicy) -> list[RouteFilter]:
-        """Return the address lists that strangers would pass."""
+        """Return the address lists that strangers would pass with the tunnel's local address."""
         return self.open_to_strangers(FilterKind.ADDRESS_LIST, policy)
 
     def unknown(self, policy: AccessPolicy) -> list[RouteFilter]:
-        """Return the filters of which pic cannot tell whether strangers would pass them."""
+        """Return the filters for which pic cannot tell whether they keep strangers out."""
         if not self.filters or not strangers.can_enter(policy):
             return []
         found = self.open_to_strangers(FilterKind.UNKNOWN, policy)
@@ -153,7 +156,7 @@ class VirtualHost:
 
 
 class VirtualHosts:
-    """Knows what the proxies of a stack serve."""
+    """Builds the `VirtualHost` of each host whose backend is a proxy."""
 
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
         self._proxies = ProxyIndex(snapshot, settings)
@@ -167,12 +170,12 @@ class VirtualHosts:
         self._defaults = cache(self._find_defaults)
 
     def at(self, resource: Resource | LiveResource) -> VirtualHost | None:
-        """Return what a visitor of a host reaches; None if the host leads to no proxy."""
+        """Return the virtual host behind a resource; None if its backend is no proxy."""
         proxy = self._proxies.of(resource)
         return self._virtual_host(resource.host, proxy) if proxy else None
 
     def with_former(self, virtual_host: VirtualHost, ingresses: Collection[Ref]) -> VirtualHost:
-        """Add the filters that some Ingresses would have if they still had the proxy's class."""
+        """Return a virtual host plus the filters of Ingresses that have left the proxy's class."""
         proxy = virtual_host.proxy
         if not proxy.classes:
             return virtual_host
@@ -188,6 +191,7 @@ class VirtualHosts:
         )
 
     def _find(self, host: str, proxy: Proxy) -> VirtualHost:
+        """Build the virtual host that a proxy has for a host."""
         routes = self._reachable(host, proxy)
         here = [it for it in routes if self._served_by(it, proxy) is ServedBy.THIS_PROXY]
         served = _by_object(here)
@@ -208,29 +212,37 @@ class VirtualHosts:
         )
 
     def _reachable(self, host: str, proxy: Proxy) -> list[ProxyRoute]:
-        """Return the routes of a host, without those that only get what no other route takes."""
+        """Return the routes that can get a request for a host.
+
+        If one route takes every path, the fallback routes and default backends get none.
+        """
         routes = self._routes.at(host)
-        taking = [it for it in routes if it.host == host and self._takes_every_path(it, proxy)]
-        if priority := max(map(_least_priority, taking), default=0):
+        catch_alls = [it for it in routes if it.host == host and self._takes_every_path(it, proxy)]
+        if priority := max(map(_least_priority, catch_alls), default=0):
             return [it for it in routes if not self._is_fallback(it, host, proxy, priority)]
         return [*routes, *self._defaults(proxy)]
 
     def _find_defaults(self, proxy: Proxy) -> list[ProxyRoute]:
-        """Return the default backends. Every host would name them all, so one stands for many."""
+        """Return the default backends that a proxy may serve.
+
+        Every host would list them all, so long groups of similar ones are shortened.
+        """
         found: list[ProxyRoute] = []
         alike: dict[object, list[ProxyRoute]] = defaultdict(list)
         for route in self._routes.defaults():
             served_by = self._served_by(route, proxy)
-            if served_by is ServedBy.THIS_PROXY and not (
-                self._filters_of(route, proxy) or asked_lists(route)
-            ):
-                wishes = (it for it in route.annotations.items() if it[0].startswith(PREFIX))
-                alike[route.class_name, frozenset(wishes)].append(route)
-            elif served_by is not ServedBy.ANOTHER_PROXY:
+            if served_by is ServedBy.ANOTHER_PROXY:
+                continue
+            is_doubtful = served_by is ServedBy.LIKELY_ANOTHER_PROXY
+            if is_doubtful or self._filters_of(route, proxy) or asked_lists(route):
                 found.append(route)
-        return [*found, *(route for group in alike.values() for route in _folded(group))]
+            else:
+                ours = (it for it in route.annotations.items() if it[0].startswith(PREFIX))
+                alike[route.class_name, frozenset(ours)].append(route)
+        return [*found, *(route for group in alike.values() for route in _shortened(group))]
 
     def _takes_every_path(self, route: ProxyRoute, proxy: Proxy) -> bool:
+        """Say whether a proxy surely serves a route, and the route matches every request."""
         if (
             not assignment.is_own(route, proxy)
             or self._served_by(route, proxy) is not ServedBy.THIS_PROXY
@@ -252,11 +264,13 @@ class VirtualHosts:
         )
 
     def _is_down(self, route: ProxyRoute, proxy: Proxy) -> bool:
+        """Say whether a proxy may drop a route, because of an outage or a missing backend."""
         if self._outage(route, proxy):
             return True
         return self._outages.lacks_backend(route) and self._assignment.may_be_traefik(proxy)
 
     def _is_fallback(self, route: ProxyRoute, host: str, proxy: Proxy, priority: int) -> bool:
+        """Say whether a route always loses to the host's catch-all route, which has `priority`."""
         if self._assignment.may_be_traefik(proxy):
             # Traefik prefers the higher priority, whatever the host of the rule.
             return not route.parents and 0 < route.rule.priority < priority
@@ -264,14 +278,16 @@ class VirtualHosts:
         return route.host != host and (route.software.name == NGINX or route.listener is not None)
 
     def _route_filters(self, routes: Sequence[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
+        """Yield each filter of these routes, with the paths at which it applies."""
         found = [(route, it) for route in routes for it in self._filters_of(route, proxy)]
-        # In nginx, one such Ingress turns the paths of all others into expressions.
-        is_vague = bool(found) and any(map(_has_expressions, routes))
+        # In nginx, one Ingress with regular expressions turns all paths of the host into such.
+        has_expressions = bool(found) and any(map(_has_expressions, routes))
         for route, it in found:
-            paths = (EVERY_PATH,) if it.whole_host or is_vague else route.rule.paths
+            paths = (EVERY_PATH,) if it.whole_host or has_expressions else route.rule.paths
             yield RouteFilter(route, it, paths, is_trusted=is_trusted(it, proxy))
 
     def _lists_elsewhere(self, routes: Iterable[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
+        """Yield the address lists of the routes that another proxy probably serves."""
         doubtful = [
             it for it in routes if self._served_by(it, proxy) is ServedBy.LIKELY_ANOTHER_PROXY
         ]
@@ -280,6 +296,7 @@ class VirtualHosts:
                 yield replace(route_filter, doubt=_ELSEWHERE)
 
     def _ignored_lists(self, routes: Iterable[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
+        """Yield the address lists that Ingresses ask for with another proxy's annotations."""
         for route in routes:
             for it in asked_lists(route):
                 if it not in self._filters_of(route, proxy):
@@ -288,24 +305,29 @@ class VirtualHosts:
     def _logins(
         self, routes: Sequence[ProxyRoute], proxy: Proxy
     ) -> Iterator[tuple[ServedObject, list[str]]]:
-        asking: dict[ProxyRoute, list[str]] = {}
+        """Yield each object at whose paths a proxy surely asks for a login, with the logins' names.
+
+        A login is not sure if a route without one may answer at the same paths.
+        """
+        with_login: dict[ProxyRoute, list[str]] = {}
         for route in routes:
             found = self._filters_of(route, proxy)
             logins = [it.name for it in found if it.kind is FilterKind.LOGIN]
             if logins and not self._is_down(route, proxy):
-                asking[route] = logins
-        others = [it for it in routes if it not in asking and not it.is_default]
-        sure = [
-            route
-            for route in asking
-            if assignment.is_own(route, proxy) or route.source is None
-            if not route.is_default and not any(_may_replace(it, route) for it in others)
-        ]
+                with_login[route] = logins
+        without_login = [it for it in routes if it not in with_login and not it.is_default]
+        sure = []
+        for route in with_login:
+            if route.is_default or (route.source and not assignment.is_own(route, proxy)):
+                continue
+            if not any(_may_replace(it, route) for it in without_login):
+                sure.append(route)
         for served in _by_object(sure):
-            yield served, sorted({name for it in served.routes for name in asking[it]})
+            yield served, sorted({name for it in served.routes for name in with_login[it]})
 
 
-def _folded(defaults: Sequence[ProxyRoute]) -> Sequence[ProxyRoute]:
+def _shortened(defaults: Sequence[ProxyRoute]) -> Sequence[ProxyRoute]:
+    """Return the first few default backends, and one route that stands for all the rest."""
     rest = defaults[_MOST_DEFAULTS:]
     if len(rest) < 2:
         return defaults
@@ -316,6 +338,7 @@ def _folded(defaults: Sequence[ProxyRoute]) -> Sequence[ProxyRoute]:
 
 
 def _by_object(routes: Iterable[ProxyRoute]) -> list[ServedObject]:
+    """Group routes by the object that declares them, sorted by object."""
     grouped: dict[Ref, list[ProxyRoute]] = defaultdict(list)
     for route in routes:
         grouped[route.about].append(route)
@@ -323,6 +346,7 @@ def _by_object(routes: Iterable[ProxyRoute]) -> list[ServedObject]:
 
 
 def _has_expressions(route: ProxyRoute) -> bool:
+    """Say whether annotations turn the paths of a route into regular expressions."""
     return keys.has_expressions(route.annotations, route.software.tables)
 
 
@@ -331,7 +355,7 @@ def _has_priority(route: ProxyRoute) -> bool:
 
 
 def _least_priority(route: ProxyRoute) -> int:
-    """Return the priority that Traefik gives a route at least; 0 if it may lose to any route."""
+    """Return the lowest priority that Traefik may give a route; 0 if pic cannot tell."""
     written = ",".join(of_traefik(route.annotations, "router.priority"))
     if route.software.name != TRAEFIK or not written:
         # The default is the length of the rule, which contains the host.
@@ -342,7 +366,7 @@ def _least_priority(route: ProxyRoute) -> int:
 
 
 def _may_replace(other: ProxyRoute, route: ProxyRoute) -> bool:
-    """Say whether another route may answer at the very paths of a route."""
+    """Say whether the proxy may prefer `other` for requests to the paths of `route`."""
     is_alike = other.source and (other.software, other.host) == (route.software, route.host)
     longer_wins = is_alike and not (_has_priority(other) or _has_priority(route))
     for theirs in other.rule.paths:

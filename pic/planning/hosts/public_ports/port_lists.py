@@ -24,12 +24,12 @@ _ENTRY = re.compile(rf"(?i)({_NUMBERS.pattern})(?::([-a-z0-9]{{1,63}}))?(?:/(tcp
 
 
 class PortEntry(NamedTuple):
-    """One public port.
+    """One public port in the list of a Service.
 
     Attributes:
-        host: Its `Port.name`; empty if the entry does not say which port it means.
+        host: The port's name, such as `tcp:15432`; empty if the entry is too broken to tell.
         backend: The port of the Service, by number or by name.
-        problem: Why it cannot be used.
+        problem: Why the entry cannot be used.
     """
 
     protocol: str
@@ -39,7 +39,7 @@ class PortEntry(NamedTuple):
 
 
 def read(annotations: Mapping[str, str | None]) -> list[PortEntry]:
-    """Return the entries of both lists, each public port once."""
+    """Return the entries of `tcp-ports` and `udp-ports`, with each public port once."""
     ports: dict[str, PortEntry] = {}
     unknown = []
     for key in sorted(filter(names.is_port_list, annotations)):
@@ -56,6 +56,7 @@ def read(annotations: Mapping[str, str | None]) -> list[PortEntry]:
 
 
 def _entries(key: str, value: str) -> Iterator[PortEntry]:
+    """Yield the ports of one annotation, or one entry with a problem if it is unreadable."""
     protocol = key.partition("/")[2][:3].lower()
     if key != (right := f"{PREFIX}{protocol}-ports"):
         message = f"{key} is not a known annotation; did you mean {right}? Until then {_HOLDS}"
@@ -66,24 +67,24 @@ def _entries(key: str, value: str) -> Iterator[PortEntry]:
         yield PortEntry(protocol, problem=_invalid(key, f"has a {variable}"))
     else:
         room = MOST_IN_RANGES
-        for word in _words(value):
-            entries = _of_word(key, protocol, word, room)
+        for item in _items(value):
+            entries = _of_item(key, protocol, item, room)
             room -= len(entries) if len(entries) > 1 else 0
             yield from entries
 
 
-def _words(value: str) -> Iterator[str]:
-    """Yield the entries of a list with commas, in lines, or in the syntax of YAML."""
+def _items(value: str) -> Iterator[str]:
+    """Yield the items of a list that is written with commas, in lines, or in the syntax of YAML."""
     bare = re.sub(r"""#.*|["'\[\]{}]""", "", value).replace(";", ",")
     # Blanks alone separate nothing: `15432 5432` would open a port that was meant as a backend.
-    for item in lists.items(bare):
-        if word := "".join(part.strip() for part in re.split(r"([:-])", item)):
-            yield word
+    for written in lists.items(bare):
+        if item := "".join(part.strip() for part in re.split(r"([:-])", written)):
+            yield item
 
 
-def _of_word(key: str, protocol: str, word: str, room: int) -> list[PortEntry]:
-    """Return the ports of one entry. A range may have `room` of them."""
-    match, shown = _ENTRY.fullmatch(word), f"has the entry {word[:80]!r}"
+def _of_item(key: str, protocol: str, item: str, room: int) -> list[PortEntry]:
+    """Return the ports of one item, such as `2222:ssh`. A range may have at most `room` ports."""
+    match, shown = _ENTRY.fullmatch(item), f"has the entry {item[:80]!r}"
     if match is None:
         what = (
             f"{shown}, but each entry must be a public port and a port of the Service, with commas"
@@ -103,12 +104,13 @@ def _of_word(key: str, protocol: str, word: str, room: int) -> list[PortEntry]:
 
 
 def _span(numbers: str) -> range:
+    """Return the port numbers of a text such as `80` or `2456-2458`."""
     first, _, last = numbers.partition("-")
     return range(int(first), int(last or first) + 1)
 
 
 def _flaw(public: range, backends: Sequence[int | str], room: int) -> str:
-    """Return the rule that an entry breaks; nothing if it breaks none."""
+    """Return what is wrong with the public ports and backend ports of an item; else empty."""
     if not (public and backends):
         return "a range must begin with its lower port"
     if public[0] < 1 or public[-1] > _HIGHEST:

@@ -14,7 +14,7 @@ _Guards = Mapping[tuple[str, str], Collection[str]]
 
 
 def guarded(snapshot: Snapshot) -> Snapshot:
-    """Return a snapshot whose sources have the protection of their backends among their guards."""
+    """Return a snapshot in which each source's `guards` include the protections on its Services."""
     guards = {
         (service.namespace, service.name): keys
         for service in snapshot.services or ()
@@ -30,11 +30,12 @@ def guarded(snapshot: Snapshot) -> Snapshot:
 
 
 def _protecting(annotations: Mapping[str, str]) -> list[str]:
+    """Return the keys of the foreign annotations that restrict access."""
     return [it.key for it in reading.read(annotations) if it.effect is AnnotationEffect.PROTECTS]
 
 
 def at_backends(source: Ingress, guards: _Guards) -> Iterator[Misplaced]:
-    """Yield the keys that the Services of a source have, given the keys of each Service."""
+    """Yield each key in `guards` that is on a backend Service of a source, with that Service."""
     paths = [path for rule in (source.route or source).rules for path in rule.paths]
     backends = (it for path in paths for it in (path.backend, *path.others))
     for backend in (source.default_backend, *backends):

@@ -1,4 +1,4 @@
-"""Says what a proxy puts in front of a route because of annotations.
+"""Turns the annotations of a proxy into the filters that it puts in front of a route.
 
 An annotation is harmless only if its row in the table says so. Each function gives the same answer
 for what a snapshot keeps of the annotations.
@@ -28,7 +28,7 @@ _NGINX_LISTS = ("whitelist-source-range", "allowlist-source-range")
 
 
 def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[Filter, ...]:
-    """Return the filters that are not harmless, by key, except for Traefik's Middlewares."""
+    """Return the filters that annotations add, sorted, without harmless ones and Middlewares."""
     found = []
     for owner, row, value in _read(annotations, controllers):
         if row.harmless or row.key in (reading.MIDDLEWARES, reading.SERVICE_MIDDLEWARES):
@@ -49,18 +49,13 @@ def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[F
     return tuple(found)
 
 
-def content_of(key: str, value: str) -> str:  # noqa: ARG001 - a filter has the key as its name
-    """Return the `content` of the filter that an annotation makes."""
-    return values.content(value)
-
-
 def is_applied(key: str, controllers: Collection[Controller]) -> bool:
     """Say whether one of the controllers applies an annotation, so that nothing of it is lost."""
     return any(_applies(it, key) for it in controllers)
 
 
 def aliases(annotations: Annotations, controllers: Collection[Controller]) -> tuple[str, ...]:
-    """Return the further hosts that an Ingress joins. An empty one stands for any host."""
+    """Return the extra hosts from the alias annotations of an Ingress. "" stands for any host."""
     # ingress-nginx drops an alias that is the host of an Ingress. Traefik in its place may not.
     if all(it is nginx.INGRESS_NGINX for it in controllers):
         return ()
@@ -72,7 +67,7 @@ def aliases(annotations: Annotations, controllers: Collection[Controller]) -> tu
 
 
 def has_expressions(annotations: Annotations, controllers: Collection[Controller]) -> bool:
-    """Say whether the paths of an Ingress may match otherwise than their types say."""
+    """Say whether annotations make a proxy match paths otherwise than `pathType` says."""
     for owner, row, value in _read(annotations, controllers):
         text = value.lower()
         if row.topic is Topic.REGEX:
@@ -90,7 +85,7 @@ def has_expressions(annotations: Annotations, controllers: Collection[Controller
 def _read(
     annotations: Annotations, controllers: Collection[Controller]
 ) -> Iterator[tuple[Controller, AnnotationRow, str]]:
-    """Yield each annotation that a controller may read, with its table, its row and its value."""
+    """Yield controller, row and value of each annotation that one of `controllers` may read."""
     for key in sorted(annotations):
         match = reading.find(key)
         value = (annotations[key] or "").strip()
@@ -103,6 +98,7 @@ def _read(
 
 @lru_cache(maxsize=4096)
 def _applies(controller: Controller, key: str) -> bool:
+    """Say whether a controller surely applies an annotation to requests from the tunnel."""
     match = reading.find(key)
     if match is None or controller in peers.PEERS or key.startswith(controller.doubtful):
         return False
@@ -119,7 +115,7 @@ def _applies(controller: Controller, key: str) -> bool:
 def _asks_for_login(
     row: AnnotationRow, annotations: Annotations, controllers: Collection[Controller]
 ) -> bool:
-    """Say whether a login has all that it needs, and no other annotation lets visitors skip it."""
+    """Say whether a login annotation is complete, and no other one lets visitors skip it."""
     applying = [it for it in controllers if _applies(it, row.key)]
     name = _name(row)
 
@@ -147,6 +143,7 @@ def _asks_for_login(
 
 
 def _detail(row: AnnotationRow, kind: FilterKind) -> str:
+    """Return the end of the sentence "ANNOTATION, which …" for a filter; empty for none."""
     if not row.listed:
         return "pic does not know"
     if kind is FilterKind.ADDRESS_LIST and row.topic is not Topic.ALLOWED:
@@ -159,6 +156,7 @@ def _detail(row: AnnotationRow, kind: FilterKind) -> str:
 
 
 def _name(row: AnnotationRow) -> str:
+    """Return the key of a row without its prefix, in lower case."""
     return row.key.partition("/")[2].lower()
 
 

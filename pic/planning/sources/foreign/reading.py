@@ -94,12 +94,12 @@ _INTERNAL = "its load balancer is off the internet unless {} says otherwise"
 
 @frozen
 class ForeignAnnotation:
-    """An annotation of another controller on an Ingress.
+    """An annotation of another controller on a source.
 
     Attributes:
-        row: Its row in the table, or one that is guessed from its name.
-        effect: What is lost, with its present value.
-        guard: Its key and its place, if it is not an annotation of the source itself.
+        row: The annotation's row in the table, or a row that is guessed from its name.
+        effect: What is lost under pic, given the annotation's present value.
+        guard: The key and the object that has it, if that is not the source itself.
     """
 
     controller: Controller
@@ -109,26 +109,25 @@ class ForeignAnnotation:
 
     @property
     def key(self) -> str:
-        """The annotation."""
+        """The key of the annotation."""
         return self.row.key
 
 
 def read(annotations: Mapping[str, str | None]) -> tuple[ForeignAnnotation, ...]:
-    """Return the annotations of other controllers, by key, also those that ask for nothing."""
-    return tuple(_found(annotations))
-
-
-def _found(annotations: Mapping[str, str | None]) -> Iterator[ForeignAnnotation]:
+    """Return the annotations of other controllers, sorted by key, even if they ask for nothing."""
+    found = []
     for key in sorted(annotations):
         if match := find(key):
             controller, row = match
-            yield ForeignAnnotation(controller, row, effect(controller, row, annotations[key]))
+            lost = effect(controller, row, annotations[key])
+            found.append(ForeignAnnotation(controller, row, lost))
+    return tuple(found)
 
 
 def kept(key: str, value: object) -> str | None:
-    """Return what a snapshot keeps of a value; None if it need not keep the annotation.
+    """Return the value that a snapshot stores for a foreign annotation; None to leave it out.
 
-    The value may name a Secret, so only what planning makes of it is kept.
+    The real value may name a Secret, so it is reduced to a form that planning reads alike.
     """
     match = find(key)
     # What another tool wrote cannot be a map, except in a file, where it asks for something.
@@ -150,7 +149,7 @@ def kept(key: str, value: object) -> str | None:
 
 
 def _for_filters(controller: Controller, row: AnnotationRow, text: str) -> str:
-    """Return what `filters` needs of a value; empty if its effect says all."""
+    """Return what a snapshot must store for `filters` to judge a value; empty for nothing."""
     if not asks(row.topic, text):
         if row.topic is Topic.ALLOWED:
             return _EVERYBODY
@@ -168,30 +167,34 @@ def _for_filters(controller: Controller, row: AnnotationRow, text: str) -> str:
 
 
 def is_of_a_proxy(controller: Controller, row: AnnotationRow) -> bool:
-    """Say whether a row is one that a proxy may apply."""
+    """Say whether a row is a current annotation of a proxy, unlike a load balancer or a peer."""
     others = (*peers.PEERS, peers.UNLISTED, balancers.LOAD_BALANCERS)
     return not row.retired and not any(controller is it for it in others)
 
 
 def kept_at_backend(key: str, value: object) -> str | None:
-    """Return the same for a Service that is only a backend, where few controllers read any."""
+    """Return what `kept` does, but only for annotations that controllers read on a backend."""
     return kept(key, value) if _is_read_at_backend(key) else None
 
 
 @lru_cache(maxsize=4096)
 def _is_read_at_backend(key: str) -> bool:
+    """Say whether a controller reads an annotation on the Service behind a route."""
     match = find(key)
-    # A load balancer is another way to the Service, which requests for a host never took.
-    if match is None or match[0] is balancers.LOAD_BALANCERS or match[1].topic is Topic.OPT_OUT:
+    if match is None:
         return False
-    if match[0] is proxies.TRAEFIK:
+    controller, row = match
+    # Requests for a host never passed the Service's own load balancer.
+    if controller is balancers.LOAD_BALANCERS or row.topic is Topic.OPT_OUT:
+        return False
+    if controller is proxies.TRAEFIK:
         return "/service." in key.lower()
     sharing = (it for it in CONTROLLERS if key.startswith(it.prefixes))
-    return any(SERVICE in it.kinds for it in (match[0], *sharing))
+    return any(SERVICE in it.kinds for it in (controller, *sharing))
 
 
 def effect(controller: Controller, row: AnnotationRow, value: str | None) -> AnnotationEffect:
-    """Return what is lost without an annotation of this value."""
+    """Return what is lost because pic does not apply an annotation with this value."""
     text = value or ""
     if not asks(row.topic, text):
         return AnnotationEffect.NONE
@@ -203,7 +206,7 @@ def effect(controller: Controller, row: AnnotationRow, value: str | None) -> Ann
 
 
 def asks(topic: Topic, value: str) -> bool:
-    """Say whether a value asks for anything."""
+    """Say whether an annotation's value turns something on, unlike "false" or a default."""
     text = value.strip().lower()
     if topic is Topic.OPT_OUT:
         return text in FALSE
@@ -241,12 +244,12 @@ def find(key: str) -> tuple[Controller, AnnotationRow] | None:
 
 
 def has_row(controller: Controller, key: str) -> bool:
-    """Say whether a controller's own table has a key. `find` gives only the first that has it."""
-    return any(fnmatchcase(key, row.key) for row in _everywhere(controller))
+    """Say whether one controller's table has a key. `find` only gives the first such controller."""
+    return any(fnmatchcase(key, row.key) for row in _rows_with_each_prefix(controller))
 
 
 def _guessed(key: str, owner: Controller | None) -> tuple[Controller, AnnotationRow] | None:
-    """Return a row for an annotation that the table does not have, by its prefix and its name."""
+    """Return a row for a key that no table has, guessed from its prefix and name; else None."""
     # A boundary is where the name has a dot, a dash or an underscore.
     prefix, _, words = key.lower().replace("_", "-").partition("/")
     is_peer = "pangolin" in prefix or "newt" in prefix.split(".")[0].split("-")
@@ -284,11 +287,12 @@ class _Index:
 
 @cache
 def _index() -> _Index:
+    """Build the lookup tables for the rows of all controllers. The first row for a key wins."""
     index = _Index({}, {}, {})
     for controller in ORIGINS:
         for prefix in controller.prefixes:
             index.prefixes.setdefault(prefix, controller)
-        for row in _everywhere(controller):
+        for row in _rows_with_each_prefix(controller):
             if row.key.endswith("*"):
                 begin = row.key.removesuffix("*")
                 prefix = begin[: begin.find("/") + 1]
@@ -300,8 +304,8 @@ def _index() -> _Index:
     return index
 
 
-def _everywhere(controller: Controller) -> Iterator[AnnotationRow]:
-    """Yield the rows of a controller with each of its prefixes."""
+def _rows_with_each_prefix(controller: Controller) -> Iterator[AnnotationRow]:
+    """Yield each row of a controller, once for each prefix that the controller accepts."""
     first, *others = controller.prefixes or ("",)
     yield from controller.rows
     for row in controller.rows:
@@ -319,31 +323,33 @@ FOR_PORTS = (
 
 
 def is_decided(options: IngressOptions, annotations: Mapping[str, str | None]) -> bool:
-    """Say whether annotations of ours say who may open the hosts; `sso: "false"` does too."""
+    """Say whether pic's own annotations decide who may enter, even if by `sso: "false"`."""
     return options.restricts or _SSO in annotations
 
 
 def implied(
     source: Ingress, others: Sequence[ForeignAnnotation], origin: Controller | None = None
 ) -> Iterator[ForeignAnnotation]:
-    """Yield what protects a source although none of its annotations says so.
+    """Yield the protections of a source that are not among its own annotations.
+
+    These are annotations on its backends, and the defaults of the controller that it comes from.
 
     Args:
         source: An Ingress, a route or a Service.
-        others: Its annotations of other controllers.
-        origin: The controller that it comes from, if the user has said so.
+        others: The source's annotations of other controllers.
+        origin: The controller that the source comes from, if the user has said so.
     """
     for guard in source.guards:
         if match := find(guard.key):
             row = AnnotationRow(str(guard), match[1].topic, match[1].there)
             yield ForeignAnnotation(match[0], row, AnnotationEffect.PROTECTS, guard)
-    # Whoever misspells an annotation of ours does not come from elsewhere for that.
-    signs = (
+    # A key for health checks may be a misspelt one of pic, so it is no hint of another controller.
+    hinted = (
         it.controller
         for it in others
         if it.row.topic is not Topic.HEALTH or it.controller is clouds.ALB
     )
-    for peer in dict.fromkeys((*signs, *([origin] if origin else ()))):
+    for peer in dict.fromkeys((*hinted, *([origin] if origin else ()))):
         switch = peer.switch
         if not switch or switch in source.annotations or source.kind not in peer.kinds:
             continue
@@ -365,7 +371,7 @@ def implied(
 def unguarded(
     source: Ingress, options: IngressOptions, others: Sequence[ForeignAnnotation]
 ) -> tuple[Misplaced, ...]:
-    """Return all that protects a source elsewhere, and that no annotation of ours replaces."""
+    """Return each protection of another controller that a source loses under pic."""
     found = (*others, *implied(source, others))
     # A Service that lists a port has opted in.
     counting = [it for it in found if source.kind != SERVICE or it.row.topic is not Topic.OPT_OUT]
@@ -377,7 +383,7 @@ def protecting(
     options: IngressOptions,
     annotations: Mapping[str, str | None],
 ) -> tuple[Misplaced, ...]:
-    """Return the annotations that limit who may open the hosts, and that none of ours replaces."""
+    """Return the foreign annotations that restrict access, unless pic's own replace them."""
     if options.restricts:
         return ()
     found = [it for it in others if it.effect is AnnotationEffect.PROTECTS]
@@ -399,9 +405,9 @@ def unprotected(
 
     Args:
         host: The public host, or the name of a port.
-        options: Has the annotations and policies that protect it there.
-        hold: The host is not exposed for this reason.
-        is_live: The host exists already, so `hold` keeps only new paths out.
+        options: Has the other controller's annotations and policies, in `unguarded`.
+        hold: Whether pic refuses to expose the host for this reason.
+        is_live: Whether the host exists already, so that `hold` keeps only new paths out.
     """
     keys = list(map(str, options.unguarded))
     lost = f"{_listed(keys)} {'has' if len(keys) == 1 else 'have'} no effect here"
@@ -409,8 +415,8 @@ def unprotected(
     if Port.named(host):
         effect = "is not opened" if hold else "is open to everyone"
         remove = f"To fix this, remove {_listed(shared)} if everyone may connect"
-        way_out = remove if shared else FOR_PORTS
-        return Problem(Reason.FOREIGN_PROTECTION, f"{lost}, so {host} {effect}. {way_out}", host)
+        remedy = remove if shared else FOR_PORTS
+        return Problem(Reason.FOREIGN_PROTECTION, f"{lost}, so {host} {effect}. {remedy}", host)
     public = f"remove {_listed(shared)}" if shared else "to false"
     effect = "is public"
     if hold:
@@ -431,18 +437,18 @@ def unprotected(
 
 
 def without_effect(others: Sequence[ForeignAnnotation], reported: Sequence[str]) -> Problem | None:
-    """Return the remark about all annotations of an Ingress that are lost; None without any.
+    """Return one remark that lists the foreign annotations that pic ignores; None without any.
 
     Args:
-        others: The annotations of other controllers.
-        reported: Those that get a warning.
+        others: The source's annotations of other controllers.
+        reported: The keys to leave out, because they get a warning of their own.
     """
     lost = [
         it for it in others if it.effect is not AnnotationEffect.NONE and it.key not in reported
     ]
     if not lost:
         return None
-    parts = [f"{found.key} ({_here(found)})" for found in lost[:MOST_KEYS]]
+    parts = [f"{found.key} ({_consequence(found)})" for found in lost[:MOST_KEYS]]
     rest = f"; and {len(lost) - MOST_KEYS} more" if len(lost) > MOST_KEYS else ""
     return Problem(
         Reason.FOREIGN_ANNOTATION,
@@ -450,12 +456,14 @@ def without_effect(others: Sequence[ForeignAnnotation], reported: Sequence[str])
     )
 
 
-def _here(found: ForeignAnnotation) -> str:
+def _consequence(found: ForeignAnnotation) -> str:
+    """Return what happens under pic in place of a foreign annotation, for a message."""
     # What protects is reported here only where an annotation of ours decides, or the settings do.
     protects = found.effect is AnnotationEffect.PROTECTS
     return "its protection does not apply" if protects else found.row.here_in_text
 
 
 def _listed(keys: Sequence[str]) -> str:
+    """Join the first few keys for a message, and count the rest."""
     rest = f" and {len(keys) - MOST_KEYS} more" if len(keys) > MOST_KEYS else ""
     return f"{', '.join(keys[:MOST_KEYS])}{rest}"

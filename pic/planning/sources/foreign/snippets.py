@@ -1,4 +1,4 @@
-"""Finds out what a snippet of a proxy's configuration does with visitors.
+"""Finds out what a snippet of nginx or HAProxy configuration checks about visitors.
 
 Only the directives and variables that are listed here are harmless. All others are unknown.
 """
@@ -41,10 +41,12 @@ class Summary:
 
 
 def _strictest(checks: Sequence[SnippetCheck]) -> SnippetCheck:
+    """Return the check that comes last in `SnippetCheck`; `NOTHING` if there is none."""
     return max(checks, key=list(SnippetCheck).index, default=SnippetCheck.NOTHING)
 
 
 def _any_of(patterns: str) -> re.Pattern[str]:
+    """Compile patterns that are separated by blanks into one expression that matches any."""
     return re.compile("|".join(patterns.split()))
 
 
@@ -87,17 +89,17 @@ _PASSIVE = _any_of(r"""
     ssl_stapling(_verify)? ssl_(client_certificate|verify_depth) auth_basic_user_file
     auth_request_set set_real_ip_from real_ip_(header|recursive) break location limit_except
 """)
-_LEADING = frozenset({"rewrite", "try_files", "error_page"})
+_INTERNAL_REDIRECTS = frozenset({"rewrite", "try_files", "error_page"})
 _LOGINS = frozenset({"auth_basic", "auth_request", "auth_jwt", "ssl_verify_client"})
 
 
 def nginx(text: str) -> Summary:
-    """Return what a snippet of nginx does."""
+    """Return what a snippet of nginx checks about visitors."""
     return _Nginx().read(text)
 
 
 def _statements(text: str) -> Iterator[tuple[list[str], str]]:
-    """Yield the words of each statement with the sign that ends it, which is empty at a fault."""
+    """Yield the words of each nginx statement, and its closing `;`, `{` or `}` ("" at a fault)."""
     words: list[str] = []
     for token in _TOKEN.finditer(text):
         if token["stray"]:
@@ -123,6 +125,7 @@ class _Nginx:
         self._depth = 0
 
     def read(self, text: str) -> Summary:
+        """Return the strictest check among the directives of a snippet, and the allowed ranges."""
         checks, escapes = [], False
         names = set[str]()
         for words, end in _statements(text):
@@ -145,6 +148,7 @@ class _Nginx:
         return Summary(_strictest(checks), tuple(self._allowed) if is_plain else (), escapes)
 
     def _directive(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
+        """Return what one directive checks about visitors."""
         if name in ("allow", "deny"):
             return self._access(name, " ".join(arguments))
         if name == "if":
@@ -152,12 +156,13 @@ class _Nginx:
         if name in ("internal", "return"):
             refuses = not arguments or arguments[0].startswith(("4", "5"))
             return SnippetCheck.REQUEST if refuses else SnippetCheck.NOTHING
-        if arguments and (name == "set" or name in _LEADING or name in _LOGINS):
-            return self._deciding(name, arguments)
+        if arguments and (name == "set" or name in _INTERNAL_REDIRECTS or name in _LOGINS):
+            return self._with_variables(name, arguments)
         is_passive = _PASSIVE.fullmatch(name) and "_by_lua" not in name
         return SnippetCheck.NOTHING if is_passive else SnippetCheck.UNKNOWN
 
     def _access(self, name: str, whom: str) -> SnippetCheck:
+        """Return what an `allow` or `deny` directive checks, and record an allowed range."""
         if name == "deny":
             return SnippetCheck.REQUEST if whom == "all" else SnippetCheck.ADDRESS
         if whom in ("all", "0.0.0.0/0"):
@@ -165,7 +170,8 @@ class _Nginx:
         self._allowed.append(whom)
         return SnippetCheck.ADDRESS
 
-    def _deciding(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
+    def _with_variables(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
+        """Return what a `set`, an internal redirect or a login checks, and track set variables."""
         first = arguments[0]
         source = self._depends_on(arguments[1:] if name == "set" else arguments)
         if name == "set":
@@ -184,6 +190,7 @@ class _Nginx:
         return SnippetCheck.NOTHING
 
     def _depends_on(self, arguments: Sequence[str]) -> SnippetCheck:
+        """Return whether the variables in arguments hold the client's address, or are unknown."""
         checks = []
         for name in _VARIABLE.findall(" ".join(arguments).lower()):
             if _ADDRESS_VARIABLES.fullmatch(name):
@@ -218,7 +225,7 @@ _NEUTRAL_TERMS = _any_of(r"!* or \|\| TRUE FALSE HTTP METH_[A-Z]+")
 
 
 def haproxy(text: str) -> Summary:
-    """Return what a snippet of HAProxy does."""
+    """Return what a snippet of HAProxy checks about visitors."""
     checks = []
     acls: dict[str, SnippetCheck] = {}
     for line in text.split("\n"):
@@ -244,6 +251,7 @@ def haproxy(text: str) -> Summary:
 
 
 def _action(line: str) -> SnippetCheck:
+    """Return what a line of HAProxy does, apart from its condition."""
     for pattern, check in (
         (_HAPROXY_PASSIVE.pattern, SnippetCheck.NOTHING),
         (_HAPROXY_REFUSING.pattern, SnippetCheck.REQUEST),
@@ -255,6 +263,7 @@ def _action(line: str) -> SnippetCheck:
 
 
 def _conditions(words: Sequence[str], acls: dict[str, SnippetCheck]) -> Iterator[SnippetCheck]:
+    """Yield what each term after the `if` or `unless` of a line of HAProxy checks."""
     rest = iter(words)
     for word in rest:
         if word in ("if", "unless"):
@@ -271,8 +280,8 @@ def _conditions(words: Sequence[str], acls: dict[str, SnippetCheck]) -> Iterator
 
 
 def _fetched(fetch: str) -> SnippetCheck:
-    if _ADDRESS_FETCHES.fullmatch(fetch.lower()):
+    """Return whether a sample fetch of HAProxy reads the client's address, or is unknown."""
+    name = fetch.lower()
+    if _ADDRESS_FETCHES.fullmatch(name):
         return SnippetCheck.ADDRESS
-    return (
-        SnippetCheck.NOTHING if _REQUEST_FETCHES.fullmatch(fetch.lower()) else SnippetCheck.UNKNOWN
-    )
+    return SnippetCheck.NOTHING if _REQUEST_FETCHES.fullmatch(name) else SnippetCheck.UNKNOWN

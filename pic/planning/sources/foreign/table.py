@@ -1,7 +1,7 @@
-"""Defines a controller with its annotations, and what replaces each of them here.
+"""Defines the table of another controller's annotations, and what replaces each of them in pic.
 
-A table is text, one annotation on a line: its name without the prefix, what happens to it here, and
-what it does there. A name that ends in `*` stands for every name that begins like it.
+A table is text, one annotation on a line: its name without the prefix, its topic, and what it does
+under its own controller. A name that ends in `*` stands for every name that begins like it.
 """
 
 import re
@@ -34,7 +34,7 @@ class AnnotationEffect(StrEnum):
 
 
 class Topic(StrEnum):
-    """What happens here to what an annotation asks for."""
+    """What an annotation is about. `REMEDIES` says what pic does about each topic."""
 
     LOGIN = "login"
     NO_LOGIN = "no-login"
@@ -100,12 +100,12 @@ _HARMLESS = frozenset(
 
 @frozen
 class Remedy:
-    """What a topic means.
+    """What becomes of the annotations of a topic under pic.
 
     Attributes:
-        effect: What an annotation of this topic loses.
-        here: What happens here in its place, and what to use.
-        closest: What comes closer to its protection than `sso`, for the warning.
+        effect: What is lost.
+        here: What happens under pic instead, and what to use.
+        closest: A feature that comes closer to the lost protection than `sso`, for the warning.
     """
 
     effect: AnnotationEffect
@@ -118,6 +118,7 @@ def _through_gateway() -> str:
 
 
 def _protection(closest: str) -> Remedy:
+    """Return the remedy for a lost protection: the closest feature of pic, or else a login."""
     return Remedy(AnnotationEffect.PROTECTS, f"{closest}; otherwise {_SSO}", closest)
 
 
@@ -246,13 +247,13 @@ REMEDIES: Mapping[Topic, Remedy] = {
 
 @frozen
 class AnnotationRow:
-    """An annotation of a controller.
+    """One annotation in the table of a controller.
 
     Attributes:
-        key: With its prefix; a `*` at the end stands for any end.
-        there: What it does under its controller.
-        listed: Whether the table has it. Otherwise its topic is guessed from its name.
-        retired: Whether only former releases of its controller read it.
+        key: The key with its prefix; a `*` at the end stands for any end.
+        there: What the annotation does under its own controller.
+        listed: Whether the table has the key. Otherwise the topic is guessed from the name.
+        retired: Whether only former releases of the controller read the annotation.
     """
 
     key: str
@@ -263,27 +264,27 @@ class AnnotationRow:
 
     @property
     def harmless(self) -> bool:
-        """Whether no value of it makes its proxy admit visitors by address or by login."""
+        """Whether no value of the annotation makes its proxy check an address or a login."""
         return self.topic in _HARMLESS
 
     @property
     def effect(self) -> AnnotationEffect:
-        """What is lost without it."""
+        """What is lost because pic does not apply the annotation."""
         return REMEDIES[self.topic].effect
 
     @property
     def here(self) -> str:
-        """What happens here in its place, in Markdown."""
+        """What happens under pic in place of the annotation, in Markdown."""
         return wording.render(REMEDIES[self.topic].here)
 
     @property
     def closest(self) -> str:
-        """What comes closer to its protection than `sso`, without markup; empty for nothing."""
+        """The feature of pic that is closer to the annotation than `sso`, as plain text, or ""."""
         return wording.render(REMEDIES[self.topic].closest).replace("`", "")
 
     @property
     def here_in_text(self) -> str:
-        """What happens here in its place, without markup."""
+        """What happens under pic in place of the annotation, as plain text."""
         return self.here.replace("`", "")
 
 
@@ -319,13 +320,14 @@ class Controller:
 
     @property
     def rows(self) -> tuple[AnnotationRow, ...]:
-        """Its annotations in the order of the table."""
+        """The controller's annotations, in the order of its table."""
         prefix = next(iter(self.prefixes), "")
         retired = (replace(it, retired=True) for it in _rows(self.retired, prefix))
         return (*_rows(self.table, prefix), *retired, *_rows(self.others, ""))
 
 
 def _rows(table: str, prefix: str) -> tuple[AnnotationRow, ...]:
+    """Parse the lines `name | topic | description` of a table, and give each name a prefix."""
     rows = (re.split(r"\s*\|\s*", line.strip(), maxsplit=2) for line in table.strip().splitlines())
     return tuple(
         AnnotationRow(f"{prefix}{name}", Topic(topic), there) for name, topic, there in rows

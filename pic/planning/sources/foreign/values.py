@@ -39,7 +39,7 @@ _HOST = re.compile(r"(\*\.)?[a-z0-9][a-z0-9.-]*")
 
 
 def content(value: str) -> str:
-    """Return the hash of a value, also from what a snapshot keeps of it."""
+    """Return the hash of an annotation's value, or the hash inside its stored form `#pic|…`."""
     text = value.strip()
     if match := _KEPT.fullmatch(text):
         return match["hash"]
@@ -47,7 +47,7 @@ def content(value: str) -> str:
 
 
 def kept(controller: Controller, row: AnnotationRow, value: str) -> str:
-    """Return what a snapshot keeps of a value."""
+    """Return the form `#pic|CHECK|HASH|…` that a snapshot stores in place of a value."""
     found = summary(controller, row, value)
     # Nobody approves a harmless snippet, and a hash would let a reader test guesses at its secrets.
     is_harmless = found.check in (SnippetCheck.NOTHING, SnippetCheck.REQUEST)
@@ -58,7 +58,7 @@ def kept(controller: Controller, row: AnnotationRow, value: str) -> str:
 
 
 def summary(controller: Controller, row: AnnotationRow, value: str) -> Summary:
-    """Return what a value does, also from what a snapshot keeps of it."""
+    """Return what an annotation checks about visitors, from its value or its stored form."""
     text = value.strip()
     match = _KEPT.fullmatch(text)
     if match and match["check"] in _possible(row):
@@ -85,15 +85,13 @@ def summary(controller: Controller, row: AnnotationRow, value: str) -> Summary:
 def protects(controller: Controller, row: AnnotationRow, value: str) -> bool:
     """Say whether a snippet or a route's conditions may keep visitors out."""
     check = summary(controller, row, value).check
-    return (
-        check is not SnippetCheck.NOTHING
-        if row.topic is Topic.SNIPPET
-        else check is SnippetCheck.ADDRESS
-    )
+    if row.topic is Topic.SNIPPET:
+        return check is not SnippetCheck.NOTHING
+    return check is SnippetCheck.ADDRESS
 
 
 def _possible(row: AnnotationRow) -> tuple[SnippetCheck, ...]:
-    """Return what the values of an annotation can check. A summary that says more is forged."""
+    """Return the checks that an annotation can make. A stored form with another one is forged."""
     if not row.listed:
         return (SnippetCheck.UNLISTED, SnippetCheck.UNKNOWN)
     if row.topic is Topic.ALLOWED:
@@ -111,7 +109,7 @@ def _parts(text: str) -> list[str]:
 
 
 def _ranges(parts: Iterable[str]) -> tuple[str, ...]:
-    """Return what stands for addresses; nothing if a part is something else, such as a file."""
+    """Return the coarse ranges of some addresses; empty if a part is no address, such as a file."""
     return coarse_ranges(filter(None, parts))
 
 

@@ -6,6 +6,7 @@ import pytest
 
 from pic.model.proxies import FilterKind
 from pic.planning.sources.foreign import filters, peers, reading
+from pic.planning.sources.foreign.values import content
 
 N = "nginx.ingress.kubernetes.io/"
 T = "traefik.ingress.kubernetes.io/"
@@ -84,8 +85,8 @@ def test_the_filters_that_a_proxy_makes_of_annotations(proxy, annotations, kinds
     assert [it.kind for it in found] == kinds
     assert filters.of(kept(annotations), named(proxy)) == found
     for it in found:
-        assert it.content == filters.content_of(it.name, f" {annotations[it.name]}\n")
-        assert it.content != filters.content_of(it.name, "another value")
+        assert it.content == content(f" {annotations[it.name]}\n")
+        assert it.content != content("another value")
 
 
 @pytest.mark.parametrize(
