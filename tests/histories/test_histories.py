@@ -35,7 +35,7 @@ def test_the_sample_notices_a_guard_that_lacks_a_verdict(verdict, monkeypatch):
 
     def without_verdict(guard):
         decision = decide(guard)
-        return replace(decision, waiting=[it for it in decision.waiting if it.verdict != verdict])
+        return replace(decision, held=[it for it in decision.held if it.verdict != verdict])
 
     monkeypatch.setattr(_Guard, "decide", without_verdict)
 

@@ -15,7 +15,7 @@ from pic.core.json_values import Raw, mapping, text
 from pic.model.access import NO_ACCESS
 from pic.model.register import AWAITED, Register, RegisterStatus, bucket_of
 from pic.model.writes import NO_WRITES
-from pic.planning.ownership.next_register import Entry
+from pic.planning.ownership.other_stacks import Entry
 from pic.run.run_context import RunContext
 from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.snapshot import failures, register

@@ -1,8 +1,16 @@
-"""Judges a plan: holds single changes for an approval, or refuses the run.
+"""Judges the desired state: holds single changes for an approval, or refuses the whole run.
 
-`judge` has the steps in their order. `verdicts` finds the changes of `subjects`, which are hosts
-and DNS records, that need an approval. `digests` names each, and `approvals` says which of them
-pass. `holding` declares the others as they are, `hold_marks` keeps them held, and `closings` adds
-the blocks and first logins. `refusals` stops a whole run, of which `refused_run` leaves only the
-closings. `register_room` leaves out what the register could not remember.
+Begin with `judge`, which has the steps in their order:
+
+- `subjects` puts together the register entry, the live form and the planned form of each host and
+  DNS record.
+- `verdicts` finds the changes that need an approval, with `widened_hosts`, `removals` and
+  `server_names`.
+- `digests` gives each such change a digest, and `approvals` says which of them the user has
+  approved.
+- `holds` undoes the other changes, and `hold_marks` keeps them held in later runs.
+- `added_protection` still deploys new blocks and first logins.
+
+`refusals` stops a whole run, and `refused_run` reduces such a run to its added protection.
+`register_capacity` leaves out the hosts that do not fit into the register.
 """

@@ -1,9 +1,9 @@
-"""Brings a block or a first login to each live host that a run otherwise keeps as it is.
+"""Adds a block or a first login to each live host that a run otherwise keeps as it is.
 
-The sources of such a host may no longer count, for example because `pic:hostPolicy` has forgotten
-the host. They can still close it, and so can the Gateways that it was published through. No source
-of another namespace can. Behind a proxy, pic may not know the owner after a rebuild. Then a source
-that names the same proxy can close the host, since it could also adopt it.
+The sources of such a host may no longer count, for example because `pic:hostPolicy` has dropped the
+host. They can still protect it, and so can the Gateways that it was published through. No source of
+another namespace can. Behind a proxy, pic may not know the owner in a rebuilt cluster. Then a
+source that names the same proxy can protect the host, since it could also adopt it.
 """
 
 from collections import defaultdict
@@ -27,77 +27,85 @@ from pic.planning.sources import annotations, locks, selection
 
 
 def add(
-    draft: PlanBuilder,
+    builder: PlanBuilder,
     request: PlanRequest,
     hosts: HostSubjects,
     asked: Mapping[str, Resource],
     desired: Desired,
 ) -> None:
-    """Close the kept hosts of a draft as far as their sources and Gateways ask for it.
+    """Give each unchanged host the block and the login that its sources and Gateways ask for.
 
     Args:
-        draft: What the run declares.
+        builder: What the run declares. It is changed in place.
         request: What the plan is made for.
         hosts: The hosts of the plan.
         asked: The resources that were planned from the sources that count, by host.
         desired: Has the hosts that each source was refused.
     """
-    owners = _Owners(request, desired)
-    for kept in [it for it in draft.resources.values() if it.held and not it.port]:
+    protectors = _Protectors(request, desired)
+    for kept in [it for it in builder.resources.values() if it.held and not it.port]:
         host = hosts.live(kept.host)
-        if host is None or host.live is None or host.id in draft.withheld:
+        if host is None or host.live is None or host.id in builder.withheld:
             continue
         # Planning has given a claimed host what its sources ask for, or has said why it cannot.
         is_claimed = host.id in asked and not host.is_moved_by(asked[host.id])
-        sources = [] if is_claimed else owners.sources(host)
-        for source in (*owners.gateways(host), *sources):
-            wish = _wish(source, host, request, falls_back=not is_claimed)
-            draft.resources[host.id] = closed(draft.resources[host.id], host.live, wish)
+        sources = [] if is_claimed else protectors.sources(host)
+        for source in (*protectors.gateways(host), *sources):
+            requested = _requested_protection(source, host, request, falls_back=not is_claimed)
+            builder.resources[host.id] = with_protection(
+                builder.resources[host.id], host.live, requested
+            )
 
 
-def closed(kept: Resource, live: LiveResource, wish: AccessPolicy) -> Resource:
-    """Return a resource with the block of a policy, and with its login if it has none."""
-    has, policy = weakening.after(kept, live), kept.spec.policy
-    if wish.blocked:
+def with_protection(kept: Resource, live: LiveResource, requested: AccessPolicy) -> Resource:
+    """Return a resource with the requested block, and the requested login if it has no login."""
+    in_force, policy = weakening.after(kept, live), kept.spec.policy
+    if requested.blocked:
         policy = replace(policy, blocked=True)
     # Under a shared policy, pic can only block.
-    if wish.has_login and not has.has_login and not has.shared:
-        policy = policy.taking(wish, LOGINS & wish.managed)
+    if requested.has_login and not in_force.has_login and not in_force.shared:
+        policy = policy.taking(requested, LOGINS & requested.managed)
         # A rule that skips the login would need an approval if it came after the login.
-        with_rules = policy.taking(wish, [Part.RULES])
-        if wish.rules and not widenings(has, with_rules.over(has)):
+        with_rules = policy.taking(requested, [Part.RULES])
+        if requested.rules and not widenings(in_force, with_rules.over(in_force)):
             policy = with_rules
     if policy == kept.spec.policy:
         return kept
     return replace(kept, spec=kept.spec.with_policy(policy))
 
 
-def _wish(
+def _requested_protection(
     source: Ingress, host: HostSubject, request: PlanRequest, *, falls_back: bool
 ) -> AccessPolicy:
-    """Return the block and the login of a source.
+    """Return the block and the login that the annotations of a source ask for.
 
     Args:
-        source: A source or a Gateway.
-        host: The host that it closes.
+        source: An Ingress, a route or a Gateway.
+        host: The host to protect.
         request: What the plan is made for.
-        falls_back: Whether the login for administrators replaces one that pic cannot set.
+        falls_back: Whether the login for administrators replaces a login that pic cannot set.
     """
     options, secrets = selection.options_of(source, request.settings), request.snapshot.secrets
-    wish = AccessPolicy(blocked=options.block_access).setting(Part.SSO, options.sso)
+    requested = AccessPolicy(blocked=options.block_access).setting(Part.SSO, options.sso)
     if request.snapshot.schema.access:
         if options.access.emails:
-            wish = wish.setting(Part.EMAILS, options.access.emails)
+            requested = requested.setting(Part.EMAILS, options.access.emails)
         for lock, name in options.access.locks.items():
             if not locks.flaw(lock, name, secrets, request.settings):
-                wish = wish.setting(Part(lock), locks.stamp(lock, name, secrets, host.entry.access))
-    if falls_back and not wish.has_login and (options.unclear or access_merge.has_other(options)):
-        return replace(wish, sso=True)
-    return wish
+                requested = requested.setting(
+                    Part(lock), locks.stamp(lock, name, secrets, host.entry.access)
+                )
+    if (
+        falls_back
+        and not requested.has_login
+        and (options.unclear or access_merge.has_other(options))
+    ):
+        return replace(requested, sso=True)
+    return requested
 
 
-class _Owners:
-    """Finds the objects that may close a live host."""
+class _Protectors:
+    """Finds the sources and Gateways that may add protection to a live host."""
 
     def __init__(self, request: PlanRequest, desired: Desired) -> None:
         self._snapshot, self._settings, self._desired = request.snapshot, request.settings, desired
@@ -106,11 +114,12 @@ class _Owners:
         self._gateways = {str(it.about): it for it in heads}
 
     def sources(self, host: HostSubject) -> list[Ingress]:
-        """Return the sources that a host came from, and those of its owners that name it."""
-        naming = (it for it in self._naming.get(host.id, ()) if self._may_own(it, host))
-        return [*self._origins(host), *naming]
+        """Return the sources that a host came from, and its owners' sources that name the host."""
+        naming = (it for it in self._by_host.get(host.id, ()) if self._may_own(it, host))
+        return [*self._recorded_sources(host), *naming]
 
     def _may_own(self, source: Ingress, host: HostSubject) -> bool:
+        """Say whether a source is in an owner's namespace, or could adopt a host without owner."""
         if source.namespace in host.owners:
             return True
         if not (host.live and host.is_awaited and self._memory.is_inferred(host.id)):
@@ -145,18 +154,21 @@ class _Owners:
                 if is_listed and parent.kind == names.GATEWAY:
                     yield name
 
-    def _origins(self, host: HostSubject) -> Iterator[Ingress]:
+    def _recorded_sources(self, host: HostSubject) -> Iterator[Ingress]:
+        """Yield the sources that the live object of a host names as its owners, if they exist."""
         for owner in host.live.sources if host.live else ():
             if source := self._sources.get(owner.about.key):
                 yield source
 
     @cached_property
     def _sources(self) -> Mapping[Key, Ingress]:
+        """All Ingresses and routes, even those that are no sources, by key and the oldest first."""
         every = (*self._snapshot.ingresses, *self._snapshot.unchosen)
         return {it.key: it for it in sorted(every, key=lambda it: it.age)}
 
     @cached_property
-    def _naming(self) -> Mapping[str, list[Ingress]]:
+    def _by_host(self) -> Mapping[str, list[Ingress]]:
+        """The sources that name each host or were refused that host, by host."""
         found, refused = defaultdict(list), by_source(self._desired.refused_hosts)
         for key, source in self._sources.items():
             named = set(refused.get(key, ()))

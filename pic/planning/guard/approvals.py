@@ -15,46 +15,46 @@ SETTING = Ref("Setting", "", "acknowledge")
 
 
 class Approvals:
-    """The digests that a run was given.
+    """The digests that a run was given in `pic:acknowledge`, and which of them are still unused.
 
     Args:
         request: What the plan is made for.
-        digests: Names the changes.
-        desired: Has the digests that planning has used.
+        digests: Computes the digest of each change.
+        desired: Has the digests that earlier steps have used, for moves and further owners.
     """
 
     def __init__(self, request: PlanRequest, digests: Digests, desired: Desired) -> None:
-        self._request, self._digests, self._handovers = request, digests, desired.handovers
+        self._request, self._digests, self._approved_moves = request, digests, desired.handovers
         self._given = set(request.settings.acknowledge.split(",")) - {""}
         joins = (it.values() for it in desired.joins.values())
         self._unused = self._given.difference(desired.handovers.values(), *joins)
 
     def of_held(self, changes: Sequence[GuardedChange]) -> list[GuardedChange]:
-        """Return the changes that are approved by their own digest, or by the one for all."""
+        """Return the changes that are approved by their own digest, or by the digest for all."""
         if not self._given:
             return []
         forms = [(self._digests.of(it), *self._digests.earlier(it)) for it in changes]
         is_all = self._use(*(digest_of_all(set(it)) for it in zip(*forms, strict=True)))
         approved = []
         for change, digests in zip(changes, forms, strict=True):
-            is_handed_over = (
+            is_approved_move = (
                 change.verdict is Verdict.MOVED
-                and change.subject.id in self._handovers
+                and change.subject.id in self._approved_moves
                 and not change.foreign_locks
             )
-            if self._use(*digests) or is_all or is_handed_over:
+            if self._use(*digests) or is_all or is_approved_move:
                 approved.append(change)
         return approved
 
-    def of_offers(self, offers: Sequence[GuardedChange]) -> list[GuardedChange]:
-        """Return the accepted warnings about shared hosts. The digest for all has none of them."""
+    def of_warnings(self, warnings: Sequence[GuardedChange]) -> list[GuardedChange]:
+        """Return the warnings about shared hosts that are approved, each by its own digest."""
         digests = self._digests
-        return [it for it in offers if self._use(digests.of(it), digests.earlier_offer(it))]
+        return [it for it in warnings if self._use(digests.of(it), digests.earlier_warning(it))]
 
     def of_first_release(
         self, changes: Sequence[GuardedChange], desired: Desired
     ) -> list[GuardedChange]:
-        """Return what a digest of the first release approves, which named a whole run."""
+        """Return the changes approved by a digest of the first release, which covered a run."""
         if not self._unused:
             return []
         run = self._changes(Plan(desired.resources, desired.records))
@@ -84,9 +84,10 @@ class Approvals:
             notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, SETTING, message))
 
     def _use(self, *digests: str) -> bool:
-        """Say whether the run was given one of some digests, which then counts as used."""
+        """Say whether the run was given any of the digests, and mark those as used."""
         self._unused.difference_update(digests)
         return not self._given.isdisjoint(digests)
 
     def _changes(self, plan: Plan) -> Changes:
+        """Return what a plan would change, which has the digests of the whole run."""
         return between(self._request.snapshot, plan, self._request.stack, self._request.memory)

@@ -67,10 +67,10 @@ class Digests:
             digest_of(*subject, *(change.earlier or change.token), entry.serial, entry.since),
         )
 
-    def earlier_offer(self, offer: GuardedChange) -> str:
+    def earlier_warning(self, warning: GuardedChange) -> str:
         """Return the digest that release 0.2 gave the warning about a shared host."""
-        exposed_routes = offer.difference[1].split(", ")
-        return digest_of(*self._stack, offer.subject.id, offer.verdict, *exposed_routes)
+        exposed_routes = warning.difference[1].split(", ")
+        return digest_of(*self._stack, warning.subject.id, warning.verdict, *exposed_routes)
 
     def _entry(self, subject: Subject) -> Entry:
         """Return the register entry whose serial and time go into the digests of a subject."""

@@ -1,9 +1,8 @@
-"""Judges a plan: what needs an acknowledgement is held, and all the rest goes through.
+"""Turns the desired state into the plan: holds what needs an approval, and lets the rest pass.
 
-A verdict is about one subject: a host or a DNS record. `holding` says what becomes of a host
-meanwhile, and a record stays as it is. What its own namespace gives up goes as if no other one
-claimed it: a claim that waits changes nothing. So one held subject stops no other, and a run that
-holds something still does the rest.
+Each verdict is about one subject: a host or a DNS record. So one held change stops no other.
+`holds` says what a run declares in the meantime. If a namespace gives up a subject that another
+namespace asks for, the subject is removed as if nobody asked: a held claim changes nothing.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -44,28 +43,32 @@ _WITHHELD = ". pic cannot keep the old protection, so the host is {} until you a
 
 
 def judge(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Plan:
-    """Return the plan: the desired state without the changes that wait, and the next register."""
+    """Return the plan: the desired state without the held changes, and with the next register."""
     guard = _Guard(request, desired, notices)
     decision = guard.decide()
-    draft = guard.declare(decision)
-    register = guard.remember(decision, draft)
-    return guard.report(decision, draft, register)
+    builder = guard.declare(decision)
+    register = guard.remember(decision, builder)
+    return guard.report(decision, builder, register)
 
 
 @frozen
 class _Decision:
-    """Which changes of a plan pass, and which wait.
+    """Which of the changes that need an approval have one, and which are held.
 
     Attributes:
-        passing: The changes that a digest of this run approves.
-        offers: The warnings about shared hosts, which have a digest and hold nothing.
+        of_hosts: What the limits say about the hosts.
+        of_records: The same for the DNS records.
+        approved: The changes that a digest of this run approves.
+        held: The changes without such a digest.
+        warnings: The routes that a host exposes at its proxy already. They hold nothing, but have a
+            digest that ends the warning.
     """
 
     of_hosts: Verdicts
     of_records: Verdicts
-    passing: Sequence[GuardedChange]
-    waiting: Sequence[GuardedChange]
-    offers: Sequence[GuardedChange]
+    approved: Sequence[GuardedChange]
+    held: Sequence[GuardedChange]
+    warnings: Sequence[GuardedChange]
 
 
 class _Guard:
@@ -75,8 +78,8 @@ class _Guard:
         self._request, self._desired, self._notices = request, desired, notices
         self._inventory = Inventory(request.snapshot.live, request.memory)
         self._asked = {resource.host: resource for resource in desired.resources}
-        unmoved = _unmoved(desired, self._asked, self._inventory, notices)
-        # A host keeps its old way while the new one cannot be planned.
+        unmoved = _failed_moves(desired, self._asked, self._inventory, notices)
+        # A host that changes its Gateway stays as it is while the new resource cannot be planned.
         for host in sorted(desired.rerouted - self._asked.keys()):
             if lives := self._inventory.ours_for(host):
                 unmoved[host] = live_form(lives[0])
@@ -88,95 +91,109 @@ class _Guard:
         self._approvals = Approvals(request, self._digests, desired)
 
     def decide(self) -> _Decision:
-        """Find what needs an approval, and which of it the digests of this run approve."""
+        """Return the changes that need an approval, divided into approved and held ones."""
         of_hosts, of_records = self._verdicts()
         shared = self._sharing.changes if self._sharing else []
-        offers = self._sharing.offers if self._sharing else []
+        warnings = self._sharing.offers if self._sharing else []
         found = [*of_hosts.changes, *of_records.changes, *shared]
-        passing = self._approvals.of_held(found) + self._approvals.of_offers(offers)
+        approved = self._approvals.of_held(found) + self._approvals.of_warnings(warnings)
         if not (of_hosts.nothing_survives or of_records.nothing_survives):
-            passing += self._approvals.of_first_release(found, self._desired)
-        if moved := ids_of(it for it in passing if it.vacates):
-            # What may move is not removed, so it does not count against the other removals.
+            approved += self._approvals.of_first_release(found, self._desired)
+        if moved := ids_of(it for it in approved if it.vacates):
+            # An approved move is no removal, so it must not count against the other removals.
             of_hosts, of_records = self._verdicts(moved)
             found = [*of_hosts.changes, *of_records.changes, *shared]
-        approved = {self._digests.of(it) for it in passing}
-        waiting = [it for it in found if self._digests.of(it) not in approved]
-        return _Decision(of_hosts, of_records, passing, waiting, offers)
+        digests = {self._digests.of(it) for it in approved}
+        held = [it for it in found if self._digests.of(it) not in digests]
+        return _Decision(of_hosts, of_records, approved, held, warnings)
 
     def _verdicts(self, moved: Collection[str] = ()) -> tuple[Verdicts, Verdicts]:
+        """Return the verdicts on hosts and on records, given those whose move is approved."""
         return (
             Verdicts(self._request, self._hosts, self._desired, moved),
             Verdicts(self._request, self._records, self._desired, moved),
         )
 
     def declare(self, decision: _Decision) -> PlanBuilder:
-        """Leave out what waits. Whatever keeps a host as it is, what closes it still arrives."""
+        """Return what the run declares: no held change, but every new block and first login."""
         request, hosts, notices = self._request, self._hosts, self._notices
-        draft = PlanBuilder(dict(hosts.planned), dict(self._records.planned))
-        draft.hold(decision.waiting)
+        builder = PlanBuilder(dict(hosts.planned), dict(self._records.planned))
+        builder.hold(decision.held)
         if request.closes_only:
-            refused_run.restrict(draft, request, hosts, self._desired)
-        added_protection.add(draft, request, hosts, self._asked, self._desired)
-        draft.block_unfinished_moves(hosts, notices)
+            refused_run.restrict(builder, request, hosts, self._desired)
+        added_protection.add(builder, request, hosts, self._asked, self._desired)
+        builder.block_unfinished_moves(hosts, notices)
         if self._sharing:
-            self._sharing.settle(draft, decision.passing)
-        resources = {host: _with_unmanaged(it, hosts) for host, it in draft.resources.items()}
-        return replace(draft, resources=widened_hosts.expressed(request, resources, notices))
+            self._sharing.settle(builder, decision.approved)
+        resources = {host: _with_unmanaged(it, hosts) for host, it in builder.resources.items()}
+        return replace(builder, resources=widened_hosts.expressed(request, resources, notices))
 
-    def remember(self, decision: _Decision, draft: PlanBuilder) -> Register | None:
-        """Return the next register."""
+    def remember(self, decision: _Decision, builder: PlanBuilder) -> Register | None:
+        """Return the register that the run writes; None if the run may not write one."""
         request, hosts, of_hosts = self._request, self._hosts, decision.of_hosts
-        approved = ids_of(it for it in decision.passing if it.verdict in REMOVALS)
+        snapshot = request.snapshot
+        members = snapshot.published.members if snapshot.published else None
+        approved = ids_of(it for it in decision.approved if it.verdict in REMOVALS)
         reasons = {
-            **dict.fromkeys(hosts.collected(draft.resources), GoneBy.KUBERNETES),
+            **dict.fromkeys(hosts.collected(builder.resources), GoneBy.KUBERNETES),
             **{it.id: GoneBy.OWNER for it in of_hosts.gone if of_hosts.is_free(it)},
             **{it.id: GoneBy.OWNER for it in decision.of_records.gone if self._records.yields(it)},
             **dict.fromkeys(approved, GoneBy.ACKNOWLEDGED),
         }
-        yielded = [it.id for it in of_hosts.gone if hosts.yields(it)]
-        memory = request.memory.continuing(draft.resources.keys() | draft.withheld.keys(), yielded)
-        shown, used = ids_of([*decision.waiting, *decision.offers]), self._used(decision)
-        registrar = replace(
-            _registrar(replace(request, memory=memory), self._inventory, shown, used),
+        lost = [it.id for it in of_hosts.gone if hosts.yields(it)]
+        memory = request.memory.for_next_register(
+            builder.resources.keys() | builder.withheld.keys(), lost
+        )
+        return RegisterBuilder(
+            memory,
+            self._inventory,
+            request.settings,
+            snapshot.cluster_id,
+            serials=snapshot.state.serials if snapshot.state else {},
+            held=ids_of([*decision.held, *decision.warnings]),
+            approved=self._approved_ids(decision),
+            keeps_hosts=snapshot.silent is not None,
+            keeps_records=snapshot.unanswered is not None,
+            keeps_protection=not snapshot.schema.protection,
+            pihole="" if snapshot.records is None else request.settings.pihole_url,
+            role_ids={role.name: role.id for role in members.roles} if members else {},
             moved_from=self._desired.moved_from,
             gateways=self._desired.gateways,
             joins=self._desired.joins,
-            withheld=draft.withheld,
-            untouched=draft.untouched,
-            leaving=hosts.leaving(draft.resources),
-            marks=hold_marks.after(request, decision.waiting, draft, hosts, self._records),
-            default_logins=widened_hosts.default_logins(request, hosts.planned, draft.resources),
-        )
-        return registrar.register(draft.resources, draft.records, reasons)
+            withheld=builder.withheld,
+            untouched=builder.untouched,
+            leaving=hosts.leaving(builder.resources),
+            marks=hold_marks.after(request, decision.held, builder, hosts, self._records),
+            default_logins=widened_hosts.default_logins(request, hosts.planned, builder.resources),
+        ).register(builder.resources, builder.records, reasons)
 
-    def _used(self, decision: _Decision) -> set[str]:
-        """Return the subjects of which this run uses a digest."""
-        return ids_of(decision.passing) | self._desired.joins.keys()
+    def _approved_ids(self, decision: _Decision) -> set[str]:
+        """Return the ids of the hosts and records for which this run uses up a digest."""
+        return ids_of(decision.approved) | self._desired.joins.keys()
 
-    def report(self, decision: _Decision, draft: PlanBuilder, register: Register | None) -> Plan:
-        """Add the notices, and return the judged plan."""
-        request, notices, resources = self._request, self._notices, draft.resources
-        # A used digest raises the serial, which the other digests of its subject name.
-        digests = self._digests.after(register, self._used(decision))
-        waiting = [_with_fate(it, draft.withheld, resources) for it in decision.waiting]
-        waiting = [_with_absence(it, draft) for it in waiting]
-        for change in waiting:
+    def report(self, decision: _Decision, builder: PlanBuilder, register: Register | None) -> Plan:
+        """Log a notice for each held change, and return the judged plan."""
+        request, notices, resources = self._request, self._notices, builder.resources
+        # An approval raises the subject's serial, and so changes its other digests.
+        digests = self._digests.after(register, self._approved_ids(decision))
+        held = [_with_withheld_note(it, builder.withheld, resources) for it in decision.held]
+        held = [_with_offline_note(it, builder) for it in held]
+        for change in held:
             notices.put(_notice(change))
         widened_hosts.report_opened(request, decision.of_hosts.opened, resources, notices)
         if self._sharing:
             self._sharing.warn(resources, digests)
-        held, planned = [_held(it, digests.of(it)) for it in waiting], self._hosts.planned
+        reported, planned = [_as_held(it, digests.of(it)) for it in held], self._hosts.planned
         judged = Plan(
             resources=tuple(resources[host] for host in sorted(resources)),
-            records=tuple(draft.records[name] for name in sorted(draft.records)),
-            held=tuple(sorted(held, key=lambda it: (it.host, it.verdict))),
+            records=tuple(builder.records[name] for name in sorted(builder.records)),
+            held=tuple(sorted(reported, key=lambda it: (it.host, it.verdict))),
             register=register,
             no_host_survives=decision.of_hosts.nothing_survives and not request.closes_only,
             no_record_survives=decision.of_records.nothing_survives and not request.closes_only,
-            next_change=_next_change(request, waiting),
-            asked={it: planned[it].spec.access for it in planned.keys() & ids_of(waiting)},
-            held_earlier=tuple(_held(it, old) for it in waiting for old in digests.earlier(it)),
+            next_change=_next_change(request, held),
+            asked={it: planned[it].spec.access for it in planned.keys() & ids_of(held)},
+            held_earlier=tuple(_as_held(it, old) for it in held for old in digests.earlier(it)),
         )
         self._approvals.report_unused(judged, notices)
         return judged
@@ -185,6 +202,7 @@ class _Guard:
 def _sharing(
     request: PlanRequest, hosts: HostSubjects, desired: Desired, notices: NoticeLog
 ) -> "SharedHostGuard | None":
+    """Return the guard for hosts that lead to a proxy; None if the stack has no such hosts."""
     # The settings may just have lost the proxy that a host still leads to.
     had_proxies = any(it.proxy or it.tenants for it in hosts.entries)
     if not (request.settings.has_proxies or had_proxies):
@@ -194,7 +212,8 @@ def _sharing(
     return SharedHostGuard(request, hosts, desired, notices)
 
 
-def _held(change: GuardedChange, digest: str) -> Held:
+def _as_held(change: GuardedChange, digest: str) -> Held:
+    """Return a held change in the form that the plan and the reports have."""
     name, namespace = change.subject.id, change.subject.entry.namespace
     return Held(
         name,
@@ -209,20 +228,20 @@ def _held(change: GuardedChange, digest: str) -> Held:
     )
 
 
-def _with_fate(
+def _with_withheld_note(
     change: GuardedChange, withheld: Collection[str], declared: Collection[str]
 ) -> GuardedChange:
-    """Return a change that says so if its host is withheld."""
+    """Return a held change, with a note if its host is blocked or unpublished in the meantime."""
     if change.subject.id not in withheld or change.verdict is Verdict.SHARED:
         return change
     fate = "blocked" if change.subject.id in declared else "not published"
     return replace(change, reason=change.reason + _WITHHELD.format(fate), is_withheld=True)
 
 
-def _with_absence(change: GuardedChange, draft: PlanBuilder) -> GuardedChange:
-    """Return a move that says so if neither namespace has the host or the record meanwhile."""
+def _with_offline_note(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
+    """Return a held change, with a note if it is a move that leaves the subject to nobody."""
     subject = change.subject
-    if not change.vacates or subject.id in draft.resources or subject.id in draft.records:
+    if not change.vacates or subject.id in builder.resources or subject.id in builder.records:
         return change
     fate = "is not published"
     if isinstance(subject.live, LiveResource) and subject.live.pangolin_id:
@@ -234,7 +253,7 @@ def _with_absence(change: GuardedChange, draft: PlanBuilder) -> GuardedChange:
 
 
 def _with_unmanaged(resource: Resource, hosts: HostSubjects) -> Resource:
-    """Return a resource with the protection of others that it keeps."""
+    """Return a resource, noting the protection that others have set in Pangolin and that stays."""
     live = hosts.current(resource)
     if live is None or not weakening.keeps(resource, live):
         return resource
@@ -246,18 +265,21 @@ def _with_unmanaged(resource: Resource, hosts: HostSubjects) -> Resource:
     return resource if others is OPEN else replace(resource, unmanaged=others)
 
 
-def _unmoved(
+def _failed_moves(
     desired: Desired,
     resources: Mapping[str, Resource],
     inventory: Inventory,
     notices: NoticeLog,
 ) -> dict[str, Resource]:
-    """Return the hosts that stay as they are, since their new namespace cannot expose them."""
-    taken, staying = desired.handovers, {}
-    for host in sorted(taken.keys() - resources.keys()):
+    """Return the live form of each host with an approved move that the new namespace cannot expose.
+
+    Each such host gets a notice.
+    """
+    digests, staying = desired.handovers, {}
+    for host in sorted(digests.keys() - resources.keys()):
         why = desired.obstacles.get(host, NO_STOP).message
         message = (
-            f"{taken[host]} does not move {host}, because the new namespace cannot expose the"
+            f"{digests[host]} does not move {host}, because the new namespace cannot expose the"
             f" host: {why}"
         )
         notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, SETTING, message))
@@ -266,31 +288,11 @@ def _unmoved(
     return staying
 
 
-def _registrar(
-    request: PlanRequest, inventory: Inventory, waiting: Collection[str], used: Collection[str]
-) -> RegisterBuilder:
-    state, published = request.snapshot.state, request.snapshot.published
-    members = published.members if published else None
-    return RegisterBuilder(
-        request.memory,
-        inventory,
-        request.settings,
-        request.snapshot.cluster_id,
-        state.serials if state else {},
-        waiting,
-        used,
-        keeps_hosts=request.snapshot.silent is not None,
-        keeps_records=request.snapshot.unanswered is not None,
-        keeps_protection=not request.snapshot.schema.protection,
-        pihole="" if request.snapshot.records is None else request.settings.pihole_url,
-        role_ids={role.name: role.id for role in members.roles} if members else {},
-    )
-
-
 def _notice(change: GuardedChange) -> Notice:
+    """Return the notice that tells the owner of a source about a held change."""
     name, old = change.subject.id, change.difference[0]
     message = (
-        f"{name} {_kept(change)} {old}: {change.reason}. The change is held until you approve it"
+        f"{name} {_verb(change)} {old}: {change.reason}. The change is held until you approve it"
     )
     if change.is_withheld:
         message = f"the change to {name} is held: {change.reason}"
@@ -298,7 +300,8 @@ def _notice(change: GuardedChange) -> Notice:
     return Notice(reason, change.subject.about, message, name)
 
 
-def _kept(change: GuardedChange) -> str:
+def _verb(change: GuardedChange) -> str:
+    """Return the words between the subject and its old value in the notice of a held change."""
     if change.verdict is Verdict.WEAKENED:
         return "keeps its"
     if change.verdict in (Verdict.SHADOWING, Verdict.SHARED):
@@ -306,23 +309,26 @@ def _kept(change: GuardedChange) -> str:
     if change.vacates or change.subject.live is None:
         return "is reserved for"
     is_address = isinstance(change.subject, RecordSubject) and change.verdict is not Verdict.MOVED
-    return "stays at" if is_address or change.verdict is Verdict.RETARGETED else "stays in"
+    if is_address or change.verdict is Verdict.RETARGETED:
+        return "stays at"
+    return "stays in"
 
 
-def _next_change(request: PlanRequest, waiting: Sequence[GuardedChange]) -> str:
-    """Return when time alone lets something through that waits now; empty for never."""
-    moments = list(_moments(request, waiting))
+def _next_change(request: PlanRequest, held: Sequence[GuardedChange]) -> str:
+    """Return the first time at which a held change may pass without approval; empty for never."""
+    moments = list(_release_times(request, held))
     return timestamp(min(moments)) if moments else ""
 
 
-def _moments(request: PlanRequest, waiting: Sequence[GuardedChange]) -> Iterator[datetime]:
+def _release_times(request: PlanRequest, held: Sequence[GuardedChange]) -> Iterator[datetime]:
+    """Yield when each reservation ends, and each removal leaves the window, that holds a change."""
     memory = request.memory
     hosts, records = memory.register.hosts, memory.register.records
-    for name in ids_of(it for it in waiting if it.verdict is Verdict.MOVED):
+    for name in ids_of(it for it in held if it.verdict is Verdict.MOVED):
         entry = memory.entry(name) or memory.last_record(name)
         if entry and entry.gone:
             yield moment(entry.gone) + memory.limits.move_after
-    if any(it.verdict is Verdict.REMOVED for it in waiting):
+    if any(it.verdict is Verdict.REMOVED for it in held):
         for entry in (
             *removals.counted(hosts.values(), memory),
             *removals.counted(records.values(), memory),

@@ -1,4 +1,4 @@
-"""Reduces a run that is refused for removing everything to what closes a host."""
+"""Reduces a run that is refused for removing everything to its new blocks and first logins."""
 
 from dataclasses import replace
 
@@ -14,48 +14,51 @@ from pic.planning.ownership.memory import PlanRequest
 
 
 def restrict(
-    draft: PlanBuilder, request: PlanRequest, hosts: HostSubjects, desired: Desired
+    builder: PlanBuilder, request: PlanRequest, hosts: HostSubjects, desired: Desired
 ) -> None:
-    """Keep each live host and record as it is, but for blocks and first logins. Create nothing."""
-    changing, register = _changing(draft, request), request.memory.register
-    for name in {*draft.resources, *draft.withheld, *register.hosts, *hosts.live_ids} - {""}:
+    """Keep each live host and record as it is, except for blocks and first logins. Create none."""
+    changed, register = _changed_hosts(builder, request), request.memory.register
+    for name in {*builder.resources, *builder.withheld, *register.hosts, *hosts.live_ids} - {""}:
         host = hosts.live(name)
         if host is None:
-            draft.put(name, Hold(None))
-            draft.untouched.add(name)
+            builder.put(name, Hold(None))
+            builder.untouched.add(name)
         elif host.live and (host.namespace, name) in desired.closed_ports:
             # Pangolin has no block for a port, and a refused run deletes nothing.
             port = live_form(host.live)
-            draft.put(name, Hold(replace(port, spec=replace(port.spec, enabled=False))))
-        elif name in changing:
-            draft.put(name, _kept(host, draft))
-            if name in draft.resources:
-                # To give a renamed host its name back would publish it there.
-                draft.resources[name] = replace(draft.resources[name], keeps_rename=True)
-    draft.records = _live_records(draft, request)
-    draft.untouched.update(register.records)
+            builder.put(name, Hold(replace(port, spec=replace(port.spec, enabled=False))))
+        elif name in changed:
+            builder.put(name, _only_protected(host, builder))
+            if name in builder.resources:
+                # To undo a rename that someone made in Pangolin would publish the old name.
+                builder.resources[name] = replace(builder.resources[name], keeps_rename=True)
+    builder.records = _live_records(builder, request)
+    builder.untouched.update(register.records)
 
 
-def _changing(draft: PlanBuilder, request: PlanRequest) -> frozenset[str]:
-    plan, has_owners = Plan(tuple(draft.resources.values())), request.settings.owner_references
+def _changed_hosts(builder: PlanBuilder, request: PlanRequest) -> frozenset[str]:
+    """Return the hosts that the run would create, change or remove if it were not refused."""
+    plan, has_owners = Plan(tuple(builder.resources.values())), request.settings.owner_references
     changes = between(
         request.snapshot, plan, request.stack, request.memory, owner_references=has_owners
     )
     return changes.names
 
 
-def _kept(host: HostSubject, draft: PlanBuilder) -> Hold:
-    kept, planned = as_it_is(host), draft.resources.get(host.id)
+def _only_protected(host: HostSubject, builder: PlanBuilder) -> Hold:
+    """Return a live host as it is, with only the block and the first login that were planned."""
+    kept, planned = as_it_is(host), builder.resources.get(host.id)
     if kept.resource is None or kept.withheld or host.live is None:
         return kept
     if planned is None or host.is_moved_by(planned):
         return kept
-    resource = added_protection.closed(kept.resource, host.live, planned.spec.policy)
-    if withheld := draft.withheld.get(host.id):
+    resource = added_protection.with_protection(kept.resource, host.live, planned.spec.policy)
+    if withheld := builder.withheld.get(host.id):
         return Hold(resource, replace(withheld, resource=resource))
     return Hold(resource)
 
 
-def _live_records(draft: PlanBuilder, request: PlanRequest) -> dict[str, Record]:
-    live = change_reasons.counted(request.snapshot.records or (), draft.records)
+def _live_records(builder: PlanBuilder, request: PlanRequest) -> dict[str, Record]:
+    """Return this stack's live DNS records, each declared as it is, by id."""
+    live = change_reasons.counted(request.snapshot.records or (), builder.records)
     return {record_id(it): Record(it.host, it.ip, (), held=True) for it in live}

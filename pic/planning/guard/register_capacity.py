@@ -1,6 +1,7 @@
-"""Holds what the register has no room for, so that no write of a bucket fails for its size.
+"""Leaves out the changes that do not fit into the register, so that no write fails for its size.
 
-A host that pic cannot remember would have no guard, so it waits. What the register has stays in it.
+Each bucket of the register is a ConfigMap, which holds at most 1 MiB. A host that pic cannot
+remember would have no guard, so it is not published. Entries that the register has stay in it.
 """
 
 from collections import Counter
@@ -21,8 +22,8 @@ from pic.planning.ownership.next_register import RegisterBuilder
 from pic.planning.problems import Problem
 
 Entry = HostEntry | RecordEntry
-# An entry as it would be, and as it stays if there is no room.
-Change = tuple[Entry, Entry | None]
+# A new entry, and the old one that stays if the new one does not fit.
+EntryChange = tuple[Entry, Entry | None]
 # In bytes. Only namespaces with a small share of a bucket may fill it beyond _SHARED.
 _FULL, _SHARED, _SMALL_SHARE = 1_000_000, 900_000, 32_000
 # What an entry may gain without waiting: a login, a block, and when and why it went.
@@ -31,27 +32,32 @@ _LONGEST_PLAIN = 1_500  # an entry with the longest names, and without access
 
 
 def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desired:
-    """Return a desired state whose hosts and records fit into the register."""
+    """Return the desired state without the changes that do not fit into the register."""
     if not _may_be_full(request, desired):
         return desired
     memory = request.memory
     inventory = Inventory(request.snapshot.live, memory)
     resources = {it.host: it for it in desired.resources}
     records = {record_id(it): it for it in desired.records}
-    registrar = RegisterBuilder(
-        memory, inventory, request.settings, request.snapshot.cluster_id, {}
+    builder = RegisterBuilder(
+        memory,
+        inventory,
+        request.settings,
+        request.snapshot.cluster_id,
+        {},
+        gateways=desired.gateways,
     )
-    register = replace(registrar, gateways=desired.gateways).register(resources, records, {})
+    register = builder.register(resources, records, {})
     ingresses = {it.key: it for it in request.snapshot.ingresses}
     obstacles, refused = dict(desired.obstacles), list(desired.refused_records)
     for entries in register.by_bucket().values() if register else ():
-        for entry, old in _left_out(*_divided(request, inventory, entries, resources)):
+        for entry, old in _left_out(*_fixed_and_optional(request, inventory, entries, resources)):
             problem = Problem(Reason.REGISTER_FULL, _message(entry), entry.host, urgent=True)
             if isinstance(entry, HostEntry):
-                owners = _hold_host(resources, entry.host, old, inventory).owners
+                owners = _keep_host(resources, entry.host, old, inventory).owners
                 obstacles.setdefault(entry.host, problem.stop)
             else:
-                owners = _hold_record(records, entry.record, old).owners
+                owners = _keep_record(records, entry.record, old).owners
             for ingress in filter(None, (ingresses.get(it.about.key) for it in owners)):
                 notices.add(ingress, problem)
                 if isinstance(entry, RecordEntry):
@@ -65,22 +71,22 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
     )
 
 
-def _hold_host(
+def _keep_host(
     resources: dict[str, Resource], host: str, old: Entry | None, inventory: Inventory
 ) -> Resource:
-    """Let a host stay as it is, or absent, and return what was asked for."""
+    """Replace a host in `resources` by its live form, or drop it. Return the desired resource."""
     wanted = resources.pop(host)
     if lives := inventory.ours_for(host):
         held = live_form(lives[0])
         # A resource in Pangolin does not say whose it is.
         was = (old.namespace, old.source) if old else None
         owners = held.owners or tuple(it for it in wanted.owners if (it.namespace, it.entry) == was)
-        resources[host] = _as_protected(replace(held, owners=owners), wanted)
+        resources[host] = _with_login_and_block(replace(held, owners=owners), wanted)
     return wanted
 
 
-def _hold_record(records: dict[str, Record], name: str, old: Entry | None) -> Record:
-    """Let a record stay as it is, or absent, and return what was asked for."""
+def _keep_record(records: dict[str, Record], name: str, old: Entry | None) -> Record:
+    """Replace a record in `records` by its old form, or drop it. Return the desired record."""
     wanted = records.pop(name)
     if isinstance(old, RecordEntry) and not old.gone:
         records[name] = Record(old.host, old.ip, (), held=True)
@@ -88,7 +94,7 @@ def _hold_record(records: dict[str, Record], name: str, old: Entry | None) -> Re
 
 
 def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
-    """Say whether a bucket is worth measuring; most runs need not plan the register twice."""
+    """Say whether a bucket may be full, by an estimate that spares most runs the measuring."""
     old = request.memory.register
     hosts = Counter(map(bucket_of, {*old.hosts, *(it.host for it in desired.resources)}))
     buckets = Counter({digit: count * _LONGEST_PLAIN for digit, count in hosts.items()})
@@ -110,16 +116,16 @@ def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
     return any(size > _SHARED for size in buckets.values())
 
 
-def _divided(
+def _fixed_and_optional(
     request: PlanRequest,
     inventory: Inventory,
     entries: Sequence[Entry],
     resources: Mapping[str, Resource],
-) -> tuple[list[Entry], list[Change]]:
-    """Return the entries that the bucket gets in any case, and the changes that can wait."""
+) -> tuple[list[Entry], list[EntryChange]]:
+    """Return the entries that a bucket gets in any case, and the changes that can be left out."""
     known = request.memory.register
     fixed: list[Entry] = []
-    changes: list[Change] = []
+    changes: list[EntryChange] = []
     for entry in entries:
         old: Entry | None
         if entry.gone:
@@ -139,38 +145,44 @@ def _divided(
 
 
 def _long_parts(entry: Entry) -> tuple[object, ...]:
+    """Return the fields of an entry whose change can need more room than `_RESERVE`."""
     if isinstance(entry, RecordEntry):
         return entry.namespace, entry.source
     return entry.key, entry.source, entry.tunnel, entry.access, entry.tenants
 
 
-def _left_out(fixed: list[Entry], changes: list[Change]) -> Iterator[Change]:
-    """Yield the changes that do not fit; namespaces that need the least room come first."""
-    if not changes or _size(fixed, changes, len(changes)) <= _SHARED:
+def _left_out(fixed: list[Entry], changes: list[EntryChange]) -> Iterator[EntryChange]:
+    """Yield the changes that do not fit. Namespaces that need the least room are served first."""
+    if not changes or _bucket_size(fixed, changes, len(changes)) <= _SHARED:
         return
     shares: Counter[str] = Counter()
     for entry in (*fixed, *(new for new, _ in changes)):
-        shares[entry.namespace] += _weight(entry)
+        shares[entry.namespace] += _entry_size(entry)
 
-    def order(change: Change) -> tuple[int, str, int, str]:
+    def order(change: EntryChange) -> tuple[int, str, int, str]:
         new, old = change
-        return shares[new.namespace], new.namespace, _weight(new) - _weight(old), new.host
+        return shares[new.namespace], new.namespace, _entry_size(new) - _entry_size(old), new.host
 
     ordered = sorted(changes, key=order)
     small = sum(shares[new.namespace] <= _SMALL_SHARE for new, _ in ordered)
-    count = _fitting(fixed, ordered, range(small + 1), _FULL)
+    count = _count_fitting(fixed, ordered, range(small + 1), _FULL)
     if count == small:
-        count = _fitting(fixed, ordered, range(small, len(ordered) + 1), _SHARED)
+        count = _count_fitting(fixed, ordered, range(small, len(ordered) + 1), _SHARED)
     yield from ordered[count:]
 
 
-def _fitting(fixed: list[Entry], changes: list[Change], counts: range, limit: int) -> int:
-    """Return how many of the changes fit, by bisection; what takes no more room always does."""
+def _count_fitting(
+    fixed: list[Entry], changes: list[EntryChange], counts: range, limit: int
+) -> int:
+    """Return the highest of `counts` for which that many changes fit within `limit` bytes.
+
+    It searches by bisection. Changes that take no further room always fit.
+    """
     low, high = counts[0], counts[-1]
-    limit = max(limit, _size(fixed, changes, low))
+    limit = max(limit, _bucket_size(fixed, changes, low))
     middle = high
     while low < high:
-        if _size(fixed, changes, middle) <= limit:
+        if _bucket_size(fixed, changes, middle) <= limit:
             low = middle
         else:
             high = middle - 1
@@ -178,22 +190,27 @@ def _fitting(fixed: list[Entry], changes: list[Change], counts: range, limit: in
     return low
 
 
-def _size(fixed: list[Entry], changes: list[Change], count: int) -> int:
-    """Return the room that a bucket needs with the first so many changes."""
-    made, waiting = changes[:count], changes[count:]
-    entries = [*fixed, *(new for new, _ in made), *(old for _, old in waiting if old)]
+def _bucket_size(fixed: list[Entry], changes: list[EntryChange], count: int) -> int:
+    """Return the bytes that a bucket needs if only the first `count` changes are made."""
+    made, left_out = changes[:count], changes[count:]
+    entries = [*fixed, *(new for new, _ in made), *(old for _, old in left_out if old)]
     reserved = _RESERVE * sum(not it.gone for it in entries)
     return bucket_data.size(bucket_data.data(Bucket(), entries)) + reserved
 
 
-def _weight(entry: Entry | None) -> int:
+def _entry_size(entry: Entry | None) -> int:
+    """Return the bytes of a bucket with only this entry; 0 for None."""
     return bucket_data.size(bucket_data.data(Bucket(), [entry])) if entry else 0
 
 
-def _as_protected(held: Resource, wanted: Resource) -> Resource:
-    """Return a held host with the login and the block that it asks for, which always have room."""
-    has, asks = held.spec.http, wanted.spec.http
-    http = replace(has, sso=asks.sso or has.sso, block_access=asks.block_access or has.block_access)
+def _with_login_and_block(held: Resource, wanted: Resource) -> Resource:
+    """Return an unchanged host with the login and the block of `wanted`, which always have room."""
+    live, requested = held.spec.http, wanted.spec.http
+    http = replace(
+        live,
+        sso=requested.sso or live.sso,
+        block_access=requested.block_access or live.block_access,
+    )
     return replace(held, spec=replace(held.spec, http=http))
 
 

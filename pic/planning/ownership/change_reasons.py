@@ -1,7 +1,7 @@
-"""Says why a live host of ours is not planned any more, or loses its protection.
+"""Words why a live host or DNS record is removed, or why a host loses its protection.
 
-The Ingress that a live object names as its owner tells: it is gone, it does not count any more, it
-does not get the host, or it has no rule for it.
+The reason comes from the source that the live object names as its owner: that source is gone, is
+ignored, does not get the host, or no longer asks for it.
 """
 
 from collections import defaultdict
@@ -31,8 +31,8 @@ def of_hosts(
 ) -> dict[Key, Cause]:
     """Return why each live object of this stack is not desired, by namespace and name."""
     hosts = {resource.host for resource in desired.resources}
-    departures = _Departures(request, desired.ignored, refusals)
-    return {live.key: departures.reason(live) for live in inventory.ours if live.host not in hosts}
+    reasons = _RemovalReasons(request, desired.ignored, refusals)
+    return {live.key: reasons.reason(live) for live in inventory.ours if live.host not in hosts}
 
 
 def of_protection(
@@ -47,15 +47,15 @@ def of_protection(
             for name in _lost(http, resource.spec.http):
                 lost[live.host].add(name)
     by_key = {ingress.key: ingress for ingress in request.snapshot.ingresses} if lost else {}
-    return {host: unasked(hosts[host], by_key, names_) for host, names_ in lost.items()}
+    return {host: unasked(hosts[host], by_key, lost_names) for host, lost_names in lost.items()}
 
 
 def of_records(request: PlanRequest, desired: Desired) -> dict[Key, Cause]:
     """Return why each live DNS record of this stack is not desired, by host and family."""
     ids = set(map(record_id, desired.records))
-    departures = _Departures(request, {}, by_source(desired.refused_records))
+    reasons = _RemovalReasons(request, {}, by_source(desired.refused_records))
     return {
-        it.key: departures.record_reason(it.host, request.memory.record(record_id(it)))
+        it.key: reasons.record_reason(it.host, request.memory.record(record_id(it)))
         for it in counted(request.snapshot.records or (), ids)
         if record_id(it) not in ids
     }
@@ -69,7 +69,7 @@ def _joined(causes: Iterable[Cause]) -> Cause:
 
 
 def collected(plan: Plan, before: Register, live: Sequence[LiveResource]) -> tuple[HostEntry, ...]:
-    """Return the hosts that Kubernetes has deleted since the register was written, by host."""
+    """Return the entries of the hosts that Kubernetes has deleted since the last run, sorted."""
     after = plan.register.hosts if plan.register else {}
     gone = sorted(host for host, it in after.items() if it.gone_by is GoneBy.KUBERNETES)
     # An object that a finalizer keeps, or that someone has taken over, still exists.
@@ -87,8 +87,8 @@ def _lost(live: HttpConfig, planned: HttpConfig) -> Iterator[str]:
         yield BLOCK
 
 
-class _Departures:
-    """Looks up the owners of live objects and records."""
+class _RemovalReasons:
+    """Words why a live host or record is removed, from what has become of its sources."""
 
     def __init__(
         self, request: PlanRequest, ignored: Mapping[Key, Stop], refusals: Refusals
@@ -103,26 +103,28 @@ class _Departures:
         if outside := self._outside(live.namespace):
             return outside
         owners = [owner.about for owner in live.sources]
-        reasons = [self._reason(it, partial(self._change, it.key, live)) for it in owners]
+        reasons = [self._of_source(it, partial(self._host_change, it.key, live)) for it in owners]
         kind = names.SERVICE if live.port else names.INGRESS
         return _joined(reasons) if reasons else Cause(f"no {kind} asks for the host")
 
     def record_reason(self, host: str, entry: RecordEntry | None) -> Cause:
-        """Return why a DNS record is not planned, of which the register may know the Ingress."""
+        """Return why a DNS record is not planned, given its entry in the register, if any."""
         kind, _, name = entry.source.partition("/") if entry else ("", "", "")
         if entry is None or kind not in names.SOURCE_KINDS:
             return Cause("no Ingress requests the record")
         about = Ref(kind, entry.namespace, name)
-        return self._outside(entry.namespace) or self._reason(
+        return self._outside(entry.namespace) or self._of_source(
             about, partial(self._record_change, about.key, host)
         )
 
     def _outside(self, namespace: str) -> Cause | None:
+        """Return the reason that `pic:namespaces` leaves a namespace out; None if it does not."""
         if not self._namespaces or namespace in self._namespaces:
             return None
         return Cause(f"{wording.setting('namespaces')} does not list {namespace}")
 
-    def _reason(self, about: Ref, change: Callable[[], str]) -> Cause:
+    def _of_source(self, about: Ref, change: Callable[[], str]) -> Cause:
+        """Return what has become of a source. If it still exists, `change` has the words."""
         name, ingress = about.title, self._ingresses.get(about.key)
         if about.kind == names.GATEWAY:
             return Cause(f"no route asks for the host through {name} any more")
@@ -133,7 +135,7 @@ class _Departures:
         return Cause(f"{name} {self._absence(about)}")
 
     def _absence(self, about: Ref) -> str:
-        """Say why a source is gone. A Service is a source only while it lists ports."""
+        """Return the words for a source that is gone. A Service without ports is gone too."""
         files = self._snapshot.files
         if about.kind != names.SERVICE or (files and about in files.absent):
             return "was deleted"
@@ -142,43 +144,49 @@ class _Departures:
             return "no longer lists any ports"
         return "was deleted, or no longer lists any ports"
 
-    def _change(self, key: Key, live: LiveResource) -> str:
-        """Say what an Ingress has to do with a host that is not planned."""
+    def _host_change(self, key: Key, live: LiveResource) -> str:
+        """Return the words for why a source that still exists no longer gets a host or port."""
         if stop := self._ignored.get(key):
             return f"is ignored: {stop.message}"
         stop = self._refusals.get(key, {}).get(live.host)
-        lacks = "no longer lists the port" if live.port else "no longer has a rule for the host"
-        noun = "port" if live.port else "host"
-        return f"cannot have the {noun}: {stop.message}" if stop else lacks
+        if stop:
+            noun = "port" if live.port else "host"
+            return f"cannot have the {noun}: {stop.message}"
+        return "no longer lists the port" if live.port else "no longer has a rule for the host"
 
     def _record_change(self, key: Key, host: str) -> str:
+        """Return the words for why a source that still exists no longer gets a DNS record."""
         stop = self._refusals.get(key, {}).get(host)
         return (
             f"cannot have the record: {stop.message}" if stop else "no longer requests the record"
         )
 
 
-def unasked(resource: Resource, ingresses: Mapping[Key, Ingress], names_: Collection[str]) -> Cause:
-    """Return what the Ingresses of a host say about the protection that it loses.
+def unasked(
+    resource: Resource, ingresses: Mapping[Key, Ingress], lost_names: Collection[str]
+) -> Cause:
+    """Return a sentence on how each source of a host fails to ask for a protection.
 
-    Without a text if none of them can be read.
+    Its text is empty if pic can read none of the sources.
 
     Args:
         resource: The host as it is planned.
-        ingresses: All Ingresses, by namespace and name.
-        names_: The annotations that ask for that protection: `SSO`, `BLOCK` or both.
+        ingresses: All sources, by namespace and name.
+        lost_names: The annotations that would ask for that protection, such as `SSO` and `BLOCK`.
     """
     keys = [owner.about.key for owner in resource.owners]
     asking = [ingresses[key] for key in keys if key in ingresses]
     said = _joined(
-        _says(ingress, name) for name in sorted(names_, reverse=True) for ingress in asking
+        _annotation_in_words(ingress, name)
+        for name in sorted(lost_names, reverse=True)
+        for ingress in asking
     )
     # pic does not remember whether a route or its Gateway had asked, so it names both.
     parents = {
         str(parent): None
         for source in asking
         if source.route
-        and any(f"{annotations.PREFIX}{name}" not in source.annotations for name in names_)
+        and any(f"{annotations.PREFIX}{name}" not in source.annotations for name in lost_names)
         for parent in source.route.parents
     }
     inherited = f", and inherits none from {', '.join(parents)}" if parents else ""
@@ -186,13 +194,16 @@ def unasked(resource: Resource, ingresses: Mapping[Key, Ingress], names_: Collec
 
 
 def dropped(
-    resource: Resource, ingresses: Mapping[Key, Ingress], names_: Sequence[str], entry: HostEntry
+    resource: Resource,
+    ingresses: Mapping[Key, Ingress],
+    lost_names: Sequence[str],
+    entry: HostEntry,
 ) -> str:
-    """Return that the only Ingress of a host has lost the annotations; empty if that is not sure.
+    """Return the sentence that a host's only Ingress has lost some annotations; empty if unsure.
 
-    A route may have inherited them. Roles, users and `pic:defaultLogin` require a login without
-    the annotation.
-    The register also notes a held block that someone has set by hand.
+    pic is unsure if the protection may have had another cause. A route may have inherited it.
+    Roles, users and `pic:defaultLogin` give a login without the annotation. And the register also
+    notes a held block that someone has set by hand.
     """
     owner, *others = resource.owners or (None,)
     if owner is None or others or (owner.namespace, owner.entry) != (entry.namespace, entry.source):
@@ -203,17 +214,17 @@ def dropped(
     ingress, access = ingresses.get(owner.about.key), entry.access
     is_implied = entry.login_by_default or access.roles or access.users
     had = {SSO: entry.sso and not is_implied, BLOCK: False}
-    if ingress is None or ingress.route or not all(had.get(it, True) for it in names_):
+    if ingress is None or ingress.route or not all(had.get(it, True) for it in lost_names):
         return ""
-    keys = [f"{annotations.PREFIX}{it}" for it in names_]
+    keys = [f"{annotations.PREFIX}{it}" for it in lost_names]
     if any(key in ingress.annotations for key in keys):
         return ""
-    noun = "annotation" if len(names_) == 1 else "annotations"
+    noun = "annotation" if len(lost_names) == 1 else "annotations"
     return f"{ingress.about.title} no longer has the {noun} {' and '.join(keys)}"
 
 
 def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
-    """Return why a host would lose its login, where that may be none that pic has set."""
+    """Return the reason for a lost login, with a hint if the login may be Pangolin's default."""
     if live is None or not live.pangolin_id or not serialise.is_unconfirmed(entry.form):
         return reason
     return (
@@ -222,7 +233,8 @@ def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
     )
 
 
-def _says(ingress: Ingress, name: str) -> Cause:
+def _annotation_in_words(ingress: Ingress, name: str) -> Cause:
+    """Return a sentence with the value of a source's annotation, or that it is missing."""
     key = f"{annotations.PREFIX}{name}"
     says = f"has no annotation {key}"
     members = [f"{annotations.PREFIX}{it}" for it in annotations.MEMBERS]
@@ -235,12 +247,15 @@ def _says(ingress: Ingress, name: str) -> Cause:
 
 
 def is_unclear(record: LiveRecord) -> bool:
-    """Say whether register and state still have to decide whose a record is."""
+    """Say whether a record has the old marker of all stacks, and no proof of its owner yet."""
     return record.legacy and record.ours
 
 
 def counted(records: Iterable[LiveRecord], planned: Collection[str]) -> Iterator[LiveRecord]:
-    """Yield our records, of those that are unclear or shared with a twin only the planned ones.
+    """Yield the live DNS records that this stack manages.
+
+    A record that may also be another stack's counts only while it is planned, so pic never deletes
+    it.
 
     Args:
         records: All records in Pi-hole.

@@ -44,7 +44,7 @@ class Inventory:
         self._going: dict[str, list[LiveResource]] = defaultdict(list)
         for resource in sorted(live, key=_KEY):
             kind = memory.kind_of(resource)
-            self._add(memory.as_made(resource) if kind in USABLE else resource, kind)
+            self._add(memory.with_registered_host(resource) if kind in USABLE else resource, kind)
 
     def _add(self, live: LiveResource, kind: OwnerKind) -> None:
         """Put a live object into the indexes for its kind of owner."""

@@ -1,8 +1,9 @@
-"""Combines what pic remembers of its hosts: the register, and the engine's state where it was read.
+"""Defines `Memory`: the register, completed from Pulumi's state where a run has read that.
 
-Live objects can be written by the people of their namespaces. So an object is ours only if the
-register or the state has it, as soon as there is a register. Before the first register, the labels
-of an object decide (docs/safety.md).
+The people of a namespace can write its live objects. So as soon as there is a register, an object
+is this stack's ("ours") only if the register or the state has it. Before the first register, the
+labels of an object decide (docs/safety.md). The module also has the guard's `Limits`, and
+`PlanRequest`, the input of planning.
 """
 
 import math
@@ -50,7 +51,7 @@ _PROTECTED = timedelta(days=30)
 
 @frozen
 class Limits:
-    """How much a run may change without an acknowledgement."""
+    """How much a run may change without an approval."""
 
     settings: Settings
 
@@ -59,30 +60,30 @@ class Limits:
         """How long a host that is gone stays reserved for its namespace."""
         if self.settings.move_after is not None:
             return self.settings.move_after
-        return timedelta() if self._is_one else _RESERVED
+        return timedelta() if self._has_one_tenant else _RESERVED
 
     @property
     def moves(self) -> float:
         """How many hosts may move in one run where `pic:hostPolicy` does not permit it."""
         if self.settings.max_moves is not None:
             return self.settings.max_moves
-        return math.inf if self._is_one else 0
+        return math.inf if self._has_one_tenant else 0
 
     def removals(self, count: int) -> int:
-        """Return how many of so many hosts pic may remove within `pic:removalWindow`.
+        """Return how many of `count` hosts pic may remove within `pic:removalWindow`.
 
         With few hosts the share alone would round down to no removal at all.
         """
         return max(self.settings.max_removals, _share(self.settings.max_removal_ratio, count))
 
     def weakened(self, count: int) -> int:
-        """Return how many of so many protected hosts may lose protection in one run."""
+        """Return how many of `count` protected hosts may have their access widened in one run."""
         if self.settings.max_weakened is not None:
             return self.settings.max_weakened
-        return self.removals(count) if self._is_one else 0
+        return self.removals(count) if self._has_one_tenant else 0
 
     def retargeted(self, count: int) -> int:
-        """Return how many of so many hosts one run may lead elsewhere."""
+        """Return how many of `count` hosts may get other backends in one run."""
         return max(self.settings.max_retargeted, _share(_RETARGETED_RATIO, count))
 
     def is_ephemeral(self, namespace: str) -> bool:
@@ -95,11 +96,13 @@ class Limits:
         return all(map(self.is_ephemeral, tenants or (entry.namespace,)))
 
     @property
-    def _is_one(self) -> bool:
+    def _has_one_tenant(self) -> bool:
+        """Whether `pic:tenants` says that one team owns all namespaces."""
         return self.settings.tenants is Tenants.ONE
 
 
 def _share(ratio: float, count: int) -> int:
+    """Return a ratio of a count, rounded down."""
     # In binary 0.29 x 100 is slightly less than 29. It must count as 29.
     return math.floor(ratio * count + 1e-9)
 
@@ -112,10 +115,20 @@ def _share(ratio: float, count: int) -> int:
 class OwnerKind(StrEnum):
     """Who owns a live object.
 
-    STRIPPED is ours but lost its labels. PREDECESSOR belongs to the Go controller, whose labels pic
-    uses too. EARLIER belongs to the stack in `pic:adoptFrom`, or is named in `pic:takeOver`:
-    this stack takes it over if a source asks for it, and else leaves it.
-    STRANGER bears our labels, but pic did not make it. FOREIGN belongs to another client.
+    OURS: This stack.
+
+    STRIPPED: This stack, but the object has lost its labels.
+
+    EARLIER: The stack in `pic:adoptFrom`, or the host is named in `pic:takeOver`. This stack takes
+    the object over if a source asks for it, and otherwise leaves it alone.
+
+    OTHER_STACK: Another stack of pic.
+
+    PREDECESSOR: The Go controller, whose labels pic uses too.
+
+    STRANGER: Unknown. The object has this stack's labels, but pic did not make it.
+
+    FOREIGN: Another client.
     """
 
     OURS = "ours"
@@ -148,7 +161,7 @@ class Ownership:
     stack_id: str = ""
 
     def of(self, live: LiveResource) -> OwnerKind:
-        """Return who owns an object."""
+        """Return who owns an object by its labels alone. `Memory.kind_of` asks the register too."""
         if live.offered:
             return OwnerKind.EARLIER
         # The label comes before the field manager, since pic is the manager in every stack.
@@ -178,12 +191,15 @@ class Ownership:
         )
 
     def _of_stack(self, label: str, stack_id: str) -> OwnerKind:
+        """Return who owns an object with some stack label and stack id."""
         if not self.stack:
             return OwnerKind.OURS
         if self.stack == label:
             # Objects of earlier releases bear no id.
-            is_ours = not stack_id or not self.stack_id or stack_id == self.stack_id
-            return OwnerKind.OURS if is_ours or label == self.earlier else OwnerKind.OTHER_STACK
+            has_other_id = stack_id and self.stack_id and stack_id != self.stack_id
+            if has_other_id and label != self.earlier:
+                return OwnerKind.OTHER_STACK
+            return OwnerKind.OURS
         # Without pic:adoptFrom, `earlier` is empty. An empty label must not match it.
         return OwnerKind.EARLIER if label and label == self.earlier else OwnerKind.OTHER_STACK
 
@@ -193,18 +209,20 @@ NO_REGISTER = Register()
 
 @frozen
 class Memory:
-    """What pic remembers.
+    """What pic remembers of its hosts and DNS records, and of those of other stacks.
 
     Attributes:
-        register: The register, completed from the state and from the earlier stack.
+        register: The register, completed from the state and from the stack in `pic:adoptFrom`.
         stored: The register as it is in the cluster.
-        strict: Whether only what is remembered is ours. It is so once a register has begun.
+        strict: Whether only remembered objects are ours. That is so once a register has begun.
         hosts: The host of each object that pic remembers, by the object's namespace and name.
-        earlier_keys: Those of the stack in `pic:adoptFrom`; None if it has no register.
+        earlier_keys: Namespace and name of each object of the stack in `pic:adoptFrom`; None if
+            that stack has no register.
         now: The time of the API server; empty if it is unknown.
-        other_stacks: The other stacks, but for that in `pic:adoptFrom`; None if there is none.
-        keeps_forms: Whether an entry has the form of its targets, as `Schema.partial_list` asks.
-        writes: The record of writes.
+        other_stacks: The other stacks, except that in `pic:adoptFrom`; None if there are none.
+        keeps_forms: Whether entries have a hash of the deployed resource, `HostEntry.form`, as they
+            do with the Integration API.
+        writes: Which writes to Pangolin have begun, and are not known to be complete.
         carried: As in `StateMemory`.
     """
 
@@ -222,14 +240,15 @@ class Memory:
     carried: Register = NO_REGISTER
 
     def is_confirmed(self, host: str) -> bool:
-        """Say whether the entry of a host is a fact, and not only what pic meant to write."""
+        """Say whether a host's last write is known to be complete, so that its entry is a fact."""
         is_noted = self.writes.is_all or host in self.writes.unconfirmed
-        return not is_noted and self._unnoted(host) is None
+        return not is_noted and self._cleared_by_entry(host) is None
 
     def is_inferred(self, name: str) -> bool:
-        """Say whether only its marker shows that a live host or record is ours, as after a rebuild.
+        """Say whether only its marker in the target shows that a host or record is ours.
 
-        A stack that keeps no register always goes by the marker.
+        That happens after the loss of register and state. A stack without a register always goes by
+        the marker, so there the answer is False.
         """
         if self.stored.status is RegisterStatus.UNSET:
             return False
@@ -239,7 +258,7 @@ class Memory:
         return record is None or INFERRED in record.held
 
     def is_awaited(self, name: str) -> bool:
-        """Say whether the source of a live host or record may just not have arrived yet."""
+        """Say whether the source of a host or record may still arrive, as in a rebuilt cluster."""
         entry = self.register.hosts.get(name) or self.register.records.get(name)
         return self.is_inferred(name) or (entry is not None and AWAITED in entry.held)
 
@@ -249,11 +268,18 @@ class Memory:
         return bool(self.ownership.earlier) and self.ownership.earlier == self.ownership.stack
 
     def access_to_clear(self, host: str) -> Access:
-        """Return an empty value for each part of access that an unconfirmed write was to end."""
-        noted, unnoted = self.writes.unconfirmed.get(host, NO_ACCESS), self._unnoted(host)
-        return noted.over(unnoted) if unnoted else noted
+        """Return an empty value for each part of access that an unconfirmed write was to clear."""
+        by_writes, by_entry = (
+            self.writes.unconfirmed.get(host, NO_ACCESS),
+            self._cleared_by_entry(host),
+        )
+        return by_writes.over(by_entry) if by_entry else by_writes
 
-    def _unnoted(self, host: str) -> Access | None:
+    def _cleared_by_entry(self, host: str) -> Access | None:
+        """Return the access to clear if a host's entry marks itself as unconfirmed; else None.
+
+        An entry does so if pic could not store the record of writes.
+        """
         entry = self.register.hosts.get(host)
         return ended_by(entry.form) if entry else None
 
@@ -267,29 +293,31 @@ class Memory:
         return next(iter(sorted(others)), "")
 
     def entry(self, host: str) -> HostEntry | None:
-        """Return the entry of a host, unless the host has been gone for long enough.
+        """Return the entry of a host that exists or is still reserved; else None.
 
-        That is the entry of another stack, if that one had the host last.
+        That is the entry of another stack, if that stack had the host last.
         """
         own = self.register.hosts.get(host)
         if own and not own.gone:
             return own
-        if theirs := self.inherited(host):
+        if other := self.inherited(host):
             # Each stack has its own tunnels.
-            return replace(theirs.entry, tunnel="", form="", moved_from="")
-        return own if own and self._counts(own) else None
+            return replace(other.entry, tunnel="", form="", moved_from="")
+        return own if own and self.is_unexpired(own) else None
 
     def last_entry(self, host: str) -> HostEntry | None:
-        """Return a host's entry, even an expired one if it remembers a protection."""
+        """Return a host's entry, or else its latest expired one with a protection, or None."""
         if entry := self.entry(host):
             return entry
-        theirs = self.other_stacks.hosts(host) if self.other_stacks else ()
-        entries = (self.register.hosts.get(host), *(it.entry for it in theirs))
-        kept = (it for it in entries if it and not has_yielded(it) and self.keeps(it))
+        other = self.other_stacks.hosts(host) if self.other_stacks else ()
+        entries = (self.register.hosts.get(host), *(it.entry for it in other))
+        kept = (
+            it for it in entries if it and not has_yielded(it) and self.remembers_protection(it)
+        )
         return max(kept, key=_recency, default=None)
 
-    def keeps(self, entry: HostEntry | RecordEntry) -> bool:
-        """Say whether an entry is worth keeping for its protection alone."""
+    def remembers_protection(self, entry: HostEntry | RecordEntry) -> bool:
+        """Say whether an entry has a protection that pic still remembers after the removal."""
         return (
             isinstance(entry, HostEntry)
             and not expired(entry.gone, self.now, _PROTECTED)
@@ -298,42 +326,48 @@ class Memory:
         )
 
     def inherited(self, host: str) -> OtherStackEntry[HostEntry] | None:
-        """Return the entry of another stack that has a host now, or had it after this stack."""
+        """Return the entry of another stack that has a host now or had it last; else None."""
         if self.other_stacks is None:
             return None
-        return self._successor(self.register.hosts.get(host), self.other_entries(host))
+        return self._last_other_owner(self.register.hosts.get(host), self.other_entries(host))
 
-    def _successor(
+    def _last_other_owner(
         self, own: Entry | None, others: Iterable[OtherStackEntry[Entry]]
     ) -> OtherStackEntry[Entry] | None:
-        """Return the entry of the stack that had a name last; None if that is this stack."""
+        """Return the entry of the stack that had a host or record last; None for this stack."""
         if own and not own.gone:
             return None
-        owners = (it for it in others if self._counts(it.entry) and not has_yielded(it.entry))
+        owners = (it for it in others if self.is_unexpired(it.entry) and not has_yielded(it.entry))
         last = max(owners, key=lambda it: _recency(it.entry), default=None)
-        if last and own and self._counts(own) and _recency(own) >= _recency(last.entry):
+        if last and own and self.is_unexpired(own) and _recency(own) >= _recency(last.entry):
             return None
         return last
 
     def other_entries(self, host: str) -> list[OtherStackEntry[HostEntry]]:
-        """Return what other stacks remember of a host, the one that had it first at the front."""
+        """Return the other stacks' entries of a host, the oldest first.
+
+        Expired entries are left out, unless they lost a conflict. So are stale copies of this
+        stack's own entry.
+        """
         if self.other_stacks is None:
             return []
-        own, lists = self.register.hosts.get(host), self.other_stacks.lists
-        return [
+        found = [
             it
             for it in self.other_stacks.hosts(host)
-            if (self._counts(it.entry) or has_yielded(it.entry))
-            and not (own and self._counts(own) and lists(it) and _supersedes(own, it.entry))
+            if self.is_unexpired(it.entry) or has_yielded(it.entry)
         ]
+        own, lists = self.register.hosts.get(host), self.other_stacks.lists
+        if own and self.is_unexpired(own):
+            return [it for it in found if not (lists(it) and _supersedes(own, it.entry))]
+        return found
 
-    def continuing(self, kept: Iterable[str], yielded: Iterable[str]) -> "Memory":
-        """Return the memory from which the next register continues.
+    def for_next_register(self, kept: Iterable[str], lost: Iterable[str]) -> "Memory":
+        """Return this memory with the entries from which the next register continues.
 
         Args:
-            kept: The hosts of the plan. One that comes from another stack brings its time and its
-                serial, since the digest of a held change names them.
-            yielded: The hosts that go because another stack had them first (`has_yielded`).
+            kept: The hosts of the plan. A host that comes from another stack brings the time and
+                the serial of its entry, since the digest of a held change covers them.
+            lost: The hosts that are removed because another stack had them first (`has_yielded`).
         """
         if self.other_stacks is None:
             return self
@@ -341,62 +375,61 @@ class Memory:
         for host in kept:
             if self.inherited(host) and (entry := self.entry(host)):
                 hosts[host] = entry
-        for host in yielded:
+        for host in lost:
             hosts[host] = replace(hosts[host], moved_from=hosts[host].namespace)
         return replace(self, register=replace(self.register, hosts=hosts))
 
-    def _counts(self, entry: HostEntry | RecordEntry) -> bool:
+    def is_unexpired(self, entry: HostEntry | RecordEntry) -> bool:
+        """Say whether the host or record of an entry exists, or is still reserved."""
         return not expired(entry.gone, self.now, self.limits.move_after)
 
     def is_recent(self, gone: str) -> bool:
-        """Say whether something went so lately that its register is sure to have it still."""
+        """Say whether a time of removal is so recent that registers still keep the entry."""
         age = max(self.limits.move_after, self.limits.settings.removal_window)
         return bool(gone) and not expired(gone, self.now, age)
 
     def earlier_name(self, live: LiveResource) -> str:
-        """Return the name of the stack of a foreign object, if ours may be that one, renamed."""
+        """Return the stack name on a foreign object if that may be our former name; else empty."""
         ours = self.ownership
         label = self.other_stacks.with_id(ours.stack_id, live.host) if self.other_stacks else ""
         if ours.stack_id and live.labels.get(names.STACK_ID_LABEL) == ours.stack_id:
             label = live.labels.get(names.STACK_LABEL, "")
-        # A stack that remembers the host is the earlier one itself, and was replaced.
+        # If this stack remembers the host, it is the one that was replaced, and not the new one.
         if label == ours.stack or live.host in self.stored.hosts:
             return ""
         return label.partition(".")[2]
 
     def record(self, record: str) -> RecordEntry | None:
-        """Return the entry of a DNS record, as `entry` does for a host."""
+        """Return this stack's entry of a DNS record that exists or is still reserved; else None."""
         entry = self.register.records.get(record)
-        if entry is None or expired(entry.gone, self.now, self.limits.move_after):
-            return None
-        return entry
+        return entry if entry and self.is_unexpired(entry) else None
 
     def other_records(self, record: str) -> list[OtherStackEntry[RecordEntry]]:
         """Return the entries that other stacks have for a DNS record, the oldest first."""
         return self.other_stacks.records(record) if self.other_stacks else []
 
     def inherited_record(self, record: str) -> OtherStackEntry[RecordEntry] | None:
-        """Return the entry of another stack that had a record last, and has given it up."""
-        last = self._successor(self.register.records.get(record), self.other_records(record))
+        """Return the entry of another stack that had a record last and removed it; else None."""
+        last = self._last_other_owner(self.register.records.get(record), self.other_records(record))
         # While the other stack has the record, pic:piholeTakeOver decides, and not the guard.
         return last if last and last.entry.gone else None
 
     def last_record(self, record: str) -> RecordEntry | None:
         """Return the entry of a DNS record in the stack that had it last."""
-        theirs = self.inherited_record(record)
-        return theirs.entry if theirs else self.record(record)
+        other = self.inherited_record(record)
+        return other.entry if other else self.record(record)
 
-    def as_made(self, live: LiveResource) -> LiveResource:
-        """Return an object with the host that pic gave it.
+    def with_registered_host(self, live: LiveResource) -> LiveResource:
+        """Return a live object with the host that the register has for it.
 
         The people of its namespace can edit the host of an object of ours. With the edited host it
-        would look as if their namespace had the host of another one.
+        would look as if their namespace owned the host of another namespace.
         """
         made_for = self.hosts.get(live.key, live.host)
         return live if made_for == live.host else replace(live, host=made_for)
 
     def kind_of(self, live: LiveResource) -> OwnerKind:
-        """Return who owns a live object."""
+        """Return who owns a live object, by its labels and by what pic remembers."""
         kind = self.ownership.of(live)
         # No tenant writes to Pangolin, so there the marker of the stack is proof enough.
         if live.pangolin_id:
@@ -417,7 +450,10 @@ class Memory:
 
 
 def _recency(entry: HostEntry | RecordEntry) -> tuple[bool, bool, datetime, bool, bool]:
-    """Order entries by who had the name last. Within one second, a host's protection decides."""
+    """Return a sort key that is highest for the entry of the stack that had a name last.
+
+    Of two hosts that were removed in the same second, the protected one counts.
+    """
     order = not entry.gone, not has_yielded(entry), moment(entry.gone)
     if isinstance(entry, RecordEntry):
         return *order, False, False
@@ -425,25 +461,25 @@ def _recency(entry: HostEntry | RecordEntry) -> tuple[bool, bool, datetime, bool
 
 
 def _supersedes(own: HostEntry, other: HostEntry) -> bool:
-    """Say whether the other entry is a stale copy of ours, left behind by `pic:adoptFrom`."""
+    """Say whether another stack's entry is a stale copy of ours, left by `pic:adoptFrom`."""
     is_later = own.serial > other.serial or (own.serial == other.serial and not other.gone)
     return bool(own.gone) and is_later and (own.key, own.since) == (other.key, other.since)
 
 
 def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memory:
-    """Return what pic remembers in this run."""
+    """Return the `Memory` of a run, from the registers and the state in its snapshot."""
     registers = snapshot.registers
-    register = _register(registers, ownership.stack, settings)
+    register = _stored_register(registers, ownership.stack, settings)
     earlier = (registers or {}).get(ownership.earlier)
     complete = _with_visibility(_with_state(register, snapshot), snapshot, ownership)
     strict = register.status is RegisterStatus.READ or _bears_our_id(snapshot.live, ownership)
     return Memory(
         ownership,
         Limits(settings),
-        _with_role_names(_with_protection(complete, earlier), snapshot),
+        _with_role_names(_with_earlier_stack(complete, earlier), snapshot),
         register,
         strict=strict and bool(ownership.stack),
-        hosts=dict(_hosts(complete, snapshot)),
+        hosts=dict(_hosts_by_object(complete, snapshot)),
         earlier_keys=frozenset(entry.key for entry in earlier.hosts.values()) if earlier else None,
         now=timestamp(moment(snapshot.now)) if snapshot.now else "",
         other_stacks=other_stacks_of(snapshot, (ownership.stack, ownership.earlier), settings),
@@ -456,12 +492,15 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
 
 
 def matches_settings(known: Known | None, settings: Settings) -> bool:
-    """Say whether what pic remembers is of the organisation and the stack in the settings."""
+    """Say whether a register's data on Pangolin is for the configured organisation and stack."""
     place = settings.pangolin_url, settings.pangolin_org, settings.stack_id
     return known is not None and (known.url, known.org, known.stack_id) == place
 
 
-def _register(registers: Mapping[str, Register] | None, stack: str, settings: Settings) -> Register:
+def _stored_register(
+    registers: Mapping[str, Register] | None, stack: str, settings: Settings
+) -> Register:
+    """Return the register of a stack, or an empty one whose status says why there is none."""
     if registers is not None:
         return registers.get(stack, Register(RegisterStatus.ABSENT))
     configured = bool(register_namespace(settings))
@@ -469,7 +508,7 @@ def _register(registers: Mapping[str, Register] | None, stack: str, settings: Se
 
 
 def _with_state(register: Register, snapshot: Snapshot) -> Register:
-    """Add what only the state knows; where both know a host, the protecting value counts."""
+    """Return a register completed from Pulumi's state. If they differ, protection wins."""
     state = snapshot.state
     if state is None:
         return register
@@ -483,14 +522,14 @@ def _with_state(register: Register, snapshot: Snapshot) -> Register:
         if is_stale and known.key == entry.key:
             hosts[entry.host] = _narrowed(known, entry)
         else:
-            hosts[entry.host] = _protected(known, entry)
+            hosts[entry.host] = _with_protection_of(known, entry)
     records = {entry.record: entry for entry in state.records}
     records |= {**register.records, **state.carried.records}
     return replace(register, hosts=hosts, records=records)
 
 
 def _with_visibility(register: Register, snapshot: Snapshot, ownership: Ownership) -> Register:
-    """Take what is live for each host that was only planned as private, and is still public."""
+    """Return a register with the live access for each host that failed to become private."""
     planned = {host for host, entry in register.hosts.items() if entry.access.private}
     if not planned or snapshot.published is None or snapshot.published.private_unread:
         return register
@@ -504,8 +543,8 @@ def _with_visibility(register: Register, snapshot: Snapshot, ownership: Ownershi
     return replace(register, hosts=hosts)
 
 
-def _with_protection(register: Register, earlier: Register | None) -> Register:
-    """Add the entries of the earlier stack for hosts that this stack does not remember."""
+def _with_earlier_stack(register: Register, earlier: Register | None) -> Register:
+    """Return a register with the entries of the stack in `pic:adoptFrom` that it lacks."""
     if earlier is None:
         return register
     return replace(
@@ -516,7 +555,7 @@ def _with_protection(register: Register, earlier: Register | None) -> Register:
 
 
 def _with_role_names(register: Register, snapshot: Snapshot) -> Register:
-    """Give each remembered role the name that it has now: its id says which role it is."""
+    """Return a register whose roles have their present names in Pangolin, found by their ids."""
     members = snapshot.published.members if snapshot.published else None
     if members is None:
         return register
@@ -531,7 +570,7 @@ def _with_role_names(register: Register, snapshot: Snapshot) -> Register:
 
 
 def _narrowed(stale: HostEntry, deployed: HostEntry) -> HostEntry:
-    """Return an entry without the ways in that later deployments have closed."""
+    """Return a stale entry without the access that a later deployment has taken away."""
     policy = deployed.declared
     if counted(stale.declared, policy):
         policy = restrict(stale.declared, policy)
@@ -542,7 +581,8 @@ def _narrowed(stale: HostEntry, deployed: HostEntry) -> HostEntry:
     )
 
 
-def _protected(entry: HostEntry, other: HostEntry) -> HostEntry:
+def _with_protection_of(entry: HostEntry, other: HostEntry) -> HostEntry:
+    """Return an entry with the login, the block and the access of another entry added."""
     return replace(
         entry,
         sso=entry.sso or other.sso,
@@ -551,7 +591,10 @@ def _protected(entry: HostEntry, other: HostEntry) -> HostEntry:
     )
 
 
-def _hosts(register: Register, snapshot: Snapshot) -> Iterator[tuple[tuple[str, str], str]]:
+def _hosts_by_object(
+    register: Register, snapshot: Snapshot
+) -> Iterator[tuple[tuple[str, str], str]]:
+    """Yield the key and the host of each object that the register or the state has."""
     yield from ((entry.key, entry.host) for entry in register.hosts.values())
     # Both may name one host differently, for example after a register of an old backup.
     if snapshot.state:
@@ -575,7 +618,7 @@ class PlanRequest:
         stack: The value of the stack label of new objects, before it is shortened to fit a label:
             `<project>.<stack>`.
         memory: What pic remembers of its hosts, and so which live objects are ours.
-        closes_only: Whether the run is refused, so that it may only close hosts.
+        closes_only: Whether the run is refused, so that it may only add blocks and first logins.
     """
 
     snapshot: Snapshot

@@ -1,14 +1,13 @@
-"""Decides what the register is after a run: an entry for each host and record of the plan.
+"""Builds the register that a run writes: an entry for each host and DNS record of the plan.
 
 An entry that stays the same keeps its serial, so that a run that changes nothing writes nothing. A
 host that is gone keeps its entry for a while: it stays reserved for its namespace, and the guard
-counts it (`pic.planning.guard.removals`).
+counts its removal (`pic.planning.guard.removals`).
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import field, fields, replace
 from operator import attrgetter
-from typing import TypeVar
 
 from pic.core import wording
 from pic.core.frozen import frozen
@@ -28,18 +27,17 @@ from pic.model.register import (
     Register,
     RegisterStatus,
     bucket_of,
-    expired,
 )
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, OwnerKind, PlanRequest
+from pic.planning.ownership.other_stacks import Entry
 from pic.settings.kinds import register_namespace
 from pic.settings.parse import Settings
 
-Entry = TypeVar("Entry", HostEntry, RecordEntry)
 _UNREAD = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
-# What pic has only observed is no change of an entry, so it voids no digest.
+# pic only observes these fields. Their change does not raise the serial, so digests stay valid.
 _OBSERVED = (
     "role_ids",
     "unmanaged",
@@ -50,7 +48,7 @@ _OBSERVED = (
     "proxy",
     "login_by_default",
 )
-# What an entry says, without its time and its serial.
+# Returns the fields of an entry whose change raises its serial.
 _CONTENT = {
     kind: attrgetter(
         *(it.name for it in fields(kind) if it.name not in ("since", "serial", *_OBSERVED))
@@ -61,13 +59,14 @@ _CONTENT = {
 
 @frozen
 class Withheld:
-    """A host that pic keeps blocked or unpublished while a change of it waits.
+    """A host that pic keeps blocked or unpublished while a change of it is held.
 
-    Its entry must not expire, or time alone would let the change through.
+    pic does so if it cannot write the approved protection. The entry must not expire, or time alone
+    would let the change through.
 
     Attributes:
-        resource: Says whose the host is.
-        approved: The protection that pic cannot write.
+        resource: Says which namespace and source the host belongs to.
+        approved: The protection that pic cannot write, and that the register has to remember.
     """
 
     resource: Resource
@@ -76,19 +75,19 @@ class Withheld:
 
 @frozen
 class RegisterBuilder:
-    """Writes the next register.
+    """Builds the register that a run writes, from the old register and the guard's decisions.
 
     Attributes:
         serials: The serial of each bucket that the last deployment wrote, by its digit.
-        waiting: The hosts and records with a change that waits.
-        used: Those with a change that this run lets through, since it is acknowledged.
-        keeps_hosts: Whether the hosts stay as they are, since Pangolin did not answer.
+        held: The hosts and records for which this run prints a digest.
+        approved: The hosts and records for which this run uses up a digest.
+        keeps_hosts: Whether the hosts' entries stay as they are, since Pangolin did not answer.
         keeps_records: The same for the records and Pi-hole.
         keeps_protection: Whether to remember logins and blocks, since the CRD cannot keep them.
         pihole: The URL of the Pi-hole that this run has read; empty if it has read none.
         moved_from: As in `Desired`, like `gateways` and `joins`.
-        withheld: The hosts whose entry is not what is declared.
-        leaving: The protection that each live host has which the run removes.
+        withheld: The hosts whose entry has another access than their declaration.
+        leaving: The access of each live host that the run removes.
         role_ids: The id of each role of the organisation, by its name.
         untouched: The hosts and records whose entry stays as it is.
         marks: The marks of the changes that a limit holds, by host or record.
@@ -100,8 +99,8 @@ class RegisterBuilder:
     settings: Settings
     cluster_id: str
     serials: Mapping[str, int]
-    waiting: Collection[str] = ()
-    used: Collection[str] = ()
+    held: Collection[str] = ()
+    approved: Collection[str] = ()
     keeps_hosts: bool = False
     keeps_records: bool = False
     keeps_protection: bool = False
@@ -134,16 +133,18 @@ class RegisterBuilder:
         if self.memory.stored.status in _UNREAD or not self.memory.ownership.stack:
             return None
         known = {**old.hosts, **dict(self._unregistered()), **dict(self._given_up(resources))}
-        known |= {it: _leaving(known[it], self.leaving[it]) for it in known.keys() & self.leaving}
-        planned = {host: self._entry(resource) for host, resource in resources.items()}
+        known |= {
+            it: _with_access(known[it], self.leaving[it]) for it in known.keys() & self.leaving
+        }
+        planned = {host: self._host_entry(resource) for host, resource in resources.items()}
         planned |= {
-            host: self._withheld(it, host in resources) for host, it in self.withheld.items()
+            host: self._withheld_entry(it, host in resources) for host, it in self.withheld.items()
         }
         hosts = {
             host: moves.without_idle_write(self._marked(host, entry), known.get(host))
-            for host, entry in self._after(known, planned, reasons)
+            for host, entry in self._next_entries(known, planned, reasons)
         }
-        after = self._after(old.records, dict(self._records(records)), reasons)
+        after = self._next_entries(old.records, dict(self._record_entries(records)), reasons)
         entries = {name: self._marked(name, entry) for name, entry in after}
         stored, carried = self.memory.stored, self.memory.carried
         if self.keeps_hosts:
@@ -153,38 +154,42 @@ class RegisterBuilder:
         return self._with_buckets(hosts, entries)
 
     def _marked(self, name: str, entry: Entry) -> Entry:
+        """Return an entry with the marks of its held changes (`pic.planning.guard.hold_marks`)."""
         marks = self.marks.get(name, ())
         return entry if marks == entry.held else replace(entry, held=marks)
 
     def _given_up(self, resources: Mapping[str, Resource]) -> Iterator[tuple[str, HostEntry]]:
-        """Yield the hosts that go now while another namespace waits for them.
+        """Yield an entry for each unregistered host that is removed while its move is held.
 
-        The register may not know them, and without it the other namespace would get them next.
+        Without an entry nothing would reserve the host, and the other namespace would get it in the
+        next run.
         """
-        for live in self.inventory.ours if self.waiting else ():
-            old = self._known(self.memory.register.hosts.get(live.host))
-            if old is None and live.host in self.waiting and live.host not in resources:
+        for live in self.inventory.ours if self.held else ():
+            old = self._unexpired(self.memory.register.hosts.get(live.host))
+            if old is None and live.host in self.held and live.host not in resources:
                 yield live.host, entry_of_live(live)
 
     def _unregistered(self) -> Iterator[tuple[str, HostEntry]]:
-        """Yield the hosts that go although no register has them, since it was lost."""
+        """Yield an entry for each removed host that has none, because the register was lost."""
         for host in self.leaving.keys() - self.memory.register.hosts.keys():
             if (entry := entry_of_live(self.inventory.ours_for(host)[0])).namespace:
                 yield host, entry
 
-    def _entry(self, resource: Resource) -> HostEntry:
+    def _host_entry(self, resource: Resource) -> HostEntry:
+        """Return the entry for a planned host, still without its time and its serial."""
         host, spec = resource.host, resource.spec
         old = self.memory.register.hosts.get(host) if resource.held else None
         sso, block = bool(spec.http.sso), bool(spec.http.block_access)
-        # In Pangolin itself, a host whose address is held may lose a protection meanwhile.
-        is_whole = resource.held and not self.memory.keeps_forms
-        for live in self.inventory.ours_for(host) if is_whole else ():
+        # An operator's object that stays as it is keeps its login and its block. With the
+        # Integration API, a host may lose them while only its new backends are held.
+        keeps_live_protection = resource.held and not self.memory.keeps_forms
+        for live in self.inventory.ours_for(host) if keeps_live_protection else ():
             sso |= bool(live.spec.http.sso)
             block |= bool(live.spec.http.block_access)
-        had = self.memory.entry(host) if self.keeps_protection else None
-        if had and not moves.is_move(had, resource):
-            sso, block = sso or had.sso, block or had.block_access
-        others, left = resource.unmanaged, self.moved_from.get(host, "")
+        remembered = self.memory.entry(host) if self.keeps_protection else None
+        if remembered and not moves.is_move(remembered, resource):
+            sso, block = sso or remembered.sso, block or remembered.block_access
+        others, moved_from = resource.unmanaged, self.moved_from.get(host, "")
         is_disabled = spec.enabled is False and self.memory.keeps_forms
         entry = HostEntry(
             host,
@@ -200,7 +205,7 @@ class RegisterBuilder:
             access=spec.access.kept,
             tenants=self._tenants(resource, old),
             # A move may fail, and then the host stays.
-            moved_from="" if left == resource.namespace else left,
+            moved_from="" if moved_from == resource.namespace else moved_from,
             role_ids=self._role_ids(host, spec.access.roles or ()),
             unmanaged=replace(others, enabled=False) if is_disabled else others,
             former_uid=self._former_uid(resource),
@@ -215,7 +220,10 @@ class RegisterBuilder:
         return entry
 
     def _without_edits(self, entry: HostEntry, old: HostEntry, held: Resource) -> HostEntry:
-        """A held host is declared as it is live. That must not make an edit pass for pic's work."""
+        """Return the entry of an unchanged host, without what someone has edited in Pangolin.
+
+        Such a host is declared as it is live. Its entry must not record an edit as pic's own work.
+        """
         from pic.planning.ownership import edits  # noqa: PLC0415 - few runs need it
 
         # With a source, the annotations say who belongs on the lists.
@@ -233,29 +241,41 @@ class RegisterBuilder:
         return replace(entry, form=form + serialise.EDITED, access=access, role_ids=role_ids)
 
     def _tenants(self, resource: Resource, kept: HostEntry | None) -> tuple[str, ...]:
+        """Return the namespaces that own a host behind a Gateway; empty for other hosts.
+
+        Args:
+            resource: The planned host.
+            kept: The old entry if the host stays as it is; else None.
+        """
         if resource.tenants or kept is None:
             return resource.tenants
-        # A host whose way to a Gateway is held already has that Gateway as its source.
+        # A host whose change to a Gateway is held already has that Gateway as its source.
         if not kept.tenants and not any(it.kind == GATEWAY for it in resource.owners):
             return ()
         return tuple(sorted({*kept.owners, *self.joins.get(resource.host, ())}))
 
     def _gateways(self, resource: Resource) -> tuple[str, ...]:
+        """Return the Gateways that a host is published through. An unchanged host keeps its own."""
         old = self.memory.register.hosts.get(resource.host)
         if resource.held and old and old.gateways:
             return old.gateways
         return tuple(sorted(self.gateways.get((resource.namespace, resource.host), ())))
 
     def _former_uid(self, resource: Resource) -> str:
-        """The register is written before a move, so it has to vouch for both objects."""
+        """Return the uid of the object that a host's new object replaces; empty if there is none.
+
+        The register is written before a move, so it has to prove that both objects are this
+        stack's.
+        """
         lives = self.inventory.ours_for(resource.host)
         if former := [it for it in lives if it.key != resource.key and not it.pangolin_id]:
             return former[0].uid
         old = self.memory.register.hosts.get(resource.host)
         return old.former_uid if old and old.key == resource.key else ""
 
-    def _withheld(self, withheld: Withheld, is_live: bool) -> HostEntry:  # noqa: FBT001
-        entry, policy = self._entry(withheld.resource), withheld.approved
+    def _withheld_entry(self, withheld: Withheld, is_live: bool) -> HostEntry:  # noqa: FBT001
+        """Return the entry of a withheld host, with the approved and not the declared access."""
+        entry, policy = self._host_entry(withheld.resource), withheld.approved
         access = replace(policy.into(entry.access), private=policy.private or None).kept
         # A login or a block that others had set does not become pic's by being remembered.
         last = None if is_live else self.memory.last_entry(entry.host)
@@ -276,6 +296,7 @@ class RegisterBuilder:
         )
 
     def _role_ids(self, host: str, roles: Sequence[str]) -> tuple[int, ...]:
+        """Return the id of each of a host's roles, or 0 if unknown; empty if all are unknown."""
         if not roles:
             return ()
         old = self.memory.register.hosts.get(host)
@@ -284,8 +305,12 @@ class RegisterBuilder:
         return ids if any(ids) else ()
 
     def _form(self, resource: Resource) -> str:
+        """Return the hash of a planned resource, by which a later run can skip reading the host.
+
+        If the host has to be read again in any case, it returns a value that matches no resource.
+        """
         old = self.memory.register.hosts.get(resource.host)
-        if old and serialise.is_unconfirmed(old.form) and resource.host in self.waiting:
+        if old and serialise.is_unconfirmed(old.form) and resource.host in self.held:
             # It tells the next run why the host is held.
             return old.form
         lives = self.inventory.ours_for(resource.host)
@@ -293,12 +318,16 @@ class RegisterBuilder:
             return serialise.UNSETTLED
         return serialise.form(resource.spec)
 
-    def _records(self, records: Mapping[str, Record]) -> Iterator[tuple[str, RecordEntry]]:
+    def _record_entries(self, records: Mapping[str, Record]) -> Iterator[tuple[str, RecordEntry]]:
+        """Yield the id and the entry of each planned DNS record, still without time and serial."""
         for name, record in records.items():
             old = self.memory.register.records.get(name)
-            owner = record.owners[0] if record.owners else None
-            namespace = owner.namespace if owner else old.namespace if old else ""
-            source = owner.entry if owner else old.source if old else ""
+            if record.owners:
+                namespace, source = record.owners[0].namespace, record.owners[0].entry
+            elif old:
+                namespace, source = old.namespace, old.source
+            else:
+                namespace, source = "", ""
             proxy = record.proxy
             # After a change of the class, the status has the former controller's address for a
             # while. The step to the new controller must not look like one between its nodes.
@@ -306,18 +335,19 @@ class RegisterBuilder:
                 proxy = old.proxy
             yield name, RecordEntry(name, record.ip, namespace, source, proxy=proxy)
 
-    def _after(
+    def _next_entries(
         self, old: Mapping[str, Entry], new: Mapping[str, Entry], reasons: Mapping[str, GoneBy]
     ) -> Iterator[tuple[str, Entry]]:
+        """Yield the planned entries with time and serial, and the other old entries as gone."""
         for name, entry in new.items():
             if name in self.untouched:
                 continue
-            before = self._known(old.get(name))
-            if name in self.used:
-                yield name, self._next(self._continued(before, entry), before)
-            elif name in self.waiting:
-                # The digest that this run prints names the serial, so it must stay.
-                known = before or self._lapsed(entry) or entry
+            before = self._unexpired(old.get(name))
+            if name in self.approved:
+                yield name, self._with_new_serial(self._continued(before, entry), before)
+            elif name in self.held:
+                # The digest that this run prints covers time and serial, so both must stay.
+                known = before or self._expired_entry(entry) or entry
                 yield name, replace(entry, since=known.since, serial=known.serial)
             else:
                 yield name, self._continued(before, entry)
@@ -327,21 +357,20 @@ class RegisterBuilder:
             elif name not in new:
                 yield name, self._gone(entry, reasons.get(name, GoneBy.PIC))
 
-    def _lapsed(self, entry: HostEntry | RecordEntry) -> HostEntry | None:
-        """Return the entry of a host that returns after its reservation has ended."""
+    def _expired_entry(self, entry: HostEntry | RecordEntry) -> HostEntry | None:
+        """Return the last entry of a host that comes back after its reservation ended, or None."""
         is_back = isinstance(entry, HostEntry) and not self.inventory.ours_for(entry.host)
         return self.memory.last_entry(entry.host) if is_back else None
 
-    def _known(self, entry: Entry | None) -> Entry | None:
-        """Return an entry that counts: an expired one counts as absent."""
-        is_gone = (
-            entry
-            and entry.gone
-            and expired(entry.gone, self.memory.now, self.memory.limits.move_after)
-        )
-        return None if is_gone else entry
+    def _unexpired(self, entry: Entry | None) -> Entry | None:
+        """Return an entry, or None if its reservation has ended."""
+        return entry if entry and self.memory.is_unexpired(entry) else None
 
     def _continued(self, old: Entry | None, new: Entry) -> Entry:
+        """Return a new entry with the time and serial that follow from the old entry.
+
+        The time starts again if the namespace changes. The serial rises if the content changes.
+        """
         if old is None or old.namespace != new.namespace:
             serial = old.serial + 1 if old else 1
             return replace(new, since=self.memory.now, serial=serial)
@@ -352,14 +381,15 @@ class RegisterBuilder:
         if is_same and old.since and old.serial and _observed(new) == _observed(old):
             return old
         dated = replace(new, since=since, serial=serial)
-        return dated if is_same else self._next(dated, dated)
+        return dated if is_same else self._with_new_serial(dated, dated)
 
     @staticmethod
-    def _next(entry: Entry, before: Entry | None) -> Entry:
-        """Return an entry with a serial that no digest has named yet."""
+    def _with_new_serial(entry: Entry, before: Entry | None) -> Entry:
+        """Return an entry with a serial that no digest has covered yet."""
         return replace(entry, serial=max(entry.serial, before.serial + 1 if before else 1))
 
     def _gone(self, entry: Entry, gone_by: GoneBy) -> Entry:
+        """Return an entry marked as gone, with the time and the cause of its first removal."""
         if entry.gone:
             return entry
         # The serial stays, or the digest that this run prints would be void at once.
@@ -368,7 +398,7 @@ class RegisterBuilder:
     def _with_buckets(
         self, hosts: Mapping[str, HostEntry], records: Mapping[str, RecordEntry]
     ) -> Register:
-        """Renew the buckets that change, and drop from them what has expired."""
+        """Return a register of some entries. Changed buckets get a new serial, and are pruned."""
         stored = self.memory.stored
         old_hosts, old_records = _by_bucket(stored.hosts), _by_bucket(stored.records)
         new_hosts, new_records = _by_bucket(hosts), _by_bucket(records)
@@ -386,7 +416,10 @@ class RegisterBuilder:
             pihole = (self.pihole or before) if in_records else before
             unchanged = unchanged and pihole == before
             if bucket is None or not unchanged or not self._is_current(digit, bucket):
-                in_hosts, in_records = self._kept(in_hosts), self._kept(in_records)
+                in_hosts, in_records = (
+                    self._without_expired(in_hosts),
+                    self._without_expired(in_records),
+                )
                 bucket = replace(self._renewed(digit, bucket or Bucket()), pihole=pihole)
             if in_hosts or in_records:
                 kept_hosts.update(in_hosts)
@@ -395,32 +428,33 @@ class RegisterBuilder:
         return Register(RegisterStatus.READ, kept_hosts, kept_records, buckets)
 
     def _is_current(self, digit: str, bucket: Bucket) -> bool:
+        """Say whether a stored bucket has this stack's ids, and is as new as the state's copy."""
         ids = (self.settings.stack_id or bucket.stack_id, self.cluster_id)
         is_stale = bucket.serial < self.serials.get(digit, 0)
         return (bucket.stack_id, bucket.cluster_id) == ids and not is_stale
 
     def _renewed(self, digit: str, bucket: Bucket) -> Bucket:
+        """Return a bucket with this stack's ids and the next serial."""
         serial = max(bucket.serial, self.serials.get(digit, 0)) + 1
         return Bucket(self.settings.stack_id or bucket.stack_id, self.cluster_id, serial)
 
-    def _kept(self, entries: Mapping[str, Entry]) -> dict[str, Entry]:
-        """Return the entries that still matter to a plan: an expired one counts as absent."""
-        limits = self.memory.limits
-        age = max(limits.move_after, limits.settings.removal_window)
-        now = self.memory.now
+    def _without_expired(self, entries: Mapping[str, Entry]) -> dict[str, Entry]:
+        """Return the entries that still matter: present, lately removed, or with a protection."""
+        memory = self.memory
         return {
             name: it
             for name, it in entries.items()
-            if not expired(it.gone, now, age) or self.memory.keeps(it)
+            if not it.gone or memory.is_recent(it.gone) or memory.remembers_protection(it)
         }
 
 
 def _observed(entry: HostEntry | RecordEntry) -> object:
+    """Return the fields of an entry whose change is stored without a new serial."""
     return attrgetter(*_OBSERVED)(entry) if isinstance(entry, HostEntry) else entry.proxy
 
 
-def _leaving(entry: HostEntry, policy: AccessPolicy) -> HostEntry:
-    """Return the entry of a host that goes, with all the protection that it has."""
+def _with_access(entry: HostEntry, policy: AccessPolicy) -> HostEntry:
+    """Return the entry of a removed host, completed by the protection that others had set."""
     others = replace(
         unmanaged.of(policy, entry.declared),
         enabled=policy.enabled,
@@ -433,6 +467,7 @@ def _leaving(entry: HostEntry, policy: AccessPolicy) -> HostEntry:
 
 
 def _by_bucket(entries: Mapping[str, Entry]) -> dict[str, dict[str, Entry]]:
+    """Return entries grouped by the digit of their bucket."""
     buckets: dict[str, dict[str, Entry]] = {}
     for name, entry in entries.items():
         buckets.setdefault(bucket_of(entry.host), {})[name] = entry
@@ -440,9 +475,10 @@ def _by_bucket(entries: Mapping[str, Entry]) -> dict[str, dict[str, Entry]]:
 
 
 def with_records_left(plan: Plan, stored: Register, left: Collection[Record]) -> Plan:
-    """Return a plan whose register keeps the entries of records that the run cannot delete.
+    """Return a plan whose register keeps the entries of the records that the run cannot delete.
 
-    An entry that is gone proves nothing without the state, so no later run would delete them.
+    Without the state, an entry that is marked as gone does not prove that a record is this stack's.
+    So no later run would delete these records.
     """
     if plan.register is None:
         return plan
@@ -496,10 +532,13 @@ def report(request: PlanRequest, notices: NoticeLog) -> None:
     """Add the notices about the register of a run on the cluster."""
     # Files have no register, and no run on them writes one.
     if request.snapshot.now:
-        notices.put(*_missing(request), *_stale(request), *_without_id(request))
+        notices.put(
+            *_missing_notices(request), *_stale_notices(request), *_missing_id_notices(request)
+        )
 
 
-def _missing(request: PlanRequest) -> Iterator[Notice]:
+def _missing_notices(request: PlanRequest) -> Iterator[Notice]:
+    """Yield a notice if the register is not configured, not readable, missing or new."""
     memory, namespace = request.memory, register_namespace(request.settings)
     match memory.stored.status:
         case RegisterStatus.UNSET:
@@ -536,7 +575,8 @@ def _missing(request: PlanRequest) -> Iterator[Notice]:
             return
 
 
-def _stale(request: PlanRequest) -> Iterator[Notice]:
+def _stale_notices(request: PlanRequest) -> Iterator[Notice]:
+    """Yield a notice for each bucket that is damaged, or older than the state's copy."""
     stored, state = request.memory.stored, request.snapshot.state
     serials = state.serials if state else {}
     stale = {
@@ -552,7 +592,8 @@ def _stale(request: PlanRequest) -> Iterator[Notice]:
         )
 
 
-def _without_id(request: PlanRequest) -> Iterator[Notice]:
+def _missing_id_notices(request: PlanRequest) -> Iterator[Notice]:
+    """Yield a notice if the stack has a register but no `pic:stackId`."""
     if not request.settings.stack_id and request.memory.stored.status is not RegisterStatus.UNSET:
         setting = Ref("Setting", "", "stackId")
         message = (
@@ -567,5 +608,6 @@ def _notice(reason: Reason, message: str) -> Notice:
 
 
 def _choose_namespace() -> str:
+    """Return the advice for how to set the namespace of the register."""
     by_hand = f"set {wording.setting('registerNamespace')}"
     return by_hand if wording.is_component() else f"run {wording.command('init')}, or {by_hand}"

@@ -21,14 +21,17 @@ _IN_MARK = 8  # characters of the id
 
 
 def advice(settings: Settings, steps: Sequence[Remedy], *, has_records: bool = True) -> str:
-    """Return the sentence with some steps, and with the one for the records of the old cluster."""
+    """Return a sentence that advises steps for a new cluster, with one for Pi-hole if needed."""
     if has_records and settings.capabilities.records and settings.pihole_take_over is TakeOver.NONE:
         steps = [*steps, Set("piholeTakeOver", "pic")]
     return f"Only if the old cluster is gone for good, {', and '.join(map(wording.step, steps))}"
 
 
 def report(request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog) -> None:
-    """Name the settings, if a target has what this stack may have made under other ids."""
+    """Log which settings to change, if this stack may have made a wanted host under another id.
+
+    The same goes for DNS records, and for records that this stack made in another cluster.
+    """
     snapshot, settings = request.snapshot, request.settings
     refused = desired.conflicts | desired.foreign_records
     records = [it for it in snapshot.records or () if it.stack_id and not it.ours]
@@ -39,21 +42,23 @@ def report(request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLo
     buckets = (
         it for register in (snapshot.registers or {}).values() for it in register.buckets.values()
     )
-    own = settings.stack_id[:_IN_MARK]
-    present = {"", own, *(it.stack_id[:_IN_MARK] for it in buckets)}
-    former = next((it for it in ids if it not in present), own)
-    has_records = any(it.stack_id == former and it.maker is Maker.OTHER_CLUSTER for it in records)
-    if former == own and not (has_records and settings.pihole_take_over is TakeOver.NONE):
+    own_id = settings.stack_id[:_IN_MARK]
+    present_ids = {"", own_id, *(it.stack_id[:_IN_MARK] for it in buckets)}
+    former_id = next((it for it in ids if it not in present_ids), own_id)
+    has_records = any(
+        it.stack_id == former_id and it.maker is Maker.OTHER_CLUSTER for it in records
+    )
+    if former_id == own_id and not (has_records and settings.pihole_take_over is TakeOver.NONE):
         return
     steps: list[Remedy] = []
     key, found = "piholeTakeOver", "Pi-hole has DNS records of this stack from another cluster."
-    if former != own:
+    if former_id != own_id:
         key = "stackId"
         found = (
-            f"a stack with the id {former} has created hosts or DNS records that this stack asks"
+            f"a stack with the id {former_id} has created hosts or DNS records that this stack asks"
             " for. That may be this stack, before its cluster was rebuilt or its id was lost."
         )
-        steps.append(Set("stackId", f'"{former}"'))
+        steps.append(Set("stackId", f'"{former_id}"'))
         if plan.register and plan.register.buckets and not wording.is_component():
             # What the stack has made under its present id has to come along.
             steps.append(Adopt(request.stack.partition(".")[2]))

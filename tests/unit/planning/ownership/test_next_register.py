@@ -59,8 +59,8 @@ def after(  # noqa: PLR0913 - one argument for each thing that the register depe
     serials: Mapping[str, int] = {},
     live: Iterable[LiveResource] = (),
 ) -> Register:
-    registrar = RegisterBuilder(memory, Inventory(live, memory), settings, CLUSTER, serials)
-    written = registrar.register(
+    builder = RegisterBuilder(memory, Inventory(live, memory), settings, CLUSTER, serials)
+    written = builder.register(
         {it.host: it for it in resources},
         {f"{it.host}/A": it for it in records},
         reasons,
@@ -89,9 +89,9 @@ def test_without_a_namespace_a_reading_or_a_stack_no_register_is_written(
     snapshot: Snapshot, ownership: Ownership, settings: Settings
 ) -> None:
     memory = recall(snapshot, ownership, settings)
-    registrar = RegisterBuilder(memory, Inventory((), memory), settings, CLUSTER, {})
+    builder = RegisterBuilder(memory, Inventory((), memory), settings, CLUSTER, {})
 
-    assert registrar.register({A: resource(entry(A))}, {}, {}) is None
+    assert builder.register({A: resource(entry(A))}, {}, {}) is None
 
 
 def test_the_first_register_has_every_host_and_record_since_now() -> None:
