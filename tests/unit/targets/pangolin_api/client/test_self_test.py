@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 
 from dev.pangolin_api import NEWEST, V1_19, V1_22, V1_24, Fault, Pangolin, Version, each_row
+from pic.model.pass_through import OPTIONS
 from pic.report.findings import USAGE, CheckStatus, Finding
 from pic.settings.kinds import CONFIG_MAP, HTTP_ROUTE, SERVICE
 from pic.snapshot.assemble import RawSnapshot
@@ -27,8 +28,9 @@ from tests.support.wording import says
 PORTS = ["TCP port", "UDP port"]
 FEATURES = [
     *("public host", "login", "block", "disabled host", "roles", "users", "whitelist", "rules"),
-    *("password", "PIN", "basic login", "headers", "response headers", "host header", "TLS name"),
-    *("sticky session", *PORTS, "private host", "private roles", "private users", "removal"),
+    *("password", "PIN", "basic login", "headers", "response headers"),
+    *(option.self_test for option in OPTIONS if option.self_test),
+    *(*PORTS, "private host", "private roles", "private users", "removal"),
 ]
 
 
