@@ -624,9 +624,9 @@ class Plan:
         no_record_survives: The same for the DNS records.
         next_change: When time alone next changes the plan, in RFC 3339; empty for never.
         sources: What became of each Ingress, whatever its class is; empty without a full log.
-        departures: Why live objects of ours are not planned, by namespace and name, and live DNS
-            records, by host and family.
-        weakenings: Why hosts lose login or block, by host.
+        removal_reasons: Why live objects of ours are not planned, by namespace and name, and live
+            DNS records, by host and family.
+        widening_reasons: Why hosts lose login or block, by host.
         unread: The targets of which it knows nothing, or not enough.
         asked: The access as code that the sources of each host ask for, if a change of it waits.
         held_earlier: The held changes with the digests that earlier releases printed for them.
@@ -642,8 +642,8 @@ class Plan:
     next_change: str = ""
     # These say why and not what, so two plans do not differ by them.
     sources: tuple[SourceAccount, ...] = field(default=(), compare=False)
-    departures: Mapping[tuple[str, str], str] = field(default_factory=dict, compare=False)
-    weakenings: Mapping[str, str] = field(default_factory=dict, compare=False)
+    removal_reasons: Mapping[tuple[str, str], str] = field(default_factory=dict, compare=False)
+    widening_reasons: Mapping[str, str] = field(default_factory=dict, compare=False)
     unread: tuple[ReadFailure, ...] = field(default=(), compare=False)
     asked: Mapping[str, Access] = field(default_factory=dict, compare=False)
     held_earlier: tuple[Held, ...] = field(default=(), compare=False)

@@ -283,16 +283,16 @@ class Changes:
         no_record_survives: The same for the DNS records.
         other_stack_id: The id of another stack that wrote our register; empty if none has.
         missing_namespace: The namespace of the register, if the cluster is known to lack it.
-        namesake: Another stack with our marker in Pangolin; empty without one.
+        same_marker_stack: Another stack with our marker in Pangolin; empty without one.
         held: The changes that wait for an acknowledgement. They are in no other part.
         register: The buckets of the register that a run writes or deletes, by their digit.
         records: What would change in Pi-hole. Everything else here is in the cluster.
         going: Objects of ours that Kubernetes is deleting. They count as gone.
         waiting: The planned resources that must wait until an object in `going` is deleted.
             They are also in `created` or `moved`.
-        departures: Why each object is removed, by namespace and name, and each DNS record, by
+        removal_reasons: Why each object is removed, by namespace and name, and each DNS record, by
             host and family.
-        weakenings: Why hosts lose protection, by host.
+        widening_reasons: Why hosts lose protection, by host.
         unread: The targets that were not compared, or not wholly.
         collected: The hosts whose object Kubernetes has deleted since the last deployment.
         failed: Why the last attempt at one of these changes failed, by host or record.
@@ -317,9 +317,9 @@ class Changes:
     going: tuple[LiveResource, ...] = ()
     waiting: tuple[Waiting, ...] = ()
     # These say why and not what, so changes do not differ by them.
-    departures: Mapping[tuple[str, str], str] = field(default_factory=dict, compare=False)
-    weakenings: Mapping[str, str] = field(default_factory=dict, compare=False)
-    namesake: str = ""
+    removal_reasons: Mapping[tuple[str, str], str] = field(default_factory=dict, compare=False)
+    widening_reasons: Mapping[str, str] = field(default_factory=dict, compare=False)
+    same_marker_stack: str = ""
     missing_namespace: str = ""
     unread: tuple[ReadFailure, ...] = field(default=(), compare=False)
     collected: tuple[HostEntry, ...] = field(default=(), compare=False)
@@ -441,8 +441,8 @@ def between(
         other_stack_id=memory.other_stack_id,
         held=plan.held,
         register=changed_buckets(plan.register, memory.stored),
-        departures={**_held_reasons(changes, plan.held), **plan.departures},
-        weakenings=plan.weakenings,
+        removal_reasons={**_held_reasons(changes, plan.held), **plan.removal_reasons},
+        widening_reasons=plan.widening_reasons,
         unread=plan.unread,
         collected=change_reasons.collected(plan, memory.stored, snapshot.live),
         # A plain `pulumi up` may have made a change since it failed.

@@ -81,7 +81,7 @@ def classify(changes: Changes) -> list[HostChange]:
         after = resource.policy.level
         opens = action is not Action.KEEP and _opens(before, after)
         lost = tuple(losses.pop(resource.host, ()))
-        why = changes.weakenings.get(resource.host, "") if lost else ""
+        why = changes.widening_reasons.get(resource.host, "") if lost else ""
         return HostChange(action, resource, live, before, after, opens, lost, why, update)
 
     found = [planned(Action.CREATE, it) for it in changes.created]
@@ -93,7 +93,7 @@ def classify(changes: Changes) -> list[HostChange]:
 
     held_moves = {it.host for it in changes.held if it.verdict is Verdict.MOVED}
     for live in changes.removed:
-        why = changes.departures.get(live.key, "")
+        why = changes.removal_reasons.get(live.key, "")
         awaits_move = live.host in held_moves
         found.append(
             HostChange(

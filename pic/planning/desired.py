@@ -67,18 +67,19 @@ class Desired:
         conflicts: The hosts that a source asks for, although they have another owner.
         foreign_records: The requested hosts for which another client has made a DNS record.
         unread_lists: Why pic could not read each list of Pangolin that a host needs.
-        handovers: The digest of each approved move that both namespaces ask for, by host.
+        approved_moves: The digest of each approved move that both namespaces ask for, by host.
         moved_from: The namespace that lost a host by such a move and still asks for it, by host.
-        joins: The digest by which a namespace becomes a further owner, by host and namespace.
+        approved_owners: The digest by which a namespace becomes a further owner, by host and
+            namespace.
         rerouted: The hosts whose object changes its namespace, because their Gateway changes.
         gateways: The Gateways through which a namespace claims a host, by namespace and host.
         behind_proxy: The sources of each host that leads to a proxy.
         closed_ports: Namespace and name of each port whose Service asks for protection or is off.
         perhaps_wanted: The ids of live DNS records that may belong to an unreadable source.
         requested_access: By namespace and name of each live host that is claimed.
-        departures: Why live objects of this stack are not desired, by namespace and name, and DNS
-            records, by host and family.
-        weakenings: Which sources no longer ask for the login or the block of a host, by host.
+        removal_reasons: Why live objects of this stack are not desired, by namespace and name, and
+            DNS records, by host and family.
+        widening_reasons: Which sources no longer ask for the login or the block of a host, by host.
     """
 
     resources: tuple[Resource, ...] = ()
@@ -92,9 +93,9 @@ class Desired:
     foreign_records: frozenset[str] = frozenset()
     unread_lists: tuple[str, ...] = ()
 
-    handovers: Mapping[str, str] = field(default_factory=dict)
+    approved_moves: Mapping[str, str] = field(default_factory=dict)
     moved_from: Mapping[str, str] = field(default_factory=dict)
-    joins: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    approved_owners: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     rerouted: frozenset[str] = frozenset()
     gateways: Mapping[Key, Collection[str]] = field(default_factory=dict)
     behind_proxy: Mapping[str, Sequence[Ref]] = field(default_factory=dict)
@@ -102,8 +103,8 @@ class Desired:
     perhaps_wanted: frozenset[str] = frozenset()
 
     requested_access: Mapping[Key, RequestedAccess] = field(default_factory=dict)
-    departures: Mapping[Key, Cause] = field(default_factory=dict)
-    weakenings: Mapping[str, Cause] = field(default_factory=dict)
+    removal_reasons: Mapping[Key, Cause] = field(default_factory=dict)
+    widening_reasons: Mapping[str, Cause] = field(default_factory=dict)
 
     def __or__(self, other: "Desired") -> "Desired":
         """Return the desired state of two targets together."""

@@ -99,6 +99,6 @@ def build(
         notices=log.sorted(),
         unread=read_failures.of(request.snapshot, desired.unread_lists),
         sources=accounting.sources(request, plan, log) if isinstance(log, FullDecisionLog) else (),
-        departures={key: str(cause) for key, cause in desired.departures.items()},
-        weakenings={host: str(cause) for host, cause in desired.weakenings.items()},
+        removal_reasons={key: str(cause) for key, cause in desired.removal_reasons.items()},
+        widening_reasons={host: str(cause) for host, cause in desired.widening_reasons.items()},
     )

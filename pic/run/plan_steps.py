@@ -62,7 +62,7 @@ def plan_for(config: StackConfig, snapshot: Snapshot, log: DecisionLog | None = 
         config.label,
         config.ownership,
         log,
-        closes_only=config.closes_only,
+        protects_only=config.protects_only,
     )
 
 
@@ -75,6 +75,8 @@ def changes_for(config: StackConfig, snapshot: Snapshot, plan: Plan) -> Changes:
     is_missing = any(it.name == namespace and not it.exists for it in snapshot.namespaces or ())
     return replace(
         changes,
-        namesake=markers.stack_with_same_marker(snapshot, config.ownership, config.settings),
+        same_marker_stack=markers.stack_with_same_marker(
+            snapshot, config.ownership, config.settings
+        ),
         missing_namespace=namespace if is_missing else "",
     )

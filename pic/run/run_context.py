@@ -177,11 +177,11 @@ def with_state_memory(context: RunContext, memory: StateMemory) -> RunContext:
     return _planned_again(context, plan_steps.with_ownership(context.config, snapshot))
 
 
-def only_closings(context: RunContext) -> RunContext:
+def only_protection(context: RunContext) -> RunContext:
     """Return a refused run planned again, so that it only blocks hosts or adds first logins."""
     # No approved change is deployed, so no digest may be used up.
     settings = replace(context.settings, acknowledge="")
-    config = replace(context.config, settings=settings, closes_only=True)
+    config = replace(context.config, settings=settings, protects_only=True)
     return _planned_again(replace(context, config=config), context.snapshot)
 
 

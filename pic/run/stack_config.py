@@ -33,7 +33,7 @@ class StackConfig:
         label: The value of the stack label.
         remarks: Notices about the settings themselves.
         sources: The only Ingresses and HTTPRoutes that count; None for all.
-        closes_only: Whether to plan only new blocks and first logins, as a refused run does.
+        protects_only: Whether to plan only new blocks and first logins, as a refused run does.
     """
 
     settings: Settings
@@ -41,7 +41,7 @@ class StackConfig:
     ownership: Ownership
     remarks: tuple[Notice, ...]
     sources: frozenset[Ref] | None = None
-    closes_only: bool = False
+    protects_only: bool = False
 
 
 def stack_label(stack: str) -> str:

@@ -82,12 +82,12 @@ def build_plan(  # noqa: PLR0913 - the parts of a request, and the log
     ownership: Ownership,
     log: DecisionLog | None = None,
     *,
-    closes_only: bool = False,
+    protects_only: bool = False,
 ) -> Plan:
     """Return the plan of all active targets; the log gets its decisions."""
     snapshot = set_apart(snapshot, settings)
     memory = recall(snapshot, ownership, settings)
-    request = PlanRequest(snapshot, settings, stack, memory, closes_only)
+    request = PlanRequest(snapshot, settings, stack, memory, protects_only)
     return planning.build(request, active(settings), log)
 
 

@@ -27,14 +27,14 @@ from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.run import audit_comparison, fingerprint, readers
 from pic.run.readers import DetailReader, Reading
-from pic.run.run_context import RunContext, gather, only_closings
+from pic.run.run_context import RunContext, gather, only_protection
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP, NAMESPACE
 from pic.snapshot import neighbours
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
 from pic.targets.base.interface import HostReader, ReadTimeouts
-from pic.watch.inputs.stack_conflicts import Rivals, contested
+from pic.watch.inputs.stack_conflicts import StackConflicts, contested
 from pic.watch.inputs.store import ObjectStore, UnpackedObjects, pack
 from pic.watch.monitor import findings, sites
 from pic.watch.monitor.audit import Audit
@@ -125,12 +125,12 @@ class Evaluator:
     _next_change: str = field(default="", init=False)
     # Those of the last plan, the one that pic has asked for longest ago first.
     _secrets: dict[tuple[str, str], Secret] = field(default_factory=dict, init=False)
-    _rivals: Rivals = field(init=False)
+    _stack_conflicts: StackConflicts = field(init=False)
     _sites: frozenset[str] = field(default=frozenset(), init=False)
 
     def __post_init__(self) -> None:
         """Begin without a host that waits for another stack."""
-        self._rivals = Rivals(self.config, self.transport)
+        self._stack_conflicts = StackConflicts(self.config, self.transport)
         self.audit = Audit(self._host_reader)
 
     def _host_reader(self, published: Published) -> HostReader:
@@ -184,7 +184,7 @@ class Evaluator:
     @property
     def awaited_hosts(self) -> frozenset[str]:
         """The hosts of the last plan that another stack has."""
-        return self._rivals.hosts
+        return self._stack_conflicts.hosts
 
     @property
     def sites_online(self) -> Mapping[str, bool]:
@@ -198,7 +198,7 @@ class Evaluator:
 
     def check_rivals(self) -> bool:
         """Say whether another stack may have given up one of the awaited hosts."""
-        is_due = self._rivals.check()
+        is_due = self._stack_conflicts.check()
         if is_due:
             self._evaluation = None
         return is_due
@@ -240,15 +240,15 @@ class Evaluator:
         source = Reading(readers.assembled(raw), self.transport, detail_reader)
         compared = audit_comparison.compare(gather(self.config, source), self.audit.readings)
         context = compared.planned
-        closings = None
-        if guard.allows_closings(context.changes, context.settings):
-            closings = only_closings(context)
-        self._evaluation, self._version = _evaluation(context, closings), version
+        protecting = None
+        if guard.may_add_protection(context.changes, context.settings):
+            protecting = only_protection(context)
+        self._evaluation, self._version = _evaluation(context, protecting), version
         self._next_change, self._sites = context.plan.next_change, sites.used(context)
         self.found = findings.of(compared.observed)
-        self.audit.planned(compared, self.found.errors, closings)
+        self.audit.planned(compared, self.found.errors, protecting)
         self._secrets = dict(context.snapshot.secrets)
-        self._rivals.wait_for(contested(context), self._register.get(CONFIG_MAP, ()))
+        self._stack_conflicts.wait_for(contested(context), self._register.get(CONFIG_MAP, ()))
         self.plan_count += 1
         return self._compare(self._evaluation), context.plan
 
@@ -304,7 +304,7 @@ class Evaluator:
         return replace(evaluation, verdict=replace(evaluation.verdict, in_sync=in_sync))
 
 
-def _evaluation(context: RunContext, closings: RunContext | None) -> Evaluation:
+def _evaluation(context: RunContext, protecting: RunContext | None) -> Evaluation:
     # The copy through JSON turns tuples into lists, as in the report that it is compared with.
     deployment: dict[str, object] = json.loads(json.dumps(fingerprint.deployment(context)))
     removed = context.changes.removed
@@ -316,8 +316,8 @@ def _evaluation(context: RunContext, closings: RunContext | None) -> Evaluation:
     removals = _removal_count(context.changes)
     work = _work(context, stale, deployment)
     closes = False
-    if closings:
-        work, closes = _work(closings, (), deployment), bool(closings.changes)
+    if protecting:
+        work, closes = _work(protecting, (), deployment), bool(protecting.changes)
     return Evaluation(
         EvaluationResult(in_sync, work, "\n".join(lines) if refusals else "", removals > 0, closes),
         removals if refusals else 0,

@@ -116,7 +116,7 @@ def review(*refusals: Refusal) -> Review:
         created=(created,),
         removed=(gone,),
         held=(waits,),
-        departures={gone.key: "Ingress apps/old is gone"},
+        removal_reasons={gone.key: "Ingress apps/old is gone"},
     )
     plan = Plan((created,), notices=(Notice(Reason.HELD, WEB, why, "admin.example.com"),))
     return build(StackRef("pic", "prod"), plan, changes, refusals=refusals)

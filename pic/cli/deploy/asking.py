@@ -57,7 +57,7 @@ class Dialogue:
 
         Raises:
             InterruptedRunError: The user does not say yes. Nothing was changed.
-            RefusedError: The same, for the closings of a refused run.
+            RefusedError: The same, for the added protection of a refused run.
         """
         if not _is_open_question(final):
             return

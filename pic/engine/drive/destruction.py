@@ -51,7 +51,7 @@ def full_removal(context: RunContext) -> Changes:
         records=records,
         no_host_survives=bool(changes.removed),
         no_record_survives=bool(records.removed),
-        namesake=context.changes.namesake,
+        same_marker_stack=context.changes.same_marker_stack,
     )
 
 

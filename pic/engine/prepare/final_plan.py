@@ -22,7 +22,7 @@ from pic.engine.prepare import (
 from pic.model.plan import LiveResource
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership import next_register
-from pic.run.run_context import RunContext, only_closings, read_settings, with_own_records
+from pic.run.run_context import RunContext, only_protection, read_settings, with_own_records
 
 
 class RunMode(Enum):
@@ -48,11 +48,11 @@ class FinalPlan:
     Attributes:
         context: What the run has read, with the plan to deploy.
         requested: The context with all changes that the sources ask for. It differs from `context`
-            only if `only_closes` is true.
+            only if `protects_only` is true.
         state: The state that the plan was made with; an empty state without `has_state`.
         is_refused: Whether the guard refuses the requested changes as a whole.
-        only_closes: Whether a refused run still blocks hosts, or gives them their first login. Any
-            other refused plan is only for previews.
+        protects_only: Whether a refused run still blocks hosts, or gives them their first login.
+            Any other refused plan is only for previews.
     """
 
     context: RunContext
@@ -60,7 +60,7 @@ class FinalPlan:
     state: StackState
     has_state: bool
     is_refused: bool
-    only_closes: bool
+    protects_only: bool
 
     def __init__(self, context: RunContext, state: StackState | None, mode: RunMode) -> None:
         """Complete a plan from the state, and ask the guard about the result. This writes nothing.
@@ -76,23 +76,23 @@ class FinalPlan:
         """
         context = _with_memory(context, state, mode)
         requested = _fitted(context, state, mode)
-        closings = None
-        if guard.allows_closings(requested.changes, requested.settings):
-            closings = _closings(context, state, mode)
+        protecting = None
+        if guard.may_add_protection(requested.changes, requested.settings):
+            protecting = _protecting_run(context, state, mode)
         # A frozen dataclass rejects assignments, also in its constructor.
         vars(self).update(
-            context=closings or requested,
+            context=protecting or requested,
             requested=requested,
             state=state or StackState(),
             has_state=state is not None,
             is_refused=bool(guard.refusals_of(requested.changes, requested.settings)),
-            only_closes=closings is not None,
+            protects_only=protecting is not None,
         )
 
     @property
     def may_deploy(self) -> bool:
         """Whether the guard lets the engine write this plan."""
-        return not self.is_refused or self.only_closes
+        return not self.is_refused or self.protects_only
 
     def is_based_on(self, state: StackState | None) -> bool:
         """Say whether the state is still the one that this plan was made with."""
@@ -118,13 +118,15 @@ class FinalPlan:
             raise RefusedError(message, digest=error.digest, remedy=error.remedy) from error
 
 
-def _closings(context: RunContext, state: StackState | None, mode: RunMode) -> RunContext | None:
+def _protecting_run(
+    context: RunContext, state: StackState | None, mode: RunMode
+) -> RunContext | None:
     """Return the context with only the new blocks and first logins; None if there are none."""
-    closings = _fitted(only_closings(context), state, mode)
+    protecting = _fitted(only_protection(context), state, mode)
     if state and mode is RunMode.PIC:
         # In the other modes the program fails, after which the engine deletes nothing.
-        closings = kept_resources.with_unplanned(closings, state)
-    return closings if closings.changes else None
+        protecting = kept_resources.with_unplanned(protecting, state)
+    return protecting if protecting.changes else None
 
 
 def _with_memory(context: RunContext, state: StackState | None, mode: RunMode) -> RunContext:

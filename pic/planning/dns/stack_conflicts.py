@@ -6,7 +6,7 @@ from pic.model.notices import Reason
 from pic.model.plan import LiveRecord, Record, record_id
 from pic.planning.ownership import conflicts
 from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.other_stacks import has_yielded
+from pic.planning.ownership.other_stacks import lost_conflict
 from pic.planning.problems import Problem
 
 
@@ -41,7 +41,7 @@ def _created_twice(name: str, foreign: Sequence[LiveRecord], memory: Memory) -> 
     conflict, own = conflicts.of_record(name, foreign, memory), memory.stored.records.get(name)
     if own and not own.gone and not foreign:
         # With pic:piholeTakeOver, two entries also overlap where no record was there twice.
-        losers = (it for it in memory.other_records(name) if has_yielded(it.entry))
+        losers = (it for it in memory.other_records(name) if lost_conflict(it.entry))
         conflict = conflicts.recent(own, losers, memory)
     if conflict is None:
         return None

@@ -360,7 +360,7 @@ class Explainer:
         if claimants:
             ending, stop = claimants[0].fate.ending, claimants[0].fate.stop
         elif change and change.action is Action.REMOVE:
-            stop = Stop("", self.plan.departures.get(change.subject.key, ""))
+            stop = Stop("", self.plan.removal_reasons.get(change.subject.key, ""))
 
         live = change.live if change else None
         contest = self.log.last(Contest, host)

@@ -24,10 +24,11 @@ class Approvals:
     """
 
     def __init__(self, request: PlanRequest, digests: Digests, desired: Desired) -> None:
-        self._request, self._digests, self._approved_moves = request, digests, desired.handovers
+        self._request, self._digests = request, digests
+        self._approved_moves = desired.approved_moves
         self._given = set(request.settings.acknowledge.split(",")) - {""}
-        joins = (it.values() for it in desired.joins.values())
-        self._unused = self._given.difference(desired.handovers.values(), *joins)
+        owner_digests = (it.values() for it in desired.approved_owners.values())
+        self._unused = self._given.difference(desired.approved_moves.values(), *owner_digests)
 
     def of_held(self, changes: Sequence[GuardedChange]) -> list[GuardedChange]:
         """Return the changes that are approved by their own digest, or by the digest for all."""

@@ -70,7 +70,7 @@ class PlanBuilder:
         """Undo the held changes, so that the run does not deploy them."""
         by_host: dict[str, list[GuardedChange]] = {}
         # Moves come first: a held removal of the same record has to put that record back.
-        for change in sorted(held, key=lambda it: not it.vacates):
+        for change in sorted(held, key=lambda it: not it.is_given_up):
             if isinstance(change.subject, HostSubject):
                 by_host.setdefault(change.subject.id, []).append(change)
             else:
@@ -80,11 +80,11 @@ class PlanBuilder:
 
     def _hold_record(self, change: GuardedChange, subject: RecordSubject) -> None:
         """Declare a DNS record with its live address; drop it if it is not live or given up."""
-        if subject.live is None or change.vacates:
+        if subject.live is None or change.is_given_up:
             self.records.pop(subject.id, None)
             return
         # A record that would also move stays with the namespace whose address it has.
-        keeps_owners = change.verdict is Verdict.RETARGETED and not subject.claim()
+        keeps_owners = change.verdict is Verdict.RETARGETED and not subject.planned_move()
         owners = self.records[subject.id].owners if keeps_owners else ()
         self.records[subject.id] = Record(subject.live.host, subject.live.ip, owners, held=True)
 
@@ -124,7 +124,7 @@ def hold(changes: Sequence[GuardedChange]) -> Hold:
         return as_it_is(removed)
     host = next(iter(by_verdict.values()))
     resource, live = host.planned, host.live
-    if resource is None or Verdict.SHADOWING in by_verdict or any(it.vacates for it in changes):
+    if resource is None or Verdict.SHADOWING in by_verdict or any(it.is_given_up for it in changes):
         return Hold(None)
     foreign_locks = [lock for it in changes for lock in it.foreign_locks]
     is_only_access = all(it.is_about_access for it in changes)

@@ -99,7 +99,7 @@ class _Guard:
         approved = self._approvals.of_held(found) + self._approvals.of_warnings(warnings)
         if not (of_hosts.nothing_survives or of_records.nothing_survives):
             approved += self._approvals.of_first_release(found, self._desired)
-        if moved := ids_of(it for it in approved if it.vacates):
+        if moved := ids_of(it for it in approved if it.is_given_up):
             # An approved move is no removal, so it must not count against the other removals.
             of_hosts, of_records = self._verdicts(moved)
             found = [*of_hosts.changes, *of_records.changes, *shared]
@@ -119,14 +119,16 @@ class _Guard:
         request, hosts, notices = self._request, self._hosts, self._notices
         builder = PlanBuilder(dict(hosts.planned), dict(self._records.planned))
         builder.hold(decision.held)
-        if request.closes_only:
+        if request.protects_only:
             refused_run.restrict(builder, request, hosts, self._desired)
         added_protection.add(builder, request, hosts, self._asked, self._desired)
         builder.block_unfinished_moves(hosts, notices)
         if self._sharing:
             self._sharing.settle(builder, decision.approved)
         resources = {host: _with_unmanaged(it, hosts) for host, it in builder.resources.items()}
-        return replace(builder, resources=widened_hosts.expressed(request, resources, notices))
+        return replace(
+            builder, resources=widened_hosts.supported_by_crd(request, resources, notices)
+        )
 
     def remember(self, decision: _Decision, builder: PlanBuilder) -> Register | None:
         """Return the register that the run writes; None if the run may not write one."""
@@ -135,12 +137,16 @@ class _Guard:
         members = snapshot.published.members if snapshot.published else None
         approved = ids_of(it for it in decision.approved if it.verdict in REMOVALS)
         reasons = {
-            **dict.fromkeys(hosts.collected(builder.resources), GoneBy.KUBERNETES),
-            **{it.id: GoneBy.OWNER for it in of_hosts.gone if of_hosts.is_free(it)},
-            **{it.id: GoneBy.OWNER for it in decision.of_records.gone if self._records.yields(it)},
+            **dict.fromkeys(hosts.garbage_collected(builder.resources), GoneBy.KUBERNETES),
+            **{it.id: GoneBy.OWNER for it in of_hosts.removed if of_hosts.is_exempt(it)},
+            **{
+                it.id: GoneBy.OWNER
+                for it in decision.of_records.removed
+                if self._records.loses_conflict(it)
+            },
             **dict.fromkeys(approved, GoneBy.ACKNOWLEDGED),
         }
-        lost = [it.id for it in of_hosts.gone if hosts.yields(it)]
+        lost = [it.id for it in of_hosts.removed if hosts.loses_conflict(it)]
         memory = request.memory.for_next_register(
             builder.resources.keys() | builder.withheld.keys(), lost
         )
@@ -159,17 +165,17 @@ class _Guard:
             role_ids={role.name: role.id for role in members.roles} if members else {},
             moved_from=self._desired.moved_from,
             gateways=self._desired.gateways,
-            joins=self._desired.joins,
+            approved_owners=self._desired.approved_owners,
             withheld=builder.withheld,
             untouched=builder.untouched,
-            leaving=hosts.leaving(builder.resources),
+            removed_access=hosts.removed_access(builder.resources),
             marks=hold_marks.after(request, decision.held, builder, hosts, self._records),
             default_logins=widened_hosts.default_logins(request, hosts.planned, builder.resources),
         ).register(builder.resources, builder.records, reasons)
 
     def _approved_ids(self, decision: _Decision) -> set[str]:
         """Return the ids of the hosts and records for which this run uses up a digest."""
-        return ids_of(decision.approved) | self._desired.joins.keys()
+        return ids_of(decision.approved) | self._desired.approved_owners.keys()
 
     def report(self, decision: _Decision, builder: PlanBuilder, register: Register | None) -> Plan:
         """Log a notice for each held change, and return the judged plan."""
@@ -180,7 +186,9 @@ class _Guard:
         held = [_with_offline_note(it, builder) for it in held]
         for change in held:
             notices.put(_notice(change))
-        widened_hosts.report_opened(request, decision.of_hosts.opened, resources, notices)
+        widened_hosts.report_unapproved(
+            request, decision.of_hosts.unapproved_widenings, resources, notices
+        )
         if self._sharing:
             self._sharing.warn(resources, digests)
         reported, planned = [_as_held(it, digests.of(it)) for it in held], self._hosts.planned
@@ -189,8 +197,8 @@ class _Guard:
             records=tuple(builder.records[name] for name in sorted(builder.records)),
             held=tuple(sorted(reported, key=lambda it: (it.host, it.verdict))),
             register=register,
-            no_host_survives=decision.of_hosts.nothing_survives and not request.closes_only,
-            no_record_survives=decision.of_records.nothing_survives and not request.closes_only,
+            no_host_survives=decision.of_hosts.nothing_survives and not request.protects_only,
+            no_record_survives=decision.of_records.nothing_survives and not request.protects_only,
             next_change=_next_change(request, held),
             asked={it: planned[it].spec.access for it in planned.keys() & ids_of(held)},
             held_earlier=tuple(_as_held(it, old) for it in held for old in digests.earlier(it)),
@@ -241,7 +249,7 @@ def _with_withheld_note(
 def _with_offline_note(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
     """Return a held change, with a note if it is a move that leaves the subject to nobody."""
     subject = change.subject
-    if not change.vacates or subject.id in builder.resources or subject.id in builder.records:
+    if not change.is_given_up or subject.id in builder.resources or subject.id in builder.records:
         return change
     fate = "is not published"
     if isinstance(subject.live, LiveResource) and subject.live.pangolin_id:
@@ -275,7 +283,7 @@ def _failed_moves(
 
     Each such host gets a notice.
     """
-    digests, staying = desired.handovers, {}
+    digests, staying = desired.approved_moves, {}
     for host in sorted(digests.keys() - resources.keys()):
         why = desired.obstacles.get(host, NO_STOP).message
         message = (
@@ -306,7 +314,7 @@ def _verb(change: GuardedChange) -> str:
         return "keeps its"
     if change.verdict in (Verdict.SHADOWING, Verdict.SHARED):
         return "stays"
-    if change.vacates or change.subject.live is None:
+    if change.is_given_up or change.subject.live is None:
         return "is reserved for"
     is_address = isinstance(change.subject, RecordSubject) and change.verdict is not Verdict.MOVED
     if is_address or change.verdict is Verdict.RETARGETED:

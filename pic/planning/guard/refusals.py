@@ -69,7 +69,7 @@ def refusals_of(changes: Changes, settings: Settings) -> list[Refusal]:
     return _unapproved(refusals, changes, settings)
 
 
-def allows_closings(changes: Changes, settings: Settings) -> bool:
+def may_add_protection(changes: Changes, settings: Settings) -> bool:
     """Say whether a run is refused only for removing everything, so it may still add protection."""
     refusals = refusals_of(changes, settings)
     return bool(refusals) and all(it.acknowledgeable for it in refusals)
@@ -190,14 +190,14 @@ def _wrong_stack(changes: Changes) -> Iterator[Refusal]:
             f" {wording.setting('registerNamespace')}.",
             acknowledgeable=False,
         )
-    if changes.namesake:
+    if changes.same_marker_stack:
         new_id = f"remove its {wording.setting('stackId')} and run {wording.command('init')}"
         if wording.is_component():
             new_id = f"give it another {wording.setting('stackId')}"
         yield Refusal(
-            f"Stack {changes.namesake} has the same {wording.setting('stackId')} and nearly the"
-            " same name, so Pangolin cannot tell their resources apart. If this stack is new,"
-            f" {new_id}. If it replaces the other stack, {wording.step(Adopt())}.",
+            f"Stack {changes.same_marker_stack} has the same {wording.setting('stackId')} and"
+            " nearly the same name, so Pangolin cannot tell their resources apart. If this stack is"
+            f" new, {new_id}. If it replaces the other stack, {wording.step(Adopt())}.",
             acknowledgeable=False,
         )
 

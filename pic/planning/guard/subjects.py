@@ -118,7 +118,7 @@ class HostSubject:
         return f"{owners} ({protections.shown(self.approved)})"
 
     @property
-    def named_place(self) -> str:
+    def digest_place(self) -> str:
         """The host's namespace and access in the words of a digest of release 0.2."""
         return _for_digest(self.namespace, self.entry.declared)
 
@@ -133,7 +133,7 @@ class HostSubject:
             return live.about
         return Ref(KIND, self.entry.namespace, live.name if live else self.id)
 
-    def claim(self) -> tuple[Difference, Difference, str] | None:
+    def planned_move(self) -> tuple[Difference, Difference, str] | None:
         """Return the move to another namespace that the plan makes; None if the host stays.
 
         Returns:
@@ -232,7 +232,7 @@ class RecordSubject:
         """The live address of the record; empty if the record is not live."""
         return self.live.ip if self.live else ""
 
-    named_place = place
+    digest_place = place
 
     @property
     def about(self) -> Ref:
@@ -243,7 +243,7 @@ class RecordSubject:
             sources.append(Ref(kind, self.entry.namespace, name))
         return Ref("DNS record", "", self.id, sources=tuple(dict.fromkeys(sources)))
 
-    def claim(self) -> tuple[Difference, Difference, str] | None:
+    def planned_move(self) -> tuple[Difference, Difference, str] | None:
         """Return the planned move to another namespace, or None, as `HostSubject` does."""
         entry, planned = self.entry, self.planned
         if planned is None or not planned.owners or not entry.namespace:
@@ -282,12 +282,12 @@ class GuardedChange:
         verdict: The kind of the change, such as a removal or a move.
         difference: The old and the new value, as a report shows them.
         reason: The sentence that tells the user why the change is held.
-        vacates: Whether the owner has given the subject up, so that it is removed while its move to
-            another namespace is held.
+        is_given_up: Whether the owner has given the subject up, so that it is removed while its
+            move to another namespace is held.
         named: What a digest of release 0.2 covers in place of `difference`.
         earlier: The same for the releases before that.
         parts: The parts of the host's access that must not widen while the change is held.
-        is_loss: Whether the change ends a login or a block, unlike other widenings.
+        ends_login_or_block: Whether the change ends a login or a block, unlike other widenings.
         ignores_limit: Whether it is held however many changes of its kind the settings allow.
         foreign_locks: The locks that would come from the Secret of another namespace.
         passes_in_time: Whether it only waits until earlier removals leave `pic:removalWindow`.
@@ -299,11 +299,11 @@ class GuardedChange:
     subject: Subject
     difference: Difference
     reason: str
-    vacates: bool = False
+    is_given_up: bool = False
     named: Difference | None = None
     earlier: Difference | None = None
     parts: frozenset[Part] = frozenset()
-    is_loss: bool = False
+    ends_login_or_block: bool = False
     ignores_limit: bool = False
     foreign_locks: frozenset[Part] = frozenset()
     passes_in_time: bool = False
@@ -380,7 +380,7 @@ class HostSubjects:
         unreadable = (names.label_value(it.uid) for it in self._snapshot.unreadable)
         return frozenset((*self._ingresses, *unreadable))
 
-    def gone(self, staying: Collection[str]) -> Iterator[HostSubject]:
+    def removed(self, staying: Collection[str]) -> Iterator[HostSubject]:
         """Yield each live host that pic would delete, except those that Kubernetes deletes."""
         for live in self._ours:
             if live.host and live.host not in staying and not self._is_garbage(live):
@@ -398,7 +398,7 @@ class HostSubjects:
             self._memory.entry(host) or entry_of_live(lives[0]), lives[0], None
         )
 
-    def with_a_past(self, resource: Resource) -> HostSubject | None:
+    def with_history(self, resource: Resource) -> HostSubject | None:
         """Return the subject of a planned host with earlier access; None for a new host.
 
         Unlike `known`, this also finds a host that is taken over, is being deleted, or has only an
@@ -416,23 +416,23 @@ class HostSubjects:
         own = (it for it in objects if it.key == resource.key)
         return next((it for it in (*own, *objects) if not it.going), None)
 
-    def leaving(self, staying: Collection[str]) -> dict[str, AccessPolicy]:
+    def removed_access(self, staying: Collection[str]) -> dict[str, AccessPolicy]:
         """Return the access of each live host that the run removes, for the register to keep.
 
         Tenants can write an operator's objects, so those count only while the register is empty.
         """
-        removed = list(self.gone(staying))
+        removed = list(self.removed(staying))
         if self._memory.register.hosts:
             removed = [it for it in removed if it.live and it.live.pangolin_id]
         return {it.id: it.approved for it in removed}
 
-    def keep_a_source(self, staying: Collection[str]) -> bool:
+    def any_source_stays(self, staying: Collection[str]) -> bool:
         """Say whether a source of some live host is also a source of a host that stays."""
         owners = (owner for host in staying for owner in self.planned[host].owners)
         staying_uids = {names.label_value(owner.uid) for owner in owners}
         return any(staying_uids & _owner_uids(live) for live in self._ours)
 
-    def may_vacate(self, host: str) -> bool:
+    def is_given_up(self, host: str) -> bool:
         """Say whether the owner has given up a host that the plan moves to another namespace.
 
         That is not so if the owner only starts or stops using a Gateway of another namespace.
@@ -451,12 +451,12 @@ class HostSubjects:
             return not selection.opts_in(ingress)
         return annotations.read(ingress.annotations).enabled is Switch.OFF
 
-    def yields(self, subject: Subject) -> bool:
+    def loses_conflict(self, subject: Subject) -> bool:
         """Say whether a live host is removed because another stack had it first."""
         conflict = stack_conflicts.conflict_over(subject.id, self._inventory, self._memory)
         return conflict is not None and conflict.is_lost
 
-    def collected(self, staying: Collection[str]) -> Iterator[str]:
+    def garbage_collected(self, staying: Collection[str]) -> Iterator[str]:
         """Yield the registered hosts that do not stay, and leave no object for pic to delete."""
         for host in self._memory.register.hosts.keys() - staying:
             if all(map(self._is_garbage, self._inventory.ours_for(host))):
@@ -541,7 +541,7 @@ class RecordSubjects:
         """Return the sentence for a removal that is held by `pic:maxRemovals`."""
         return f"the removals would exceed the limit for records ({wording.setting('maxRemovals')})"
 
-    def gone(self, staying: Collection[str]) -> Iterator[RecordSubject]:
+    def removed(self, staying: Collection[str]) -> Iterator[RecordSubject]:
         """Yield each live record that pic would delete."""
         return map(self._subject, sorted(self.live_ids.difference(staying)))
 
@@ -549,13 +549,13 @@ class RecordSubjects:
         """Return the subject of a live record, whether it is planned or not; None if not live."""
         return self._subject(name) if name in self._live else None
 
-    def keep_a_source(self, staying: Collection[str]) -> bool:
+    def any_source_stays(self, staying: Collection[str]) -> bool:
         """Say whether the source of some live record is also a source of a record that stays."""
         owners = {(it.namespace, it.entry) for name in staying for it in self.planned[name].owners}
         entries = filter(None, map(self._memory.record, self._live))
         return any((entry.namespace, entry.source) in owners for entry in entries)
 
-    def may_vacate(self, name: str) -> bool:
+    def is_given_up(self, name: str) -> bool:
         """Say whether a record would be removed if no other namespace asked for it."""
         return name not in self._never_removed
 
@@ -563,7 +563,7 @@ class RecordSubjects:
         """Return False: a record that its Ingress switches off counts like any other removal."""
         return False
 
-    def yields(self, subject: Subject) -> bool:
+    def loses_conflict(self, subject: Subject) -> bool:
         """Say whether a live record is removed because another stack had it first."""
         conflict = conflicts.of_record(subject.id, self._foreign.get(subject.id, ()), self._memory)
         return conflict is not None and conflict.is_lost

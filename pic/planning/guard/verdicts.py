@@ -37,11 +37,11 @@ class Verdicts:
     """Applies the limits to the hosts of a plan, or to its DNS records. Each counts separately.
 
     Attributes:
-        gone: The subjects that pic would remove. That includes those that their owner has given up,
-            until their move is among `approved_moves`.
+        removed: The subjects that pic would remove. That includes those that their owner has given
+            up, until their move is among `approved_moves`.
         nothing_survives: Whether every live subject would be removed, and none of their sources
             gets another. Such a run is refused.
-        opened: The widenings that the limit lets through without an approval.
+        unapproved_widenings: The widenings that the limit lets through without an approval.
         changes: The changes that need an approval.
     """
 
@@ -55,19 +55,19 @@ class Verdicts:
         self._request, self._desired = request, desired
         self._subjects, self._limits = subjects, request.memory.limits
         self._moves = self._held_by_limit(self._moved(), self._limits.moves)
-        self._given_up = ids_of(it for it in self._moves if it.vacates)
+        self._given_up = ids_of(it for it in self._moves if it.is_given_up)
         self._changing_namespace = ids_of(
-            it for it in self._moves if it.subject.claim() and not it.foreign_locks
+            it for it in self._moves if it.subject.planned_move() and not it.foreign_locks
         )
         staying = subjects.planned.keys() - self._given_up.difference(approved_moves)
-        self.gone: list[Subject] = list(subjects.gone(staying))
+        self.removed: list[Subject] = list(subjects.removed(staying))
         self.nothing_survives = (
-            not all(it.is_awaited or self.is_free(it) for it in self.gone)
+            not all(it.is_awaited or self.is_exempt(it) for it in self.removed)
             and subjects.live_ids.isdisjoint(staying)
-            and not subjects.keep_a_source(staying)
+            and not subjects.any_source_stays(staying)
             and not self._are_dropped_by_program()
         )
-        self.opened: list[GuardedChange] = []
+        self.unapproved_widenings: list[GuardedChange] = []
         self.changes = self._changes()
 
     def _are_dropped_by_program(self) -> bool:
@@ -77,7 +77,8 @@ class Verdicts:
         """
         snapshot = self._request.snapshot
         asked = {host for source in snapshot.ingresses for host in source.hosts}
-        return snapshot.is_chosen and asked.isdisjoint(it.id.partition("/")[0] for it in self.gone)
+        removed_hosts = (it.id.partition("/")[0] for it in self.removed)
+        return snapshot.is_chosen and asked.isdisjoint(removed_hosts)
 
     def _changes(self) -> list[GuardedChange]:
         """Return the changes of every verdict that need an approval."""
@@ -88,17 +89,17 @@ class Verdicts:
             *self._held_by_limit(self._retargeted(), self._limits.retargeted(self._subjects.count)),
             *self._awaited(),
             # `pic.planning.guard.refusals` stops such a run as a whole.
-            *(() if self.nothing_survives else self._removed()),
+            *(() if self.nothing_survives else self._held_removals()),
         ]
 
     def _awaited(self) -> Iterator[GuardedChange]:
         """Yield the removals of subjects whose source may still arrive. No limit allows those."""
-        for subject in self.gone:
-            if subject.is_awaited and not self.is_free(subject):
+        for subject in self.removed:
+            if subject.is_awaited and not self.is_exempt(subject):
                 change = _removal(Verdict.REMOVED, subject, _AWAITED)
                 yield replace(change, meanwhile="stays as it is")
 
-    def is_free(self, subject: Subject) -> bool:
+    def is_exempt(self, subject: Subject) -> bool:
         """Say whether a removal is exempt from the limits.
 
         That is so if the owner has switched the subject off, in a preview environment, if another
@@ -109,7 +110,7 @@ class Verdicts:
         owners = subject.owners or ("",)
         is_ephemeral = not subject.is_awaited and all(map(self._limits.is_ephemeral, owners))
         is_wanted = self._subjects.is_disabled(subject) or self._is_closed_port(subject)
-        return is_ephemeral or is_wanted or self._subjects.yields(subject)
+        return is_ephemeral or is_wanted or self._subjects.loses_conflict(subject)
 
     def _is_closed_port(self, subject: Subject) -> bool:
         """Say whether a subject is a port that must be removed, as Pangolin cannot block ports.
@@ -134,8 +135,8 @@ class Verdicts:
         guard.
         """
         for subject in self._subjects.known.values():
-            if claim := subject.claim():
-                difference, named, reason = claim
+            if move := subject.planned_move():
+                difference, named, reason = move
                 if subject.is_awaited:
                     # Its owner may still arrive, so pic cannot know that it has given the host up.
                     yield GuardedChange(
@@ -143,8 +144,10 @@ class Verdicts:
                     )
                 elif self._request.settings.host_policy is None or subject.port:
                     reason = reason if subject.live else f"the name is still reserved, and {reason}"
-                    vacates = self._subjects.may_vacate(subject.id)
-                    yield GuardedChange(Verdict.MOVED, subject, difference, reason, vacates, named)
+                    is_given_up = self._subjects.is_given_up(subject.id)
+                    yield GuardedChange(
+                        Verdict.MOVED, subject, difference, reason, is_given_up, named
+                    )
             elif tunnels := subject.other_tunnel():
                 reason = "the new tunnel is in another namespace"
                 yield GuardedChange(
@@ -154,19 +157,19 @@ class Verdicts:
                 yield _foreign_secrets_change(subject, secrets)
 
     def _widened(self) -> list[GuardedChange]:
-        """Return the widenings that need an approval, and keep the others in `opened`."""
+        """Return the widenings to hold, and put the others into `unapproved_widenings`."""
         hosts = self._subjects
         if not isinstance(hosts, HostSubjects):
             return []
         entries = (it for it in hosts.entries if not it.gone)
-        changes = list(widened_hosts.weakened(self._request, hosts, self._changing_namespace))
+        changes = list(widened_hosts.changes(self._request, hosts, self._changing_namespace))
         if not changes:
             return []
         protected = sum(bool(widenings(it.policy, OPEN)) for it in entries)
         held = self._held_by_limit(changes, self._limits.weakened(protected))
         # The digest of a move has shown the access in the new namespace.
-        decided = ids_of(held) | self._desired.handovers.keys()
-        self.opened = [it for it in changes if it.subject.id not in decided]
+        decided = ids_of(held) | self._desired.approved_moves.keys()
+        self.unapproved_widenings = [it for it in changes if it.subject.id not in decided]
         return held
 
     def _held_by_limit(self, changes: Iterable[GuardedChange], limit: float) -> list[GuardedChange]:
@@ -183,7 +186,7 @@ class Verdicts:
         """Yield a change for each subject that would lose a backend, a site or its address."""
         # The approval of a move covers the backends of the new namespace.
         moving = ids_of(it for it in self._moves if not it.foreign_locks)
-        moving |= self._desired.handovers.keys()
+        moving |= self._desired.approved_moves.keys()
         for subject in self._subjects.known.values():
             if subject.id not in moving and (addresses := subject.other_address()):
                 shown = addresses
@@ -192,17 +195,17 @@ class Verdicts:
                 reason = self._subjects.why_retargeted()
                 yield GuardedChange(Verdict.RETARGETED, subject, shown, reason, named=addresses)
 
-    def _removed(self) -> Iterator[GuardedChange]:
+    def _held_removals(self) -> Iterator[GuardedChange]:
         """Yield the removals to hold: those outside `pic:namespaces`, and those over the limit."""
         counted = {}
-        for subject in self.gone:
+        for subject in self.removed:
             if subject.is_awaited or self._is_api_host(subject) or self._is_closed_port(subject):
                 continue
             namespaces = subject.namespace, *subject.owners
             if outside := [it for it in namespaces if is_outside(it, self._request.settings)]:
                 reason = f"{wording.setting('namespaces')} does not list {outside[0]}"
                 yield _removal(Verdict.OUTSIDE, subject, reason)
-            elif not self.is_free(subject):
+            elif not self.is_exempt(subject):
                 counted[subject.id] = subject
         if counted:
             yield from self._removed_over_limit(counted)
@@ -219,7 +222,7 @@ class Verdicts:
         too_many = set(removals.beyond_limits(planned, present, memory, subjects.live_counts))
         for removal in planned:
             subject, reason = counted[removal.name], subjects.why_removed()
-            if subject.live and (cause := self._desired.departures.get(subject.live.key)):
+            if subject.live and (cause := self._desired.removal_reasons.get(subject.live.key)):
                 reason = f"{cause.text}, but {reason}"
             change = _removal(Verdict.REMOVED, subject, reason)
             if removal in beyond:
@@ -238,5 +241,5 @@ def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> G
 
 def _removal(verdict: Verdict, subject: Subject, reason: str) -> GuardedChange:
     return GuardedChange(
-        verdict, subject, (subject.place, ""), reason, named=(subject.named_place, "")
+        verdict, subject, (subject.place, ""), reason, named=(subject.digest_place, "")
     )

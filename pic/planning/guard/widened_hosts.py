@@ -45,7 +45,7 @@ _NOT_OURS = (
 )
 
 
-def weakened(
+def changes(
     request: PlanRequest, hosts: HostSubjects, moving: Collection[str]
 ) -> Iterator[GuardedChange]:
     """Yield each planned change that lets more visitors reach a host.
@@ -59,13 +59,13 @@ def weakened(
     """
     ingresses = {ingress.key: ingress for ingress in request.snapshot.ingresses}
     for name, resource in hosts.planned.items():
-        if (host := hosts.with_a_past(resource)) is None:
+        if (host := hosts.with_history(resource)) is None:
             continue
         before, wanted = host.approved, weakening.after(resource, host.current)
         if name in moving:
             before = replace(before, private=wanted.private)
         if counted(before, wanted):
-            # If the CRD has no fields for login and block, a hold cannot keep them (`expressed`).
+            # If the CRD has no fields for login and block, no hold can keep them.
             holds_loss = name not in moving and request.snapshot.schema.protection
             widened = _WidenedHost(host, resource, wanted, ingresses, holds_loss=holds_loss)
             for change in widened.changes(before):
@@ -109,7 +109,7 @@ def _with_default_login_reason(
 ) -> GuardedChange:
     """Return a change whose reason names `pic:defaultLogin`, if that gave the lost login."""
     is_off = host.entry.login_by_default and not request.settings.default_login
-    if not (is_off and change.is_loss and Part.SSO in change.parts):
+    if not (is_off and change.ends_login_or_block and Part.SSO in change.parts):
         return change
     cause = f"the login came from {wording.setting('defaultLogin')}, which is now off"
     return replace(change, reason=f"{cause}, and {change.reason}")
@@ -159,12 +159,12 @@ class _WidenedHost:
         result. The next run then finds the same changes and digests. Earlier releases measured from
         `before`, and their digest counts too.
         """
-        earlier_tokens = {it.is_loss: it.token for it in self._changes(before)}
+        earlier_tokens = {it.ends_login_or_block: it.token for it in self._changes(before)}
         is_unmanaged = self._loses_unmanaged(before)
         opens = before.level is not AccessLevel.PUBLIC and self.wanted.label == AccessLevel.PUBLIC
         for change in self._changes(restrict(before, self.wanted)):
             reason = f"{change.reason}. {_NOT_OURS}" if is_unmanaged else change.reason
-            earlier = earlier_tokens.get(change.is_loss)
+            earlier = earlier_tokens.get(change.ends_login_or_block)
             yield replace(
                 change, reason=reason, earlier=earlier, ignores_limit=is_unmanaged, opens=opens
             )
@@ -224,7 +224,7 @@ class _WidenedHost:
             reason,
             named=token,
             parts=parts,
-            is_loss=True,
+            ends_login_or_block=True,
             meanwhile=meanwhile,
         )
 
@@ -270,16 +270,16 @@ def _difference(found: Sequence[Widening]) -> Difference:
     return stays, ", ".join(it.token for it in found)
 
 
-def report_opened(
+def report_unapproved(
     request: PlanRequest,
-    opened: Sequence[GuardedChange],
+    unapproved_widenings: Sequence[GuardedChange],
     declared: Mapping[str, Resource],
     notices: NoticeLog,
 ) -> None:
     """Warn of each widening that a run deploys only because `pic:maxWeakened` is not set."""
-    if request.settings.max_weakened is not None or request.closes_only:
+    if request.settings.max_weakened is not None or request.protects_only:
         return
-    for change in opened:
+    for change in unapproved_widenings:
         host, planned = change.subject.id, change.subject.planned
         if not isinstance(planned, Resource) or host not in declared:
             continue
@@ -293,7 +293,7 @@ def report_opened(
         notices.put(Notice(Reason.OPENED_UNAPPROVED, change.subject.about, message, host))
 
 
-def expressed(
+def supported_by_crd(
     request: PlanRequest, resources: Mapping[str, Resource], notices: NoticeLog
 ) -> dict[str, Resource]:
     """Return the resources without login and block if the CRD lacks them, and report each loss.

@@ -57,8 +57,8 @@ def desired(
     refusals = by_source((*state.refused_hosts, *stopped))
     return replace(
         state,
-        departures=change_reasons.of_hosts(request, inventory, state, refusals),
-        weakenings=change_reasons.of_protection(request, inventory, resources),
+        removal_reasons=change_reasons.of_hosts(request, inventory, state, refusals),
+        widening_reasons=change_reasons.of_protection(request, inventory, resources),
     )
 
 
@@ -124,9 +124,9 @@ def _collected(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
         obstacles={host: Stop(it[0].reason, it[0].message) for host, it in stopped.items()},
         conflicts=frozenset(conflicts),
         unread_lists=tuple(why for *_, why in sorted(unread)),
-        handovers={it.host: it.handover for it in contests if it.handover},
+        approved_moves={it.host: it.handover for it in contests if it.handover},
         moved_from={it.host: it.moved_from for it in contests if it.moved_from},
-        joins={it.host: dict(it.joins) for it in contests if it.joins},
+        approved_owners={it.host: dict(it.joins) for it in contests if it.joins},
         rerouted=frozenset(it.host for it in contests if it.is_rerouted),
         gateways={
             (namespace, host): gateways - refused_gateways.get(host, set())

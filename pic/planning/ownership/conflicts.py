@@ -14,7 +14,7 @@ from pic.core.frozen import frozen
 from pic.model.plan import LiveRecord
 from pic.model.register import RecordEntry, moment
 from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.other_stacks import Entry, OtherStackEntry, has_yielded
+from pic.planning.ownership.other_stacks import Entry, OtherStackEntry, lost_conflict
 
 
 class Resolution(StrEnum):
@@ -64,7 +64,7 @@ def current(
         is_live: Says whether the object or the record of another stack's entry exists.
     """
     # The loser's entry goes before its object does, and the deletion may have failed.
-    if own is None or (own.gone and not has_yielded(own)):
+    if own is None or (own.gone and not lost_conflict(own)):
         return None
     # A damaged entry has no time, so it cannot win.
     other = holder(it for it in others if it.is_same_target and it.entry.since and is_live(it))
@@ -88,7 +88,7 @@ def _overlapped(removed: Entry, own: Entry) -> bool:
     own_start, other_end = moment(own.since), moment(removed.gone)
     if own_start > other_end:
         return False
-    if has_yielded(removed):
+    if lost_conflict(removed):
         return True
     # Within one namespace, the host has only passed from one stack to the other.
     return moment(removed.since) < own_start < other_end and removed.namespace != own.namespace

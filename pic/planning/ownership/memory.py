@@ -37,7 +37,7 @@ from pic.planning.ownership.other_stacks import (
     Entry,
     OtherStackEntry,
     OtherStacks,
-    has_yielded,
+    lost_conflict,
     other_stacks_of,
 )
 from pic.settings.kinds import register_namespace
@@ -312,7 +312,7 @@ class Memory:
         other = self.other_stacks.hosts(host) if self.other_stacks else ()
         entries = (self.register.hosts.get(host), *(it.entry for it in other))
         kept = (
-            it for it in entries if it and not has_yielded(it) and self.remembers_protection(it)
+            it for it in entries if it and not lost_conflict(it) and self.remembers_protection(it)
         )
         return max(kept, key=_recency, default=None)
 
@@ -337,7 +337,9 @@ class Memory:
         """Return the entry of the stack that had a host or record last; None for this stack."""
         if own and not own.gone:
             return None
-        owners = (it for it in others if self.is_unexpired(it.entry) and not has_yielded(it.entry))
+        owners = (
+            it for it in others if self.is_unexpired(it.entry) and not lost_conflict(it.entry)
+        )
         last = max(owners, key=lambda it: _recency(it.entry), default=None)
         if last and own and self.is_unexpired(own) and _recency(own) >= _recency(last.entry):
             return None
@@ -354,7 +356,7 @@ class Memory:
         found = [
             it
             for it in self.other_stacks.hosts(host)
-            if self.is_unexpired(it.entry) or has_yielded(it.entry)
+            if self.is_unexpired(it.entry) or lost_conflict(it.entry)
         ]
         own, lists = self.register.hosts.get(host), self.other_stacks.lists
         if own and self.is_unexpired(own):
@@ -367,7 +369,7 @@ class Memory:
         Args:
             kept: The hosts of the plan. A host that comes from another stack brings the time and
                 the serial of its entry, since the digest of a held change covers them.
-            lost: The hosts that are removed because another stack had them first (`has_yielded`).
+            lost: The hosts that are removed because another stack had them first (`lost_conflict`).
         """
         if self.other_stacks is None:
             return self
@@ -454,7 +456,7 @@ def _recency(entry: HostEntry | RecordEntry) -> tuple[bool, bool, datetime, bool
 
     Of two hosts that were removed in the same second, the protected one counts.
     """
-    order = not entry.gone, not has_yielded(entry), moment(entry.gone)
+    order = not entry.gone, not lost_conflict(entry), moment(entry.gone)
     if isinstance(entry, RecordEntry):
         return *order, False, False
     return *order, entry.policy.has_login, entry.block_access
@@ -618,11 +620,11 @@ class PlanRequest:
         stack: The value of the stack label of new objects, before it is shortened to fit a label:
             `<project>.<stack>`.
         memory: What pic remembers of its hosts, and so which live objects are ours.
-        closes_only: Whether the run is refused, so that it may only add blocks and first logins.
+        protects_only: Whether the run is refused, so that it may only add blocks and first logins.
     """
 
     snapshot: Snapshot
     settings: Settings
     stack: str
     memory: Memory
-    closes_only: bool = False
+    protects_only: bool = False

@@ -85,9 +85,9 @@ class RegisterBuilder:
         keeps_records: The same for the records and Pi-hole.
         keeps_protection: Whether to remember logins and blocks, since the CRD cannot keep them.
         pihole: The URL of the Pi-hole that this run has read; empty if it has read none.
-        moved_from: As in `Desired`, like `gateways` and `joins`.
+        moved_from: As in `Desired`, like `gateways` and `approved_owners`.
         withheld: The hosts whose entry has another access than their declaration.
-        leaving: The access of each live host that the run removes.
+        removed_access: The access of each live host that the run removes.
         role_ids: The id of each role of the organisation, by its name.
         untouched: The hosts and records whose entry stays as it is.
         marks: The marks of the changes that a limit holds, by host or record.
@@ -107,10 +107,10 @@ class RegisterBuilder:
     pihole: str = ""
     moved_from: Mapping[str, str] = field(default_factory=dict)
     withheld: Mapping[str, Withheld] = field(default_factory=dict)
-    leaving: Mapping[str, AccessPolicy] = field(default_factory=dict)
+    removed_access: Mapping[str, AccessPolicy] = field(default_factory=dict)
     role_ids: Mapping[str, int] = field(default_factory=dict)
     gateways: Mapping[tuple[str, str], Collection[str]] = field(default_factory=dict)
-    joins: Mapping[str, Collection[str]] = field(default_factory=dict)
+    approved_owners: Mapping[str, Collection[str]] = field(default_factory=dict)
     untouched: Collection[str] = ()
     marks: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     default_logins: Collection[str] = ()
@@ -134,7 +134,8 @@ class RegisterBuilder:
             return None
         known = {**old.hosts, **dict(self._unregistered()), **dict(self._given_up(resources))}
         known |= {
-            it: _with_access(known[it], self.leaving[it]) for it in known.keys() & self.leaving
+            it: _with_access(known[it], self.removed_access[it])
+            for it in known.keys() & self.removed_access
         }
         planned = {host: self._host_entry(resource) for host, resource in resources.items()}
         planned |= {
@@ -171,7 +172,7 @@ class RegisterBuilder:
 
     def _unregistered(self) -> Iterator[tuple[str, HostEntry]]:
         """Yield an entry for each removed host that has none, because the register was lost."""
-        for host in self.leaving.keys() - self.memory.register.hosts.keys():
+        for host in self.removed_access.keys() - self.memory.register.hosts.keys():
             if (entry := entry_of_live(self.inventory.ours_for(host)[0])).namespace:
                 yield host, entry
 
@@ -252,7 +253,7 @@ class RegisterBuilder:
         # A host whose change to a Gateway is held already has that Gateway as its source.
         if not kept.tenants and not any(it.kind == GATEWAY for it in resource.owners):
             return ()
-        return tuple(sorted({*kept.owners, *self.joins.get(resource.host, ())}))
+        return tuple(sorted({*kept.owners, *self.approved_owners.get(resource.host, ())}))
 
     def _gateways(self, resource: Resource) -> tuple[str, ...]:
         """Return the Gateways that a host is published through. An unchanged host keeps its own."""

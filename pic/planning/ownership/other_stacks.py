@@ -103,7 +103,7 @@ def other_stacks_of(
     return OtherStacks(others, snapshot.cluster_id, settings) if others else None
 
 
-def has_yielded(entry: HostEntry | RecordEntry) -> bool:
+def lost_conflict(entry: HostEntry | RecordEntry) -> bool:
     """Say whether a stack removed a host or a record because another stack had it first.
 
     The register has no field for that, and uses values that occur in no other case. A host is noted

@@ -124,7 +124,7 @@ class ChangeBlocks:
 
     def _removed_records(self) -> Iterator[Block]:
         for record in self.changes.records.removed:
-            why = self.changes.departures.get(record.key, "")
+            why = self.changes.removal_reasons.get(record.key, "")
             yield Block("-", record.host, DNS, f"{record.ip}   {why}".rstrip())
 
     def _written_records(self) -> Iterator[Block]:

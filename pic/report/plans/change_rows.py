@@ -255,7 +255,7 @@ def _level(resource: LiveResource | None) -> str:
 def _records(review: Review) -> Iterator[Row]:
     records = review.changes.records
     for live in records.removed:
-        why = review.changes.departures.get(live.key, "")
+        why = review.changes.removal_reasons.get(live.key, "")
         yield Row(record_id(live), "", Effect.REMOVED, live.ip, why=(why,), noun=RECORD)
     written = [(it, "") for it in records.created]
     written += [(it.record, it.live.ip) for it in records.updated]

@@ -392,13 +392,13 @@ def _json_refusal(review: Review) -> Json | None:
 
 def _json_removal(live: LiveResource, changes: Changes) -> Json:
     """Return a host that is removed."""
-    why = changes.departures.get(live.key)
+    why = changes.removal_reasons.get(live.key)
     return {"host": live.host or None, **_json_place(live.key), **({"why": why} if why else {})}
 
 
 def _json_removed_record(record: LiveRecord, changes: Changes) -> Json:
     """Return a DNS record that is removed."""
-    why = changes.departures.get(record.key)
+    why = changes.removal_reasons.get(record.key)
     return {**_json_record(record), **({"why": why} if why else {})}
 
 

@@ -76,7 +76,7 @@ class PiholeTarget(Target):
         report_lost(request, desired.records, notices)
         live, url = request.snapshot.records or (), request.settings.pihole_url
         notices.put(*markers.notices(live, desired.records, url))
-        return replace(desired, departures=change_reasons.of_records(request, desired))
+        return replace(desired, removal_reasons=change_reasons.of_records(request, desired))
 
     def hosts(self, plan: Plan) -> Mapping[str, bool]:
         """Return the DNS names of a plan, each with whether it is held."""

@@ -44,7 +44,7 @@ def contested(context: RunContext) -> frozenset[str]:
 
 
 @dataclass
-class Rivals:
+class StackConflicts:
     """The hosts of other stacks that the last plan waits for.
 
     Attributes:

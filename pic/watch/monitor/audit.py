@@ -80,7 +80,7 @@ class Audit:
             self._end_turn()
 
     def planned(
-        self, audited: AuditComparison, faulty: Collection[str], closings: RunContext | None
+        self, audited: AuditComparison, faulty: Collection[str], protecting: RunContext | None
     ) -> None:
         """Take in a new plan, the hosts that it shows in error, and the plan of a refused run."""
         planned, observed = audited.planned, audited.observed.snapshot.published
@@ -90,7 +90,7 @@ class Audit:
             self._questions, self.recent = {}, {}
             self._end_turn()
             return
-        to_run = closings if closings and not closings.lacks_hosts else planned
+        to_run = protecting if protecting and not protecting.lacks_hosts else planned
         whole = what_to_read(
             to_run.snapshot, to_run.plan, to_run.memory, ReadOptions(ReadMode.REPORT)
         )

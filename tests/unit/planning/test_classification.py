@@ -44,8 +44,8 @@ def test_a_loss_belongs_to_the_resource_that_stays_and_not_to_a_removed_one() ->
         updated=(Update(OPEN, WAS_OPEN, ()),),
         removed=(WAS_CLOSED,),
         weakened=LOST_LOGIN,
-        weakenings={HOST: "no annotation"},
-        departures={WAS_CLOSED.key: "deleted"},
+        widening_reasons={HOST: "no annotation"},
+        removal_reasons={WAS_CLOSED.key: "deleted"},
     )
 
     assert [(it.action, it.lost, it.why) for it in classify(changes)] == [

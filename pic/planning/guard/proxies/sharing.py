@@ -93,7 +93,7 @@ class SharedHostGuard:
         return [it.shown for it in virtual_host.served] if virtual_host else []
 
     def _judge(self, planned: Resource) -> None:
-        approved, past = self._approved(planned), self._hosts.with_a_past(planned)
+        approved, past = self._approved(planned), self._hosts.with_history(planned)
         bypass = bypasses.change(past, planned, self._virtual_hosts) if past else None
         if bypass and not approved.issuperset(bypass.tokens):
             self.changes.append(bypass)

@@ -6,7 +6,7 @@ import pytest
 
 from pic.planning.changes import between
 from pic.planning.dns.requests import REGISTER
-from pic.planning.guard.refusals import allows_closings
+from pic.planning.guard.refusals import may_add_protection
 from pic.planning.ownership.memory import recall
 from pic.settings.parse import TargetName
 from pic.targets.registry import build_plan
@@ -22,8 +22,8 @@ START = cluster([ingress(A), ingress(B, name="b", sso="true"), DNS], records=[])
 LIVE = deployed(START, plan(START, SETTINGS))
 
 
-def run(world, *, closes_only):
-    planned = build_plan(world, SETTINGS, STACK, OURS, closes_only=closes_only)
+def run(world, *, protects_only):
+    planned = build_plan(world, SETTINGS, STACK, OURS, protects_only=protects_only)
     return planned, between(world, planned, STACK, recall(world, OURS, SETTINGS))
 
 
@@ -32,22 +32,22 @@ def run(world, *, closes_only):
 def test_only_the_closing_is_planned_and_the_digest_stays(asked, field, class_name):
     edited = ingress(A, C, tunnel_name="edge", **{asked: "true"}), ingress(B, name="b")
     world = replace(LIVE, ingresses=tuple(replace(it, class_name=class_name) for it in edited))
-    refused = run(world, closes_only=False)[1]
+    refused = run(world, protects_only=False)[1]
 
-    planned, changes = run(world, closes_only=True)
+    planned, changes = run(world, protects_only=True)
 
-    assert allows_closings(refused, SETTINGS)
+    assert may_add_protection(refused, SETTINGS)
     assert changes.names == {A}
     assert [it.path for it in changes.updated[0].fields] == [f"spec.httpConfig.{field}"]
     assert planned.register.records == LIVE.registers[STACK].records
     assert planned.register.hosts.keys() == {A, B}
     after = deployed(world, planned)
-    assert run(after, closes_only=False)[1].digest == refused.digest
-    assert not run(after, closes_only=True)[1].needs_run
+    assert run(after, protects_only=False)[1].digest == refused.digest
+    assert not run(after, protects_only=True)[1].needs_run
 
 
 def test_a_run_that_doubts_its_cluster_or_its_stack_may_close_nothing():
-    refused = run(replace(LIVE, ingresses=()), closes_only=False)[1]
+    refused = run(replace(LIVE, ingresses=()), protects_only=False)[1]
 
-    assert not allows_closings(refused, replace(SETTINGS, cluster_id="another"))
-    assert not allows_closings(replace(refused, other_stack_id="another"), SETTINGS)
+    assert not may_add_protection(refused, replace(SETTINGS, cluster_id="another"))
+    assert not may_add_protection(replace(refused, other_stack_id="another"), SETTINGS)

@@ -37,7 +37,7 @@ def planned(*ingresses: Ingress, sso: bool = False, **settings: object) -> Plan:
 def test_the_owner_of_an_object_says_why_it_goes(
     ingresses: list[Ingress], facts: list[str]
 ) -> None:
-    [(key, why)] = planned(*ingresses).departures.items()
+    [(key, why)] = planned(*ingresses).removal_reasons.items()
 
     assert key == LIVE.key
     assert says(why, "prod/web", *facts)
@@ -46,19 +46,19 @@ def test_the_owner_of_an_object_says_why_it_goes(
 def test_a_policy_is_a_reason() -> None:
     result = planned(ingress(A), host_policy={"prod": (B,)})
 
-    assert [*result.departures] == [LIVE.key]
-    assert says(result.departures[LIVE.key], "prod/web", A, "pic:hostPolicy", B)
+    assert [*result.removal_reasons] == [LIVE.key]
+    assert says(result.removal_reasons[LIVE.key], "prod/web", A, "pic:hostPolicy", B)
 
 
 def test_a_namespace_that_the_stack_gives_up_is_a_reason() -> None:
     result = planned(namespaces=("apps",))
 
-    assert [*result.departures] == [LIVE.key]
-    assert says(result.departures[LIVE.key], "pic:namespaces", "prod")
+    assert [*result.removal_reasons] == [LIVE.key]
+    assert says(result.removal_reasons[LIVE.key], "pic:namespaces", "prod")
 
 
 def test_a_host_that_stays_has_no_reason() -> None:
-    assert planned(ingress(A)).departures == {}
+    assert planned(ingress(A)).removal_reasons == {}
 
 
 @pytest.mark.parametrize("options", [{}, {"sso": "false"}], ids=["absent", "false"])
@@ -66,8 +66,8 @@ def test_the_ingress_says_why_a_login_is_lost(options: dict[str, str]) -> None:
     result = planned(replace(ingress(A, **options), origin="web.yaml:3"), sso=True)
 
     (held,) = result.held
-    assert [*result.weakenings] == [A]
-    assert says(result.weakenings[A], "prod/web", "sso", *options.values(), "web.yaml:3")
+    assert [*result.widening_reasons] == [A]
+    assert says(result.widening_reasons[A], "prod/web", "sso", *options.values(), "web.yaml:3")
     assert says(held.reason, "prod/web", "sso", *options.values())
 
 
@@ -117,15 +117,15 @@ def test_the_owner_of_a_record_says_why_it_goes(
 
     result = plan(snapshot, settled(targets=PIHOLE, pihole_target_ip="192.0.2.1", **settings))
 
-    assert [*result.departures] == [RECORD.key]
-    assert says(result.departures[RECORD.key], *facts)
+    assert [*result.removal_reasons] == [RECORD.key]
+    assert says(result.removal_reasons[RECORD.key], *facts)
 
 
 def test_a_record_that_stays_has_no_reason() -> None:
     kept = requesting("nas.lan", **{TARGET_IP: "192.0.2.7"})
     snapshot = cluster([kept], (), register((), [REMEMBERED]), records=[RECORD])
 
-    assert plan(snapshot, settled(targets=PIHOLE)).departures == {}
+    assert plan(snapshot, settled(targets=PIHOLE)).removal_reasons == {}
 
 
 def test_a_host_whose_ingress_cannot_be_read_loses_nothing_and_has_no_reason() -> None:
@@ -135,4 +135,4 @@ def test_a_host_whose_ingress_cannot_be_read_loses_nothing_and_has_no_reason() -
         cluster([taken], [live(A, sso=True)], [entry(A, sso=True)]), unreadable=(broken,)
     )
 
-    assert plan(snapshot).weakenings == {}
+    assert plan(snapshot).widening_reasons == {}

@@ -99,7 +99,7 @@ def test_a_live_port_goes_when_its_service_says_so(live: Publisher, body: Object
     situation = live.situation()
 
     assert [it.host for it in situation.changes.removed] == [PORT]
-    assert says(situation.plan.departures.values(), "prod/db")
+    assert says(situation.plan.removal_reasons.values(), "prod/db")
 
 
 def test_a_port_that_the_policy_drops_goes_whatever_the_limits_are(live: Publisher) -> None:
