@@ -46,7 +46,7 @@ class PreviewReader:
     tell: Callable[[str], None]
 
     def read(self, settings: Settings) -> Reading:
-        """Read the cluster and the targets; raises as `reading.read` does."""
+        """Read the cluster and the targets; raises as `readers.read` does."""
         coming = {it.ref.name for it in self.objects if it.ref.kind == NAMESPACE}
         transport = _WithNamespaces(self.transport, {*coming, *settings.namespaces})
         raw = readers.read(transport, settings, self.detail_reader.environment or {})

@@ -38,8 +38,8 @@ from pic.model.register import Register
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership import markers
-from pic.run import pending_deletions, readers, run_context, stack_config
-from pic.run.run_context import RunContext
+from pic.run import pending_deletions, stack_config
+from pic.run.run_context import RunContext, read_and_plan
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.settings.parse import Settings
@@ -150,10 +150,8 @@ def _planned(
     config: StackConfig, transport: Transport, environment: Mapping[str, str]
 ) -> RunContext:
     # The guard must see each block that the refresh finds, or the engine would lift it.
-    detail_reader = readers.DetailReader(
-        environment, read_options=ReadOptions(ReadMode.REFRESH), deploys=True
-    )
-    return run_context.gather(config, readers.ClusterReader(transport, detail_reader))
+    options = ReadOptions(ReadMode.REFRESH)
+    return read_and_plan(config, transport, environment, read_options=options)
 
 
 def _find_state(new_engine: NewEngine) -> StackState | None:

@@ -1,6 +1,6 @@
 """Says which targets a snapshot lacks, although the run was meant to read them."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
 from pic.core.errors import PangolinError
 from pic.model.plan import ReadFailure, Snapshot
@@ -8,16 +8,18 @@ from pic.settings.parse import TargetName
 
 
 def of(snapshot: Snapshot, unread_lists: Sequence[str] = ()) -> tuple[ReadFailure, ...]:
-    """Return the targets that were not read, or only in part."""
-    return tuple(_failures(snapshot, unread_lists))
+    """Return a read failure for each target that did not answer, or answered only in part.
 
-
-def _failures(snapshot: Snapshot, unread_lists: Sequence[str]) -> Iterator[ReadFailure]:
+    Args:
+        snapshot: What the run has read.
+        unread_lists: Why lists of Pangolin that a planned host needs were not read. A list that no
+            host needs is no failure.
+    """
+    failures = [ReadFailure(str(name), it.error) for name, it in sorted(snapshot.unread.items())]
     if not snapshot.silent and (published := snapshot.published):
-        # A list that no host of this stack needs is not missed.
-        problems = (it.problem for it in published.readings.values() if it.problem)
-        if why := next(iter((*problems, *unread_lists)), ""):
-            error = PangolinError(f"pic has not read all of Pangolin: {why}")
-            yield ReadFailure(str(TargetName.PANGOLIN_API), error, partly=True)
-    for target, unread in sorted(snapshot.unread.items()):
-        yield ReadFailure(str(target), unread.error)
+        reasons = [it.problem for it in published.readings.values() if it.problem]
+        reasons += unread_lists
+        if reasons:
+            error = PangolinError(f"pic has not read all of Pangolin: {reasons[0]}")
+            failures.insert(0, ReadFailure(str(TargetName.PANGOLIN_API), error, partly=True))
+    return tuple(failures)

@@ -31,11 +31,10 @@ def wait_and_replan(
     Raises:
         ClusterError: The cluster could not be read completely.
     """
-    now = context.snapshot.now
     terminating = [
         waiting.live
         for waiting in context.changes.waiting
-        if waiting.live.going and not deletions.is_overdue(waiting.live.going, now)
+        if waiting.live.going and not deletions.is_overdue(waiting.live.going, context.snapshot.now)
     ]
     if not terminating:
         return context

@@ -40,10 +40,9 @@ def _only_sources(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
         for it in snapshot.unreadable
         if it.kind not in (INGRESS, HTTP_ROUTE) or Ref(it.kind, it.namespace, it.name) in sources
     )
-    ingresses = (it for it in snapshot.ingresses if it.about in sources)
     return replace(
         snapshot,
-        ingresses=tuple(ingresses),
+        ingresses=tuple(it for it in snapshot.ingresses if it.about in sources),
         unreadable=unreadable,
         unchosen_unreadable=tuple(it for it in snapshot.all_unreadable if it not in unreadable),
         is_chosen=True,

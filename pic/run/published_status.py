@@ -1,4 +1,4 @@
-"""Asks the target of the hosts for their state, for `status`, `explain` and `up --wait`."""
+"""Builds the status report of the live hosts, for `status`, `explain` and `up --wait`."""
 
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
@@ -21,12 +21,12 @@ from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
 from pic.targets.base.interface import StatusRequest, Target
 
-# The list of resources does not show that a problem at one of these links has ended.
+# Pangolin's list of resources does not show when a problem of these kinds has ended.
 _UNLISTED_LINKS = (Link.RESOURCE, Link.PROTECTION)
 
 
 class Poller:
-    """Reads the state of our hosts after a run, as often as a wait needs it.
+    """Reads the status of the stack's hosts after a run, once for each poll of `pic up --wait`.
 
     Args:
         context: What the run has read and planned.
@@ -38,7 +38,7 @@ class Poller:
         self._recent: Mapping[ResourceId, HostReading] = {}
 
     def read(self) -> StatusReport:
-        """Read what the operator, or the target itself, says now, and report on our hosts.
+        """Ask the operator or Pangolin again, and return the status report of the stack's hosts.
 
         Raises:
             ClusterError: Our objects could not be listed completely.
@@ -47,8 +47,8 @@ class Poller:
         context = self._context
         target = targets.of_hosts(context.settings)
         if not context.settings.capabilities.direct:
-            return _of_objects(context)
-        listed = _listed(context, target)
+            return _operator_report(context)
+        listed = _listed_again(context, target)
         rows = listed.published.resources if listed.published else ()
         written = {it.host for it in context.changes.written}
         read_options = ReadOptions(
@@ -57,16 +57,19 @@ class Poller:
         detail_reader = replace(
             context.detail_reader, read_options=read_options, recent=self._recent
         )
-        now = gather(context.config, Reading(listed, context.transport, detail_reader))
-        if why := now.snapshot.unread.get(target.name):
+        current = gather(context.config, Reading(listed, context.transport, detail_reader))
+        if why := current.snapshot.unread.get(target.name):
             raise why.error
-        found = report(now)
-        self._recent = reusable_readings(now, found)
+        found = report(current)
+        self._recent = reusable_readings(current, found)
         return found
 
 
 def reusable_readings(context: RunContext, found: StatusReport) -> dict[ResourceId, HostReading]:
-    """Return the readings that the next poll of a wait need not repeat, unless the list changes."""
+    """Return the details of hosts that the next poll can reuse instead of reading them again.
+
+    A host is left out if it has a problem whose end only a new reading of its details would show.
+    """
     published = context.snapshot.published
     readings = dict(published.readings) if published else {}
     problems = {row.key: row.problems for row in found.rows}
@@ -80,7 +83,7 @@ def reusable_readings(context: RunContext, found: StatusReport) -> dict[Resource
 def report(
     context: RunContext, objects: Sequence[Raw] = (), *, by_plan: bool = True
 ) -> StatusReport:
-    """Return the final rows of our hosts as they were read. Every report uses it. No I/O.
+    """Return the status report of the stack's live hosts, from what was read already. No I/O.
 
     Args:
         context: What was read and planned.
@@ -96,17 +99,17 @@ def report(
 
 
 def still_published(context: RunContext, lives: Collection[LiveResource]) -> tuple[str, ...]:
-    """Look which of some resources a direct target still has, and return their hosts.
+    """Return the hosts of those given resources that Pangolin still has.
 
     Raises:
-        TargetError: It does not answer.
+        TargetError: Pangolin does not answer.
     """
     ids = {row.id for row in list_published(context)}
     return tuple(sorted({live.host for live in lives if live.pangolin_id in ids}))
 
 
-def _of_objects(context: RunContext) -> StatusReport:
-    """List the operator's objects again, and measure them against the plan that was made."""
+def _operator_report(context: RunContext) -> StatusReport:
+    """List the PangolinResources again, and return their status against the run's plan."""
     objects = listing.read_resources(context.transport, context.settings)
     lives = []
     for raw in objects:
@@ -118,14 +121,15 @@ def _of_objects(context: RunContext) -> StatusReport:
     return report(replace(context, snapshot=snapshot, changes=changes), objects)
 
 
-def _listed(context: RunContext, target: Target) -> Snapshot:
+def _listed_again(context: RunContext, target: Target) -> Snapshot:
+    """Return the run's snapshot with a new list of Pangolin's resources, and the new register."""
     snapshot = context.snapshot
     raw = target.read(RawSnapshot(), context.settings, context.detail_reader.environment or {})
     if why := raw.unread.get(target.name):
         raise why.error
     registers = dict(snapshot.registers or {})
     if context.plan.register:
-        # The run that waits has just written it.
+        # The run that is waiting has just written this register.
         registers[context.config.label] = context.plan.register
     unread = {name: why for name, why in snapshot.unread.items() if name != target.name}
     return replace(snapshot, registers=registers, published=raw.published, unread=unread)

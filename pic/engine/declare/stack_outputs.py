@@ -11,7 +11,7 @@ import pulumi
 from pic.engine.declare import scope
 from pic.engine.prepare import last_run, state_memory, unread_register
 from pic.planning.changes import Changes
-from pic.report import event_texts, hosts_output
+from pic.report import hosts_output
 from pic.run import fingerprint
 from pic.run.run_context import RunContext
 
@@ -39,9 +39,7 @@ def of(context: RunContext) -> dict[str, object]:
     plan = context.plan
     outputs: dict[str, object] = {
         "resources": None if context.lacks_hosts else len(plan.resources),
-        DIGEST: fingerprint.digest(plan, context.settings, context.changes.going),
-        "deployed": fingerprint.conditions(context),
-        "told": event_texts.digests(context.warnings),
+        **fingerprint.deployment(context),
     }
     if scope.is_large(context):
         outputs[scope.MEANS] = scope.means(context)

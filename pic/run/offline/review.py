@@ -122,7 +122,7 @@ def _without_digests(context: RunContext) -> RunContext:
 
 
 def _without_remedy(notice: Notice) -> Notice:
-    return replace(notice, remedy=None) if notice.remedy else notice
+    return replace(notice, remedy=None)
 
 
 def _caveat(changes: Changes, settings: SideSettings) -> Iterator[str]:

@@ -20,7 +20,7 @@ def with_age(row: StatusRow, host: HostUnderCheck, now: str) -> StatusRow:
     """
     live = host.live
     # A row claims nothing about the members or the share links that no annotation names.
-    parts = sorted({Part.BLOCKED, Part.RULES, *host.wish.policy.managed})
+    parts = sorted({Part.BLOCKED, Part.RULES, *host.requested.policy.managed})
     access = [_with_time(live.knowledge(part), now) for part in parts]
     # A port has no paths, and the list of resources shows its backend.
     paths = _with_time(Knowledge() if live.port else live.routing, now)

@@ -16,22 +16,22 @@ from pic.run.run_context import RunContext
 
 @frozen
 class HostUnderCheck:
-    """A live host of the stack.
+    """A live host of the stack, with what the register and the plan say about it.
 
     Attributes:
         entry: What pic has deployed; an empty entry if the register lacks the host.
-        planned: None if the next run removes or moves the host.
-        wish: The protection that its sources ask for.
-        owners: The namespaces that own it. Behind a Gateway, those are the routes'.
-        notices: Those about the host at the objects of its owners.
+        planned: The planned resource; None if the next run removes or moves the host.
+        requested: The protection that the host's sources ask for.
+        owners: The namespaces that own the host. Behind a Gateway, these are the routes'.
+        notices: The notices about the host at objects in those namespaces.
         differing: The path of each field that the next run changes, such as `spec.tunnelRef`.
-        stop: Why planning keeps it as it is.
+        stop: Why planning keeps the host as it is.
     """
 
     live: LiveResource
     entry: HostEntry
     planned: Resource | None
-    wish: RequestedAccess
+    requested: RequestedAccess
     owners: tuple[str, ...]
     notices: Sequence[Notice]
     differing: Sequence[str]
@@ -39,21 +39,24 @@ class HostUnderCheck:
 
     @property
     def was_deployed(self) -> bool:
-        """Whether pic has set the planned paths and lists, so that a difference is an edit."""
+        """Whether pic has already deployed the planned form, so that others made any difference."""
         return self.planned is not None and self.entry.form == serialise.form(self.planned.spec)
 
     @property
     def repair(self) -> Deploy:
-        """The run that ends a difference in its paths or lists. Only a full one finds an edit."""
+        """The advice that repairs the host: `pic up`, with `--full` to find an edit by others."""
         return Deploy("--full" if self.was_deployed else "")
 
     def notices_with(self, *reasons: Reason) -> list[Notice]:
-        """Return its notices with one of some reasons."""
+        """Return the host's notices that have one of the given reasons."""
         return [it for it in self.notices if it.reason in reasons]
 
 
 def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
-    """Yield our live hosts. Without `by_plan`, only what pic has deployed is asked of them."""
+    """Yield each live host of the stack, with what the checks compare it to.
+
+    Without `by_plan`, a host is compared only with what the register says pic has deployed.
+    """
     memory, plan, desired = context.memory, context.plan, context.log.desired
     resources = {it.key: it for it in plan.resources}
     updates = {it.live.key: it.fields for it in context.changes.updated}
@@ -63,15 +66,16 @@ def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
     for live in Inventory(context.snapshot.live, memory).ours:
         entry = memory.entry(live.host) or HostEntry(live.host, *live.key)
         planned = resources.get(live.key)
-        owners = entry.tenants or (planned.tenants if planned else ()) or (live.namespace,)
+        planned_owners = planned.tenants if planned else ()
+        owners = entry.tenants or planned_owners or (live.namespace,)
         deployed = RequestedAccess(entry.declared)
         if not by_plan:
             yield HostUnderCheck(live, entry, None, deployed, owners, (), ())
             continue
-        wish = desired.requested_access.get(live.key, deployed)
+        requested = desired.requested_access.get(live.key, deployed)
         # Another namespace must not be able to put a host in error by asking for it.
         own = [it for it in notices[live.host] if it.about.namespace in (*owners, live.namespace)]
         # A switch that is absent is off.
         differing = [it.path for it in updates.get(live.key, ()) if it.old or it.new]
         stop = desired.obstacles.get(live.host, NO_STOP)
-        yield HostUnderCheck(live, entry, planned, wish, owners, own, differing, stop)
+        yield HostUnderCheck(live, entry, planned, requested, owners, own, differing, stop)

@@ -42,7 +42,7 @@ def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
     others = replace(actual, rules=tuple(it for it in actual.rules if it not in skipping))
     if pending := _not_deployed(host, others):
         lacking.append(pending)
-    elif not lacking and (shortfall := _shortfall(actual, host.wish.policy)):
+    elif not lacking and (shortfall := _shortfall(actual, host.requested.policy)):
         lacking.append(not_in_force(shortfall, _advice(host)))
     yield from lacking
     yield from _remarks(host)
@@ -55,7 +55,7 @@ def _is_closed(policy: AccessPolicy) -> bool:
 
 def _closed_by_pic(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield why pic blocks a host whose sources ask for no block."""
-    if not host.live.policy.blocked or host.wish.policy.blocked:
+    if not host.live.policy.blocked or host.requested.policy.blocked:
         return
     if lists := host.notices_with(Reason.ALLOW_LIST_BYPASSED):
         yield HostProblem(Link.PROXY, ReadyState.ERROR, lists[0].message)
@@ -65,7 +65,7 @@ def _closed_by_pic(host: HostUnderCheck) -> Iterator[HostProblem]:
 
 def _unverified(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield a problem if pic could not read who gets into a host, its block or its rules."""
-    live, asked = host.live, host.wish.policy
+    live, asked = host.live, host.requested.policy
     rules, block = live.knowledge(Part.RULES), live.knowledge(Part.BLOCKED)
     if why := live.access.why or live.twin:
         yield unverified(f"pic does not know who gets in: {why}")
@@ -82,7 +82,7 @@ def _unattainable(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield a protection that the sources ask for and no run can deploy, with the cause."""
     if _is_closed(host.live.policy):
         return
-    for cause in host.wish.obstacles[:1]:
+    for cause in host.requested.obstacles[:1]:
         why = f"({cause.reason}): {cause.message}"
         if cause.reason == Reason.SECRET_UNUSABLE and host.live.policy.locks:
             yield unverified(f"it keeps a login that pic cannot compare with its Secret {why}")
@@ -96,7 +96,7 @@ def _foreign_allow_rules(host: HostUnderCheck) -> list[AccessRule]:
     That includes the rules of a resource that pic has taken over. pic keeps them, but the sources
     say that everyone has to log in.
     """
-    actual, asked = host.live.policy, host.wish.policy
+    actual, asked = host.live.policy, host.requested.policy
     # A held or kept host has a login that its sources no longer ask for.
     keeps_login = host.planned is not None and host.planned.spec.policy.has_login
     if not (asked.has_login or (keeps_login and host.entry.declared.has_login)) or _is_closed(
@@ -176,7 +176,7 @@ def _advice(host: HostUnderCheck) -> str:
 
 def _remarks(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield remarks on access that the dashboard has added, and on surprising rules."""
-    actual, asked = host.live.policy, host.wish.policy
+    actual, asked = host.live.policy, host.requested.policy
     if "" in actual.locks.values():
         yield remark("it has a password, a PIN or basic authentication that pic did not set")
     if asked.has_login and not actual.shared:

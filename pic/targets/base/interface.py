@@ -58,7 +58,7 @@ class ReadTimeouts:
 
 @frozen
 class DetailRequest:
-    """How to look closer at what a list leaves open.
+    """What a target needs to read details of single hosts, which its list does not show.
 
     Attributes:
         memory: What pic remembers of the hosts.
