@@ -20,6 +20,7 @@ from typing import Any
 from bench import guard_round
 from bench.errors import BenchError
 from bench.guard_round import STACK
+from pic.model.host_kinds import SCHEMA_API
 from pic.model.plan import FIELD_MANAGER, Plan, Resource
 from pic.model.published import BaseDomain, PublicResource, PublicTarget, Published, Site
 from pic.model.resource_id import ResourceId
@@ -28,7 +29,7 @@ from pic.run.stack_config import StackConfig
 from pic.settings import kinds
 from pic.settings.parse import TargetName
 from pic.settings.stack_file import StackFile
-from pic.snapshot import assemble, pangolin, snapshot_file
+from pic.snapshot import assemble, snapshot_file
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.register import KNOWN
 from pic.targets.base import register
@@ -84,7 +85,7 @@ def _undeployed(hosts: int, config: StackConfig) -> RawSnapshot:
     if config.settings.capabilities.direct:
         sites, domains = (Site(1, "default", "default"),), (BaseDomain("d1", DOMAIN),)
         published = Published(URL, "bench", sites, domains)
-        return RawSnapshot(objects, "bench", pangolin.SCHEMA_API, now=NOW, published=published)
+        return RawSnapshot(objects, "bench", SCHEMA_API, now=NOW, published=published)
     tunnel = {"spec": {"organizationRef": {"name": "org"}}, "status": {"status": "Ready"}}
     status = {"domains": [{"baseDomain": DOMAIN, "domainId": "d1", "verified": True}]}
     each = range(NAMESPACES)

@@ -9,6 +9,7 @@ from datetime import UTC, datetime
 
 from dev.gateway_api.objects import Object, filtered, gateway, route
 from pic.core.json_values import Raw
+from pic.model.host_kinds import SCHEMA_API
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.model.notices import Level, Reason
 from pic.model.operators import BOVF, OPERATORS, Schema
@@ -131,7 +132,7 @@ COLUMNS = (
         )
         for operator in OPERATORS
     ),
-    Column("`pangolin-api`", TargetName.PANGOLIN_API, pangolin.SCHEMA_API),
+    Column("`pangolin-api`", TargetName.PANGOLIN_API, SCHEMA_API),
 )
 
 

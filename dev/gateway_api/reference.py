@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Mapping
 
 from dev.gateway_api.objects import WEB, Object, filtered, gateway, route, rule
+from pic.model.host_kinds import SCHEMA_API
 from pic.model.plan import Plan
 from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import parse
@@ -59,7 +60,7 @@ def plan(objects: Iterable[Object], target: str, entry: object) -> Plan:
     by_kind: dict[str, list[Object]] = {}
     for body in objects:
         by_kind.setdefault(body["kind"], []).append(body)
-    schema = pangolin.SCHEMA_API if settings.capabilities.direct else pangolin.SCHEMA_TARGETS
+    schema = SCHEMA_API if settings.capabilities.direct else pangolin.SCHEMA_TARGETS
     snapshot = assemble.snapshot(RawSnapshot(by_kind, schema=schema))
     return build_plan(snapshot, settings, "pic.reference", Ownership(""))
 

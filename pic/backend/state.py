@@ -99,6 +99,11 @@ class StackState:
     tainted: frozenset[str] = frozenset()
 
     @property
+    def objects(self) -> dict[str, StateResource]:
+        """The hosts that are PangolinResources, by Pulumi name."""
+        return {name: it for name, it in self.resources.items() if not it.pangolin_id}
+
+    @property
     def config_maps(self) -> list[Raw]:
         """The ConfigMaps of the register, as the last deployment declared them."""
         return [mapping(self.inputs.get(urn), "inputs") for urn in self.buckets.values()]

@@ -390,10 +390,8 @@ def read_schema(transport: Transport, settings: Settings) -> Schema:
     Raises:
         ClusterError: The CRD is not installed, is being deleted, or could not be read.
     """
-    if settings.capabilities.direct:
-        return pangolin.SCHEMA_API
     # A schema in the settings also saves the permission to read the CRD.
-    if schema := pangolin.fixed_schema(settings.resource_schema):
+    if schema := pangolin.fixed_schema(settings):
         return schema
     if not settings.capabilities.objects:
         return pangolin.SCHEMA_TARGETS

@@ -12,6 +12,7 @@ from pic.core.frozen import frozen
 from pic.engine.outcome.events import owner_of, target_of
 from pic.engine.prepare import repair, unread
 from pic.model.access import NAMES
+from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.plan import Family, FieldChange, LiveRecord, LiveResource, Resource
 from pic.model.policy import AccessLevel, is_bypassed
 from pic.model.published import Published
@@ -207,14 +208,14 @@ def _untracked(
             yield DriftedObject(live.host, live.key, DriftKind.UNTRACKED)
 
 
-def as_text(drift: Drift, *, is_direct: bool = False) -> str:
+def as_text(drift: Drift, kind: HostKind = OF_OPERATOR) -> str:
     """Return the drift as text, one line for each host and record.
 
     Args:
         drift: The drift.
-        is_direct: Whether the hosts are in Pangolin itself, so that they have no object to name.
+        kind: What the stack makes of a host.
     """
-    lines = [_object_line(it, is_direct=is_direct) for it in drift.objects]
+    lines = [_object_line(it, kind) for it in drift.objects]
     lines += map(_record_line, drift.records)
     lines += [
         f"? {target} was not compared, because it did not answer" for target in drift.unread_targets
@@ -231,9 +232,8 @@ def _record_line(drifted: DriftedRecord) -> str:
     return f"~ DNS record {drifted.host} was deployed as {drifted.declared}, and is now {live}"
 
 
-def _object_line(drifted: DriftedObject, *, is_direct: bool) -> str:
-    place = f"namespace {drifted.key[0]}" if is_direct else "/".join(drifted.key)
-    name = f"{drifted.host} ({place})"
+def _object_line(drifted: DriftedObject, kind: HostKind) -> str:
+    name = f"{drifted.host} ({kind.place.format(*drifted.key)})"
     if drifted.kind is DriftKind.MISSING:
         return f"- {name} is missing"
     if drifted.kind is DriftKind.GOING:

@@ -21,6 +21,7 @@ from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, Access
 from pic.model.backends import Backend
 from pic.model.files import FilesRead
+from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.ingress import (
     Deletion,
     Gateway,
@@ -288,6 +289,7 @@ class LiveResource(HostOrPort):
         pangolin_id: The id that Pangolin knows it by; `NO_ID` if only an operator knows that.
         lock_ids: The id of its password, PIN code and basic authentication, by lock.
         offered: Whether others made it, and `pic:takeOver` names its host.
+        kind: What its target makes of a host, and the words for that.
         is_observed: Whether pic has read what is in force, which only administrators can change.
             Otherwise it knows only what an object asks for, and tenants may have edited that.
     """
@@ -307,6 +309,7 @@ class LiveResource(HostOrPort):
     lock_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
     offered: bool = False
 
+    kind: ClassVar[HostKind] = OF_OPERATOR
     is_observed: ClassVar[bool] = False
 
     def differences(self, resource: "Resource") -> Iterator[FieldChange]:
@@ -332,6 +335,16 @@ class LiveResource(HostOrPort):
     def declared_tunnel(self) -> TunnelRef | None:
         """Its tunnel as pic has declared it; None if pic has not."""
         return self.spec.tunnel
+
+    @property
+    def kept_name(self) -> str | None:
+        """The `spec.name` that it must keep; None if pic names it after its host."""
+        return None
+
+    @property
+    def tunnel_key(self) -> tuple[str, str] | None:
+        """Namespace and name of its PangolinTunnel; None if it has none."""
+        return None
 
     @property
     def has_fields_of_pic(self) -> bool:

@@ -327,6 +327,11 @@ class Changes:
     record_versions: Mapping[str, str] = field(default_factory=dict, compare=False)
 
     @property
+    def replaced(self) -> set[str]:
+        """The hosts that move by getting a new object in another namespace."""
+        return {it.resource.host for it in self.moved if not it.live.kind.moves_in_place}
+
+    @property
     def names(self) -> frozenset[str]:
         """The hosts and the ids of the records that would change."""
         names = {it.host for it in self.created}

@@ -10,6 +10,7 @@ from pic.core.json_values import Raw
 from pic.model.endpoints import NOT_LISTED, Endpoints
 from pic.model.problems import ReadyState
 from pic.model.published import DetailLevel
+from pic.model.resource_id import NO_ID
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.explain.chain import Chains
 from pic.planning.explain.explanation import Explainer, Explanation
@@ -101,7 +102,7 @@ def with_all_access(stack_status: StackStatus, explained: Iterable[Explanation])
 
     This takes several requests to the Integration API for each host.
     """
-    ids = frozenset(it.live.pangolin_id for it in explained if it.live and it.live.pangolin_id)
+    ids = frozenset(it.live.pangolin_id for it in explained if it.live) - {NO_ID}
     if not ids:
         return stack_status
     context = read_in_detail(stack_status.context, ids, DetailLevel.WHOLE)

@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from pic.core.version import installed_version
 from pic.model import serialise
+from pic.model.host_kinds import HostKind
 from pic.model.plan import LiveResource, Plan, Resource
 from pic.report import event_texts
 from pic.run.run_context import RunContext
@@ -66,9 +67,9 @@ def digest(plan: Plan, settings: Settings, going: Iterable[LiveResource] = ()) -
         going: Objects that Kubernetes is deleting. The state keeps them until they are gone, so
             that moment needs a run.
     """
-    direct = settings.capabilities.direct
+    kind = settings.capabilities.host_kind
     # Each part becomes text at once. All of them as objects would set the watcher's peak of memory.
-    parts = [serialise.canonical(_declared(it, direct=direct)) for it in plan.resources]
+    parts = [serialise.canonical(_declared(it, kind)) for it in plan.resources]
     parts += [serialise.canonical([record.host, record.ip]) for record in plan.records]
     parts += [serialise.canonical(["going", *live.key]) for live in going]
     if plan.register is None:
@@ -78,11 +79,11 @@ def digest(plan: Plan, settings: Settings, going: Iterable[LiveResource] = ()) -
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def _declared(resource: Resource, *, direct: bool) -> list[object]:
+def _declared(resource: Resource, kind: HostKind) -> list[object]:
     """Return the values that the engine gets for a host, as the input of `digest`."""
     # `held` is left out: a held resource is declared like any other.
     resource = replace(resource, held=False) if resource.held else resource
-    if direct:
-        # Pangolin has neither labels nor owners.
+    if not kind.object_kind:
+        # Without an object, a host has neither labels nor owners.
         return [resource.host, *resource.key, serialise.spec(resource.spec)]
     return [serialise.resource(resource), [owner.uid for owner in resource.owners]]

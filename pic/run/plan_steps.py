@@ -67,7 +67,7 @@ def plan_for(config: StackConfig, snapshot: Snapshot, log: DecisionLog | None = 
 
 def changes_for(config: StackConfig, snapshot: Snapshot, plan: Plan) -> Changes:
     """Return what has to be created, updated and removed to make the live hosts match a plan."""
-    has_owners = config.settings.owner_references and not config.settings.capabilities.direct
+    has_owners = config.settings.owner_references and snapshot.schema.namespaced
     memory = memory_of(config, snapshot)
     changes = comparing.between(snapshot, plan, config.label, memory, owner_references=has_owners)
     namespace = register_namespace(config.settings)

@@ -10,6 +10,7 @@ from enum import StrEnum
 from functools import cache
 
 from pic.core.frozen import frozen
+from pic.model.host_kinds import IN_PANGOLIN, OF_OPERATOR, HostKind
 
 
 class TargetName(StrEnum):
@@ -27,9 +28,9 @@ class Capabilities:
     Attributes:
         hosts: It exposes hosts to the internet.
         objects: Each host is a PangolinResource in the cluster, which an operator deploys.
-        direct: pic writes each host to the server itself. The host then has neither labels nor
-            owners, only the server can say what is in force, and a failed change may be made in
-            part.
+        direct: pic reads each host from the server itself, and writes it there.
+        partial_writes: A change that has failed may be made in part.
+        base_domains: A base domain can be a host itself.
         named_sites: A tunnel is a site on the server, and no object in the cluster. So it may have
             any name, and a host may have several.
         secrets: It can put a password from a Secret in front of a host.
@@ -41,17 +42,31 @@ class Capabilities:
     hosts: bool = False
     objects: bool = False
     direct: bool = False
+    partial_writes: bool = False
+    base_domains: bool = False
     named_sites: bool = False
     secrets: bool = False
     ports: bool = False
     self_test: bool = False
     records: bool = False
 
+    @property
+    def host_kind(self) -> HostKind:
+        """What the stack makes of a host."""
+        return IN_PANGOLIN if self.direct else OF_OPERATOR
+
 
 CAPABILITIES: Mapping[str, Capabilities] = {
     TargetName.PANGOLIN: Capabilities(hosts=True, objects=True),
     TargetName.PANGOLIN_API: Capabilities(
-        hosts=True, direct=True, named_sites=True, secrets=True, ports=True, self_test=True
+        hosts=True,
+        direct=True,
+        partial_writes=True,
+        base_domains=True,
+        named_sites=True,
+        secrets=True,
+        ports=True,
+        self_test=True,
     ),
     TargetName.PIHOLE: Capabilities(records=True),
 }

@@ -73,6 +73,17 @@ class OperatorObject(LiveResource):
         return TunnelRef(tunnel.name) if tunnel and "tunnelRef" in owned else None
 
     @property
+    def kept_name(self) -> str | None:
+        """Its own name: the operator finds the resource in Pangolin by that."""
+        return self.spec.name
+
+    @property
+    def tunnel_key(self) -> tuple[str, str] | None:
+        """Namespace and name of its PangolinTunnel; None if it names none."""
+        tunnel = self.spec.tunnel
+        return (tunnel.namespace or self.namespace, tunnel.name) if tunnel else None
+
+    @property
     def has_fields_of_pic(self) -> bool:
         """Whether `pic` is among its field managers."""
         return self.managed

@@ -24,27 +24,20 @@ from pic.model.plan import (
     Spec,
     TunnelRef,
 )
-from pic.settings.parse import ResourceSchema
+from pic.settings.parse import ResourceSchema, Settings
 from pic.snapshot.operator_object import OperatorObject
 from pic.snapshot.parse import deletion, identity
 
 _LEAF: Raw = {}
 SCHEMA_TARGETS = Schema()
-# Pangolin itself has no CRD that could lack something.
-SCHEMA_API = Schema(
-    subdomain_optional=True,
-    access=True,
-    h2c=True,
-    routes_by_path=True,
-    namespaced=False,
-    partial_list=True,
-)
 SCHEMA_TARGET = Schema(single_target=True, tunnel_namespace=False, protection=False)
 
 
-def fixed_schema(setting: ResourceSchema) -> Schema | None:
-    """Return the schema that `pic:resourceSchema` fixes, or None if the CRD decides."""
-    match setting:
+def fixed_schema(settings: Settings) -> Schema | None:
+    """Return the schema of the target, or that of `pic:resourceSchema`; None if the CRD decides."""
+    if schema := settings.capabilities.host_kind.schema:
+        return schema
+    match settings.resource_schema:
         case ResourceSchema.TARGETS:
             return SCHEMA_TARGETS
         case ResourceSchema.TARGET:
@@ -52,7 +45,7 @@ def fixed_schema(setting: ResourceSchema) -> Schema | None:
         case ResourceSchema.AUTO:
             return None
         case _:
-            assert_never(setting)
+            assert_never(settings.resource_schema)
 
 
 def live_resource(body: Raw) -> OperatorObject:

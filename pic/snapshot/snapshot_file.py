@@ -168,8 +168,7 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
     if not isinstance(cluster_id, str):
         _refuse(where, "clusterId is not a string")
     # As in a run on the cluster, pic:resourceSchema wins over the CRD.
-    fixed = pangolin.fixed_schema(settings.resource_schema)
-    fixed = pangolin.SCHEMA_API if settings.capabilities.direct else fixed
+    fixed = pangolin.fixed_schema(settings)
     published, silent = _published(where, content)
     unread = {PANGOLIN_API: silent, PIHOLE: _unanswered(where, content.get("unanswered"))}
     # An earlier release, or a stack with other settings, has read fewer kinds.

@@ -232,7 +232,7 @@ class Loop:
         self._alarms.run_ended(report)
         self.health.hosts_checked(self._alarms.values)
         self.evaluator.audit.run_ended(has_deployed=report.exit_code == 0 and not report.temporary)
-        if self.evaluator.config.settings.capabilities.direct:
+        if not self.evaluator.config.settings.capabilities.host_kind.object_kind:
             # Nothing in the cluster shows what the run has done in Pangolin.
             self._news.add(_News.RUN)
 

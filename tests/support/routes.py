@@ -4,6 +4,7 @@ import io
 from typing import Any
 
 from dev.gateway_api.objects import HOST, Object, parent
+from pic.model.host_kinds import SCHEMA_API
 from pic.model.plan import Plan, Resource, Snapshot
 from pic.planning.changes import Changes
 from pic.planning.decision_log import FullDecisionLog
@@ -73,8 +74,8 @@ class World:
         kinds = {body["kind"] for body in objects}
         by_kind = {kind: [it for it in objects if it["kind"] == kind] for kind in kinds}
         settings = self.config.settings
-        schema = pangolin.fixed_schema(settings.resource_schema) or pangolin.SCHEMA_TARGETS
-        schema = pangolin.SCHEMA_API if settings.capabilities.direct else schema
+        schema = pangolin.fixed_schema(settings) or pangolin.SCHEMA_TARGETS
+        schema = SCHEMA_API if settings.capabilities.direct else schema
         return RawSnapshot(
             {"HTTPRoute": [], **by_kind, **self.deployed}, api.CLUSTER, schema, now=NOW
         )

@@ -12,6 +12,7 @@ import yaml
 from pic.cluster import secrets
 from pic.core.errors import PiholeError
 from pic.model.files import FilesRead, SkippedFile
+from pic.model.host_kinds import SCHEMA_API
 from pic.model.operators import Schema
 from pic.model.plan import LiveRecord, Maker, Snapshot, Unanswered
 from pic.planning.sources import locks
@@ -28,7 +29,7 @@ SCHEMAS = {
     "targets": pangolin.SCHEMA_TARGETS,
     "target": pangolin.SCHEMA_TARGET,
     "apex": Schema(subdomain_optional=True),
-    "api": pangolin.SCHEMA_API,
+    "api": SCHEMA_API,
 }
 
 

@@ -122,7 +122,7 @@ class Dialogue:
         review = reviews.build(reviews.StackRef(PROJECT, self.stack), plan, changes)
         review = reviews.of_stack(review, context.settings)
         width = screen.width(sys.stderr)
-        view = View(verbose=self.options.verbose, width=width, direct=review.direct)
+        view = View(verbose=self.options.verbose, width=width, kind=review.kind)
         proposal = text.render_proposal(review, view)
         self._write(f"\n{proposal}\n")
         self.has_shown = True

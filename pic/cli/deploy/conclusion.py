@@ -64,8 +64,8 @@ class Output:
 
     def view(self, context: RunContext) -> View:
         """Return how much of a report to show."""
-        direct = context.settings.capabilities.direct
-        return View(verbose=self.options.verbose, width=screen.width(sys.stdout), direct=direct)
+        kind = context.settings.capabilities.host_kind
+        return View(verbose=self.options.verbose, width=screen.width(sys.stdout), kind=kind)
 
     def line(self, text: str, level: int | None = None) -> None:
         """Print a line of the report. Without a report, the log gets a line that has a level."""
@@ -188,9 +188,8 @@ def _print_changes(output: Output, context: RunContext, result: DeployResult) ->
     deleted = set(result.outcome.hosts("delete") if result.outcome else ()) & taken
     deleted -= {*result.changes.names, *(it.host for it in changes.collected)}
     deleted -= {it.host for it in result.failures} | {it.host for it in context.plan.resources}
-    settings = context.settings
-    is_direct = settings.capabilities.direct
-    is_left = not is_direct and bool(deleted or changes.collected or changes.removed)
+    kind = context.settings.capabilities.host_kind
+    is_left = not kind.unpublishes and bool(deleted or changes.collected or changes.removed)
     is_known = output.is_on_screen and changes.names == context.changes.names and not deleted
     if output.log_only:
         if is_left:
@@ -199,10 +198,9 @@ def _print_changes(output: Output, context: RunContext, result: DeployResult) ->
         output.section(text_report.render_warnings((), still_served=is_left))
         output.section(text_report.render_changes(changes, view=output.view(context)))
     for host in sorted(deleted):
-        why = "Pangolin had no resource for it" if is_direct else "its object was deleted"
-        output.line(f"{host} was already deleted: {why} before this run.")
+        output.line(f"{host} was already deleted: {kind.deleted} before this run.")
     removed = _without(result.changes, failed).removed
-    return _unpublished(output, context, removed) if is_direct else ()
+    return _unpublished(output, context, removed) if kind.unpublishes else ()
 
 
 def _without(changes: Changes, failed: Collection[str]) -> Changes:

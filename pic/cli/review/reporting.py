@@ -181,7 +181,7 @@ def deliver(review: Review, options: argparse.Namespace, environment: Mapping[st
     review = replace(review, all_sources=options.all)
     is_shown = options.out == STDOUT
     shown = view(options) if is_shown else View(options.all, options.verbose)
-    text = FORMATS[options.output](review, replace(shown, direct=review.direct))
+    text = FORMATS[options.output](review, replace(shown, kind=review.kind))
     if is_shown and options.output == "text":
         text = screen.fitted(text, sys.stdout, environment)
     write(text, options.out)

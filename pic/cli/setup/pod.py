@@ -160,7 +160,7 @@ def _prepare_targets(
     outage = None
     if can.objects:
         pod_checks.check_tunnels(transport, settings)
-    if can.direct:
+    if can.named_sites:
         outage = _provide_sites(settings, values, transport, environment)
     if outage and not (can.records and _has_sites(values, transport)):
         raise outage

@@ -44,7 +44,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if options.output == "json":
         print(json.dumps(drift.as_json(drifted), indent=2, ensure_ascii=False))
     elif drifted or drifted.unread_targets or not context.partly_unread:
-        print(drift.as_text(drifted, is_direct=context.settings.capabilities.direct))
+        print(drift.as_text(drifted, context.settings.capabilities.host_kind))
     for error in (*context.unread_targets.values(), *context.partly_unread.values()):
         # A job that raises an alarm must not report "nothing differs" without having looked.
         raise error

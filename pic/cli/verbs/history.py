@@ -104,7 +104,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if options.host:
         known = _only(known, options.host)
     recent = tuple(it for it in known.happenings if it.time >= options.since)
-    if options.output == "text" and config.settings.capabilities.direct:
+    if options.output == "text" and not config.settings.capabilities.host_kind.object_kind:
         recent = tuple(map(report.without_object, recent))
     sys.stdout.write(FORMATS[options.output](replace(known, happenings=recent)))
     return 0

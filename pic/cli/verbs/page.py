@@ -82,7 +82,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     stack, config = common.load(options, environment, offline=options.offline)
     stack_status = explanation_inputs.read(config, reporting.sources(options, environment))
     explainer = explanation_inputs.explainer(stack_status.context)
-    if config.settings.capabilities.direct and not options.quick:
+    if explainer.snapshot.schema.partial_list and not options.quick:
         planned = stack_status.context
         stack_status = explanation_inputs.with_all_access(
             stack_status, map(explainer.explain, explainer.hosts)

@@ -80,7 +80,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     plan = gather(config, read, FullDecisionLog).plan
     file_summary.say_unselected(options, snapshot, plan, config.settings)
     plan = stack_config.with_remarks(plan, config.remarks)
-    view = replace(reporting.view(options), direct=config.settings.capabilities.direct)
+    view = replace(reporting.view(options), kind=config.settings.capabilities.host_kind)
     text = FORMATS[options.output](plan, view)
     is_text = options.output == "text"
     sys.stdout.write(screen.fitted(text, sys.stdout, environment) if is_text else text)

@@ -26,7 +26,7 @@ def report(
     transport: Transport, leaving: Iterable[LiveResource], tell: Callable[[str], None]
 ) -> None:
     """Begin to look at the objects that the run deletes, and tell once about each that stays."""
-    queue = deque(live for live in leaving if not live.pangolin_id)
+    queue = deque(live for live in leaving if live.kind.object_kind)
     loop = asyncio.get_running_loop()
 
     def schedule() -> None:

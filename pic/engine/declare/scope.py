@@ -54,7 +54,7 @@ def declarations(context: RunContext) -> list[Declarations]:
     if plan.register or context.kept_register:
         buckets = register.declarations(plan, snapshot, settings, label)
         declared.append(replace(buckets, resources=[*buckets.resources, *context.kept_register]))
-    moved = {move.resource.host for move in context.changes.moved if not move.live.pangolin_id}
+    moved = context.changes.replaced
     for target in targets.active(settings):
         planned = target.declare(plan, snapshot, settings)
         kept = context.kept.get(str(target.name), ())

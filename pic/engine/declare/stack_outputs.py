@@ -66,7 +66,7 @@ def hosts(context: RunContext, failed: Collection[str] | None) -> Mapping[str, o
     changes, entries = context.changes, hosts_output.of(context.plan.resources)
     lives = [*(it.live for it in changes.updated), *(it.live for it in changes.moved)]
     before = hosts_output.of(it for it in lives if not it.is_bare)
-    is_as_before = failed is not None and not context.settings.capabilities.direct
+    is_as_before = failed is not None and not context.settings.capabilities.partial_writes
     for host in written(changes) if failed is None else written(changes).intersection(failed):
         planned, live = entries.pop(host, None), before.get(host)
         if planned and live:

@@ -343,7 +343,7 @@ def _order(batches: Sequence[Batch], context: RunContext) -> Order:
     # Only the register can say of a host in the state that its owner is unknown.
     unowned = (it.host for it in context.plan.resources if not it.owners)
     changing = stack_outputs.written(changes).union(unowned)
-    moving = {move.resource.host for move in changes.moved if not move.live.pangolin_id}
+    moving = changes.replaced
     first, then, meanwhile, last = list[Batch](), list[Batch](), list[Batch](), list[Batch]()
     for batch in batches:
         if batch.declarations.token == BUCKET_TYPE:

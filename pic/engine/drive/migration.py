@@ -58,7 +58,7 @@ def released(
     if error := context.unread_targets.get(targets.of_hosts(context.settings).name):
         raise error
     _check_operator(context.transport)
-    urns = [it.urn for it in state.resources.values() if not it.pangolin_id]
+    urns = [it.urn for it in state.objects.values()]
     if not urns:
         return state
     tell(f"forgetting {len(urns)} objects of the operator, which stay in the cluster")

@@ -152,8 +152,9 @@ def _fitted(context: RunContext, state: StackState | None, mode: RunMode) -> Run
     state = state or StackState()
     if context.settings.migrates:
         # The engine forgets the operator's objects before its first pass.
-        published = {name: it for name, it in state.resources.items() if it.pangolin_id}
-        state = replace(state, resources=published)
+        objects = state.objects
+        others = {name: it for name, it in state.resources.items() if name not in objects}
+        state = replace(state, resources=others)
     # This plans again, so it has to come before the steps that edit the plan.
     strays = repair.strays(context.changes, state)
     context = read_settings(context, (*strays, *_may_lose_block(context, state)))

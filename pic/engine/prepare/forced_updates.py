@@ -66,7 +66,8 @@ def _vouched(resource: Resource, entry: StateResource) -> Mapping[str, int]:
 
 def with_repairs(context: RunContext, state: StackState) -> RunContext:
     """Count a repair for each host that the plan updates, where the engine sees no change."""
-    updated = {it.resource.host for it in context.changes.updated if it.live.pangolin_id}
+    # The object of an operator needs no count, because a refresh shows the engine what differs.
+    updated = {it.resource.host for it in context.changes.updated if it.live.is_observed}
     updated &= state.resources.keys()
     if not updated:
         return context

@@ -20,7 +20,7 @@ from pic.engine.prepare import unread
 from pic.model.ingress import Deletion
 from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import KIND, LiveRecord, LiveResource, record_id
+from pic.model.plan import LiveRecord, LiveResource, record_id
 from pic.planning.ownership.markers import UNPROVEN
 from pic.planning.ownership.memory import OwnerKind
 from pic.planning.sources.deletions import description
@@ -150,28 +150,15 @@ def adopted(context: RunContext, state: StackState) -> list[str]:
     return [
         state.resources[name].urn
         for name, live in _disowned(context, state).items()
-        if live.pangolin_id and STACK_LABEL in live.labels and not state.resources[name].unclaimed
+        if live.is_observed and STACK_LABEL in live.labels and not state.resources[name].unclaimed
     ]
 
 
 def _disowned_notice(live: LiveResource) -> Notice:
+    message = live.kind.disowned.format(wording.setting("takeOver"))
     if STACK_LABEL in live.labels:
         message = "another stack has taken it over, so this stack neither changes nor deletes it"
-        about = Ref("Resource" if live.pangolin_id else KIND, live.namespace, live.name)
-        return Notice(Reason.NO_LONGER_OURS, about, message, live.host or None)
-    if live.pangolin_id:
-        message = (
-            "its resource in Pangolin has another niceId now, so pic neither changes nor deletes"
-            " it. Someone has renamed it, or restored Pangolin. If an Ingress asks for the host,"
-            f" add the host to {wording.setting('takeOver')}. Otherwise delete the resource in"
-            " the dashboard of Pangolin"
-        )
-        return Notice(Reason.NO_LONGER_OURS, Ref("Resource", "", live.name), message, live.host)
-    message = (
-        "someone changed its labels, so pic neither changes nor deletes it. No Ingress asks for"
-        " its host, so delete it with kubectl"
-    )
-    about = Ref(KIND, live.namespace, live.name)
+    about = Ref(live.kind.name, *live.key)
     return Notice(Reason.NO_LONGER_OURS, about, message, live.host or None)
 
 

@@ -105,7 +105,7 @@ class Chains:
             steps += _resource(explained, live)
         steps += [it for it in _of_notices(explained) if not is_told(it, steps)]
         steps += _block(explained, live)
-        if live.pangolin_id:
+        if live.is_observed:
             steps += self._online_sites(live)
         elif all(it.link is not Link.SITE for it in steps):
             steps.append(self._tunnel(live))
@@ -191,9 +191,7 @@ def _of_absent(explained: Explanation) -> Iterator[Step]:
 
 
 def _undeployed(explained: Explanation) -> str:
-    message = "the host has no PangolinResource"
-    if explained.is_direct:
-        message = "Pangolin has no resource for the host"
+    message = explained.kind.absent
     if explained.entry and not explained.entry.gone:
         message += ", although the register lists it. Someone may have deleted it"
     return message
@@ -213,15 +211,13 @@ def _of_problem(problem: HostProblem, live: LiveResource) -> Step:
     is_unfinished = live.is_unfinished
     if step.link is Link.RESOURCE and step.state is State.PENDING and is_unfinished:
         step = replace(step, may_stop=True)
-    if step.link is Link.RESOURCE and is_unfinished and not (live.pangolin_id or step.fix):
-        step = replace(step, fix="Check that the Pangolin operator runs, and read its log")
+    if step.link is Link.RESOURCE and is_unfinished and not step.fix:
+        step = replace(step, fix=live.kind.unfinished)
     return step
 
 
 def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
-    message = "it exists in Pangolin"
-    if not live.pangolin_id:
-        message = "the operator reports it as ready"
+    message = live.kind.exists
     # pic plans neither share links nor clients.
     access = readings.of_access(live)
     parts = [live.routing, *(access[it] for it in access if it not in (Part.LINKS, Part.CLIENTS))]
@@ -265,7 +261,7 @@ def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     if Reason.BLOCK_ACCESS in reasons:
         message += " by the annotation pangolin.ingress.k8s.io/block-access"
         fix = "If that is not intended, remove the annotation"
-    elif live.pangolin_id and entry and not (entry.block_access or entry.withheld):
+    elif live.is_observed and entry and not (entry.block_access or entry.withheld):
         message += ", and pic did not set the block"
         fix = "If that is not intended, remove the block in Pangolin"
         if explained.resource and not explained.resource.policy.blocked:

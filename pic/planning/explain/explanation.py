@@ -14,6 +14,7 @@ from pic.core import lists, wording
 from pic.core.frozen import frozen
 from pic.core.remedies import Approve
 from pic.model.backends import Backend
+from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.ingress import Ingress
 from pic.model.names import DNS_PREFIX, DNS_REGISTER, SERVICE, normalised
 from pic.model.notices import Ending, Held, HostFate, Notice, Ref, SourceAccount, Stop
@@ -233,7 +234,7 @@ class Explanation(HostOrPort):
         observed: Whether pic has looked at a cluster, and not only at files.
         now: When pic read the cluster, in RFC 3339; empty if it has not.
         namespaces: Those in which pic has looked for its Ingresses; empty for all.
-        is_direct: Whether the stack publishes in Pangolin itself, and so has no objects.
+        kind: What the stack makes of a host.
         virtual_host: What its visitors reach at a proxy now; None if it leads to none.
         is_pangolin_unread: Whether Pangolin has not answered, so that no host was planned.
         unserved_dns_sources: The sources that ask for its DNS record in a stack that manages none.
@@ -257,7 +258,7 @@ class Explanation(HostOrPort):
     observed: bool = True
     now: str = ""
     namespaces: tuple[str, ...] = ()
-    is_direct: bool = False
+    kind: HostKind = OF_OPERATOR
     virtual_host: "VirtualHost | None" = None
     is_pangolin_unread: bool = False
     unserved_dns_sources: tuple[Ref, ...] = ()
@@ -388,7 +389,7 @@ class Explainer:
             bool(self.snapshot.cluster_id),
             self.snapshot.now,
             self.settings.namespaces,
-            self.settings.capabilities.direct,
+            self.settings.capabilities.host_kind,
             virtual_host=self._virtual_hosts.at(live)
             if live and self.settings.has_proxies
             else None,

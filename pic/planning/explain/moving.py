@@ -298,7 +298,7 @@ def _doubt(written: str, settings: Settings) -> str:
         host = names.public(written)
     except names.UnusableHostError as error:
         return f"host {written[:253]} is refused: {error}"
-    if settings.capabilities.direct or names.registrable(host) != host:
+    if settings.capabilities.base_domains or names.registrable(host) != host:
         return ""
     return (
         f"host {host} has no subdomain, which an operator may refuse. The target pangolin-api"

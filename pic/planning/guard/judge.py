@@ -252,10 +252,9 @@ def _with_offline_note(change: GuardedChange, builder: PlanBuilder) -> GuardedCh
     if not change.is_given_up or subject.id in builder.resources or subject.id in builder.records:
         return change
     fate = "is not published"
-    if isinstance(subject.live, LiveResource) and subject.live.pangolin_id:
-        fate = "goes offline"
+    if isinstance(subject.live, LiveResource):
+        fate = subject.live.kind.removed
     elif subject.live:
-        # Pangolin may go on serving a host whose object is removed.
         fate = "is removed"
     return replace(change, meanwhile=f"{fate}, and stays reserved for {change.difference[0]}")
 

@@ -129,7 +129,7 @@ class HostSubject:
         for resource in (self.planned, live):
             if resource and resource.owners:
                 return resource.owners[0].about
-        if live and live.pangolin_id:
+        if live and live.is_observed:
             return live.about
         return Ref(KIND, self.entry.namespace, live.name if live else self.id)
 
@@ -423,7 +423,7 @@ class HostSubjects:
         """
         removed = list(self.removed(staying))
         if self._memory.register.hosts:
-            removed = [it for it in removed if it.live and it.live.pangolin_id]
+            removed = [it for it in removed if it.live and it.live.is_observed]
         return {it.id: it.approved for it in removed}
 
     def any_source_stays(self, staying: Collection[str]) -> bool:
@@ -488,7 +488,7 @@ class HostSubjects:
         unset_locks = (it for it in LOCKS if it not in entry.access.locks)
         locks_to_clear = frozenset(it for it in unset_locks if getattr(to_clear, it) is not None)
         # An operator's object says itself whose it is.
-        is_awaited = bool(live and live.pangolin_id) and self._memory.is_awaited(host)
+        is_awaited = bool(live and live.is_observed) and self._memory.is_awaited(host)
         return HostSubject(
             host, entry, live, planned, stack, objects, is_confirmed, locks_to_clear, is_awaited
         )

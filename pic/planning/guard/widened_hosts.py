@@ -172,7 +172,7 @@ class _WidenedHost:
     def _loses_unmanaged(self, before: AccessPolicy) -> bool:
         """Say whether a new resource would lack protection that no annotation has asked for."""
         current = self.host.current
-        if current and (not current.pangolin_id or weakening.keeps(self.resource, current)):
+        if current and not weakening.is_replaced(self.resource, current):
             return False
         by_annotations = counted(self.host.entry.declared, self.wanted)
         return not {*counted(before, self.wanted)} <= {*by_annotations}
@@ -212,7 +212,7 @@ class _WidenedHost:
         if lost == [LOGIN] and change_reasons.SSO not in names:
             methods = (word for lock, word in LOCKS.items() if lock in host.entry.access.locks)
             meanwhile = f"keeps its {' and '.join(methods)}"
-        if self.resource.held and lost == [LOGIN] and host.live and host.live.pangolin_id:
+        if self.resource.held and lost == [LOGIN] and host.live and host.live.is_observed:
             # A kept host is planned as it is, so its Ingress may well ask for the login.
             reason = "the login was removed in Pangolin, and the host would be public without it"
         difference = what, protections.shown(self.wanted)

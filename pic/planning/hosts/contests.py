@@ -89,7 +89,7 @@ def _offer(
     home, before = usable[0].ingress.home, weakening.approved(entry, [live] if live else [])
     stack = (memory.limits.settings.cluster_id, memory.ownership.stack, memory.ownership.stack_id)
     asked = _asked(usable, by_default=memory.limits.settings.default_login and not entry.port)
-    is_kept = live and live.pangolin_id and before.private == asked.private
+    is_kept = live and live.is_observed and before.private == asked.private
     after = asked.over(unmanaged.of(before, entry.declared) if is_kept else OPEN)
     old, new = entry.namespace, home
     asking = sorted({it.ingress.namespace for it in usable if not it.by_wildcard})

@@ -474,11 +474,8 @@ class Merger:
     def _spec(
         self, contest: Contest, head: Claim, tunnel: TunnelRef, routing: Routes, access: Access
     ) -> Spec:
-        # The operator finds the resource in Pangolin by `spec.name`. So the name is the host, which
-        # is stable and unique, and an adopted object keeps its own.
-        # In Pangolin itself pic finds it by its marker, so it is always named by its host.
-        keeps_name = contest.live is not None and not contest.live.pangolin_id
-        live_name = contest.live.spec.name if contest.live and keeps_name else None
+        # A new resource is named after its host, which is stable and unique.
+        live_name = contest.live.kept_name if contest.live else None
         http, targets = self._http(contest, head, access), self._targets(head, routing)
         if len(tunnel.sites) > 1 and not access.private and self.rules.checks_health(tunnel):
             targets = tuple(replace(it, health=it.health or _OF_SEVERAL_SITES) for it in targets)

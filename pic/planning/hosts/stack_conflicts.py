@@ -62,7 +62,9 @@ def conflict_over(host: str, inventory: Inventory, memory: Memory) -> Conflict[H
     def is_live(it: OtherStackEntry[HostEntry]) -> bool:
         # One object may be in both registers, if one stack has taken the other over.
         is_unseen = not other_stacks.lists(it) and it.entry.key != own.key
-        return is_unseen or any(live.pangolin_id or live.key == it.entry.key for live in lives)
+        return is_unseen or any(
+            live.kind.moves_in_place or live.key == it.entry.key for live in lives
+        )
 
     return conflicts.current(own, other_stacks.hosts(host), memory, is_live)
 

@@ -33,7 +33,12 @@ def surviving(resource: Resource, live: LiveResource | None) -> AccessPolicy:
 
 def keeps(resource: Resource, live: LiveResource) -> bool:
     """Say whether a host keeps its resource in Pangolin. Another visibility needs another one."""
-    return bool(live.pangolin_id) and live.policy.private == bool(resource.spec.access.private)
+    return live.is_observed and not is_replaced(resource, live)
+
+
+def is_replaced(resource: Resource, live: LiveResource) -> bool:
+    """Say whether a host needs another resource in Pangolin, because its visibility changes."""
+    return live.is_observed and live.policy.private != bool(resource.spec.access.private)
 
 
 def after(resource: Resource, live: LiveResource | None) -> AccessPolicy:

@@ -225,7 +225,7 @@ def dropped(
 
 def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
     """Return the reason for a lost login, with a hint if the login may be Pangolin's default."""
-    if live is None or not live.pangolin_id or not serialise.is_unconfirmed(entry.form):
+    if live is None or not live.is_observed or not serialise.is_unconfirmed(entry.form):
         return reason
     return (
         f"{reason}. If no Ingress ever asked for a login, this is Pangolin's default login for new"

@@ -27,7 +27,7 @@ def has_edited_targets(live: LiveResource, entry: HostEntry) -> bool:
     defaults. So this tries each declaration that could have led to the live targets.
     """
     deployed = serialise.deployed_form(entry.form)
-    if not (deployed and live.pangolin_id) or not live.routing.is_read:
+    if not (deployed and live.is_observed and live.routing.is_read):
         return False
     checks = list({it.health for it in live.spec.targets if it.health})
     if len(checks) > _MOST_CHECKS:

@@ -434,7 +434,7 @@ class Memory:
         """Return who owns a live object, by its labels and by what pic remembers."""
         kind = self.ownership.of(live)
         # No tenant writes to Pangolin, so there the marker of the stack is proof enough.
-        if live.pangolin_id:
+        if live.is_observed:
             return kind
         if kind is OwnerKind.EARLIER and self.earlier_keys is not None:
             return kind if live.key in self.earlier_keys else OwnerKind.STRANGER
@@ -539,7 +539,7 @@ def _with_visibility(register: Register, snapshot: Snapshot, ownership: Ownershi
     planned -= {it.host for it in lives if it.pangolin_id.private}
     hosts = dict(register.hosts)
     for live in lives:
-        if live.host in planned and live.pangolin_id and ownership.of(live) is OwnerKind.OURS:
+        if live.host in planned and live.is_observed and ownership.of(live) is OwnerKind.OURS:
             sso, access = bool(live.spec.http.sso), live.spec.access.kept
             hosts[live.host] = replace(hosts[live.host], sso=sso, access=access)
     return replace(register, hosts=hosts)

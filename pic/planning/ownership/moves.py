@@ -40,7 +40,7 @@ def recorded(resource: Resource, lives: Sequence[LiveResource], memory: Memory) 
     Returns:
         None if the host does not move, or is an object of an operator.
     """
-    if not lives or not lives[0].pangolin_id:
+    if not lives or not lives[0].kind.moves_in_place:
         return None
     live, entry = lives[0], memory.register.hosts.get(resource.host)
     if memory.is_inferred(resource.host):

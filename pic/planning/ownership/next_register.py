@@ -269,7 +269,7 @@ class RegisterBuilder:
         stack's.
         """
         lives = self.inventory.ours_for(resource.host)
-        if former := [it for it in lives if it.key != resource.key and not it.pangolin_id]:
+        if former := [it for it in lives if it.key != resource.key and not it.kind.moves_in_place]:
             return former[0].uid
         old = self.memory.register.hosts.get(resource.host)
         return old.former_uid if old and old.key == resource.key else ""

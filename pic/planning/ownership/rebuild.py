@@ -35,7 +35,7 @@ def report(request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLo
     snapshot, settings = request.snapshot, request.settings
     refused = desired.conflicts | desired.foreign_records
     records = [it for it in snapshot.records or () if it.stack_id and not it.ours]
-    lives = (it for it in snapshot.live if it.pangolin_id and it.host in refused)
+    lives = (it for it in snapshot.live if it.is_observed and it.host in refused)
     ids = [it.labels.get(STACK_ID_LABEL, "")[:_IN_MARK] for it in lives]
     ids += [it.stack_id for it in records if it.host in refused]
     # A stack with a register in this cluster is not gone.

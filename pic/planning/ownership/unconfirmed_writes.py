@@ -35,7 +35,7 @@ def with_access_cleared(
     resources: Sequence[Resource], snapshot: Snapshot, memory: Memory
 ) -> Iterator[Resource]:
     """Yield the planned resources, each declaring its `uncleared_access` as empty."""
-    lives = {it.key: it for it in snapshot.live if it.pangolin_id}
+    lives = {it.key: it for it in snapshot.live if it.is_observed}
     for resource in resources:
         live = lives.get(resource.key)
         to_clear = uncleared_access(resource, live, memory) if live else NO_ACCESS

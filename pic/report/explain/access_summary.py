@@ -43,7 +43,7 @@ class AccessMethods:
     def of(cls, explained: "Explanation") -> "AccessMethods | None":
         """Return those of a host; None unless it is in Pangolin itself."""
         live, entry, resource = explained.live, explained.entry, explained.resource
-        if live is None or not live.pangolin_id:
+        if live is None or not live.is_observed:
             return None
         own = entry.declared if entry else resource.spec.policy if resource else OPEN
         return cls(live, OPEN if live.offered else own, explained.now, explained.virtual_host)

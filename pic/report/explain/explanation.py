@@ -83,8 +83,8 @@ def entries(explained: Explanation, steps: Sequence[Step] = ()) -> Iterator[Entr
     for fact in explained.facts:
         if fact.origin != DEFAULT or fact.name not in _RARE:
             yield _fact(fact)
-    if not explained.is_direct and (shown := explained.live or explained.resource):
-        yield "object", f"PangolinResource {'/'.join(shown.key)}"
+    if explained.kind.object_kind and (shown := explained.live or explained.resource):
+        yield "object", f"{explained.kind.object_kind} {'/'.join(shown.key)}"
     if explained.entry:
         yield "since", _since(explained.entry)
     yield from (("notice", notice_line(it)) for it in _other_notices(explained, steps))
@@ -203,7 +203,7 @@ def _live_access(explained: Explanation) -> str:
 def access_after(explained: Explanation, resource: Resource) -> str:
     """Return who can open a host after a deployment, which leaves what others have set."""
     live = explained.live
-    is_unchanged = live and live.pangolin_id and not explained.change.action
+    is_unchanged = live and live.is_observed and not explained.change.action
     return (live if live and is_unchanged else resource).policy.label
 
 
@@ -350,7 +350,7 @@ def as_json(
         "settings": list(map(_json_fact, explained.facts)),
         "paths": list(map(_json_path, explained.paths)),
         "pathsInForce": _json_in_force(live),
-        "knowledge": _json_knowledge(live, explained.now) if live and live.pangolin_id else None,
+        "knowledge": _json_knowledge(live, explained.now) if live and live.is_observed else None,
         "records": list(map(_json_record, explained.records)),
         "recordProblem": _unmanaged_record(explained) if explained.unserved_dns_sources else None,
         "held": [held_json(held) for held in explained.held],

@@ -13,6 +13,7 @@ from pic.core import wording
 from pic.core.frozen import frozen
 from pic.model import serialise
 from pic.model.files import Unrendered
+from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.notices import Level, Notice, Reason, Ref, SourceAccount
 from pic.model.plan import (
     LiveRecord,
@@ -62,7 +63,7 @@ class Review:
         explainer: Explains every host, for the page; None if it is not known.
         partial: Whether files were left out, or not rendered, so that they may change more.
         unrendered: What the branch changes, or may change, and whose output is not among the files.
-        direct: Whether the stack uses the Integration API, where hosts have no objects.
+        kind: What the stack makes of a host.
         offline: Whether two sets of files were compared. A digest depends on the cluster, so such
             a review has none, and offers no approval.
         caveat: What the review cannot know, in one line.
@@ -88,7 +89,7 @@ class Review:
     explainer: "Explainer | None" = field(default=None, repr=False, compare=False)
     partial: bool = False
     unrendered: tuple[Unrendered, ...] = ()
-    direct: bool = False
+    kind: HostKind = OF_OPERATOR
     offline: bool = False
     caveat: str = ""
     changes_settings: bool = False
@@ -114,7 +115,7 @@ class Review:
     def is_still_served(self) -> bool:
         """Whether Pangolin may keep serving a host that is removed."""
         # Also with `pic:unpublish`, since only the operator says that its block has arrived.
-        return not self.direct and bool(self.changes.collected or self.changes.removed)
+        return not self.kind.unpublishes and bool(self.changes.collected or self.changes.removed)
 
     @property
     def has_changes(self) -> bool:
@@ -197,7 +198,7 @@ def build(
 
 def of_stack(review: Review, settings: Settings) -> Review:
     """Return a review that knows how the stack reaches Pangolin."""
-    return replace(review, direct=settings.capabilities.direct)
+    return replace(review, kind=settings.capabilities.host_kind)
 
 
 def _unresolved(plan: Plan) -> Iterator[Record]:

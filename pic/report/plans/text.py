@@ -7,6 +7,7 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.text import table, visible
+from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.notices import Held, Level, Notice, Reason, SourceAccount, acknowledging
 from pic.model.plan import OutsideExposure, Plan, ReadFailure, Record, Resource, hosts_unread
 from pic.planning.changes import Changes
@@ -46,18 +47,18 @@ class View:
         sources: Whether to show what became of each Ingress.
         verbose: Whether to show object names, raw fields, each of many notices, and their pages.
         width: How many columns the screen has; 0 if the text goes elsewhere.
-        direct: Whether the stack uses the Integration API, where hosts have no objects to name.
+        kind: What the stack makes of a host.
     """
 
     sources: bool = False
     verbose: bool = False
     width: int = 0
-    direct: bool = False
+    kind: HostKind = OF_OPERATOR
 
     @property
     def objects(self) -> bool:
         """Whether to name the PangolinResource of each host."""
-        return self.verbose and not self.direct
+        return self.verbose and bool(self.kind.object_kind)
 
 
 USUAL = View()

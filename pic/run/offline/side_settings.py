@@ -78,7 +78,7 @@ def load(sides: Sides, choice: Choice) -> SideSettings:
     stack, old, new = _settings_files(sides, choice)
     if new is None:
         settings = _parsed({"targets": TargetName.PANGOLIN_API}, choice)
-        assumed = "the Integration API" if settings.capabilities.direct else "the defaults"
+        assumed = settings.capabilities.host_kind.target
         assumption = f"It has no file with settings, and assumes {assumed}."
         return SideSettings(stack, settings, settings, assumption=assumption, has_file=False)
     if old and os.path.lexists(old) and not os.path.lexists(new):

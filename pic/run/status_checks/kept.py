@@ -14,7 +14,7 @@ def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield what others have changed in Pangolin on a host that pic holds or keeps unchanged."""
     live, planned = host.live, host.planned
     # The target itself reports a host without any backend.
-    if not (planned and planned.held and live.pangolin_id) or live.is_bare:
+    if not (planned and planned.held and live.is_observed) or live.is_bare:
         return
     advice = "Correct what the warnings about its sources name, so that pic can repair it"
     if host.notices_with(Reason.HELD):

@@ -42,17 +42,16 @@ def _has_lost_domain(host: HostUnderCheck, snapshot: Snapshot) -> bool:
 
 def _unready_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:
     """Yield a problem if the PangolinTunnel of a host's PangolinResource is not ready."""
-    ref = host.live.spec.tunnel
-    if ref is None or host.live.pangolin_id:
-        return
-    namespace = ref.namespace or host.live.namespace
     for it in snapshot.tunnels or ():
-        if (it.namespace, it.name) == (namespace, ref.name) and it.status != "Ready":
+        if (it.namespace, it.name) == host.live.tunnel_key and it.status != "Ready":
             yield HostProblem(
                 Link.SITE,
                 _TUNNEL_STATES.get(it.status, ReadyState.PENDING),
-                f"PangolinTunnel {namespace}/{it.name} is not ready ({it.status or 'no status'})",
-                advice=f"To see why, run kubectl -n {namespace} describe pangolintunnel {it.name}",
+                f"PangolinTunnel {it.namespace}/{it.name} is not ready"
+                f" ({it.status or 'no status'})",
+                advice=(
+                    f"To see why, run kubectl -n {it.namespace} describe pangolintunnel {it.name}"
+                ),
                 may_stop=True,
             )
 

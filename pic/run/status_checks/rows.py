@@ -71,15 +71,13 @@ def _lost_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProbl
 
     A typo in a new tunnel's name is no such error, because the host keeps working.
     """
-    live, tunnel = host.live, host.live.spec.tunnel
+    live = host.live
     if host.stop.reason != Reason.TUNNEL_NOT_FOUND:
         return
     # Pangolin deletes the targets of a site together with the site.
     is_lost = live.is_bare
-    if tunnel and not live.pangolin_id:
-        key = tunnel.namespace or live.namespace, tunnel.name
+    if key := live.tunnel_key:
         is_lost = all((it.namespace, it.name) != key for it in snapshot.tunnels or ())
     if is_lost:
-        noun = "site" if live.pangolin_id else "tunnel"
-        advice = f"Once the host has a {noun} that exists, {wording.step(Deploy())}"
+        advice = f"Once the host has a {live.kind.tunnel} that exists, {wording.step(Deploy())}"
         yield HostProblem(Link.SITE, ReadyState.ERROR, host.stop.message, advice=advice)

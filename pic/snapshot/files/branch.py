@@ -154,8 +154,7 @@ def read_side(paths: Sequence[str], settings: Settings, options: FileOptions) ->
 
 def offline_schema(settings: Settings) -> Schema:
     """Return what a host can hold, where there is no CRD to ask."""
-    schema = pangolin.fixed_schema(settings.resource_schema) or pangolin.SCHEMA_TARGETS
-    return pangolin.SCHEMA_API if settings.capabilities.direct else schema
+    return pangolin.fixed_schema(settings) or pangolin.SCHEMA_TARGETS
 
 
 def as_cluster(raw: RawSnapshot, settings: Settings, *, complete: bool = False) -> Snapshot:

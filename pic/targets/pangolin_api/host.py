@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import field, replace
 
 from pic.core.frozen import frozen
+from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import Ref
 from pic.model.plan import KIND, FieldChange, LiveResource, Resource
@@ -29,6 +30,7 @@ class PangolinHost(LiveResource):
     read_at: str = field(default="", compare=False)
     remembered_at: str = field(default="", compare=False)
 
+    kind = IN_PANGOLIN
     is_observed = True
 
     def differences(self, resource: Resource) -> Iterator[FieldChange]:

@@ -94,7 +94,7 @@ def of(context: RunContext) -> Findings:
             )
     errors = frozenset(row.host for row in rows if row.readiness is ReadyState.ERROR)
     changing = context.changes.names & {*errors, *risks}
-    audit = _progress(context, lives) if context.settings.capabilities.direct else None
+    audit = _progress(context, lives) if context.snapshot.schema.partial_list else None
     return Findings(risks, errors, changing, remembered, audit, invalid_values=values)
 
 
@@ -118,8 +118,7 @@ def _remembered(lives: list[LiveResource]) -> dict[str, frozenset[Part]]:
     shared: dict[frozenset[Part], frozenset[Part]] = {}
     by_host = {}
     for live in lives:
-        if live.pangolin_id:
-            parts = live.policy.remembered
+        if parts := live.policy.remembered:
             by_host[live.host] = shared.setdefault(parts, parts)
     return by_host
 

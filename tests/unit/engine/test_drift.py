@@ -5,6 +5,7 @@ from dataclasses import replace
 from pic.backend.state import StackState, StateRecord
 from pic.engine import drift
 from pic.engine.drift import Drift, DriftedObject, DriftedRecord, DriftKind
+from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.ingress import Deletion
 from pic.model.names import STACK_LABEL
 from pic.model.plan import FieldChange, LiveRecord, LiveResource
@@ -124,6 +125,6 @@ def test_drift_as_json_has_a_version() -> None:
 
 
 def test_a_host_of_the_integration_api_has_a_namespace_and_no_object() -> None:
-    text = drift.as_text(Drift((MISSING, CHANGED, UNTRACKED)), is_direct=True)
+    text = drift.as_text(Drift((MISSING, CHANGED, UNTRACKED)), IN_PANGOLIN)
 
     assert (text.count("(namespace prod)"), "pic-" in text) == (3, False)

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 
+from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.notices import Held, Notice, Reason, Ref, Verdict
 from pic.model.plan import (
     FieldChange,
@@ -188,7 +189,7 @@ def test_a_long_table_has_the_worst_changes_and_the_others_are_folded() -> None:
         removed=tuple(live(f"r{at}.org") for at in range(count)),
     )
 
-    review = replace(build(PROD, Plan(), changes), direct=True)
+    review = replace(build(PROD, Plan(), changes), kind=IN_PANGOLIN)
     document = markdown.render_review(review)
 
     for form in (document, page.render_review(review)):

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from pic.core.errors import ManifestError, PangolinError
+from pic.model.host_kinds import SCHEMA_API
 from pic.model.plan import Unanswered
 from pic.model.published import (
     BaseDomain,
@@ -22,7 +23,7 @@ from pic.model.published import (
 )
 from pic.model.resource_id import ResourceId
 from pic.settings.parse import Settings, TargetName
-from pic.snapshot import pangolin, snapshot_file
+from pic.snapshot import snapshot_file
 from pic.snapshot.assemble import RawSnapshot
 from tests.support.wording import says
 
@@ -76,7 +77,7 @@ def test_a_file_holds_what_planning_needs_and_no_resource_of_others() -> None:
     raw = read(text)
 
     assert "Private" not in text
-    assert (raw.published, raw.unread, raw.schema) == (PUBLISHED, {}, pangolin.SCHEMA_API)
+    assert (raw.published, raw.unread, raw.schema) == (PUBLISHED, {}, SCHEMA_API)
 
 
 def test_a_file_says_why_pangolin_did_not_answer() -> None:

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from pic.model.host_kinds import SCHEMA_API
 from pic.model.plan import LiveRecord, Plan, Record, Snapshot
 from pic.model.published import Known
 from pic.model.register import GoneBy, RecordEntry, Register, RegisterStatus, StateMemory
@@ -11,7 +12,6 @@ from pic.planning.guard import refusals as guard
 from pic.planning.ownership import next_register
 from pic.run import plan_steps, stack_config
 from pic.settings.parse import Settings, TargetName
-from pic.snapshot.pangolin import SCHEMA_API
 from pic.targets.pangolin_api.client import naming
 from tests.support import memories
 from tests.support.memories import CLUSTER, NOW, STACK_ID

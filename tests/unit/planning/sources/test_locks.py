@@ -6,12 +6,12 @@ import pytest
 
 from dev.gateway_api.objects import HOST, gateway, route
 from pic.model.access import Access
+from pic.model.host_kinds import SCHEMA_API
 from pic.model.secrets import Secret
 from pic.planning.sources import annotations, locks
 from pic.planning.sources.keys import PREFIX
 from pic.run import plan_steps
 from pic.snapshot import assemble
-from pic.snapshot.pangolin import SCHEMA_API
 from tests.support.routes import THROUGH, World, annotated
 from tests.support.tenants import cluster, ingress, plan, settled
 

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 from pic.model.backends import Backend
+from pic.model.host_kinds import IN_PANGOLIN, OF_OPERATOR
 from pic.model.ingress import Owner
 from pic.model.notices import Held, Notice, Reason, Verdict, acknowledging
 from pic.model.plan import FieldChange, HttpConfig, LiveResource, Plan, Resource, Spec
@@ -30,7 +31,7 @@ def live(name: str) -> LiveResource:
 
 def reviewed(*notices: Notice, **parts: object) -> Review:
     changes = replace(Changes("s", ""), **parts)
-    return replace(build(StackRef("pic", "prod"), Plan(notices=notices), changes), direct=True)
+    return replace(build(StackRef("pic", "prod"), Plan(notices=notices), changes), kind=IN_PANGOLIN)
 
 
 def test_held_changes_and_warnings_come_before_the_changes_and_the_counts() -> None:
@@ -56,7 +57,7 @@ def test_held_changes_and_warnings_come_before_the_changes_and_the_counts() -> N
 
 def test_only_verbose_names_an_object_and_only_if_it_exists() -> None:
     review = reviewed(created=(host("a.org"),), removed=(live("b.org"),))
-    views = (View(), View(verbose=True), View(verbose=True, direct=True))
+    views = (View(), View(verbose=True), View(verbose=True, kind=IN_PANGOLIN))
 
     assert [text.render_review(review, it).count("pic-apps-web") for it in views] == [0, 2, 0]
     plans = (text.render_plan(Plan((host("a.org"),)), it) for it in views)
@@ -64,12 +65,12 @@ def test_only_verbose_names_an_object_and_only_if_it_exists() -> None:
 
 
 def test_a_removal_warns_above_the_changes_if_pangolin_may_keep_the_host() -> None:
-    review = replace(reviewed(removed=(live("a.org"),)), direct=False)
+    review = replace(reviewed(removed=(live("a.org"),)), kind=OF_OPERATOR)
 
     report = text.render_review(review)
 
     assert report.index(text.STILL_SERVED) < report.index(text.CHANGES)
-    assert text.STILL_SERVED not in text.render_review(replace(review, direct=True))
+    assert text.STILL_SERVED not in text.render_review(replace(review, kind=IN_PANGOLIN))
 
 
 def test_a_screen_counts_harmless_hosts_but_names_each_public_and_removed_one() -> None:

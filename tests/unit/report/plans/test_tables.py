@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from pic.model.access import Access
 from pic.model.backends import Backend
+from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import FieldChange, LiveResource, Plan, Record, Resource, Spec, TunnelRef
@@ -42,7 +43,7 @@ def reviewed(changes: Changes, *notices: Notice) -> Review:
 
 
 def counts(changes: Changes, *notices: Notice) -> str:
-    return summary.totals(replace(reviewed(changes, *notices), direct=True))
+    return summary.totals(replace(reviewed(changes, *notices), kind=IN_PANGOLIN))
 
 
 def test_counts_leave_out_what_is_zero() -> None:
@@ -75,7 +76,7 @@ def test_the_riskiest_change_comes_first_and_empty_lists_are_left_out() -> None:
         updated=(Update(wanted("u"), live("u"), fields),),
     )
 
-    review = replace(build(PROD, Plan(notices=(WARNING,)), changes), direct=True)
+    review = replace(build(PROD, Plan(notices=(WARNING,)), changes), kind=IN_PANGOLIN)
 
     warned, changed = comment_lists.lists(review)
 

@@ -13,11 +13,11 @@ from dev.gateway_api.objects import (
     route,
     rule,
 )
+from pic.model.host_kinds import SCHEMA_API
 from pic.model.plan import Snapshot, TunnelRef
 from pic.model.published import Published
 from pic.planning.hosts.gateway import direct
 from pic.snapshot.gateways import http_route
-from pic.snapshot.pangolin import SCHEMA_API
 from tests.support.routes import (
     EXPOSED,
     World,

@@ -1,0 +1,88 @@
+"""Describes the two kinds of live host, so that other code need not tell them apart. No I/O."""
+
+from pic.core.frozen import frozen
+from pic.model.operators import Schema
+
+
+@frozen
+class HostKind:
+    """What a target makes of a host, and the words in which reports speak of that.
+
+    Attributes:
+        target: What a review without settings says that it assumes.
+        name: What a notice calls it.
+        object_kind: The kind of its object in the cluster; empty if it has none.
+        place: Where it is, as a template for its namespace and name.
+        tunnel: What it reaches its backends through.
+        exists: Says that it is there and has no problem.
+        absent: Says that a host has none.
+        unfinished: What to do if it stays unfinished; empty if the target says that itself.
+        removed: What becomes of a host when pic removes it.
+        deleted: Says that it was gone before a run wanted to delete it.
+        disowned: Says that it has lost the mark of the stack, as a template for `pic:takeOver`.
+        schema: What it can hold; None if a CRD or `pic:resourceSchema` says that.
+        moves_in_place: Whether only the register has its namespace, so that a move is an update.
+        unpublishes: Whether its deletion takes the host offline, at once and for certain.
+    """
+
+    target: str
+    name: str
+    object_kind: str
+    place: str
+    tunnel: str
+    exists: str
+    absent: str
+    unfinished: str
+    removed: str
+    deleted: str
+    disowned: str
+    schema: Schema | None = None
+    moves_in_place: bool = False
+    unpublishes: bool = False
+
+
+# Pangolin itself has no CRD that could lack something.
+SCHEMA_API = Schema(
+    subdomain_optional=True,
+    access=True,
+    h2c=True,
+    routes_by_path=True,
+    namespaced=False,
+    partial_list=True,
+)
+OF_OPERATOR = HostKind(
+    target="the defaults",
+    name="PangolinResource",
+    object_kind="PangolinResource",
+    place="{}/{}",
+    tunnel="tunnel",
+    exists="the operator reports it as ready",
+    absent="the host has no PangolinResource",
+    unfinished="Check that the Pangolin operator runs, and read its log",
+    removed="is removed",  # Pangolin may go on serving the host.
+    deleted="its object was deleted",
+    disowned=(
+        "someone changed its labels, so pic neither changes nor deletes it. No Ingress asks for"
+        " its host, so delete it with kubectl"
+    ),
+)
+IN_PANGOLIN = HostKind(
+    target="the Integration API",
+    name="Resource",
+    object_kind="",
+    place="namespace {}",
+    tunnel="site",
+    exists="it exists in Pangolin",
+    absent="Pangolin has no resource for the host",
+    unfinished="",
+    removed="goes offline",
+    deleted="Pangolin had no resource for it",
+    disowned=(
+        "its resource in Pangolin has another niceId now, so pic neither changes nor deletes"
+        " it. Someone has renamed it, or restored Pangolin. If an Ingress asks for the host,"
+        " add the host to {}. Otherwise delete the resource in the dashboard of Pangolin"
+    ),
+    schema=SCHEMA_API,
+    moves_in_place=True,
+    unpublishes=True,
+)
