@@ -61,6 +61,7 @@ class Statuses:
         return sorted({it.host for it in self._attachments(route)})
 
     def _of_ingress(self, ingress: Ingress) -> ProxyAddresses:
+        """Return the addresses that the ingress controller has written into an Ingress's status."""
         name = selection.class_of(ingress)
         # Such a status has the address of Pangolin, or that of a former controller.
         if ingress.has_own_address or selection.is_ours(name, self._settings):
@@ -92,6 +93,7 @@ class Statuses:
         return reported
 
     def _of_route(self, route: Ingress, host: str) -> ProxyAddresses:
+        """Return the addresses that all Gateways which serve a host of a route have in common."""
         gateways = self._gateways(route, host)
         for title, gateway in gateways.items():
             if not gateway.addresses:
@@ -119,16 +121,18 @@ class Statuses:
         return {it.head.about.title: it for it in local or serving}
 
     def _is_of_platform(self, gateway: Gateway, route: Ingress) -> bool:
-        """Say whether a Gateway is not the tenant's own, who could ask for any address."""
+        """Say whether a Gateway belongs to the platform. A tenant's own could claim any address."""
         if self._settings.tenants is Tenants.ONE or self._is_listed(gateway):
             return True
         return gateway.head.namespace != route.namespace
 
     def _is_listed(self, gateway: Gateway) -> bool:
+        """Say whether `pic:gateways` names a Gateway exactly."""
         # A pattern may also match the Gateways of tenants.
         return any(it.gateway == str(gateway.head.about) for it in self._settings.gateways)
 
     def _attachments(self, source: Ingress) -> Sequence["Attachment"]:
+        """Return the listeners to which a route is attached, or raise a `NoAddressError`."""
         route = source.route
         if route is None:
             return ()
@@ -147,6 +151,7 @@ class Statuses:
 
     @cached_property
     def _read(self) -> frozenset[tuple[str, str, str]]:
+        """Kind, namespace and name of each Gateway and ListenerSet that pic has read."""
         heads = (it.head for it in self._snapshot.gateways)
         return frozenset((it.kind, it.namespace, it.name) for it in heads)
 

@@ -139,7 +139,9 @@ def perhaps_wanted(snapshot: Snapshot, memory: Memory | None) -> Iterator[LiveRe
         return
     namespaces = {ingress.namespace for ingress in snapshot.ingresses if hides_hosts(ingress)}
     routes = _without_listeners(snapshot, memory) if memory else set()
-    for record in records if namespaces or routes else ():
+    if not (namespaces or routes):
+        return
+    for record in records:
         entry = memory.record(record_id(record)) if memory else None
         if (
             entry is None
@@ -150,14 +152,14 @@ def perhaps_wanted(snapshot: Snapshot, memory: Memory | None) -> Iterator[LiveRe
 
 
 def _without_listeners(snapshot: Snapshot, memory: Memory) -> set[tuple[str, str]]:
-    """Return the routes whose inherited hostnames are unknown, as the register names them."""
+    """Return namespace and source of each route whose listeners pic cannot find."""
     statuses = Statuses(snapshot, memory.limits.settings)
     routes = (it for it in snapshot.ingresses if lacks_listeners(it, statuses))
     return {(it.namespace, it.owner.entry) for it in routes}
 
 
-def _incumbents_first(requests: Sequence[DnsRequest], memory: Memory | None) -> list[DnsRequest]:
-    """Sort the requests for a host: those of the namespace that has it, then by age."""
+def _owners_first(requests: Sequence[DnsRequest], memory: Memory | None) -> list[DnsRequest]:
+    """Return the requests for a host: first those of the namespace that owns it, then by age."""
     entries = (
         [memory.last_record(f"{requests[0].host}/{family}") for family in Family] if memory else []
     )
@@ -167,6 +169,7 @@ def _incumbents_first(requests: Sequence[DnsRequest], memory: Memory | None) -> 
 
 
 def _unanswered(url: str, problem: str) -> Notice:
+    """Return the notice that Pi-hole's records could not be read."""
     message = f"pic could not read the records of Pi-hole, so it changes none of them: {problem}"
     return Notice(Reason.PIHOLE_UNREADABLE, Ref("Pi-hole", "", url), message)
 
@@ -221,7 +224,7 @@ class _RecordPlanner:
             by_host.setdefault(request.host, []).append(request)
         records: list[Record] = []
         for of_host in by_host.values():
-            records += self._records(_incumbents_first(of_host, self._memory))
+            records += self._records(_owners_first(of_host, self._memory))
         wanted = set(map(record_id, perhaps_wanted(self._snapshot, self._memory)))
         for live in self._live.all_of_ours():
             if record_id(live) in wanted and live.host not in by_host and not live.doubt:
@@ -320,6 +323,7 @@ class _RecordPlanner:
 
 
 def _conflict(request: DnsRequest, older: Ingress) -> Problem:
+    """Return the problem of a request whose record belongs to `older`, at another address."""
     message = (
         f"the DNS record of {request.host} belongs to {older.about.title}, which"
         " had it first and requests another address"
@@ -328,7 +332,7 @@ def _conflict(request: DnsRequest, older: Ingress) -> Problem:
 
 
 def _had_other_id(record: Record, others: Sequence[LiveRecord], memory: Memory) -> bool:
-    """Say whether the lines of a record are those that this stack wrote under its former id."""
+    """Say whether the records in the way are those that this stack wrote under its former id."""
     mode = memory.limits.settings.pihole_take_over
     if not memory.has_new_id or mode is not TakeOver.PIC or memory.is_inferred(record_id(record)):
         return False

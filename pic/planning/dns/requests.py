@@ -30,9 +30,8 @@ from pic.planning.sources.look_alikes import LookAlikes, simplified
 from pic.settings.fields import FROM_STATUS
 from pic.settings.parse import Settings
 
-# None of them has an effect. But if one reads like the hosts or the address of the records, pic
-# would make other records than its author wants. So the Ingress gets none until the annotation is
-# right.
+# A misspelt annotation has no effect. But if it reads like `hosts` or `target-ip`, pic would make
+# other records than its author wants. So the Ingress gets none until the annotation is right.
 
 PREFIX = names.DNS_PREFIX
 NAMES = ("register", "hosts", "target-ip", "managed-hosts")
@@ -40,6 +39,7 @@ NAMES = ("register", "hosts", "target-ip", "managed-hosts")
 HELD = "existing records stay unchanged, and new records are not created"
 
 _LOOK_ALIKES = LookAlikes(PREFIX, NAMES, ("pi.hole", "pihole.ingress.k8s.io"))
+_Address = ipaddress.IPv4Address | ipaddress.IPv6Address
 _HIDING = frozenset({"hosts", "target-ip"})
 
 # Other words for the address and for the hosts, as `simplified` returns them.
@@ -49,7 +49,7 @@ _HOST_WORDS = ("host", "domain", "name", "dns")
 
 @lru_cache(maxsize=4096)
 def meant(key: str) -> str | None:
-    """Return the annotation that a key stands for, without the prefix.
+    """Return the DNS annotation that a misspelt key stands for, without the prefix.
 
     It is empty if the key has our prefix but reads like none of ours. It is None for a key that is
     right, or has nothing to do with pic.
@@ -59,16 +59,18 @@ def meant(key: str) -> str | None:
         return None if name in NAMES else _nearest(name)
     if name_meant := _LOOK_ALIKES.meant(key):
         return name_meant
-    return _nearest(name) or None if slash and _LOOK_ALIKES.is_near(prefix) else None
+    if slash and _LOOK_ALIKES.is_near(prefix):
+        return _nearest(name) or None
+    return None
 
 
 def label_meant(key: str) -> str | None:
-    """Return the annotation that the key of a label stands for; None if it is none of ours."""
+    """Return the DNS annotation that the key of a label stands for; None if there is none."""
     return _LOOK_ALIKES.labelled(key)
 
 
 def report_look_alikes(ingress: Ingress, notices: NoticeLog, *, registered: bool) -> frozenset[str]:
-    """Report what was meant for pic but is none of its annotations.
+    """Report misspelt DNS annotations, and DNS annotations that are written as labels.
 
     Args:
         ingress: The Ingress.
@@ -79,13 +81,14 @@ def report_look_alikes(ingress: Ingress, notices: NoticeLog, *, registered: bool
         Which of `hosts` and `target-ip` an annotation reads like, so that pic cannot know them.
     """
     hidden: set[str] = set()
-    for key, name in _named(ingress.annotations, meant):
-        hides = registered and name in _HIDING
-        hidden |= {name} if hides else set()
-        effect = f" Until it is corrected, {HELD}" if hides else ""
+    for key, name in _recognised(ingress.annotations, meant):
+        effect = ""
+        if registered and name in _HIDING:
+            hidden.add(name)
+            effect = f" Until it is corrected, {HELD}"
         message = f"{key[:MOST_SHOWN]} is not a known annotation; {_hint(name)}{effect}"
         _report(ingress, notices, message)
-    for key, name in _named(ingress.labels, label_meant):
+    for key, name in _recognised(ingress.labels, label_meant):
         message = (
             f"label {key[:MOST_SHOWN]} has no effect. Write it as the annotation {PREFIX}{name}"
         )
@@ -102,12 +105,14 @@ def report_misplaced(parent: Ingress, notices: NoticeLog) -> None:
 
 
 def _report(ingress: Ingress, notices: NoticeLog, message: str) -> None:
+    """Log a notice about an unknown annotation."""
     notices.add(ingress, Problem(Reason.UNKNOWN_ANNOTATION, message))
 
 
-def _named(
+def _recognised(
     keys: Iterable[str], reads_like: Callable[[str], str | None]
 ) -> Iterator[tuple[str, str]]:
+    """Yield each key for which `reads_like` returns a name, with that name, sorted by key."""
     for key in sorted(keys):
         name = reads_like(key)
         if name is not None:
@@ -115,6 +120,7 @@ def _named(
 
 
 def _hint(name: str) -> str:
+    """Return the advice for a misspelt key: the annotation `name`, or all known ones."""
     if name:
         return f"did you mean {PREFIX}{name}?"
     return f"after {PREFIX}, pic knows {', '.join(NAMES)}"
@@ -127,8 +133,9 @@ def _nearest(name: str) -> str:
         return "target-ip"
     if word.startswith(_HOST_WORDS):
         return "hosts"
-    near = get_close_matches(word, map(simplified, NAMES), n=1)
-    return next((known for known in NAMES if near and simplified(known) == near[0]), "")
+    known = {simplified(it): it for it in NAMES}
+    near = get_close_matches(word, known, n=1)
+    return known[near[0]] if near else ""
 
 
 REGISTER = names.DNS_REGISTER
@@ -188,11 +195,11 @@ class DnsRequest:
 
     @property
     def acceptable(self) -> tuple[str, ...] | None:
-        """All addresses that would serve it."""
+        """All addresses that would satisfy the request."""
         return self.status.listed if self.status else self.addresses
 
     def preferring(self, preferred: Collection[str]) -> "DnsRequest":
-        """Return the request with other addresses, as far as its proxy has those too."""
+        """Return the request with the `preferred` addresses, as far as its proxy has them."""
         if self.status is None or self.addresses is None:
             return self
         by_family = {Family.of(it): it for it in preferred if it in self.status.listed}
@@ -221,7 +228,7 @@ class AnnotatedRequests(NamedTuple):
     addresses: Mapping[str, Sequence[tuple[str, ...] | None]]
 
     def agree_on(self, record: LiveRecord) -> bool:
-        """Say whether a record is as each request for its host has it."""
+        """Say whether every request for a record's host accepts the record's address."""
         requests = self.addresses.get(record.host, ())
         return bool(requests) and all(it is None or record.ip in it for it in requests)
 
@@ -306,6 +313,7 @@ def _report_unreadable(ingress: Ingress, notices: NoticeLog) -> Problem:
 
 
 def _inherits_hosts(ingress: Ingress) -> bool:
+    """Say whether a route has no hostname, and so gets those of its Gateway's listeners."""
     return bool(ingress.route) and not ingress.hosts and ingress.annotations.get(HOSTS) is None
 
 
@@ -373,7 +381,7 @@ def _hosts(
 def _addresses(
     ingress: Ingress, settings: Settings, notices: NoticeLog
 ) -> tuple[str, ...] | Problem | None:
-    """Return an IPv4 address and perhaps an IPv6 address, or why they are not usable.
+    """Return a source's IPv4 address and perhaps an IPv6 address, or why they are unusable.
 
     It is None if neither the annotation nor the setting names an address.
     """
@@ -386,34 +394,33 @@ def _addresses(
         addresses = [ipaddress.ip_address(part) for part in lists.items(text)]
     except ValueError:
         addresses = []
+    why = _why_forbidden(addresses, settings)
     # A zone, as in fe80::1%eth0, has a meaning only on the host that wrote it.
     if [address.version for address in addresses] not in ([4], [4, 6]) or "%" in text:
-        message = (
-            f"{source} is {text[:80]!r}, but must be an IPv4 address, optionally a comma and an"
-            " IPv6 address"
-        )
+        why = "must be an IPv4 address, optionally a comma and an IPv6 address"
+    if why:
+        message = f"{source} is {text[:80]!r}, but {why}"
         problem = Problem(Reason.INVALID_TARGET_IP, message, annotation=TARGET_IP)
         notices.add(ingress, problem)
         return problem
-    for address in addresses:
-        if reason := address_problem(address, settings):
-            message = (
-                f"{source} is {text[:80]!r}, but {address} {reason}. If you mean it, add it to"
-                f" {wording.setting('piholeAllowAddresses')}"
-            )
-            problem = Problem(Reason.INVALID_TARGET_IP, message, annotation=TARGET_IP)
-            notices.add(ingress, problem)
-            return problem
     if len(addresses) > 1 and not settings.pihole_has_ipv6:
         message = (
             f"{addresses[1]} gets no record: {wording.setting('piholeApi')} dns-local supports"
             " IPv4 addresses only"
         )
-        problem = Problem(Reason.IPV6_UNSUPPORTED, message, annotation=TARGET_IP)
-        notices.add(ingress, problem)
+        notices.add(ingress, Problem(Reason.IPV6_UNSUPPORTED, message, annotation=TARGET_IP))
         del addresses[1:]
     # The canonical spelling of an IPv6 address, because live records are compared as text.
     return tuple(str(address) for address in addresses)
+
+
+def _why_forbidden(addresses: Iterable[_Address], settings: Settings) -> str:
+    """Return why no record may have one of these addresses; empty if all are allowed."""
+    for address in addresses:
+        if reason := address_problem(address, settings):
+            allow = wording.setting("piholeAllowAddresses")
+            return f"{address} {reason}. If you mean it, add it to {allow}"
+    return ""
 
 
 def _from_status(
@@ -459,10 +466,10 @@ def _with_usable_addresses(status: ProxyAddresses, settings: Settings) -> ProxyA
 
 
 def hides_hosts(ingress: Ingress) -> bool:
-    """Say whether an Ingress requests records for hosts that pic cannot read."""
-    requests = annotations.switch(ingress.annotations, REGISTER) is Switch.ON
-    requests = requests and ingress.kind in SOURCE_KINDS
-    return requests and "hosts" in report_look_alikes(ingress, NoticeLog(), registered=True)
+    """Say whether a source requests records, but has misspelt the annotation `hosts`."""
+    if annotations.switch(ingress.annotations, REGISTER) is not Switch.ON:
+        return False
+    return ingress.kind in SOURCE_KINDS and "hosts" in map(meant, ingress.annotations)
 
 
 def host_problem(host: str, settings: Settings) -> str:
@@ -474,9 +481,7 @@ def host_problem(host: str, settings: Settings) -> str:
     return ""
 
 
-def address_problem(
-    address: ipaddress.IPv4Address | ipaddress.IPv6Address, settings: Settings
-) -> str:
+def address_problem(address: _Address, settings: Settings) -> str:
     """Return what is wrong with an address; empty if a record may have it."""
     allowed = (ipaddress.ip_network(text) for text in settings.pihole_allow_addresses)
     if any(address in network for network in allowed):

@@ -13,7 +13,7 @@ from pic.planning.problems import Problem
 def problem(
     record: Record, foreign: Sequence[LiveRecord], memory: Memory, *, is_live: bool
 ) -> Problem | None:
-    """Return the problem with another stack. With `HOST_CONFLICT` the record is not declared.
+    """Return a record's conflict with another stack, if any. `HOST_CONFLICT` forbids the record.
 
     Args:
         record: The planned record.
@@ -38,6 +38,7 @@ def problem(
 
 
 def _created_twice(name: str, foreign: Sequence[LiveRecord], memory: Memory) -> Problem | None:
+    """Return the problem if this stack and another one have both created a DNS record."""
     conflict, own = conflicts.of_record(name, foreign, memory), memory.stored.records.get(name)
     if own and not own.gone and not foreign:
         # With pic:piholeTakeOver, two entries also overlap where no record was there twice.

@@ -1,4 +1,4 @@
-"""Says what a target cannot do of what claims ask for: protection is refused, the rest left out."""
+"""Checks claims against what a target supports. Protection is refused, and the rest left out."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -19,7 +19,7 @@ from pic.planning.problems import Problem
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import NAMES, PASSING, PREFIX
 
-# What an Ingress asks for each of its paths, and so never disagrees on.
+# The options that apply to single paths, each with its annotations.
 _PATHS = {
     "health": tuple(name for name in NAMES if name.startswith("health-check-")),
     "rewrite": ("rewrite-path", "rewrite-type"),
@@ -32,7 +32,7 @@ _NO_NEWT = Problem(
 
 
 def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim, str]]:
-    """Yield the claims that ask for protection that a target cannot express, with why."""
+    """Yield each claim that asks for a protection which the operator lacks, with a message."""
     for claim in claims:
         if not schema.access and claim.options.access.protects:
             access = claim.options.access
@@ -96,6 +96,7 @@ def advice_on_skipping(rules: Sequence[AccessRule]) -> str:
 
 
 def _source(resource: Resource, desired: Desired) -> Ref:
+    """Return the source at which a notice about a resource is reported."""
     sources = [*desired.behind_proxy.get(resource.host, ()), *(it.about for it in resource.owners)]
     return sources[0] if sources else Ref("Host", "", resource.host)
 
@@ -109,60 +110,65 @@ class Can:
     notices: NoticeLog
 
     def say(self, contest: Contest) -> Contest:
-        """Return a contest with what the target can do."""
+        """Return a host whose claims have only the options that the target supports."""
         is_private = any(claim.options.access.private for claim in contest.claims)
-        claims = tuple(self._said(claim, is_private=is_private) for claim in contest.claims)
+        claims = tuple(self._supported(claim, is_private=is_private) for claim in contest.claims)
         if is_private and self.schema.access:
             claims = tuple(
-                it if self._checks(it) else replace(it, tunnel=_NO_NEWT) for it in claims
+                it if self._has_newt_sites(it) else replace(it, tunnel=_NO_NEWT) for it in claims
             )
         return replace(contest, claims=claims)
 
-    def _said(self, claim: Claim, *, is_private: bool) -> Claim:
-        cannot: list[Option | str] = [it for it in _PATHS if getattr(claim.options, it) is not None]
-        if options := claim.options.access.pass_through:
-            cannot = [*options, *cannot]
+    def _supported(self, claim: Claim, *, is_private: bool) -> Claim:
+        """Return a claim without the options that the target lacks, and warn of those."""
+        left_out: list[Option | str] = [*claim.options.access.pass_through]
+        left_out += (it for it in _PATHS if getattr(claim.options, it) is not None)
         who = "the Pangolin operator"
         if self.schema.access and is_private:
             # What a filter or a Gateway needs cannot be left out: `private.beyond` refuses it.
-            who, cannot = "a private host", [it for it in cannot if _written(claim, it)]
+            who = "a private host"
+            left_out = [it for it in left_out if _annotations_of(claim, it)]
         elif self.schema.access:
             who = "a site that is not of the kind newt"
-            cannot = [] if self._checks(claim) else [it for it in cannot if it == "health"]
-        if self.schema.access and (rule := _spares_private(claim.options.access.rules or ())):
+            lacks_checks = "health" in left_out and not self._has_newt_sites(claim)
+            left_out = ["health"] if lacks_checks else []
+        if self.schema.access and (rule := _deny_all_with_gap(claim.options.access.rules or ())):
             message = (
                 f"{rule} does not refuse private addresses, such as that of a proxy in front of"
                 " Pangolin. To refuse everyone else, end the rules with deny cidr 0.0.0.0/0 and"
                 " deny cidr ::/0"
             )
             self.notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
-        if not cannot:
+        if not left_out:
             return claim
-        names = ", ".join(name for part in cannot for name in _written(claim, part))
+        names = ", ".join(name for part in left_out for name in _annotations_of(claim, part))
         message = f"{who} does not support {names}, so pic leaves that out for this host"
         self.notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
-        return replace(claim, options=_without(claim.options, cannot))
+        return replace(claim, options=_without(claim.options, left_out))
 
-    def _checks(self, claim: Claim) -> bool:
+    def _has_newt_sites(self, claim: Claim) -> bool:
+        """Say whether the claim's sites can check health, as only those of the kind newt can."""
         tunnel = claim.tunnel
         return not isinstance(tunnel, ResolvedTunnel) or self.rules.checks_health(tunnel.ref)
 
 
-def _spares_private(rules: Sequence[AccessRule]) -> AccessRule | None:
-    """Return a rule that reads as if it refused all others, unless another one does that."""
+def _deny_all_with_gap(rules: Sequence[AccessRule]) -> AccessRule | None:
+    """Return a rule `deny … ALL`, which misses private addresses, unless another rule has them."""
     denied = [rule for rule in rules if rule.action == DENY]
     if any(rule.value in ("/*", "0.0.0.0/0") for rule in denied):
         return None
     return next((rule for rule in denied if rule.value == "ALL"), None)
 
 
-def _written(claim: Claim, part: Option | str) -> list[str]:
+def _annotations_of(claim: Claim, part: Option | str) -> list[str]:
+    """Return the names of the annotations by which a claim's source sets an option."""
     names = (part.annotation,) if isinstance(part, Option) else _PATHS[part]
     written = claim.ingress.annotations
     return [name for name in names if f"{PREFIX}{name}" in written]
 
 
 def _without(options: IngressOptions, parts: Sequence[Option | str]) -> IngressOptions:
+    """Return the options of a source with some of them unset."""
     left = options.access.pass_through.updated({it: None for it in parts if isinstance(it, Option)})
     of_paths: dict[str, Any] = {part: None for part in parts if isinstance(part, str)}
     return replace(options, access=replace(options.access, pass_through=left), **of_paths)

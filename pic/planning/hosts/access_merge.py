@@ -1,11 +1,12 @@
 """Merges what the Ingresses of one host ask for, and says where they disagree. No I/O.
 
-Pangolin protects a host as a whole, so only those pass whom all of its Ingresses let pass. One that
-asks for a login lets no one around it whom it does not name itself. Otherwise an Ingress has no
-opinion on a part that it does not name. About the parts that concern requests, the oldest decides.
+Pangolin protects a host as a whole, so a visitor gets in only if all its sources agree. A source
+that asks for a login also refuses the visitors whom only another source names. Apart from that, a
+source has no say in a part of the access settings that it does not name. For headers and options
+that pic passes through, the oldest source decides. A lock is a password, a PIN or basic auth.
 """
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from operator import attrgetter
 from typing import Any, TypeVar
@@ -36,68 +37,74 @@ _STRICTER = {
 
 
 def merged(claims: Sequence[Claim]) -> Access:
-    """Return what the claims on a host ask for together, the oldest first.
+    """Return the access that the claims on a host ask for together. The oldest claim is first.
 
-    A lock is empty if one claim names it, and the login of another does not have it.
+    A lock is an empty string if one claim names it and another claim asks for a different login.
     """
     access = [claim.options.access for claim in claims]
     if all(it is NO_ACCESS for it in access):
         return NO_ACCESS
-    rules = _rules([it.rules for it in access if it.rules is not None])
+    rules = _merged_rules([it.rules for it in access if it.rules is not None])
     return Access(
-        _shared(_opinions(claims, "roles")),
-        _shared(_opinions(claims, "users")),
-        _shared(_opinions(claims, "emails")),
+        _intersection(_requested(claims, "roles")),
+        _intersection(_requested(claims, "users")),
+        _intersection(_requested(claims, "emails")),
         rules and _behind_login(rules, claims),
         OptionValues({option: next(iter(_values(claims, option)), None) for option in OPTIONS}),
         headers=_first(it.headers for it in access),
         response_headers=_first(it.response_headers for it in access),
-        password=_same(_opinions(claims, "password")),
-        pincode=_same(_opinions(claims, "pincode")),
-        basic_auth=_same(_opinions(claims, "basic_auth")),
+        password=_common_stamp(_requested(claims, "password")),
+        pincode=_common_stamp(_requested(claims, "pincode")),
+        basic_auth=_common_stamp(_requested(claims, "basic_auth")),
         private=_first(it.private for it in access),
     )
 
 
 def names_lock(options: IngressOptions) -> bool:
-    """Say whether a source asks for a lock, also for one that it does not get."""
+    """Say whether a source asks for a password, a PIN or basic auth, even if it gets none."""
     access = options.access
     return access is not NO_ACCESS and any(getattr(access, it) is not None for it in LOCKS)
 
 
 def has_other(options: IngressOptions) -> bool:
-    """Say whether a source asks for another login method than `sso`."""
+    """Say whether a source asks for an email whitelist or a lock."""
     return bool(options.access.emails) or names_lock(options)
 
 
 def has_sso(options: Sequence[IngressOptions]) -> bool:
-    """Say whether members can log in. Beside a lock they can only if each login lets them."""
+    """Say whether the host gets `sso`. Next to a lock, each source with a login must ask for it."""
     if len(options) == 1:
         return options[0].sso
     if not any(it.sso for it in options):
         return False
-    return not any(map(names_lock, options)) or all(it.sso or not has_other(it) for it in options)
+    if any(map(names_lock, options)):
+        return all(it.sso or not has_other(it) for it in options)
+    return True
 
 
-def _same(stamps: Sequence[str]) -> str | None:
-    return (stamps[0] if len(set(stamps)) == 1 else "") if stamps else None
+def _common_stamp(stamps: Sequence[str]) -> str | None:
+    """Return the Secret that all claims name for a lock; "" if they differ, None if none does."""
+    if not stamps:
+        return None
+    return stamps[0] if len(set(stamps)) == 1 else ""
 
 
-def _opinions(claims: Sequence[Claim], part: str) -> list[Any]:
-    """Return the values that claims name for a part, and an empty one if another excludes them."""
+def _requested(claims: Sequence[Claim], part: str) -> list[Any]:
+    """Return the values that claims name for `part`, plus an empty value if a claim excludes it."""
     naming = [it for it in claims if getattr(it.options.access, part) is not None]
     named = [getattr(it.options.access, part) for it in naming]
     if not named:
         return named
     # Through a Gateway, namespaces share a host. None of them adds to the login of another.
     logins = {it.ingress.namespace for it in claims if it.options.sso or names_lock(it.options)}
-    is_foreign = not logins <= {it.ingress.namespace for it in naming}
-    excluded = is_foreign or any(_excludes(it.options, part) for it in claims)
-    return [*named, ()] if excluded else named
+    silent_namespaces = logins - {it.ingress.namespace for it in naming}
+    if silent_namespaces or any(_excludes(it.options, part) for it in claims):
+        return [*named, ()]
+    return named
 
 
 def _excludes(options: IngressOptions, part: str) -> bool:
-    """Say whether an Ingress lets no one pass by a part, since it asks for another login."""
+    """Say whether a source asks for another login, and so lets nobody in through `part`."""
     access = options.access
     if getattr(access, part) is not None:
         return False
@@ -110,7 +117,7 @@ def _excludes(options: IngressOptions, part: str) -> bool:
 
 
 def _behind_login(rules: tuple[AccessRule, ...], claims: Sequence[Claim]) -> tuple[AccessRule, ...]:
-    """Return rules that lead no one around the login of an Ingress without rules."""
+    """Return the rules so that none skips the login of a source that has no rules itself."""
     if not any(_excludes(claim.options, "rules") for claim in claims):
         return rules
     # An `allow` may be an exception from a `deny` below it, so it cannot just go.
@@ -118,15 +125,18 @@ def _behind_login(rules: tuple[AccessRule, ...], claims: Sequence[Claim]) -> tup
 
 
 def _first(values: Iterable[T | None]) -> T | None:
+    """Return the first value that is not None."""
     return next((value for value in values if value is not None), None)
 
 
-def _shared(lists: Iterable[tuple[str, ...]]) -> tuple[str, ...] | None:
+def _intersection(lists: Iterable[tuple[str, ...]]) -> tuple[str, ...] | None:
+    """Return the entries that all lists have, sorted; None if there is no list."""
     named = [frozenset(listed) for listed in lists]
     return tuple(sorted(named[0].intersection(*named))) if named else None
 
 
-def _rules(lists: Sequence[tuple[AccessRule, ...]]) -> tuple[AccessRule, ...] | None:
+def _merged_rules(lists: Sequence[tuple[AccessRule, ...]]) -> tuple[AccessRule, ...] | None:
+    """Return every `deny` rule of the lists, followed by the other rules that all lists have."""
     if len(set(lists)) <= 1:
         return lists[0] if lists else None
     denied = dict.fromkeys(rule for listed in lists for rule in listed if rule.action == DENY)
@@ -136,24 +146,25 @@ def _rules(lists: Sequence[tuple[AccessRule, ...]]) -> tuple[AccessRule, ...] | 
 
 def conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
     """Yield the annotations on which claims disagree, each with what happens."""
-    first = claims[0].ingress.precedence
+    oldest_decides = f"{claims[0].ingress.precedence} decides"
     options = [claim.options for claim in claims]
-    # Privacy implies it, and has a notice of its own.
-    ssos: set[object] = {it.sso for it in options if not it.access.private}
-    views: Mapping[str, tuple[set[object], str]] = {
-        "sso": (ssos, "true wins" if has_sso(options) else _COMMON),
-        VISIBILITY: ({it.access.private for it in options}, "private wins"),
-        "block-access": ({claim.options.block_access for claim in claims}, "true wins"),
-        "tunnel": ({_tunnel(claim) for claim in claims}, f"{first} decides"),
-        "domain": ({(it.domain, it.subdomain) for it in claims}, f"{first} decides"),
-    }
-    yield from ((name, rule) for name, (values, rule) in views.items() if len(values) > 1)
+    # A private host implies `sso`, and a disagreement on privacy has a notice of its own.
+    ssos = {it.sso for it in options if not it.access.private}
+    for name, values, rule in (
+        ("sso", ssos, "true wins" if has_sso(options) else _COMMON),
+        (VISIBILITY, {it.access.private for it in options}, "private wins"),
+        ("block-access", {it.block_access for it in options}, "true wins"),
+        ("tunnel", set(map(_tunnel, claims)), oldest_decides),
+        ("domain", {(it.domain, it.subdomain) for it in claims}, oldest_decides),
+    ):
+        if len(values) > 1:
+            yield name, rule
     for part, (name, rule) in _STRICTER.items():
         if _disagree(claims, part):
             yield name, rule
     for option in OPTIONS:
         if len(set(_values(claims, option))) > 1:
-            yield option.annotation, f"{first} decides"
+            yield option.annotation, oldest_decides
 
 
 def _values(claims: Sequence[Claim], option: Option) -> list[Value]:
@@ -163,11 +174,13 @@ def _values(claims: Sequence[Claim], option: Option) -> list[Value]:
 
 
 def _tunnel(claim: Claim) -> object:
+    """Return what identifies the tunnel of a claim, for a comparison."""
     return claim.tunnel.ref if isinstance(claim.tunnel, ResolvedTunnel) else claim.tunnel
 
 
 def _disagree(claims: Sequence[Claim], part: str) -> bool:
-    opinions = set(_opinions(claims, part))
+    """Say whether the claims ask for different values of one part of the access settings."""
+    opinions = set(_requested(claims, part))
     if part == "rules":
         named = opinions - {()}
         return len(named) > 1 or any(_behind_login(it, claims) != it for it in named)
@@ -175,7 +188,7 @@ def _disagree(claims: Sequence[Claim], part: str) -> bool:
 
 
 def without_unshared(access: Access) -> Access:
-    """Return the same without the locks that are empty, since pic may never have set them."""
+    """Return the access settings without the locks on which the claims have not agreed."""
     unshared: dict[str, Any] = {it: None for it in LOCKS if getattr(access, it) == ""}
     return replace(access, **unshared) if unshared else access
 
@@ -183,7 +196,7 @@ def without_unshared(access: Access) -> Access:
 def with_checks(
     access: Access, targets: Sequence[Backend], before: Access
 ) -> tuple[Access, tuple[Backend, ...]]:
-    """Return access and targets that end the health checks that no Ingress asks for any more.
+    """Return access and targets so that health checks which no source asks for are turned off.
 
     Args:
         access: What the Ingresses ask for.

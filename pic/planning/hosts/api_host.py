@@ -39,7 +39,7 @@ def refusal(host: str) -> Problem:
 
 
 def notices(request: PlanRequest) -> Iterator[Notice]:
-    """Yield that this stack has published the host, for as long as its register is sure of it."""
+    """Yield a warning if this stack has published the host of Pangolin's API."""
     host, memory = of(request.settings), request.memory
     if not host:
         return
@@ -61,7 +61,7 @@ def notices(request: PlanRequest) -> Iterator[Notice]:
 
 
 def explained(snapshot: Snapshot, settings: Settings) -> Snapshot:
-    """Return a snapshot that says why Pangolin did not answer, if its host was published."""
+    """Return the snapshot, with the likely cause added if Pangolin's API did not answer."""
     silent = snapshot.unread.get(PANGOLIN_API)
     if silent is None or (error := blamed(silent.error, snapshot, settings)) is silent.error:
         return snapshot
@@ -69,7 +69,7 @@ def explained(snapshot: Snapshot, settings: Settings) -> Snapshot:
 
 
 def blamed(error: TargetError, snapshot: Snapshot, settings: Settings) -> TargetError:
-    """Return an error with its likely cause, if the state or any stack's register has the host."""
+    """Return the error, with the likely cause added if a stack has published the API's host."""
     host = of(settings)
     entries = [it.hosts.get(host) for it in (snapshot.registers or {}).values()]
     entries += [it for it in snapshot.state.hosts if it.host == host] if snapshot.state else []
@@ -85,6 +85,7 @@ def blamed(error: TargetError, snapshot: Snapshot, settings: Settings) -> Target
 
 
 def _published(host: str) -> str:
+    """Return the sentence that the API key may have leaked through a published host."""
     return (
         f"an earlier run published {host}, the host of Pangolin's API, so the backend of that host"
         " may have received the API key"

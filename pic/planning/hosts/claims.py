@@ -45,7 +45,7 @@ class Split(NamedTuple):
     """A public host, divided at its base domain.
 
     Attributes:
-        unverified: The organisation leaves the host uncovered.
+        unverified: No verified domain of the organisation covers the host.
     """
 
     domain: str
@@ -62,35 +62,43 @@ def public_host(domain: str, subdomain: str | None) -> str:
 def split_host(
     host: str, options: IngressOptions, organization: Organization | None, settings: Settings
 ) -> Split:
-    """Divide a host at its base domain."""
-    # Pangolin accepts only verified domains, so they come first. The Public Suffix List comes last,
-    # because it does not know which zones their owners have delegated.
-    verified = names.suffix_of(host, _covering(host, organization)) if organization else None
-    basis = DomainBasis.VERIFIED
-    base = verified or names.suffix_of(host, settings.domains)
-    if not verified:
-        basis = DomainBasis.SETTING if base else DomainBasis.PUBLIC_SUFFIX
-    base = base or names.registrable(host)
-    domain, basis = options.domain or base, DomainBasis.ANNOTATION if options.domain else basis
+    """Return the base domain and the subdomain of a host, after annotations have moved it."""
+    base, basis = _base_domain(host, organization, settings)
+    unverified = organization is not None and basis is not DomainBasis.VERIFIED
+    if not options.domain:
+        return Split(base, options.subdomain or names.subdomain(host, base), unverified, basis)
     # A host below the domain of the annotation is split there. Any other host keeps its subdomain
     # and moves below that domain.
-    stem = domain if options.domain and names.is_under(host, domain) else base
-    subdomain = options.subdomain or names.subdomain(host, stem)
-    by_annotation = options.domain is not None and stem == options.domain
-    unverified = organization is not None and verified is None and not by_annotation
-    return Split(domain, subdomain, unverified, basis)
+    if names.is_under(host, options.domain) or base == options.domain:
+        base, unverified = options.domain, False
+    subdomain = options.subdomain or names.subdomain(host, base)
+    return Split(options.domain, subdomain, unverified, DomainBasis.ANNOTATION)
 
 
-def _covering(host: str, organization: Organization) -> tuple[str, ...]:
+def _base_domain(
+    host: str, organization: Organization | None, settings: Settings
+) -> tuple[str, DomainBasis]:
+    """Return the base domain that a host has without annotations, and what decided it."""
+    # Pangolin accepts only verified domains, so they come first. The Public Suffix List comes last,
+    # because it does not know which zones their owners have delegated.
+    if organization and (verified := names.suffix_of(host, _usable_domains(host, organization))):
+        return verified, DomainBasis.VERIFIED
+    if listed := names.suffix_of(host, settings.domains):
+        return listed, DomainBasis.SETTING
+    return names.registrable(host), DomainBasis.PUBLIC_SUFFIX
+
+
+def _usable_domains(host: str, organization: Organization) -> tuple[str, ...]:
+    """Return the verified domains, except those that are valid only for one other host."""
     if not organization.exact:
         return organization.verified
-    exact = {domain for domain in organization.exact if domain != host}
+    exact = set(organization.exact) - {host}
     return tuple(domain for domain in organization.verified if domain not in exact)
 
 
 @frozen
 class Claim(HostOrPort):
-    """One Ingress that asks for one public host.
+    """One source that asks for one public host.
 
     Attributes:
         domain: The base domain of the public host.
@@ -99,7 +107,7 @@ class Claim(HostOrPort):
         blocked: Why pic cannot tell what this Ingress wants for the host; None if it can.
         rule_host: The host of the rule, before annotations move it.
         basis: What decided the base domain; None for a blocked claim.
-        by_wildcard: Its route only covers the host of another one, and protects it.
+        by_wildcard: The source is a wildcard route. It only protects the host of another route.
     """
 
     host: str
@@ -117,7 +125,7 @@ class Claim(HostOrPort):
 
     @property
     def organization(self) -> Organization | None:
-        """The organisation of its tunnel, if that is known."""
+        """The Pangolin organisation of the claim's tunnel, if that is known."""
         return self.tunnel.organization if isinstance(self.tunnel, ResolvedTunnel) else None
 
     @property
@@ -127,12 +135,12 @@ class Claim(HostOrPort):
 
     @property
     def object_name(self) -> str:
-        """The name that a new object gets."""
+        """The name that a new PangolinResource for this claim gets."""
         owner = self.ingress.gateway or self.ingress
         return names.object_name(owner.namespace, owner.name, self.host)
 
     def is_of(self, namespaces: Collection[str]) -> bool:
-        """Say whether one of some namespaces asks for the host by this claim."""
+        """Say whether the source is in one of the namespaces, and is no mere wildcard route."""
         return self.ingress.namespace in namespaces and not self.by_wildcard
 
 
@@ -202,7 +210,7 @@ class Contest(HostOrPort):
         return replace(self, claims=claims, refused=(*self.refused, *refused.values()))
 
     def blocked_by(self, problem: Problem, notices: NoticeLog) -> "Contest":
-        """Return the same with all claims blocked, and tell those that were not."""
+        """Return the host with all claims blocked by a problem, and warn their sources."""
         problem = replace(problem, host=self.host)
         for claim in self.claims:
             if not claim.blocked:
@@ -226,7 +234,7 @@ class ClaimReader:
         settings: Settings,
         notices: NoticeLog,
     ) -> None:
-        self._rules, self._live_keep = rules, rules.live_keep
+        self._rules = rules
         self._inventory = inventory
         self._settings, self._api_host = settings, api_host.of(settings)
         self._notices = notices
@@ -242,17 +250,18 @@ class ClaimReader:
         return Claims(of_hosts, of_ports, self.ignored, refused, self.gateways, closed_ports)
 
     def _refuse(self, ingress: Ingress, host: str, problem: Problem) -> None:
+        """Note that a source does not get a host, and warn the source."""
         self.refused.append(Refusal(ingress, host, problem))
         self._notices.add(ingress, problem)
 
     def of(self, selected: Selected) -> Iterator[Claim]:
-        """Yield the claims of an Ingress that `pic:hostPolicy` allows."""
-        for claim in filter(self._keeps, self._of(selected)):
+        """Yield the claims of a source that `pic:hostPolicy` allows."""
+        for claim in filter(self._is_allowed, self._unchecked_claims(selected)):
             self.claimants[claim.ingress.namespace, claim.host] = claim.ingress
             yield claim
 
     def of_unreadable(self, unreadable: Unreadable) -> Iterator[Claim]:
-        """Yield claims on the live hosts of an Ingress that cannot be read."""
+        """Yield claims that keep the live hosts of an unparsable source as they are."""
         if unreadable.kind not in names.SOURCE_KINDS:
             return iter(())
         ingress = Ingress(
@@ -263,22 +272,25 @@ class ClaimReader:
             kind=unreadable.kind,
         )
         problem = Problem(Reason.INVALID_OBJECT, unreadable.problem)
-        return filter(self._keeps, self._held(ingress, IngressOptions(), problem))
+        return filter(self._is_allowed, self._held(ingress, IngressOptions(), problem))
 
     def holding(self, selected: Selected, host: str, problem: Problem) -> Iterator[Claim]:
         """Yield a claim that keeps a live host as it is, if `pic:hostPolicy` allows it."""
         claim = Claim(host, selected.ingress, selected.options, blocked=problem, rule_host=host)
-        return filter(self._keeps, [claim])
+        return filter(self._is_allowed, [claim])
 
-    def _keeps(self, claim: Claim) -> bool:
-        """Record a claim, and say whether it is allowed."""
+    def _is_allowed(self, claim: Claim) -> bool:
+        """Log a claim. Refuse it and return False if the source may not use the host."""
         self._notices.keep(claim.ingress.key, claim)
+        problem = selection.policy_refusal(claim.host, claim.ingress.namespace, self._settings)
         if self._api_host and claim.host == self._api_host:
-            self._refuse(claim.ingress, claim.host, api_host.refusal(claim.host))
-            return False
-        return self._settings.host_policy is None or self._allowed(claim)
+            problem = api_host.refusal(claim.host)
+        if problem:
+            self._refuse(claim.ingress, claim.host, problem)
+        return problem is None
 
     def _with_one_tunnel(self, selected: Selected) -> Selected:
+        """Return a source with only the first of its tunnels, and warn of the others."""
         first = selected.tunnel.strip(", ").partition(",")[0].strip()
         message = (
             f"the Pangolin operator does not support several tunnels, so the host uses only {first}"
@@ -286,7 +298,8 @@ class ClaimReader:
         self._notices.add(selected.ingress, Problem(Reason.TARGET_CANNOT, message))
         return replace(selected, options=replace(selected.options, tunnel=first))
 
-    def _of(self, selected: Selected) -> Iterator[Claim]:
+    def _unchecked_claims(self, selected: Selected) -> Iterator[Claim]:
+        """Yield the claims of a source, before `pic:hostPolicy` is applied."""
         if "," in selected.tunnel and not self._settings.capabilities.named_sites:
             selected = self._with_one_tunnel(selected)
         by_host = self._paths_by_host(selected.ingress)
@@ -296,12 +309,12 @@ class ClaimReader:
                 yield from self._claim(selected, host, tuple(paths))
             return
         # Without live hosts there is nothing that could stay as it is.
-        if not self._owned(selected.ingress):
+        if not self._live_objects(selected.ingress):
             self.refused += (Refusal(selected.ingress, host, problem) for host in by_host)
         yield from self._held(selected.ingress, selected.options, problem)
 
     def _hosts_problem(self, selected: Selected, count: int) -> Problem | None:
-        """Return why the public hosts of an Ingress are unknown; None if they are known."""
+        """Return why the public hosts of a source are unknown; None if they are known."""
         options = selected.options
         # One subdomain for several hosts would give all of them the same public host.
         if options.subdomain and count > 1:
@@ -312,15 +325,17 @@ class ClaimReader:
 
     def _held(self, ingress: Ingress, options: IngressOptions, blocked: Problem) -> Iterator[Claim]:
         """Yield a blocked claim on each live host of an Ingress, so that it stays as it is."""
-        for live in self._owned(ingress):
+        for live in self._live_objects(ingress):
             yield Claim(live.host, ingress, options, blocked=blocked)
 
-    def _owned(self, ingress: Ingress) -> Sequence[LiveResource]:
+    def _live_objects(self, ingress: Ingress) -> Sequence[LiveResource]:
+        """Return the live objects that belong to a source, or to its Gateway."""
         return self._inventory.owned_by(
             ingress.gateway.about.key if ingress.gateway else ingress.key
         )
 
     def _paths_by_host(self, ingress: Ingress) -> dict[str, list[IngressPath]]:
+        """Return the paths of a source by host, and refuse the rules without a usable host."""
         by_host: dict[str, list[IngressPath]] = defaultdict(list)
         for rule in ingress.rules:
             host = self._host(ingress, rule)
@@ -350,6 +365,7 @@ class ClaimReader:
             return None
 
     def _without_solvers(self, ingress: Ingress, host: str, rule: Rule) -> list[IngressPath]:
+        """Return the paths of a rule, except those for a challenge of cert-manager."""
         others = []
         for path in rule.paths:
             if is_solver_path(path):
@@ -363,6 +379,7 @@ class ClaimReader:
     def _claim(
         self, selected: Selected, host: str, paths: tuple[IngressPath, ...]
     ) -> Iterator[Claim]:
+        """Yield the claim for one host of a source's rules, after annotations have moved it."""
         ingress, options = selected.ingress, selected.options
         tunnel = self._tunnel(selected, host)
         domain, subdomain, unverified, basis = self._split(host, options, tunnel)
@@ -373,12 +390,12 @@ class ClaimReader:
             return
         # If annotations move a host, the result depends on the base domain. While that domain is
         # uncertain, the result may be wrong, so the live hosts stay.
-        problem = _uncertain(host, tunnel, unverified=unverified) if public != host else None
-        owned = {live.host for live in self._owned(ingress)} if problem else ()
-        if problem and owned and public not in owned:
-            self._notices.add(ingress, problem)
-            yield from self._held(ingress, options, problem)
-            return
+        if public != host and (problem := _domain_doubt(host, tunnel, unverified=unverified)):
+            owned = {live.host for live in self._live_objects(ingress)}
+            if owned and public not in owned:
+                self._notices.add(ingress, problem)
+                yield from self._held(ingress, options, problem)
+                return
         yield Claim(
             public,
             ingress,
@@ -395,16 +412,18 @@ class ClaimReader:
 
     def _tunnel(self, selected: Selected, host: str) -> ResolvedTunnel | Problem:
         """Return the tunnel that the live object of a host keeps, else the one of the settings."""
-        ingress, stays = selected.ingress, not selected.options.moves
-        if self._live_keep:
+        ingress, is_moved = selected.ingress, selected.options.moves
+        if self._rules.live_keep:
             for ref, live_hosts in self._live_tunnels(selected, host).items():
                 tunnel = self._rules.keep(selected.tunnel, ingress.home, ref)
-                if tunnel and (stays or self._leads_to(live_hosts, selected, host, tunnel)):
+                if tunnel and (
+                    not is_moved or self._may_move_to(live_hosts, selected, host, tunnel)
+                ):
                     return tunnel
         return self._rules.find(selected.tunnel, ingress.home)
 
     def _live_tunnels(self, selected: Selected, host: str) -> dict[TunnelRef, set[str]]:
-        """Return the tunnels of the live objects that a host may have, with their hosts.
+        """Return the tunnels of the live objects that may be this host, each with their hosts.
 
         Without a live object, the tunnel is the one in the register.
         """
@@ -412,7 +431,7 @@ class ClaimReader:
         candidates = self._inventory.candidates(host, [ingress])
         # An annotation may move the host. Then its object is one of those of the Ingress.
         if options.moves:
-            candidates += self._owned(ingress)
+            candidates += self._live_objects(ingress)
         by_tunnel: dict[TunnelRef, set[str]] = {}
         for live in candidates:
             tunnel = live.declared_tunnel
@@ -423,14 +442,14 @@ class ClaimReader:
             return {remembered: {host}}
         return by_tunnel
 
-    def _leads_to(
+    def _may_move_to(
         self,
         live_hosts: Collection[str],
         selected: Selected,
         host: str,
         tunnel: ResolvedTunnel | Problem,
     ) -> bool:
-        """Say whether a host with a tunnel becomes one of some live hosts."""
+        """Say whether annotations move a host to one of `live_hosts`, given this tunnel."""
         split = self._split(host, selected.options, tunnel)
         # Without a verified domain, nothing says where an annotation moves the host.
         if split.unverified or isinstance(tunnel, Problem):
@@ -441,14 +460,9 @@ class ClaimReader:
             return False
 
     def _split(self, host: str, options: IngressOptions, tunnel: ResolvedTunnel | Problem) -> Split:
+        """Return the base domain and subdomain of a host, by the domains of the tunnel."""
         organization = tunnel.organization if isinstance(tunnel, ResolvedTunnel) else None
         return split_host(host, options, organization, self._settings)
-
-    def _allowed(self, claim: Claim) -> bool:
-        problem = selection.policy_refusal(claim.host, claim.ingress.namespace, self._settings)
-        if problem:
-            self._refuse(claim.ingress, claim.host, problem)
-        return problem is None
 
 
 def _not_exposed(host: str, error: names.UnusableHostError) -> Problem:
@@ -456,6 +470,7 @@ def _not_exposed(host: str, error: names.UnusableHostError) -> Problem:
 
 
 def _no_rules(ingress: Ingress) -> Problem:
+    """Return the problem of an Ingress that has no rules."""
     if ingress.default_backend is None:
         return Problem(Reason.NO_RULES, "the Ingress has no rules. Add a rule with a host")
     message = "the Ingress has a default backend but no host. Add a rule with a host"
@@ -463,6 +478,7 @@ def _no_rules(ingress: Ingress) -> Problem:
 
 
 def _needs_one_host(count: int) -> Problem:
+    """Return the problem of an Ingress with several hosts and the annotation `subdomain`."""
     key = f"{annotations.PREFIX}subdomain"
     message = (
         f"{key} needs an Ingress with one host, but this Ingress has {count}. Until this is"
@@ -471,7 +487,9 @@ def _needs_one_host(count: int) -> Problem:
     return Problem(Reason.INVALID_ANNOTATION, message, annotation=key)
 
 
-def _uncertain(host: str, tunnel: ResolvedTunnel | Problem, *, unverified: bool) -> Problem | None:
+def _domain_doubt(
+    host: str, tunnel: ResolvedTunnel | Problem, *, unverified: bool
+) -> Problem | None:
     """Return what may give the host a wrong base domain now; None if the domain is certain."""
     if isinstance(tunnel, Problem):
         return tunnel

@@ -3,7 +3,7 @@
 Several Ingresses of one namespace may share a host. Of several namespaces only one gets it: the one
 that has it by the register and the live objects, else the one with the oldest Ingress. So
 neither the order of a listing nor a newcomer can take a host away from its owner. Only an
-acknowledgement can (`offers_of`). Behind a Gateway, several namespaces share one object, and
+approval can (`offers_of`). Behind a Gateway, several namespaces share one object, and
 `gateway.tenancy` says which of them own it.
 """
 
@@ -26,10 +26,10 @@ from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 
-# An offer is no held change: it is a digest in the notice of the claim that loses. So such a claim
-# changes nothing and lets no run end with 8, and a tenant gains nothing by it.
+# An offer to move a host is only a digest in the notice of the claim that loses. It is no held
+# change, so it lets no run exit with code 8, and a tenant gains nothing by claiming a host.
 
-# In place of an offer to move it back, which would read like a change that waits.
+# For the namespace that a host has left. An offer to move it back would read like a held change.
 FINISH = "The host has moved there from this namespace. Remove the host here to finish the move"
 _OWNS = "its namespace already owns the host"
 # Digests are made of it.
@@ -38,7 +38,7 @@ _MOVE = "from {} ({}) to {} ({})"
 
 @frozen
 class ConflictAdvice:
-    """What a namespace that loses a host can do, as a sentence without its end and as a value."""
+    """What a namespace that loses a host can do: a sentence without full stop, and its remedy."""
 
     text: str
     remedy: Approve | None = None
@@ -62,7 +62,7 @@ class MoveOffer:
 
     @property
     def advice(self) -> ConflictAdvice:
-        """How to take the offer."""
+        """The sentence that says how to approve the move."""
         remedy = Approve(self.digest)
         text = f"To move it {self.change}, the platform team can {wording.step(remedy)}"
         return ConflictAdvice(text, remedy)
@@ -71,7 +71,7 @@ class MoveOffer:
 def offers_of(
     entry: HostEntry, claims: Sequence[Claim], memory: Memory, live: LiveResource | None = None
 ) -> Iterator[MoveOffer]:
-    """Yield an offer for each other namespace whose claims can be read, the oldest first."""
+    """Yield a possible move to each namespace that competes with the host's owner."""
     by_home = _by_home(claims)
     if by_home.pop(entry.namespace, None) is None:
         # Its namespace has given the host up, so the guard holds the move.
@@ -82,32 +82,37 @@ def offers_of(
 def _offer(
     entry: HostEntry, claims: Sequence[Claim], memory: Memory, live: LiveResource | None
 ) -> MoveOffer | None:
-    """Return the move to the place of some claims; None if none of them can be read."""
+    """Return the move of a host to the namespace of `claims`; None if no claim is usable."""
     usable = [it for it in claims if not it.blocked and it.ingress.going is None]
     if not usable:
         return None
-    home, before = usable[0].ingress.home, weakening.approved(entry, [live] if live else [])
-    stack = (memory.limits.settings.cluster_id, memory.ownership.stack, memory.ownership.stack_id)
-    asked = _asked(usable, by_default=memory.limits.settings.default_login and not entry.port)
-    is_kept = live and live.is_observed and before.private == asked.private
-    after = asked.over(unmanaged.of(before, entry.declared) if is_kept else OPEN)
+    settings, ownership, home = memory.limits.settings, memory.ownership, usable[0].ingress.home
+    before = weakening.approved(entry, [live] if live else [])
+    asked = _requested_policy(usable, by_default=settings.default_login and not entry.port)
+    # What someone has set in Pangolin's dashboard stays, unless the move replaces the resource.
+    after = asked.over(OPEN)
+    if live and live.is_observed and before.private == asked.private:
+        after = asked.over(unmanaged.of(before, entry.declared))
+
     old, new = entry.namespace, home
     asking = sorted({it.ingress.namespace for it in usable if not it.by_wildcard})
     if entry.passes_to(asking):
         old, new = entry.owners_in_words, " and ".join(asking)
     change = _MOVE.format(old, protections.shown(before), new, protections.shown(after))
-    named = _MOVE.format(
+    earlier_change = _MOVE.format(
         entry.namespace, protections.token(entry.declared), home, protections.token(asked)
     )
-    subject, version = (*stack, entry.host, Verdict.MOVED), (entry.serial, entry.since)
+
+    subject = settings.cluster_id, ownership.stack, ownership.stack_id, entry.host, Verdict.MOVED
+    version = entry.serial, entry.since
     has_sso = access_merge.has_sso([it.options for it in usable])
     sources = sorted({it.ingress.about.title for it in usable})
-    result = change, protections.in_full(asked), has_sso, sources
-    digest = digest_of(*subject, *result, *version)
-    return MoveOffer(home, change, digest, digest_of(*subject, named, *version))
+    digest = digest_of(*subject, change, protections.in_full(asked), has_sso, sources, *version)
+    return MoveOffer(home, change, digest, digest_of(*subject, earlier_change, *version))
 
 
-def _asked(claims: Sequence[Claim], *, by_default: bool) -> AccessPolicy:
+def _requested_policy(claims: Sequence[Claim], *, by_default: bool) -> AccessPolicy:
+    """Return the access policy that claims ask for. `by_default` is `pic:defaultLogin`."""
     access, options = access_merge.merged(claims), [claim.options for claim in claims]
     by_default = by_default and not any(it.no_sso for it in options)
     # Which methods are left is not settled yet, so any login stands for all of them.
@@ -135,7 +140,9 @@ def settle(
     by_host: dict[str, list[Claim]] = defaultdict(list)
     for claim in claims:
         by_host[claim.host].append(claim)
-    made_for = {_wanted_key(claim): host for host in by_host for claim in by_host[host]}
+    made_for = {
+        (claim.ingress.home, claim.object_name): host for host in by_host for claim in by_host[host]
+    }
     settler = _Settler(inventory, memory, notices, detached, made_for)
     for host in sorted(by_host):
         contest = settler.settled(host, by_host[host])
@@ -165,29 +172,31 @@ class _Settler:
             claims.sort(key=lambda claim: claim.ingress.age)
         contest, entry = Contest(host, tuple(claims)), memory.entry(host)
         if is_shared:
-            contest = _without_intruders(_defended(contest, inventory, memory))
+            contest = _without_foreign_routes(
+                _without_gateway_namespace(contest, inventory, memory)
+            )
         claimants = [claim.ingress for claim in contest.claims]
         # Reversed, so that of several objects in a namespace the first one stays: ours come before
         # those to adopt, and both before those that are going.
-        incumbents = {
+        live_by_namespace = {
             live.namespace: live
             for live in reversed(inventory.candidates(host, claimants))
             # The name of an object may show that pic made it for another claimed host. Then a user
-            # has edited its host, and it is no incumbent here.
+            # has edited its host, and the object does not count for this host.
             if self.made_for.get(live.key, host) == host
         }
         if memory.other_stacks:
-            is_live = any(not live.going for live in incumbents.values())
+            is_live = any(not live.going for live in live_by_namespace.values())
             contest = stack_conflicts.remaining(
                 contest, inventory, memory, self.notices, is_live=is_live
             )
         contenders = contest.claims
         if not contenders:
             return contest
-        known = entry if entry and _is_known(entry, incumbents, inventory) else None
+        known = entry if entry and _agrees_with_live(entry, live_by_namespace, inventory) else None
         if is_shared:
-            contest = _of_several(contest, known, incumbents, memory)
-        live = incumbents.get(contest.claims[0].ingress.home)
+            contest = _with_one_namespace(contest, known, live_by_namespace, memory)
+        live = live_by_namespace.get(contest.claims[0].ingress.home)
         if live and not live.going:
             contest = replace(contest, live=live)
         if (entry and entry.tenants) or any(it.gateway for it in claimants):
@@ -198,30 +207,31 @@ class _Settler:
         return contest
 
 
-def _is_known(
-    entry: HostEntry, incumbents: Mapping[str, LiveResource], inventory: Inventory
+def _agrees_with_live(
+    entry: HostEntry, live_by_namespace: Mapping[str, LiveResource], inventory: Inventory
 ) -> bool:
+    """Say whether the register names the namespace of the live object, or none is live."""
     # Where the register and the live objects contradict each other, the live ones count: an
     # entry that someone has edited gains nothing.
-    return entry.namespace in incumbents or not inventory.ours_for(entry.host)
+    return entry.namespace in live_by_namespace or not inventory.ours_for(entry.host)
 
 
-def _of_several(
+def _with_one_namespace(
     contest: Contest,
     entry: HostEntry | None,
-    incumbents: Mapping[str, LiveResource],
+    live_by_namespace: Mapping[str, LiveResource],
     memory: Memory,
 ) -> Contest:
     """Return a host with the claims of the one namespace that gets it."""
     if entry is None:
-        return _by_precedence(contest, incumbents, "", {})
+        return _by_precedence(contest, live_by_namespace, "", {})
     claims = contest.claims
     if entry.tenants or any(it.ingress.gateway for it in claims):
         homes = [it.ingress.home for it in claims if it.is_of(entry.owners)]
         if entry.owners and entry.namespace not in homes:
             # The owners have left the place of the object, so a claim there has no precedence.
             return _by_precedence(contest, (), homes[0] if homes else "", {})
-    offers = list(offers_of(entry, claims, memory, incumbents.get(entry.namespace)))
+    offers = list(offers_of(entry, claims, memory, live_by_namespace.get(entry.namespace)))
     advice = {it.namespace: it.advice for it in offers}
     for offer in (*offers, *(replace(it, digest=it.earlier) for it in offers)):
         if _is_approved(offer, memory):
@@ -230,15 +240,16 @@ def _of_several(
     if advice and any(claim.ingress.home == entry.moved_from for claim in claims):
         contest = replace(contest, moved_from=entry.moved_from)
         advice[entry.moved_from] = ConflictAdvice(FINISH)
-    return _by_precedence(contest, incumbents, entry.namespace, advice)
+    return _by_precedence(contest, live_by_namespace, entry.namespace, advice)
 
 
 def _is_approved(offer: MoveOffer, memory: Memory) -> bool:
+    """Say whether this run was given the digest of a move."""
     return offer.digest in memory.limits.settings.acknowledge.split(",")
 
 
-def _defended(contest: Contest, inventory: Inventory, memory: Memory) -> Contest:
-    """Refuse the Ingresses of a Gateway's namespace that ask for a host of its tenants."""
+def _without_gateway_namespace(contest: Contest, inventory: Inventory, memory: Memory) -> Contest:
+    """Refuse the Ingresses in a Gateway's namespace that ask for a host of its tenants."""
     host, claims, entry = contest.host, contest.claims, memory.entry(contest.host)
     if entry is None or not entry.tenants or entry.namespace in entry.tenants:
         return contest
@@ -254,8 +265,8 @@ def _defended(contest: Contest, inventory: Inventory, memory: Memory) -> Contest
     return _refusing(contest, direct, owner, _OWNS, offer.advice if offer else None)
 
 
-def _without_intruders(contest: Contest) -> Contest:
-    """Refuse routes that would join, through a Gateway, a host of the Gateway's own namespace."""
+def _without_foreign_routes(contest: Contest) -> Contest:
+    """Refuse routes of other namespaces if the Gateway's own namespace claims the host."""
     direct = {it.ingress.namespace: it.ingress for it in contest.claims if not it.ingress.gateway}
     for home, claims in _by_home(contest.claims).items():
         intruders = [it for it in claims if it.ingress.namespace != home]
@@ -273,10 +284,6 @@ def _by_home(claims: Iterable[Claim]) -> dict[str, list[Claim]]:
     return by_home
 
 
-def _wanted_key(claim: Claim) -> tuple[str, str]:
-    return claim.ingress.home, claim.object_name
-
-
 def _handed_over(contest: Contest, winners: Sequence[Claim], offer: MoveOffer) -> Contest:
     """Return a host with only the claims to which an approved offer moves it."""
     losers = [it for it in contest.claims if it not in winners]
@@ -285,7 +292,10 @@ def _handed_over(contest: Contest, winners: Sequence[Claim], offer: MoveOffer) -
 
 
 def _by_precedence(
-    contest: Contest, incumbents: Collection[str], first: str, advice: Mapping[str, ConflictAdvice]
+    contest: Contest,
+    live_by_namespace: Collection[str],
+    first: str,
+    advice: Mapping[str, ConflictAdvice],
 ) -> Contest:
     """Give the host to the oldest claim of a namespace that has it, else to the oldest of all.
 
@@ -293,7 +303,7 @@ def _by_precedence(
 
     Args:
         contest: The host with all its claims, the oldest first.
-        incumbents: The namespaces in which this stack has a live object for the host.
+        live_by_namespace: The namespaces in which this stack has a live object for the host.
         first: The namespace that has the host by the register; empty for none.
         advice: What the claims of a namespace that loses can do, by namespace.
     """
@@ -301,7 +311,7 @@ def _by_precedence(
 
     def owns(claim: Claim) -> bool:
         namespace = claim.ingress.home
-        return namespace == first or namespace in incumbents
+        return namespace == first or namespace in live_by_namespace
 
     def rank(claim: Claim) -> tuple[bool, bool, bool]:
         # Nothing is made for an Ingress that is going, so it must not keep a new host from others.
@@ -311,11 +321,14 @@ def _by_precedence(
     # The sort is stable, so within each group the claims stay in the order of their age.
     ranked = sorted(claims, key=rank)
     winner = ranked[0].ingress
-    # Ingresses in files have no age.
-    precedes = f"that {winner.kind} is older" if winner.created else "its name sorts first"
-    why = _OWNS if owns(ranked[0]) else precedes
-    if not owns(ranked[0]) and winner.age > min(claim.ingress.age for claim in claims):
+    if owns(ranked[0]):
+        why = _OWNS
+    elif winner.age > min(claim.ingress.age for claim in claims):
         why = "the older Ingress is being deleted"
+    elif winner.created:
+        why = f"that {winner.kind} is older"
+    else:
+        why = "its name sorts first"  # Ingresses in files have no age.
     for home, losers in _by_home(claims).items():
         if home != winner.home:
             contest = _refusing(contest, losers, winner, why, advice.get(home))

@@ -1,4 +1,4 @@
-"""Finds the sources that would add a path to a live host, and lose their protection there."""
+"""Finds the sources that would add a path to a live host without their controller's protection."""
 
 from collections.abc import Sequence
 
@@ -12,7 +12,7 @@ from pic.planning.sources import paths
 
 
 def leaves_protecting_proxy(planned: Resource, inventory: Inventory) -> bool:
-    """Say whether a host would leave its proxy's protection, which the guard holds for approval."""
+    """Say whether a host would bypass the proxy that protects it. The guard holds such a change."""
     addresses = {it.ip for it in planned.spec.targets}
     # Behind a Gateway, the live object is in another namespace than the planned one.
     for live in inventory.ours_for(planned.host):

@@ -5,6 +5,8 @@ resource needs cannot be resolved now: then the live object is *held*, which mea
 it again as it is. Or the plan has no resource for the host, and its live object is deleted.
 
 Holding needs a declaration, because the engine deletes what a program leaves out.
+
+The `head` of a host is its oldest usable claim. That claim decides the tunnel and the base domain.
 """
 
 from collections.abc import Iterator, Sequence
@@ -91,7 +93,7 @@ class MergedHost:
 
 @frozen
 class Merger:
-    """Builds the resource of a contest; the attributes are what all contests share.
+    """Builds the resource of one host at a time. The attributes are the same for all hosts.
 
     Attributes:
         stack: The value of the stack label.
@@ -124,18 +126,19 @@ class Merger:
         if not is_plain and self.schema.access:
             checker = logins.Logins(self.rules.secrets, self.inventory, self.settings)
             contest, flaws = checker.checked(contest)
-            self._warn_of_values(contest)
+            self._warn_of_secrets(contest)
         access = NO_ACCESS if is_plain else self._access(contest)
-        resource, obstacles = self._wanted(contest, access)
+        resource, obstacles = self._resource_or_held(contest, access)
         merged = MergedHost(contest, resource, obstacles, self._requested(contest, access, flaws))
         if self.exposure:
             merged = self.exposure.checked(merged)
         # A plain host that is held may have a password from before.
         if not is_plain or (merged.resource and merged.resource.held):
             logins.report(contest, flaws, merged.resource, self.inventory, self.notices)
-        return merged if is_plain else self._without_unguarded(merged)
+        return merged if is_plain else self._check_foreign_protection(merged)
 
-    def _warn_of_values(self, contest: Contest) -> None:
+    def _warn_of_secrets(self, contest: Contest) -> None:
+        """Warn of passwords and PINs that contain an invisible character."""
         for claim in contest.claims:
             self.notices.add(
                 claim.ingress,
@@ -158,17 +161,17 @@ class Merger:
         sso = access_merge.has_sso(options) or (access.emails == () and not access.locks)
         # An annotation that seems to be gone may be the one that cannot be read.
         if not any(claim.blocked for claim in contest.claims):
-            access = access.ending(self._before(contest, access))
+            access = access.ending(self._previous_access(contest, access))
         policy = declared(access, sso=sso, blocked=any(map(_BLOCKS, options)))
         return RequestedAccess(policy, tuple(obstacles))
 
-    def _without_unguarded(self, merged: MergedHost) -> MergedHost:
-        """Report what only another controller protects, and with `hold` add none of it."""
+    def _check_foreign_protection(self, merged: MergedHost) -> MergedHost:
+        """Warn if only another controller protects a public host, and hold the host if set so."""
         contest, resource = merged.contest, merged.resource
         claims = [claim for claim in contest.claims if claim.options.unguarded]
         if resource is None or not claims or resource.spec.policy.level is not _PUBLIC:
             return merged
-        waiting = {claim.ingress.key for claim in self._withheld(contest, claims, resource)}
+        waiting = {claim.ingress.key for claim in self._claims_to_hold(contest, claims, resource)}
         for claim in claims:
             hold, is_live = claim.ingress.key in waiting, contest.live is not None
             problem = reading.unprotected(contest.host, claim.options, hold=hold, is_live=is_live)
@@ -177,9 +180,10 @@ class Merger:
                 merged = merged.stopped_by(problem, self._held(contest))
         return merged
 
-    def _withheld(
+    def _claims_to_hold(
         self, contest: Contest, claims: Sequence[Claim], resource: Resource
     ) -> Sequence[Claim]:
+        """Return the claims that would expose a new path without their controller's protection."""
         if self.settings.foreign_protection is not ForeignProtection.HOLD or resource.held:
             return ()
         from pic.planning.hosts import joining  # noqa: PLC0415 - few runs need it
@@ -191,17 +195,20 @@ class Merger:
         entry = self.inventory.remembered(contest.host, contest.live.namespace)
         if entry and entry.form == serialise.form(resource.spec):
             return ()
-        serving = [claim for claim in contest.claims if not _waits(claim, contest.live)]
+        serving = [claim for claim in contest.claims if not _must_wait(claim, contest.live)]
         routing = self._routes(contest.host, serving)
         return joining.among(claims, routing.routes, resource.spec, contest.live)
 
-    def _wanted(self, contest: Contest, access: Access) -> tuple[Resource | None, list[Problem]]:
+    def _resource_or_held(
+        self, contest: Contest, access: Access
+    ) -> tuple[Resource | None, list[Problem]]:
         """Return the resource of a host, and the problems for which it is held or missing."""
         # This check comes first, so that it is reported even where something else holds the host.
-        is_expressible = access is NO_ACCESS and self.schema.protection
-        unsupported = [] if is_expressible else list(self._unsupported_protection(contest))
+        unsupported: list[Problem] = []
+        if access is not NO_ACCESS or not self.schema.protection:
+            unsupported += self._unsupported_protection(contest)
         obstacles = [*unsupported, *self._deletions(contest)]
-        claims = [claim for claim in contest.claims if not _waits(claim, contest.live)]
+        claims = [claim for claim in contest.claims if not _must_wait(claim, contest.live)]
         blocked = [claim.blocked for claim in contest.claims if claim.blocked]
         # One blocked claim holds a live host, even if other Ingresses of the host can be read. A
         # resource without that claim would lose its paths.
@@ -219,7 +226,7 @@ class Merger:
             return self._held(contest), obstacles + problems
         if not routing.routes or routing.lacks_rule or (contest.live and routing.flaws & HOLDING):
             resource = None if routing.flaws <= DELETING else self._held(contest)
-            return resource, [*obstacles, _decisive(routing)]
+            return resource, [*obstacles, _decisive_path_problem(routing)]
         spec = self._spec(contest, head, tunnel, routing, access)
         if spec.access.private and (problem := private.beyond(spec.access, spec.targets)):
             self.notices.add(head.ingress, replace(problem, host=contest.host))
@@ -228,11 +235,13 @@ class Merger:
 
     @property
     def _crd(self) -> str:
+        """How a message names the CRD of PangolinResources."""
         return crd_name(on_cluster=self.on_cluster)
 
     def _resource(
         self, contest: Contest, claims: Sequence[Claim], spec: Spec, name: str
     ) -> Resource:
+        """Return the resource with this spec and name, owned by the sources of `claims`."""
         # Two hosts of one Ingress may become the same public host.
         owners = tuple([claim.ingress.owner for claim in claims])
         if len(owners) > 1:
@@ -252,9 +261,10 @@ class Merger:
         )
 
     def _held(self, contest: Contest) -> Resource | None:
-        """Declare the live object again, owned by the Ingresses that claim it now.
+        """Return the live form of a host as a held resource; None if the host is not live.
 
-        Protection is the exception: an Ingress that asks for it gets it at once.
+        The sources that claim the host now become its owners, and get at once the protection that
+        they ask for.
         """
         live = contest.live
         if live is None:
@@ -263,12 +273,13 @@ class Merger:
         has_login = live.policy.has_login
         entry = self.inventory.remembered(contest.host, live.namespace)
         if entry and entry.withheld:
-            # Its block and its login stand in for what pic cannot write. The guard adds them again.
+            # The live block and login replace a protection that pic cannot write.
+            # The guard adds them again.
             own = replace(spec.http, sso=entry.sso, block_access=entry.block_access)
             spec = replace(spec, http=own)
             has_login = spec.policy.over(live.policy).has_login
         http = spec.http
-        sso, block = self._protection(contest, self._access(contest))
+        sso, block = self._sso_and_block(contest, self._access(contest))
         if self.schema.protection:
             sso, block = bool(http.sso) or sso, bool(http.block_access) or block
         http = replace(http, sso=sso, block_access=block)
@@ -276,7 +287,7 @@ class Merger:
             access = self._held_access(contest, spec, has_login=has_login)
             spec = replace(spec, access=access.over(spec.access))
             if has_login and any(claim.options.access.private for claim in contest.claims):
-                # Its members were to pass by their clients, and not from the internet.
+                # The users of a private host come through their clients, not through a login page.
                 http = replace(http, sso=bool(spec.http.sso))
         is_open = not has_login and declared(spec.access, sso=False, blocked=False).level is _PUBLIC
         wants_login = any(it.options.unclear or it.options.sso for it in contest.claims)
@@ -288,15 +299,15 @@ class Merger:
         return self._narrowed(kept, contest) if self.schema.access else kept
 
     def _narrowed(self, kept: Resource, contest: Contest) -> Resource:
-        """Return a held host without the ways in that its claims no longer ask for."""
+        """Return a held host without the visitors that its claims no longer let in."""
         asked, spec = self._access(contest), kept.spec
         if bool(asked.private) != bool(spec.access.private):
             return kept
         sso = bool(spec.http.sso)
         # An annotation that seems to be gone may be the one that cannot be read.
         if not any(claim.blocked for claim in contest.claims):
-            sso = bool(self._protection(contest, asked)[0])
-            asked = asked.ending(self._before(contest, asked))
+            sso = bool(self._sso_and_block(contest, asked)[0])
+            asked = asked.ending(self._previous_access(contest, asked))
             asked = asked.over(self.inventory.access_to_clear(contest.host))
         access = self.rules.known(asked).over(spec.access)
         before = weakening.after(kept, contest.live)
@@ -306,7 +317,7 @@ class Merger:
         return kept if widenings(before, weakening.after(narrowed, contest.live)) else narrowed
 
     def _held_access(self, contest: Contest, live: Spec, *, has_login: bool) -> Access:
-        """Return what a held host gets of the access that is asked for. Its visibility stays."""
+        """Return the part of the requested access that is safe to apply to a held host."""
         asked, options = self._access(contest), [claim.options for claim in contest.claims]
         if any(claim.blocked for claim in contest.claims):
             if has_login:
@@ -321,8 +332,8 @@ class Merger:
             asked = Access(asked.roles, asked.users) if is_same or not has_login else NO_ACCESS
         return self.rules.known(asked)
 
-    def _protection(self, contest: Contest, access: Access) -> tuple[bool | None, bool | None]:
-        """Return the `sso` and the block that any claim asks for, blocked claims included."""
+    def _sso_and_block(self, contest: Contest, access: Access) -> tuple[bool | None, bool | None]:
+        """Return whether any claim, blocked or not, asks for `sso` and for a block."""
         # The API server drops fields that the CRD does not have, so they would differ in every run.
         if not self.schema.protection:
             return None, None
@@ -342,32 +353,34 @@ class Merger:
         """Report and return why the target cannot take the host now."""
         checks = (
             self._claimed_elsewhere(contest, head, name),
-            self._unverified(contest, head),
+            self._unverified_domain(contest, head),
             None if access is NO_ACCESS else self.rules.unknown_member(access, contest.host),
-            self._apex(head),
+            self._unsupported_apex(head),
         )
         problems = list(filter(None, checks))
         self.notices.add(head.ingress, *problems)
         return problems
 
     def _claimed_elsewhere(self, contest: Contest, head: Claim, name: str) -> Problem | None:
+        """Return the conflict with a resource of another owner that has the host or the name."""
         # Pangolin knows each public host once, so two objects for it would overwrite each other.
         host = contest.host
         if contest.live is None and (reserved := self.rules.reserved(host)):
             return reserved
         if other := self.inventory.blocking(host, contest.live):
-            kind, way_out = self.inventory.owner_kinds[other.key], self._renamed(other.key)
+            kind, way_out = self.inventory.owner_kinds[other.key], self._adoption_advice(other.key)
             in_target = self.rules.taken(head.applicant, other, kind, way_out)
-            return in_target or self._taken(f"already exposes {host}", other.key, host)
+            return in_target or self._object_conflict(f"already exposes {host}", other.key, host)
         key = (head.ingress.home, name)
         named = self.inventory.owner_kinds.get(key, OwnerKind.OURS)
         if named in _BLOCKING and not (contest.live and contest.live.key == key):
-            return self._taken(f"has the name that {host} needs", key, host)
+            return self._object_conflict(f"has the name that {host} needs", key, host)
         return None
 
-    def _taken(self, what: str, key: tuple[str, str], host: str) -> Problem:
+    def _object_conflict(self, what: str, key: tuple[str, str], host: str) -> Problem:
+        """Return the conflict with the PangolinResource `key`, and what to do about it."""
         kind = self.inventory.owner_kinds[key]
-        way_out = self._renamed(key) or _way_out(kind, self.inventory.stack_of(key))
+        way_out = self._adoption_advice(key) or _conflict_advice(kind, self.inventory.stack_of(key))
         if kind is OwnerKind.PREDECESSOR and self.inventory.adopt:
             way_out = (
                 "the Go controller created it for another Ingress. Remove the host from that"
@@ -376,16 +389,19 @@ class Merger:
         message = f"PangolinResource {'/'.join(key)} {what}, and {way_out}"
         return Problem(Reason.HOST_CONFLICT, message, host)
 
-    def _renamed(self, key: tuple[str, str]) -> str:
-        """Return the way out if an object may be of this stack by its old name; else nothing."""
+    def _adoption_advice(self, key: tuple[str, str]) -> str:
+        """Return how to adopt an object that has an earlier name of this stack; else ""."""
         name = self.inventory.earlier_name(key)
-        return name and (
+        if not name:
+            return ""
+        return (
             f"it belongs to stack {name}, which has the same id as this stack. If this stack was"
             f" renamed or replaces that stack, {wording.step(Adopt(name))} (docs/state.md)."
             " Otherwise remove the host from that stack"
         )
 
-    def _unverified(self, contest: Contest, head: Claim) -> Problem | None:
+    def _unverified_domain(self, contest: Contest, head: Claim) -> Problem | None:
+        """Return a problem if the host must wait because no verified domain covers it."""
         if head.organization is None:
             return None
         is_live = contest.live is not None
@@ -398,7 +414,8 @@ class Merger:
             return None
         return problem
 
-    def _apex(self, head: Claim) -> Problem | None:
+    def _unsupported_apex(self, head: Claim) -> Problem | None:
+        """Return a problem if the host is its own base domain and the CRD needs a subdomain."""
         if head.subdomain is not None or self.schema.subdomain_optional:
             return None
         message = (
@@ -420,7 +437,7 @@ class Merger:
                     effect, now = f"{contest.host} stays until the {kind} is deleted", self.now
                 notice = deletions.source_notice(ingress, going, contest.host, effect, now)
                 self.notices.put(notice)
-                if _waits(claim, contest.live):
+                if _must_wait(claim, contest.live):
                     yield Problem(notice.reason, notice.message)
 
     def _unsupported_protection(self, contest: Contest) -> Iterator[Problem]:
@@ -450,6 +467,7 @@ class Merger:
                 self.notices.add(claim.ingress, Problem(Reason.BLOCK_ACCESS, message))
 
     def _tunnel(self, head: Claim) -> TunnelRef | None:
+        """Return the tunnel of a claim, or None if it is unusable, and report its problems."""
         tunnel = head.tunnel
         if isinstance(tunnel, Problem):
             self.notices.add(head.ingress, tunnel)
@@ -461,6 +479,7 @@ class Merger:
         return tunnel.ref if isinstance(tunnel, ResolvedTunnel) else None
 
     def _routes(self, host: str, claims: Sequence[Claim]) -> Routes:
+        """Return the paths of all claims on a host, each with its resolved backend."""
         routing = Routes(host, self.resolver, self.notices)
         self.notices.keep(host, routing)
         for claim in claims:
@@ -474,12 +493,15 @@ class Merger:
     def _spec(
         self, contest: Contest, head: Claim, tunnel: TunnelRef, routing: Routes, access: Access
     ) -> Spec:
+        """Return the spec of a host whose tunnel and backends are resolved."""
         # A new resource is named after its host, which is stable and unique.
         live_name = contest.live.kept_name if contest.live else None
         http, targets = self._http(contest, head, access), self._targets(head, routing)
         if len(tunnel.sites) > 1 and not access.private and self.rules.checks_health(tunnel):
             targets = tuple(replace(it, health=it.health or _OF_SEVERAL_SITES) for it in targets)
-        access, targets = access_merge.with_checks(access, targets, self._before(contest, access))
+        access, targets = access_merge.with_checks(
+            access, targets, self._previous_access(contest, access)
+        )
         return Spec(
             enabled=True,
             name=live_name or head.host,
@@ -491,27 +513,32 @@ class Merger:
             access=access,
         )
 
-    def _before(self, contest: Contest, asked: Access) -> Access:
-        """Return what pic has set at the resource that a host keeps."""
+    def _previous_access(self, contest: Contest, asked: Access) -> Access:
+        """Return the access settings that pic has written to this host's resource so far."""
         before, live = self.inventory.remembered_access(contest.host), contest.live
-        is_private = (live.spec.access if live else before).private
-        # With another visibility it is another resource, which has nothing else to end.
-        return before if bool(is_private) == bool(asked.private) else Access(private=is_private)
+        is_private = live.spec.access.private if live else before.private
+        if bool(is_private) != bool(asked.private):
+            # A change of visibility replaces the resource, so no earlier setting has to be undone.
+            return Access(private=is_private)
+        return before
 
     def _access(self, contest: Contest) -> Access:
+        """Return the access that the claims ask for together, with the target's user names."""
         access = access_merge.merged(contest.claims)
         return self.rules.canonical(access_merge.without_unshared(access))
 
     def _http(self, contest: Contest, head: Claim, access: Access) -> HttpConfig:
+        """Return the domain, subdomain, `sso` and block of a host."""
         organization = head.organization
         # The API server drops a field that the CRD does not have.
         known = organization.domain_ids if organization and self.schema.domain_id else {}
-        sso, block = self._protection(contest, access)
+        sso, block = self._sso_and_block(contest, access)
         return HttpConfig(head.domain, head.subdomain, sso, block, known.get(head.domain))
 
     def _targets(self, head: Claim, routing: Routes) -> tuple[Backend, ...]:
+        """Return the backends of a host, and warn if the operator may mix up their paths."""
         if self.schema.single_target:
-            return (self._single(routing),)
+            return (self._single_target(routing),)
         targets = routes.targets(routing, by_path=self.schema.routes_by_path)
         if len(targets) == 1 or self.schema.routes_by_path:
             return targets
@@ -525,9 +552,9 @@ class Merger:
             self.notices.add(head.ingress, Problem(Reason.PATHS_MAY_MIX, message, head.host))
         return targets
 
-    def _single(self, routing: Routes) -> Backend:
+    def _single_target(self, routing: Routes) -> Backend:
         """Return the target of the root or of the shortest path, and report the other paths."""
-        best, *others = sorted(routing.routes, key=_single_order)
+        best, *others = sorted(routing.routes, key=_root_first)
         for route in others:
             message = f"{self._crd} allows one target per host, so {route.written} is left out"
             self.notices.add(
@@ -536,15 +563,17 @@ class Merger:
         return replace(best.target, path=None, match=None, priority=None)
 
 
-def _decisive(routing: Routes) -> Problem:
-    """Return the flaw for which a host loses its last path, or is held."""
+def _decisive_path_problem(routing: Routes) -> Problem:
+    """Return the problem of a path for which the whole host is held or removed."""
     problems = [problem for _, problem in routing.broken]
-    holding = (problem for problem in problems if problem.reason in HOLDING)
-    return next(holding, problems[0]) if routing.routes else problems[0]
+    for problem in problems:
+        if routing.routes and problem.reason in HOLDING:
+            return problem
+    return problems[0]
 
 
-# What to do about an object that blocks a host.
-def _way_out(kind: OwnerKind, stack: str) -> str:
+def _conflict_advice(kind: OwnerKind, stack: str) -> str:
+    """Return whose object is in the way of a host, and what to do about that."""
     match kind:
         case OwnerKind.OTHER_STACK:
             return f"it belongs to {stack}. Remove the host from that stack"
@@ -564,12 +593,15 @@ def _way_out(kind: OwnerKind, stack: str) -> str:
             return "pic did not create it. Delete it, or use another host"
 
 
-def _single_order(route: Route) -> tuple[bool, int, serialise.Order]:
+def _root_first(route: Route) -> tuple[bool, int, serialise.Order]:
+    """Return the key that sorts the root path first, and then shorter paths first."""
     return not route.match.is_root, route.match.length, serialise.order(route.target)
 
 
-def _waits(claim: Claim, live: LiveResource | None) -> bool:
+def _must_wait(claim: Claim, live: LiveResource | None) -> bool:
+    """Say whether a claim is blocked, or its source is being deleted and gets nothing new."""
     # If an Ingress is deleted in the foreground, Kubernetes first deletes every object that it
     # owns. A new object would only delay that.
-    going = claim.ingress.going is not None and (claim.ingress.foreground or live is None)
-    return going or claim.blocked is not None
+    if claim.ingress.going and (claim.ingress.foreground or live is None):
+        return True
+    return claim.blocked is not None

@@ -1,4 +1,4 @@
-"""Says what a private host cannot have. Pangolin leads its clients to one backend, and no more."""
+"""Checks private hosts. Pangolin leads their clients to one backend, and supports little else."""
 
 from collections.abc import Iterator, Sequence
 
@@ -15,7 +15,7 @@ _PUBLIC_ONLY = ("emails", "rules", *LOCKS)
 
 
 def flaws(claims: Sequence[Claim]) -> Iterator[tuple[Claim, Problem]]:
-    """Yield what the annotations of a private host must not have."""
+    """Yield each claim on a private host, if the host has a setting for public hosts only."""
     asking = [claim for claim in claims if claim.options.access.private]
     if not asking:
         return
@@ -26,7 +26,7 @@ def flaws(claims: Sequence[Claim]) -> Iterator[tuple[Claim, Problem]]:
 
 
 def beyond(access: Access, targets: Sequence[Backend]) -> Problem | None:
-    """Return why a private host cannot lead to its targets; None if it can."""
+    """Return why a private host cannot have these backends or headers; None if it can."""
     target = targets[0]
     if len(targets) > 1 or target.path is not None:
         return _problem("has one backend and no paths", "give it only the Prefix /")
@@ -41,5 +41,6 @@ def beyond(access: Access, targets: Sequence[Backend]) -> Problem | None:
 
 
 def _problem(what: str, remedy: str) -> Problem:
+    """Return the problem that a private host cannot do something, with its remedy."""
     message = f"a private host {what}. To fix this, {remedy}, or set {VISIBILITY} to public"
     return Problem(Reason.PROTECTION_UNSUPPORTED, message)

@@ -1,4 +1,4 @@
-"""Words the protection of a host, for a digest and for a reader."""
+"""Describes the access policy of a host, for a digest and for a report."""
 
 from dataclasses import replace
 
@@ -14,13 +14,13 @@ _WORDS = {
 
 
 def token(policy: AccessPolicy) -> str:
-    """Return what a digest calls a declared policy. These words must never change."""
+    """Return the words for a policy in a digest, such as "public". They must never change."""
     login = "private" if policy.private else LOGIN
-    return _joined(login if policy.has_login else "", policy)
+    return _with_block(login if policy.has_login else "", policy)
 
 
 def in_full(policy: AccessPolicy) -> list[object]:
-    """Return all that a declared policy says, as a digest names it."""
+    """Return every part of a policy as plain values, from which a digest is made."""
     # A review reads no Secret, so it knows the name and not the version.
     secrets = [(lock, Stamp.of(stamp).secret) for lock, stamp in policy.locks.items()]
     members = [sorted(it or ()) for it in (policy.roles, policy.users, policy.emails)]
@@ -29,10 +29,11 @@ def in_full(policy: AccessPolicy) -> list[object]:
 
 
 def shown(policy: AccessPolicy) -> str:
-    """Return the protection of a host, as a report shows it."""
+    """Return the words for a policy in a report, such as "private" or "public"."""
     level = replace(policy, enabled=True, blocked=False).level
-    return _joined(_WORDS.get(level, LOGIN), policy)
+    return _with_block(_WORDS.get(level, LOGIN), policy)
 
 
-def _joined(word: str, policy: AccessPolicy) -> str:
+def _with_block(word: str, policy: AccessPolicy) -> str:
+    """Return `word`, with the word for a block if the policy has one; "public" for neither."""
     return " and ".join(filter(None, (word, BLOCK if policy.blocked else ""))) or "public"

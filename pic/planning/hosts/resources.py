@@ -63,6 +63,7 @@ def desired(
 
 
 def _services(request: PlanRequest) -> Services | None:
+    """Return the Services by namespace and name; None if pic has read no Services."""
     snapshot = request.snapshot
     if request.settings.controllers:
         from pic.planning.hosts.controllers import services  # noqa: PLC0415 - few runs need it
@@ -93,6 +94,7 @@ def _hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterator[Mer
 
 
 def _ports(claims: Claims, request: PlanRequest, merger: Merger) -> Iterable[MergedHost]:
+    """Return what becomes of each claimed TCP or UDP port."""
     if not claims.of_ports:
         return ()
     from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - few runs need it

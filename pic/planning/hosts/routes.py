@@ -80,7 +80,7 @@ class Resolved(NamedTuple):
 
 @frozen
 class Resolver:
-    """Resolves backends.
+    """Turns the backends of sources into addresses, ports and schemes.
 
     Attributes:
         services: The Services by namespace and name; None if Services were not read.
@@ -111,10 +111,12 @@ class Resolver:
         backend = _usable(backend)
         namespace = backend.namespace or namespace
         if self.services is None:
-            return self._unchecked(backend, namespace, scheme, "no Services were read")
+            return self._of_unread_service(backend, namespace, scheme, "no Services were read")
         service = self.services.get((namespace, backend.service))
         if service is None and self.absences.tolerates(SERVICE, namespace, backend.service):
-            guess = self._unchecked(backend, namespace, scheme, "the Service is not in the files")
+            guess = self._of_unread_service(
+                backend, namespace, scheme, "the Service is not in the files"
+            )
             doubt = self.absences.doubt(
                 Reason.BACKEND_NOT_FOUND, SERVICE, namespace, backend.service
             )
@@ -125,12 +127,13 @@ class Resolver:
                 f"Service {backend.service} does not exist in namespace {namespace}",
             )
         if service.external:
-            return self._external(service, backend, scheme)
-        return self._checked(service, backend, scheme)
+            return self._of_external_name(service, backend, scheme)
+        return self._of_service(service, backend, scheme)
 
-    def _unchecked(
+    def _of_unread_service(
         self, backend: ServiceBackend, namespace: str, scheme: str | None, why: str
     ) -> Resolved:
+        """Return the target for a Service that pic has not read. `why` says why it has not."""
         # Without the host, a comparison of two commits would miss that it loses its login.
         if backend.port and isinstance(backend.port, str) and self.absences.compared:
             address = self._address(backend.service, namespace)
@@ -152,14 +155,20 @@ class Resolver:
         address = self._address(backend.service, namespace)
         return self._resolved(address, number, backend.service, ServicePort("", number), scheme)
 
-    def _checked(self, service: Service, backend: ServiceBackend, scheme: str | None) -> Resolved:
-        port = _find(service, backend.port, self.protocol)
+    def _of_service(
+        self, service: Service, backend: ServiceBackend, scheme: str | None
+    ) -> Resolved:
+        """Return the target for a port of an existing Service."""
+        port = _find_port(service, backend.port, self.protocol)
         number = _pod_port(service, port) if service.headless else port.port
         address = self._address(service.name, service.namespace)
         number = _legal(number, service.name)
         return self._resolved(address, number, service.name, port, scheme)
 
-    def _external(self, service: Service, backend: ServiceBackend, scheme: str | None) -> Resolved:
+    def _of_external_name(
+        self, service: Service, backend: ServiceBackend, scheme: str | None
+    ) -> Resolved:
+        """Return the target for a Service of the type ExternalName, if the settings allow it."""
         if not self.settings.allow_external_name:
             raise BackendError(
                 Reason.EXTERNAL_NAME_REFUSED,
@@ -174,12 +183,10 @@ class Resolver:
                 f"the externalName of Service {service.name} is not usable: {error}",
             ) from error
         # An ExternalName Service needs no ports, so a number that it does not list is fine.
-        listed = bool(_matching(service, backend.port))
-        port = (
-            ServicePort("", backend.port)
-            if isinstance(backend.port, int) and not listed
-            else _find(service, backend.port, self.protocol)
-        )
+        if isinstance(backend.port, int) and not _matching(service, backend.port):
+            port = ServicePort("", backend.port)
+        else:
+            port = _find_port(service, backend.port, self.protocol)
         number = _legal(port.port, service.name)
         return self._resolved(address, number, service.name, port, scheme)
 
@@ -192,17 +199,12 @@ class Resolver:
         """Return a target with the scheme of the annotation, of the port or of the settings."""
         if scheme:
             return Resolved(Backend(address, number, scheme))
-        by_port, remark = self._scheme_of(service, port) if port.app_protocol else (None, None)
+        by_port, remark = _scheme_of(service, port, h2c=self.h2c)
         method = by_port or self.settings.backend_scheme
         if by_port is None and remark is None and method == "http":
-            remark = _guess(service, port)
+            remark = _https_hint(service, port)
         origin = BY_PORT if by_port else wording.setting("backendScheme")
         return Resolved(Backend(address, number, method), remark, origin)
-
-    def _scheme_of(self, service: str, port: ServicePort) -> tuple[str | None, Problem | None]:
-        if self.h2c and port.app_protocol.strip().lower() in _H2C:
-            return "h2c", None
-        return _scheme_of(service, port)
 
 
 def _usable(backend: IngressBackend | None) -> ServiceBackend:
@@ -241,7 +243,8 @@ def _matching(service: Service, wanted: int | str | None) -> list[ServicePort]:
     ]
 
 
-def _find(service: Service, wanted: int | str | None, protocol: str) -> ServicePort:
+def _find_port(service: Service, wanted: int | str | None, protocol: str) -> ServicePort:
+    """Return the port of a Service with a number or name and a protocol, or raise an error."""
     # A Service may have one number for several protocols, such as 443 for HTTP/3 over UDP.
     for port in service.ports:
         if wanted in (port.port, port.name) and port.protocol == protocol:
@@ -266,6 +269,7 @@ def _find(service: Service, wanted: int | str | None, protocol: str) -> ServiceP
 
 
 def _shown(port: ServicePort) -> str:
+    """Return a port as a message lists it, such as `53/UDP dns`."""
     protocol = "" if port.protocol == _TCP else f"/{port.protocol}"
     name = "" if port.name == str(port.port) else port.name
     return f"{port.port}{protocol} {name}".strip()
@@ -283,10 +287,12 @@ def _pod_port(service: Service, port: ServicePort) -> int:
     return port.target or port.port
 
 
-def _scheme_of(service: str, port: ServicePort) -> tuple[str | None, Problem | None]:
+def _scheme_of(service: str, port: ServicePort, *, h2c: bool) -> tuple[str | None, Problem | None]:
     """Return the scheme that `appProtocol` of a port asks for, or a remark that it says nothing."""
     word = port.app_protocol.strip().lower()
     if word in _H2C:
+        if h2c:
+            return "h2c", None
         raise BackendError(
             Reason.UNSUPPORTED_PROTOCOL,
             f"port {port.port} of Service {service} speaks HTTP/2 without TLS (appProtocol"
@@ -304,7 +310,7 @@ def _scheme_of(service: str, port: ServicePort) -> tuple[str | None, Problem | N
     return None, Problem(Reason.APP_PROTOCOL_IGNORED, message)
 
 
-def _guess(service: str, port: ServicePort) -> Problem | None:
+def _https_hint(service: str, port: ServicePort) -> Problem | None:
     """Return a remark if a port seems to speak HTTPS, although nothing says so."""
     if port.port != _HTTPS_PORT and port.name.lower() != _HTTPS_NAME:
         return None
@@ -317,6 +323,7 @@ def _guess(service: str, port: ServicePort) -> Problem | None:
 
 
 def _legal(port: int, service: str) -> int:
+    """Return a port number, or raise an error if it is out of range."""
     if not 1 <= port <= _HIGHEST_PORT:
         raise BackendError(
             Reason.BACKEND_INVALID,
@@ -378,7 +385,7 @@ class Routes:
             message = (
                 f"{self.host} has no paths and no default backend. Add a path or a default backend"
             )
-            self._flaw(claim, Problem(Reason.NO_PATHS, message, self.host))
+            self._leave_out(claim, Problem(Reason.NO_PATHS, message, self.host))
 
     def add_default(self, claim: Claim) -> None:
         """Add the default backend of a claim's Ingress, if the root path is still free."""
@@ -401,16 +408,17 @@ class Routes:
         return any(ingress.route for ingress, _ in self.broken)
 
     def _add_path(self, path: IngressPath, claim: Claim) -> None:
+        """Add one path of a claim, or report why it is unusable or repeated."""
         written = paths.shown(path)
         try:
             match = self._match(path, claim)
         except paths.UnusablePathError as error:
             reason = Reason.ROUTE_UNSUPPORTED if claim.ingress.route else Reason.INVALID_PATH
-            self._flaw(claim, Problem(reason, f"{written} is not usable: {error}", self.host))
+            self._leave_out(claim, Problem(reason, f"{written} is not usable: {error}", self.host))
             return
         problem = _variable_problem(written, self.host)
         if not (problem or claim.ingress.route):
-            problem = _dialect_problem(match, written, self.host)
+            problem = _syntax_problem(match, written, self.host)
         if problem:
             self.notices.add(claim.ingress, problem)
         key = (match.match, match.path)
@@ -423,6 +431,7 @@ class Routes:
         self._resolve(path, match, written, claim)
 
     def _match(self, path: IngressPath, claim: Claim) -> PangolinMatch:
+        """Return how the proxy should match requests against a path."""
         if claim.ingress.route and path.kind is PathType.IMPLEMENTATION_SPECIFIC:
             rank = self._expressions.setdefault(path.path, len(self._expressions))
             return paths.whole_expression(path.path, rank)
@@ -431,6 +440,7 @@ class Routes:
     def _report_repeated(
         self, path: IngressPath, match: PangolinMatch, claim: Claim, first: Ingress
     ) -> None:
+        """Warn of a path that the source `first` already has, unless both agree on the backend."""
         # A route claims its host once for each of its Gateways, and one of them is enough.
         if self._first_claims.get(claim.ingress.key, claim) is not claim:
             return
@@ -441,7 +451,7 @@ class Routes:
         )
         # During a migration, two sources say the same. So do all Ingresses of a controller.
         may_agree = first.route or claim.ingress.route or first.controller
-        if may_agree and self._says_the_same(path, match, claim):
+        if may_agree and self._has_same_backends(path, match, claim):
             return
         if first.kind != claim.ingress.kind:
             reason = Reason.SOURCES_DIFFER
@@ -450,13 +460,15 @@ class Routes:
             )
         self.notices.add(claim.ingress, Problem(reason, message, self.host))
 
-    def _says_the_same(self, path: IngressPath, match: PangolinMatch, claim: Claim) -> bool:
+    def _has_same_backends(self, path: IngressPath, match: PangolinMatch, claim: Claim) -> bool:
+        """Say whether a repeated path has the same backends as its first occurrence."""
         alone = Routes(self.host, self.resolver, NoticeLog())
         alone._resolve(path, match, "", claim)
         same_path = (it for it in self.routes if it.match.path == match.path)
         return {it.target for it in alone.routes} == {it.target for it in same_path}
 
     def _resolve(self, path: IngressPath, match: PangolinMatch, where: str, claim: Claim) -> None:
+        """Add a route for each backend of a path, or note why the path is left out."""
         options, namespace = claim.options, claim.ingress.namespace
         backends = (path.backend, *path.others)
         try:
@@ -466,11 +478,11 @@ class Routes:
             # An HTTPRoute that lacks a rule is not exposed at all.
             if match.path and len(claim.paths) > 1 and not claim.ingress.route:
                 problem = replace(problem, message=f"{problem.message}. {_LEFT_OUT}")
-            self._flaw(claim, problem)
+            self._leave_out(claim, problem)
             return
         rewrite = path.rewrite or options.rewrite
         if rewrite and (why := paths.unrewritable(match)):
-            self._flaw(claim, Problem(Reason.INVALID_PATH, f"{where} {why}", self.host))
+            self._leave_out(claim, Problem(Reason.INVALID_PATH, f"{where} {why}", self.host))
             return
         for bare, remark, origin in resolved:
             if remark:
@@ -493,22 +505,26 @@ class Routes:
             self.routes.append(Route(target, match, claim.ingress, where, by))
 
     def _located(self, problem: Problem, where: str) -> Problem:
+        """Return a problem with the host, and with the path at the start of its message."""
         return replace(problem, message=f"{where}: {problem.message}", host=self.host)
 
-    def _flaw(self, claim: Claim, problem: Problem) -> None:
+    def _leave_out(self, claim: Claim, problem: Problem) -> None:
+        """Note and report that a path of a claim is left out."""
         self.flaws.add(problem.reason)
         self.broken.append((claim.ingress, problem))
         self.notices.add(claim.ingress, problem)
 
 
 def _variable_problem(written: str, host: str) -> Problem | None:
+    """Return a warning if a path still has a template variable, such as `${NAME}`."""
     if variable := not_filled_in(written):
         message = f"{written} matches only this literal text: {variable}"
         return Problem(Reason.PATH_PATTERN, message, host, urgent=True)
     return None
 
 
-def _dialect_problem(match: PangolinMatch, written: str, host: str) -> Problem | None:
+def _syntax_problem(match: PangolinMatch, written: str, host: str) -> Problem | None:
+    """Return a notice if another controller would read a path as a pattern."""
     match match.dialect:
         case PathSyntax.PLAIN:
             return None
@@ -547,6 +563,7 @@ def targets(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
 
 
 def _report_tcp_checks(routes: Routes) -> None:
+    """Warn of HTTP health checks on h2c backends, where only the port can be checked."""
     for route in routes.routes:
         check = route.target.health
         if check and check.path != "/" and check.port is None and route.target.method == "h2c":
@@ -559,6 +576,7 @@ def _report_tcp_checks(routes: Routes) -> None:
 
 
 def _report_ties(routes: Routes) -> None:
+    """Warn of paths that are so long that they share the highest priority."""
     tied = [route for route in routes.routes if route.target.priority == paths.HIGHEST_PRIORITY]
     # Two paths of the same type and length always have the same priority. This is about paths that
     # share one only because of the cap.
@@ -573,6 +591,7 @@ def _report_ties(routes: Routes) -> None:
 
 
 def _report_collisions(routes: Routes) -> None:
+    """Warn of paths that begin so alike that Pangolin gives their routers one name."""
     by_key: dict[str, list[Route]] = defaultdict(list)
     for route in routes.routes:
         if route.target.path is not None:
@@ -581,7 +600,9 @@ def _report_collisions(routes: Routes) -> None:
         written = {route.target.path: route.written for route in same_key}
         first = sorted(written.values())[: _MOST_NAMED + 1]
         more = len(written) - 1 - _MOST_NAMED
-        for route in same_key if len(written) > 1 else ():
+        if len(written) == 1:
+            continue
+        for route in same_key:
             named = [it for it in first if it != written[route.target.path]][:_MOST_NAMED]
             others = ", ".join(named) + (f" and {more} more" if more > 0 else "")
             message = (

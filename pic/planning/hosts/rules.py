@@ -32,7 +32,7 @@ class ResolvedTunnel:
 
 @frozen
 class DomainPlacement:
-    """Where a host would be in an organisation.
+    """A host with its base domain, and the Pangolin organisation that should have that domain.
 
     Attributes:
         domain: The base domain that pic would use.
@@ -57,7 +57,7 @@ class Applicant:
 
 
 class HostRules(ABC):
-    """Answers, for one plan, what depends on the contents of the target or needs its words.
+    """Answers planning's questions about the tunnels, domains, roles and resources of a target.
 
     What a target can do whatever it contains is in `Schema`.
 
@@ -98,7 +98,7 @@ class HostRules(ABC):
 
     @abstractmethod
     def not_ready(self, tunnel: ResolvedTunnel) -> str:
-        """Return what it means for its hosts that a tunnel is waiting."""
+        """Return the message for the hosts of a tunnel that is not ready."""
 
     def checks_health(self, tunnel: TunnelRef) -> bool:
         """Say whether a tunnel can check backends, where the schema has health checks."""
@@ -109,17 +109,17 @@ class HostRules(ABC):
 
     @abstractmethod
     def uncovered(self, placement: DomainPlacement) -> Problem | None:
-        """Return that the organisation has no verified domain for a host."""
+        """Return a problem if the organisation has no verified domain for a host."""
 
     def reserved(self, host: str) -> Problem | None:
-        """Return why a host cannot be made, although no live resource has it."""
+        """Return why a new host cannot be created, although no live resource has the name."""
         del host
         return None
 
     def taken(
         self, applicant: Applicant, other: LiveResource, kind: OwnerKind, way_out: str
     ) -> Problem | None:
-        """Return that another's resource has a host; None for an object, which planning words.
+        """Return the conflict with another owner's resource; None to let planning word it.
 
         Args:
             applicant: Who asks for the host.
@@ -133,19 +133,19 @@ class HostRules(ABC):
     # Roles and users
 
     def unknown_member(self, access: Access, host: str) -> Problem | None:
-        """Return which role or user does not exist; None if all do, or if nothing says it."""
+        """Return a problem if a role or user of `access` does not exist in the target."""
         del access, host
         return None
 
     def known(self, access: Access) -> Access:
-        """Return the same without its roles or its users, if one of those does not exist."""
+        """Return `access` without its roles if one is unknown, and likewise without its users."""
         if self.unknown_member(Access(roles=access.roles), ""):
             access = replace(access, roles=None)
         is_unknown = self.unknown_member(Access(users=access.users), "")
         return replace(access, users=None) if is_unknown else access
 
     def canonical(self, access: Access) -> Access:
-        """Return the same with the names of users as the target has them."""
+        """Return `access` with each user named as the target names that user."""
         return access
 
 

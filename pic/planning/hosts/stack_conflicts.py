@@ -31,7 +31,7 @@ def remaining(
     if not others:
         return contest
     if is_live:
-        return _undisplaced(contest, own, inventory, memory, notices) if own else contest
+        return _after_double_creation(contest, own, inventory, memory, notices) if own else contest
     holder = conflicts.holder(others)
     # Merging reports a resource that is in the way, and names it.
     if holder is None or inventory.of_other_stacks(host):
@@ -40,12 +40,11 @@ def remaining(
     entries = [holder.entry] if memory.other_stacks and memory.other_stacks.lists(holder) else []
     if own and conflicts.was_first(own, holder, memory):
         entries.append(own)
-    allowed = {
-        entry.namespace
-        for entry in entries
-        for claim in claims
-        if claim.ingress.home == entry.namespace and (claim.is_of(entry.owners) or not entry.owners)
-    }
+    allowed = set()
+    for entry in entries:
+        local = [it for it in claims if it.ingress.home == entry.namespace]
+        if not entry.owners or any(it.is_of(entry.owners) for it in local):
+            allowed.add(entry.namespace)
     message = (
         f"stack {holder.stack} owns {host}. Remove the host from that stack, or use another host"
     )
@@ -69,14 +68,14 @@ def conflict_over(host: str, inventory: Inventory, memory: Memory) -> Conflict[H
     return conflicts.current(own, other_stacks.hosts(host), memory, is_live)
 
 
-def _undisplaced(
+def _after_double_creation(
     contest: Contest,
     own: HostEntry,
     inventory: Inventory,
     memory: Memory,
     notices: NoticeLog,
 ) -> Contest:
-    """Settle a host that two stacks have created at the same moment."""
+    """Return a host that two stacks created at once, without claims if this stack has lost."""
     host = own.host
     conflict = conflict_over(host, inventory, memory)
     conflict = conflict or conflicts.recent(own, memory.other_entries(host), memory)
@@ -92,6 +91,7 @@ def _undisplaced(
 
 
 def _created_twice(conflict: Conflict[HostEntry]) -> str:
+    """Return the message that two stacks have created one host, and which of them keeps it."""
     own, theirs = conflict.own, conflict.other.entry
     stays, goes = (theirs, own) if conflict.is_lost else (own, theirs)
     message = (

@@ -1,4 +1,4 @@
-"""Makes a host wait while one of its sources may ask for a protection that pic cannot place.
+"""Makes a host wait while a source seems to ask for a protection that pic cannot read.
 
 Pangolin protects a host as a whole, so all of its sources wait. Without the one that asks for
 protection, the others would expose the host openly.
@@ -19,7 +19,7 @@ from pic.settings.parse import ForeignProtection, Settings
 def checked(
     contest: Contest, inventory: Inventory, settings: Settings, notices: NoticeLog
 ) -> Contest:
-    """Return a contest with all claims blocked if its host has to wait."""
+    """Return the host, with all claims blocked if one of them has an unclear protection."""
     # A host that changes its namespace or its Gateway is not new. To wait would remove it.
     lives = [contest.live] if contest.live else inventory.ours_for(contest.host)
     is_new = all(live.is_bare for live in lives)
@@ -35,7 +35,7 @@ def checked(
 
 
 def _why_waiting(claim: Claim, settings: Settings) -> str:
-    """Return which key of a source may ask for protection, and what to do; empty for none."""
+    """Return which annotation may ask for protection, and what to do; "" if none does."""
     written, source = claim.ingress.annotations, claim.ingress.about.title
     if claim.ingress.route:
         source += " or its Gateway"

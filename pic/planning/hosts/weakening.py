@@ -1,4 +1,4 @@
-"""Finds the two policies to compare when a host changes, and which widenings count. No I/O."""
+"""Works out the access policy of a host before and after a change, for the guard. No I/O."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -15,24 +15,25 @@ _FIELDS = {LOGIN: "sso", BLOCK: "blockAccess"}
 
 
 def found(live: LiveResource) -> AccessPolicy:
-    """Return the policy of a live host that a change is measured against."""
+    """Return the access policy of a live host, with which the guard compares a change."""
     policy = live.policy
     if policy.shared:
         # pic writes nothing there but a block, so only what it would write itself can differ.
         own = live.spec.policy
         policy = replace(own, shared=policy.shared, certificate=policy.certificate)
     # Tenants can edit an operator's object, and pic takes back what it has switched off itself.
-    is_meant = policy.enabled or live.is_disabled_by_others
-    return policy if is_meant else replace(policy, enabled=True)
+    if policy.enabled or live.is_disabled_by_others:
+        return policy
+    return replace(policy, enabled=True)
 
 
 def surviving(resource: Resource, live: LiveResource | None) -> AccessPolicy:
-    """Return what the resource of a host has before pic writes to it. A new one has nothing."""
+    """Return the live policy that a planned resource inherits. A new resource inherits none."""
     return found(live) if live and keeps(resource, live) else OPEN
 
 
 def keeps(resource: Resource, live: LiveResource) -> bool:
-    """Say whether a host keeps its resource in Pangolin. Another visibility needs another one."""
+    """Say whether pic updates the live resource in Pangolin, and does not replace it."""
     return live.is_observed and not is_replaced(resource, live)
 
 
@@ -42,14 +43,14 @@ def is_replaced(resource: Resource, live: LiveResource) -> bool:
 
 
 def after(resource: Resource, live: LiveResource | None) -> AccessPolicy:
-    """Return what is in force once a host is written: its declaration, and what that leaves."""
+    """Return the policy once a resource is written: what pic declares, and what it leaves alone."""
     return resource.spec.policy.over(surviving(resource, live))
 
 
 def approved(
     entry: HostEntry, objects: Sequence[LiveResource], *, is_confirmed: bool = True
 ) -> AccessPolicy:
-    """Return who may get into a host without another acknowledgement.
+    """Return the widest access policy that a host may have without a new approval.
 
     What pic has set counts, so that a repair passes. Protection that someone has added counts too.
 
@@ -61,7 +62,7 @@ def approved(
     if not objects:
         return _with_possible_rules(entry.policy)
     has, own = found(objects[0]), _with_possible_rules(entry.declared)
-    # While pic withholds a host, its block and its login may be stand-ins.
+    # While pic withholds a host, its live block and login may only replace another protection.
     others = [] if entry.withheld else [live.spec.policy for live in objects]
     before = replace(
         own.over(has),
@@ -70,18 +71,18 @@ def approved(
         sso=own.sso or any(it.sso for it in others),
         blocked=own.blocked or any(it.blocked for it in others),
     )
-    # Whoever passes now is not new, under whatever name Pangolin has them.
+    # The roles, users and addresses that have access now count as approved.
     for part in own.managed.intersection((*MEMBERS, Part.EMAILS)):
         before = before.setting(
             part, tuple(sorted({*getattr(own, part), *(getattr(has, part) or ())}))
         )
     if Part.RULES in own.managed and is_confirmed:
         before = replace(before, rules=_with_denials(own.rules, has.rules))
-    return _of_others(has, before) if objects[0].offered else before
+    return _approved_for_takeover(has, before) if objects[0].offered else before
 
 
-def _of_others(has: AccessPolicy, remembered: AccessPolicy) -> AccessPolicy:
-    """Return what is approved for a resource that pic takes over.
+def _approved_for_takeover(has: AccessPolicy, remembered: AccessPolicy) -> AccessPolicy:
+    """Return the approved policy of a resource that pic takes over from someone else.
 
     What pic remembers was on another resource, so it replaces no protection of this one.
     """
@@ -93,13 +94,14 @@ def _of_others(has: AccessPolicy, remembered: AccessPolicy) -> AccessPolicy:
 
 
 def _with_possible_rules(policy: AccessPolicy) -> AccessPolicy:
+    """Return a policy without those of pic's rules that an annotation could not have."""
     if Part.RULES not in policy.managed:
         return policy
     return replace(policy, rules=tuple(filter(is_possible, policy.rules)))
 
 
 def _with_denials(own: Sequence[AccessRule], live: Sequence[AccessRule]) -> tuple[AccessRule, ...]:
-    """Return the rules of pic with each `deny` that someone has put among them, in its place."""
+    """Return pic's rules with each `deny` rule that someone has added, at its live position."""
     rules, at = list(own), 0
     for rule in live:
         if rule not in rules and rule.action == DENY and is_possible(rule):
@@ -110,6 +112,9 @@ def _with_denials(own: Sequence[AccessRule], live: Sequence[AccessRule]) -> tupl
 
 
 def lost(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:
-    """Yield what a resource loses or loosens, compared with the live objects of its host."""
-    tokens = (it.token for live in objects for it in counted(found(live), after(resource, live)))
-    yield from dict.fromkeys(_FIELDS.get(it, it) for it in tokens)
+    """Yield the name of each protection of the live objects that a resource loses or loosens."""
+    names: list[str] = []
+    for live in objects:
+        widenings = counted(found(live), after(resource, live))
+        names += (_FIELDS.get(it.token, it.token) for it in widenings)
+    yield from dict.fromkeys(names)

@@ -98,13 +98,13 @@ class IngressOptions:
         tunnel: With or without a namespace, and several with commas; None if none is named.
         holds: A value is unreadable, so the hosts of the Ingress stay as they are.
         hosts_unknown: The unreadable value is one that decides the public hosts.
-        unguarded: Annotations of another controller that limit who may open the hosts, if none of
-            ours says it.
+        unguarded: Annotations of another controller that protect the hosts, unless one of pic's
+            annotations decides who gets in.
         unusable: The first value for which the hosts stay as they are; None if `holds` is false.
-        access: Access as code. A lock names its Secret, and `locks.stamped` adds the version.
-        no_sso: The annotation says plainly that there is no such login.
-        unmet: It asks for a lock or for privacy in a way that cannot be read.
-        unclear: It asks for any protection in such a way, so that a live host must not stay open.
+        access: Who gets in. A lock (password, PIN or basic auth) names its Secret.
+        no_sso: The annotation `sso` is false.
+        unmet: An annotation for a lock or for a private host is unreadable.
+        unclear: An annotation for any protection is unreadable, so a live host must not stay open.
     """
 
     enabled: Switch = Switch.ABSENT
@@ -134,7 +134,7 @@ class IngressOptions:
 
     @property
     def restricts(self) -> bool:
-        """Whether only those pass whom the annotations name."""
+        """Whether the annotations keep some visitors out."""
         policy = declared(self.access, sso=self.sso, blocked=self.block_access)
         return policy.level is not AccessLevel.PUBLIC
 
@@ -186,12 +186,12 @@ def read(
 
 
 def is_guard(key: str, value: str | None) -> bool:
-    """Say whether a key is, or looks like, one of ours that asks for protection."""
+    """Say whether an annotation is, or looks like, one of pic's that asks for protection."""
     name = LOOK_ALIKES.labelled(key)
     if name is None:
         return False
     alike = LookAlike(key, name, value)
-    return _holds(alike) or (name in PROTECTING and _asks(alike))
+    return _holds_hosts(alike) or (name in PROTECTING and _is_not_false(alike))
 
 
 def is_unknown(key: str) -> bool:
@@ -201,7 +201,7 @@ def is_unknown(key: str) -> bool:
 
 
 def is_almost_guard(key: str, value: str | None) -> bool:
-    """Say whether a key is about two slips away from a protection, and does not say false.
+    """Say whether a key is about two typos away from a protection, and its value is not false.
 
     That is too vague to apply the protection, but clear enough not to publish without it.
     """
@@ -212,7 +212,7 @@ def is_almost_guard(key: str, value: str | None) -> bool:
 def with_misplaced(
     options: IngressOptions, keys: Sequence[Misplaced], place: str
 ) -> IngressOptions:
-    """Hold the hosts of a source whose protection is not written in its right place."""
+    """Return options that hold a source's hosts, because a protection is in the wrong place."""
     shown = tuple(keys[:MOST_KEYS])
     message = (
         f"pic does not read {', '.join(map(str, shown))}. Write it {place}. Until then {HOLDS}"
@@ -231,7 +231,7 @@ def with_misplaced(
 
 
 def slips(ingress: Ingress) -> Iterator[Problem]:
-    """Yield what is wrong with the way in which a file writes the annotations of an Ingress."""
+    """Yield the YAML mistakes in a source's annotations: unquoted values and repeated keys."""
     if not_text := ingress.slips.not_text:
         keys = ", ".join(key[:MOST_SHOWN] for key in not_text[:MOST_KEYS])
         message = (
@@ -259,6 +259,7 @@ class _Reader:
         self.unreadable: dict[str, Problem] = {}
 
     def options(self, namespace: str, inherited: Access) -> IngressOptions:
+        """Return what all annotations ask for. The arguments are those of `read`."""
         self.report_unknown()
         enabled = switch(self.values, "enabled")
         if enabled is Switch.UNREADABLE:
@@ -289,10 +290,11 @@ class _Reader:
         )
 
     def report_unknown(self) -> None:
+        """Report the misspelt and the unknown keys, and hold the hosts if one may protect."""
         for alike in self.alikes:
             problem = Problem(Reason.UNKNOWN_ANNOTATION, _alike_message(alike))
             self.problems.append(problem)
-            if _holds(alike):
+            if _holds_hosts(alike):
                 self.unreadable[alike.name] = problem
         others = self.values.keys() - {alike.key.removeprefix(PREFIX) for alike in self.alikes}
         unknown = sorted(name for name in others if is_unknown(f"{PREFIX}{name}"))
@@ -304,11 +306,9 @@ class _Reader:
             self.problems.append(Problem(Reason.UNKNOWN_ANNOTATION, message))
         for name in (it[:MOST_SHOWN] for it in unknown[:MOST_KEYS]):
             near = get_close_matches(name, NAMES, n=1)
-            hint = (
-                f"did you mean {PREFIX}{near[0]}?"
-                if near
-                else (f"after that prefix, pic knows {', '.join(NAMES)}")
-            )
+            hint = f"after that prefix, pic knows {', '.join(NAMES)}"
+            if near:
+                hint = f"did you mean {PREFIX}{near[0]}?"
             message = f"{PREFIX}{name} is not a known annotation; {hint}"
             if is_almost_guard(f"{PREFIX}{name}", self.values.get(name)):
                 problem = Problem(Reason.UNKNOWN_ANNOTATION, f"{message} Until then {HOLDS}")
@@ -317,10 +317,8 @@ class _Reader:
                 problem = Problem(Reason.UNKNOWN_ANNOTATION, message)
             self.problems.append(problem)
 
-    def report(self, name: str, allowed: str, effect: str = "") -> None:
-        """Report an unreadable value; without an effect of its own it holds the hosts."""
-        holds = not effect
-        effect = effect or HOLDS
+    def report(self, name: str, allowed: str, effect: str = HOLDS) -> None:
+        """Report a value that is not `allowed`. By default, that holds the hosts of the source."""
         value = self.values[name]
         shown = "null" if value is None else repr(value[:80])[:80]
         if value and allowed == access_values.SECRET_NAME:
@@ -333,20 +331,22 @@ class _Reader:
         )
         problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=f"{PREFIX}{name}")
         self.problems.append(problem)
-        if holds:
+        if effect is HOLDS:
             self.unreadable[name] = problem
 
     def protection(self, name: str, effect: str) -> bool:
+        """Say whether a switch such as `sso` is on. An unreadable value or a typo counts as on."""
         # Only a manifest file can have a null: `sso:` without a value. Its author seems to want
         # protection, so the null counts as unreadable, and an unreadable value protects.
         state = switch(self.values, name, null=Switch.UNREADABLE)
         if state is Switch.UNREADABLE:
             self.report(name, "true or false", effect)
         return state in (Switch.ON, Switch.UNREADABLE) or any(
-            alike.name == name and _asks(alike) for alike in self.alikes
+            alike.name == name and _is_not_false(alike) for alike in self.alikes
         )
 
     def login(self) -> bool:
+        """Say whether the source asks for `sso`, directly or by roles, users or a private host."""
         is_locked = not self.values.keys().isdisjoint(SECRET_REFS.values())
         if is_locked and switch(self.values, "sso", null=Switch.UNREADABLE) is Switch.UNREADABLE:
             # Beside a lock, a login of members would be one more way in.
@@ -362,10 +362,12 @@ class _Reader:
             asked
             or is_private
             or bool(members)
-            or any(alike.name in MEMBERS and _holds(alike) for alike in self.alikes)
+            or any(alike.name in MEMBERS and _holds_hosts(alike) for alike in self.alikes)
         )
 
     def access(self, namespace: str, inherited: Access) -> Access:
+        """Return the roles, users, rules, locks and pass-through options of the annotations."""
+
         def secret(lock: str) -> str | None:
             given = inherited.locks.get(lock, "")
             parse = partial(access_values.secret, namespace=namespace, inherited=given)
@@ -382,10 +384,11 @@ class _Reader:
             basic_auth=secret("basic_auth"),
             private=self.parsed(VISIBILITY, access_values.is_private) or None,
         )
-        # Later steps know this one value at a glance.
+        # Later steps compare with `is`, which is fast.
         return NO_ACCESS if access == NO_ACCESS else access
 
     def option(self, option: Option) -> Value | None:
+        """Return the value of a pass-through annotation; None if it is absent or unusable."""
         name = option.annotation
         if name not in self.values:
             return None
@@ -394,6 +397,7 @@ class _Reader:
         return self.parsed(name, partial(access_values.typed, value_type=option.type))
 
     def health(self) -> HealthCheck | None:
+        """Return the health check of the annotations; None if there is none, or it is unusable."""
         path = self.parsed("health-check-path", access_values.path)
         interval = self.parsed("health-check-interval", access_values.interval)
         port = self.parsed("health-check-port", access_values.port)
@@ -409,6 +413,7 @@ class _Reader:
         return HealthCheck(path or "/", interval, port, mode=mode or "http", status=status)
 
     def rewrite(self) -> Rewrite | None:
+        """Return the path rewrite of the annotations; None if there is none, or it is unusable."""
         path = self.parsed("rewrite-path", access_values.replacement)
         kind = self.parsed("rewrite-type", access_values.rewrite_type)
         if path is None and kind not in (None, access_values.STRIP):
@@ -431,6 +436,7 @@ class _Reader:
             return None
 
     def is_too_long(self, name: str) -> bool:
+        """Say whether the value of an annotation is too long to parse, and report that."""
         longest = LONGEST_LIST if name in WHO_PASSES else LONGEST_VALUE
         too_long = len(self.values[name] or "") > longest
         if too_long:
@@ -438,12 +444,14 @@ class _Reader:
         return too_long
 
     def flag(self, name: str) -> bool:
+        """Say whether a yes-or-no annotation is on. An unreadable value is reported, and is off."""
         state = switch(self.values, name)
         if state is Switch.UNREADABLE:
             self.report(name, "true or false")
         return state is Switch.ON
 
     def value(self, name: str, parse: Callable[[str], str], allowed: str) -> str | None:
+        """Return a parsed text annotation; None if it is absent, or unusable and so reported."""
         text = self.values.get(name)
         if text is None or self.is_too_long(name):
             return None
@@ -456,13 +464,13 @@ class _Reader:
         return value or None
 
 
-def _asks(alike: LookAlike) -> bool:
-    """Say whether a look-alike does not plainly say false."""
+def _is_not_false(alike: LookAlike) -> bool:
+    """Say whether a misspelt annotation has any value but false."""
     return switch({alike.key: alike.value}, alike.key, null=Switch.UNREADABLE) is not Switch.OFF
 
 
-def _holds(alike: LookAlike) -> bool:
-    """Say whether a look-alike keeps visitors out in a way that pic must not guess."""
+def _holds_hosts(alike: LookAlike) -> bool:
+    """Say whether a misspelt annotation may keep visitors out, so that its hosts must wait."""
     # Another tool may own a name without a prefix. `hosts.unplaced` makes only new hosts wait.
     if alike.key == alike.name:
         return False
@@ -475,16 +483,17 @@ def _holds(alike: LookAlike) -> bool:
 
 
 def _alike_message(alike: LookAlike) -> str:
+    """Return the message about a misspelt annotation: the right key, and what pic does now."""
     key, right = alike.key[:MOST_SHOWN], f"{PREFIX}{alike.name}"
     message = f"{key} is not a known annotation; did you mean {right}?"
     if key == alike.name:
         message = f"the annotation {key} lacks pic's prefix; did you mean {right}?"
     if alike.is_label:
         message = f"label {key} has no effect. Write it as the annotation {right}."
-    if _holds(alike):
+    if _holds_hosts(alike):
         return f"{message} Until then {HOLDS}"
     waits = f"{message} Until then a new host waits, and for an existing one"
-    if alike.name not in PROTECTING or not _asks(alike):
+    if alike.name not in PROTECTING or not _is_not_false(alike):
         is_ignored = key == alike.name and key in RESTRICTING and is_guard(right, alike.value)
         return f"{waits} it has no effect" if is_ignored else message
     effect = "a login is required" if alike.name == "sso" else "all access is blocked"
@@ -494,11 +503,13 @@ def _alike_message(alike: LookAlike) -> str:
 
 
 def _labels(value: str) -> str:
+    """Return a subdomain in its normal form, or raise a ValueError."""
     # A subdomain need not be a host name of its own: "v1.2" would count as an address.
     return names.normalise(f"{value}.example").removesuffix(".example")
 
 
 def _scheme(value: str) -> str:
+    """Return "http" or "https"; "" for any other value."""
     # The CRD also allows tcp and udp, but pic declares HTTP resources only. It does not allow h2c.
     word = value.lower()
     return word if word in ("http", "https") else ""

@@ -39,7 +39,7 @@ def description(deletion: Deletion) -> str:
 
 
 def waiting(live: LiveResource, deletion: Deletion) -> str:
-    """Return what to say while a run waits for an object to go."""
+    """Return the line that a run prints while Kubernetes deletes a PangolinResource."""
     return (
         f"waiting for Kubernetes to delete {KIND} {'/'.join(live.key)} of"
         f" {live.host}{description(deletion)}"
@@ -64,7 +64,7 @@ def source_notice(ingress: Ingress, going: Deletion, host: str, effect: str, now
 def object_notices(
     going: Sequence[LiveResource], planned: Sequence[Resource], now: str
 ) -> list[Notice]:
-    """Return the notices about objects of ours whose finalizers keep them from going."""
+    """Return a notice for each PangolinResource of ours whose deletion waits for a finalizer."""
     wanted = {resource.host for resource in planned}
     notices = []
     for live in going:

@@ -76,13 +76,14 @@ class Absences:
         for kind, absent in sorted(self._absent.items()):
             names = sorted(absent)
             message = (
-                f"{_many(kind, names)} not in the files, which have others of this kind,"
+                f"{_absent_in_words(kind, names)} not in the files, which have others of this kind,"
                 f" {_ASSUMED[kind]}. Pass --complete if the files hold everything"
             )
             yield Notice(Reason.NOT_IN_FILES, names[0], message)
 
 
-def _many(kind: str, names: Sequence[Ref]) -> str:
+def _absent_in_words(kind: str, names: Sequence[Ref]) -> str:
+    """Return the start of a sentence that counts and names the absent objects of a kind."""
     if kind == INGRESS_CLASS:
         return "the default class is"
     if len(names) == 1:
@@ -110,6 +111,7 @@ def notices(files: FilesRead | None) -> Iterator[Notice]:
 
 
 def _skipped(file: SkippedFile) -> Notice:
+    """Return the notice about a file that pic could not parse and has left out."""
     if file.digest:
         message = f"pic leaves this out, and the branch does not change it: {file.problem}"
         return Notice(Reason.FILE_SKIPPED, Ref("File", "", file.where), message)
@@ -118,6 +120,7 @@ def _skipped(file: SkippedFile) -> Notice:
 
 
 def _of_variables(files: FilesRead) -> Iterator[Notice]:
+    """Yield the notices about Flux variables that lose their quotes or have no value."""
     for about, key in files.unquoted:
         message = (
             f"Flux drops the quotes around the variable in {key[:_LONGEST]}, and the API server"
@@ -135,6 +138,7 @@ def _of_variables(files: FilesRead) -> Iterator[Notice]:
 
 
 def _unrendered(found: Sequence[Unrendered]) -> Iterator[Notice]:
+    """Yield the notices about charts and other generators whose output pic has not seen."""
     for it in found:
         if it.setting:
             message = (
@@ -147,7 +151,7 @@ def _unrendered(found: Sequence[Unrendered]) -> Iterator[Notice]:
             yield Notice(
                 Reason.NOT_RENDERED,
                 it.about,
-                f"{_what(it)}: see {wording.command('help', _RECIPE)}",
+                f"{_unrendered_message(it)}: see {wording.command('help', _RECIPE)}",
             )
     # One notice for these, or those that a branch changes would be lost among them.
     if names := [it.about.title for it in found if it.change is ProducerChange.UNCHANGED]:
@@ -158,7 +162,8 @@ def _unrendered(found: Sequence[Unrendered]) -> Iterator[Notice]:
         yield Notice(Reason.NOT_RENDERED, Ref("Flag", "", "--base"), message)
 
 
-def _what(it: Unrendered) -> str:
+def _unrendered_message(it: Unrendered) -> str:
+    """Return what a report cannot show because a chart or another generator is not rendered."""
     if it.change is ProducerChange.UNKNOWN:
         return "this source is not rendered, so this report does not show its hosts"
     what = f"its input {_listed(it.through)}" if it.through else "it"
@@ -169,11 +174,13 @@ def _what(it: Unrendered) -> str:
 
 
 def _listed(names: Sequence[str]) -> str:
+    """Return the first names, joined by commas, and how many more there are."""
     more = f" and {len(names) - _MOST_NAMED} more" if len(names) > _MOST_NAMED else ""
     return f"{', '.join(names[:_MOST_NAMED])}{more}"
 
 
 def _assumed(count: int) -> Notice:
+    """Return the notice that some objects in the files have no namespace."""
     objects = "1 object in the files names" if count == 1 else f"{count} objects in the files name"
     message = (
         f"{objects} no namespace, so pic uses this namespace. Pass --namespace NAME, as to"
@@ -183,12 +190,14 @@ def _assumed(count: int) -> Notice:
 
 
 def _excluded(count: int) -> Notice:
+    """Return the notice that `--exclude` has left files out."""
     what = "1 file is left out" if count == 1 else f"{count} files are left out"
     message = f"{what}, so this report does not show what kubectl would apply from there"
     return Notice(Reason.FILES_EXCLUDED, Ref("Flag", "", "--exclude"), message)
 
 
 def _not_rendered(files: FilesRead) -> Notice:
+    """Return the notice that pic has read a kustomization without rendering it."""
     first, *others = files.kustomizations
     also = f" (and {len(others)} more)" if others else ""
     message = (

@@ -1,4 +1,8 @@
-"""Finds the Secrets that sources name for their locks, and says which version each lock has."""
+"""Finds the Secrets that sources name for their locks, and the version of each Secret.
+
+A lock is a password, a PIN or basic authentication. Its stamp names the Secret and its version, so
+that pic notices a new value without storing it.
+"""
 
 from collections.abc import Iterator, Mapping
 
@@ -35,6 +39,7 @@ def named(snapshot: Snapshot, settings: Settings) -> tuple[tuple[str, str], ...]
 
 
 def _sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:
+    """Yield the sources and Gateways whose Secrets a run may need."""
     asking = [it for it in snapshot.ingresses if not _KEYS.isdisjoint(it.annotations)]
     exposed, _ = selection.select(asking, snapshot.classes, settings, NoticeLog())
     for selected in exposed:
@@ -68,7 +73,7 @@ def stamp(lock: str, name: str, secrets: Secrets, before: Access) -> str:
 
 
 def flaw(lock: str, name: str, secrets: Secrets, settings: Settings) -> Problem | None:
-    """Return why a Secret does not serve a lock; None if it does, or if it was not read."""
+    """Return why a Secret cannot be used for a lock; None if it can, or if it was not read."""
     key = f"{PREFIX}{SECRET_REFS[lock]}"
     if not settings.read_secrets:
         why = (

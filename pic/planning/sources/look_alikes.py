@@ -1,6 +1,6 @@
 """Recognises annotations and labels that look like an annotation of pic but are not one.
 
-Such a key has a neighbouring prefix, another case or a slip of one letter, or is a label. Its
+Such a key has a neighbouring prefix, another case or a typo of one letter, or is a label. Its
 author wants what the right key does. So a look-alike that asks for protection protects, and every
 look-alike gets a notice.
 """
@@ -66,8 +66,8 @@ class LookAlikes:
             names: The annotations below it.
             neighbours: Prefixes that people write for it, without a slash. A prefix is also near
                 if a part of it is almost the first part of the right one.
-            slips: Returns the annotation that another name, simplified, is a slip for.
-            foreign: Keys of other tools, which are no slips however near they are.
+            slips: Returns the annotation that another name, simplified, is a typo for.
+            foreign: Keys of other tools, which are no typos however near they are.
         """
         self._prefix = prefix.removesuffix("/")
         self._names = {simplified(name): name for name in names}
@@ -89,7 +89,7 @@ class LookAlikes:
                 yield LookAlike(key, name, labels[key], is_label=True)
 
     def labelled(self, key: str) -> str | None:
-        """Return the name that the key of a label stands for; None if it is none of ours."""
+        """Return the annotation that a key is or misspells, without its prefix; else None."""
         return self._right.get(key) or self.meant(key)
 
     def is_near(self, prefix: str) -> bool:
@@ -101,7 +101,7 @@ class LookAlikes:
         )
 
     def _meant(self, key: str) -> str | None:
-        """Return the name that a key stands for; None if it is right, or is none of ours."""
+        """Return the annotation that a key misspells; None if the key is right or not pic's."""
         if key in self._right or key in self._foreign:
             return None
         prefix, slash, name = key.strip().rpartition("/")
@@ -114,5 +114,6 @@ class LookAlikes:
         return self._named(text.removeprefix(self._prefix).lstrip(":"))
 
     def _named(self, name: str) -> str | None:
+        """Return the annotation that a name without prefix is or misspells; else None."""
         word = simplified(name)
         return self._names.get(word) or self._slips(word)

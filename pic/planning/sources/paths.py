@@ -50,10 +50,10 @@ _SLASH_OR_END, _ALL = "(/|$)", "(/.*)?$"
 
 
 class PathSyntax(Enum):
-    """Whether a path looks as another controller would read it.
+    """Whether a path uses the pattern syntax of another ingress controller.
 
     Attributes:
-        PLAIN: It does not.
+        PLAIN: Every controller reads it as plain text.
         BELOW: It ends in `/*`, which pic reads as a Prefix.
         PATTERN: It looks like a pattern, but matches only its own text.
     """
@@ -114,17 +114,17 @@ def translate(path: str, kind: PathType, *, regex: bool) -> PangolinMatch:
     free = kind is PathType.IMPLEMENTATION_SPECIFIC
     if regex and free and path != "/":
         return _expression(path)
-    _check_clear(path)
+    _check_literal(path)
     written = dialect(path, free=free)
     if kind is PathType.EXACT:
-        return replace(_route(path, "exact", path, exact=True), dialect=written)
+        return replace(_with_priority(path, "exact", path, exact=True), dialect=written)
     stem = path.removesuffix(_BELOW) if written is PathSyntax.BELOW else path.rstrip("/")
-    match = _route(f"^{quote(stem)}(/|$)", "regex", stem) if stem else ROOT
+    match = _with_priority(f"^{quote(stem)}(/|$)", "regex", stem) if stem else ROOT
     return replace(match, dialect=written, below=bool(stem))
 
 
 def dialect(path: str, *, free: bool) -> PathSyntax:
-    """Say how another controller might read a path.
+    """Return whether a path uses another controller's pattern syntax.
 
     Args:
         path: The path.
@@ -150,7 +150,8 @@ def shown(path: IngressPath) -> str:
     return f"path {text} ({path.where})" if path.where else f"path {text}"
 
 
-def _route(path: str, match: str, normalised: str, *, exact: bool = False) -> PangolinMatch:
+def _with_priority(path: str, match: str, normalised: str, *, exact: bool = False) -> PangolinMatch:
+    """Return a match whose priority grows with the length of the normalised path."""
     # As in Kubernetes, the longest path wins, and Exact wins over a Prefix of the same length. The
     # proxy takes priority 100 for "not given", so the priorities of paths begin above it.
     priority = 102 + 2 * len(normalised) + exact
@@ -159,11 +160,12 @@ def _route(path: str, match: str, normalised: str, *, exact: bool = False) -> Pa
 
 
 def _expression(text: str) -> PangolinMatch:
+    """Return the match for a path that is a regular expression, anchored at the start."""
     stem = text.removeprefix("^")
     if not stem.startswith("/"):
         raise UnusablePathError("it must begin with /")
     _check_syntax(f"^{stem}")
-    return _route(f"^{stem}", "regex", stem)
+    return _with_priority(f"^{stem}", "regex", stem)
 
 
 def whole_expression(text: str, rank: int) -> PangolinMatch:
@@ -189,6 +191,7 @@ def whole_expression(text: str, rank: int) -> PangolinMatch:
 
 
 def _check_syntax(expression: str) -> None:
+    """Raise an `UnusablePathError` unless the proxy can compile a regular expression."""
     import re2  # noqa: PLC0415 - few paths are expressions
 
     # RE2 has the syntax of Go, in which the proxy is written.
@@ -198,32 +201,36 @@ def _check_syntax(expression: str) -> None:
     try:
         re2.compile(expression, options)
     except re2.error as error:
-        problem = f"it is not a valid RE2 regular expression: {_plain(error)}"
+        problem = f"it is not a valid RE2 regular expression: {_error_text(error)}"
         raise UnusablePathError(problem) from error
 
 
-def _plain(error: Exception) -> str:
+def _error_text(error: Exception) -> str:
+    """Return the message of an error of RE2 as text."""
     reason = error.args[0] if error.args else ""
     return reason.decode("ascii", "replace") if isinstance(reason, bytes) else str(reason)
 
 
 def _check_text(path: str) -> None:
+    """Raise an `UnusablePathError` if a path is too long or has a forbidden character."""
     if len(path) > LONGEST:
         raise UnusablePathError(f"it is longer than {LONGEST} characters")
     # The first character that no path may have.
     rest = _PRINTABLE.sub("", path, count=1)
     if rest:
-        raise UnusablePathError(f"it contains {_named(rest[0])}")
+        raise UnusablePathError(f"it contains {_character_name(rest[0])}")
 
 
-def _named(character: str) -> str:
+def _character_name(character: str) -> str:
+    """Return how a message names a character that no path may have."""
     if name := _NAMES.get(character):
         return name
     code = f"U+{ord(character):04X}"
     return f"{character} ({code})" if character.isprintable() else f"the control character {code}"
 
 
-def _check_clear(path: str) -> None:
+def _check_literal(path: str) -> None:
+    """Raise an `UnusablePathError` unless a plain path is absolute and a request can match it."""
     if not path.startswith("/"):
         raise UnusablePathError("it must begin with /")
     if unclear := _UNCLEAR.search(path):
@@ -292,7 +299,7 @@ _FLAGS = re.compile(r"\\.|(\(\?[-imsU]+[):])")
 
 
 def router_key(target: Backend) -> str:
-    """Return as much of the name of a router as Pangolin is sure to keep."""
+    """Return the start of the name that Pangolin gives a target's router in its proxy."""
     path = (target.path or "").translate(_ENCODED)
     name = "-".join(filter(None, (path, target.match, target.rewrite, target.rewrite_type)))
     return re.sub("[^a-zA-Z0-9]+", "-", name[:_KEY_LENGTH]).strip("-")
@@ -301,12 +308,13 @@ def router_key(target: Backend) -> str:
 def unrewritable(match: PangolinMatch) -> str:
     """Return why Pangolin would drop the route of a path with a rewrite; empty if it keeps it."""
     found = _FLAGS.findall(match.path or "") if match.match == "regex" else []
-    flags: str = next(filter(None, found), "")
-    return flags and f"cannot be rewritten: Pangolin drops a rewrite with flags such as {flags}"
+    if flags := next(filter(None, found), ""):
+        return f"cannot be rewritten: Pangolin drops a rewrite with flags such as {flags}"
+    return ""
 
 
 def served(targets: Sequence[Backend]) -> list[Backend]:
-    """Return targets for the same requests, of which the proxy serves each."""
+    """Return equivalent targets with paths that the proxy can match, and unique router names."""
     readable = [*map(_readable, targets)]
     # The key of the whole host is empty, unlike that of any path.
     if sum(it.path is not None for it in readable) < 2:
@@ -323,6 +331,7 @@ def unmarked(expression: str) -> str:
 
 
 def _readable(target: Backend) -> Backend:
+    """Return a target with its percent escapes and named groups in a form that Pangolin takes."""
     path = target.path or ""
     if "%" in path and _ESCAPES.sub(_decoded, path) != path:
         target = _as_expression(target)
@@ -343,6 +352,7 @@ def _decoded(escapes: re.Match[str]) -> str:
 
 
 def _character(character: str) -> str:
+    """Return a regular expression that matches a character, percent-encoded or not."""
     code, encoded = ord(character), "".join(f"%{byte:02X}" for byte in character.encode())
     if character in _RESERVED:
         return encoded
@@ -352,7 +362,7 @@ def _character(character: str) -> str:
 
 
 def _distinct(target: Backend) -> Backend:
-    """Begin an expression with a mark of its own, which is repeated zero times."""
+    """Return a target whose router gets a unique name, by a prefix that matches nothing."""
     target = _as_expression(target)
     path = target.path or ""
     mark = hashlib.sha256(path.encode()).hexdigest()[:8]
@@ -360,6 +370,7 @@ def _distinct(target: Backend) -> Backend:
 
 
 def _as_expression(target: Backend) -> Backend:
+    """Return a target whose exact path is written as a regular expression."""
     if target.match != "exact":
         return target
     kind = "regex" if target.rewrite else None
@@ -372,7 +383,7 @@ _PLAIN = re.compile(r"/[\w/.~%-]*")
 
 
 def served_path(targets: Iterable[Backend]) -> str:
-    """Return `/` if it is served, else the first path that is; empty if pic knows none.
+    """Return a path to request from a host: `/` if it is served, else the first; "" for none.
 
     A regular expression counts only where it is what `paths` makes of a plain path.
     """
@@ -381,6 +392,7 @@ def served_path(targets: Iterable[Backend]) -> str:
 
 
 def _plain_path(target: Backend) -> str:
+    """Return the literal path that a target serves; "" if its path is a real pattern."""
     path = target.path or _ROOT_PATH
     if target.match == "regex":
         end = next((it for it in (_OR_BELOW, "$") if path.endswith(it)), None)

@@ -28,17 +28,18 @@ def notices(snapshot: Snapshot, plan: Plan) -> Iterator[Notice]:
     spare = {key: it for key, it in files.secrets.items() if key not in named}
     is_complete = not (files.partial or snapshot.cluster_id)
     for resource, stamp in locks:
-        why = _flaw(stamp, files.secrets, spare)
+        why = _why_not_found(stamp, files.secrets, spare)
         if not why and is_complete and (stamp.namespace, stamp.name) not in files.secrets:
             why = (
                 f"the files have Secrets, but not {stamp.secret}. Add that Secret, or correct the"
                 " name"
             )
-        for owner in resource.owners[:1] if why else ():
-            yield Notice(Reason.SECRET_UNUSABLE, owner.about, why, resource.host)
+        if why and resource.owners:
+            yield Notice(Reason.SECRET_UNUSABLE, resource.owners[0].about, why, resource.host)
 
 
-def _flaw(stamp: Stamp, secrets: _Secrets, spare: _Secrets) -> str:
+def _why_not_found(stamp: Stamp, secrets: _Secrets, spare: _Secrets) -> str:
+    """Return why pic would miss a Secret of the files, or "". No lock names those in `spare`."""
     key = stamp.namespace, stamp.name
     if key in secrets:
         lacking = f"Secret {stamp.secret} in the files lacks pic's label. Add {LABEL}=true"

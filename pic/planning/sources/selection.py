@@ -53,12 +53,12 @@ def may_be_ours(name: str, settings: Settings) -> bool:
 
 
 def opts_in(ingress: Ingress) -> bool:
-    """Say whether an Ingress of a controller asks to be exposed, if only unreadably."""
+    """Say whether a source has the annotation `enabled` with any value but false."""
     return annotations.switch(ingress.annotations, _ENABLED) in (Switch.ON, Switch.UNREADABLE)
 
 
 class ForeignClasses:
-    """Explains the classes that are not ours, each of them once."""
+    """Explains why pic ignores an ingress class. The explanation of each class is cached."""
 
     def __init__(self, classes: tuple[IngressClass, ...] | None, settings: Settings) -> None:
         self._settings = settings
@@ -81,16 +81,16 @@ class ForeignClasses:
         )
 
     def near(self, name: str) -> str:
-        """Return the class of ours that a class seems to mean; empty for none."""
+        """Return the class of pic that a misspelt class seems to mean; "" for none."""
         # The cluster has this class, so it is not misspelt.
         if name in self._existing:
             return ""
         patterns = filter(None, self._settings.ingress_classes)
-        return next(filter(None, (_meant(name, pattern) for pattern in patterns)), "")
+        return next(filter(None, (_corrected(name, pattern) for pattern in patterns)), "")
 
 
-def _meant(name: str, pattern: str) -> str:
-    """Return what a class would be with the right spelling of a pattern; empty for another one."""
+def _corrected(name: str, pattern: str) -> str:
+    """Return a class name that is one typo away from a pattern, corrected; else ""."""
     # Only a pattern that begins with text can be misspelt.
     stem, star, _ = pattern.partition(_ANY)
     if len(stem) < _SHORTEST:
@@ -177,8 +177,8 @@ def select(
             if not (settings.controllers and opts_in(ingress) and controller_of(ingress, settings)):
                 left_out[ingress.key] = foreign_classes.stop(class_of(ingress))
             continue
-        words = _words(ingress)
-        options = known.get(words) or known.setdefault(words, options_of(ingress, settings))
+        inputs = _cache_key(ingress)
+        options = known.get(inputs) or known.setdefault(inputs, options_of(ingress, settings))
         if options.enabled is Switch.OFF:
             left_out[ingress.key] = DISABLED
             continue
@@ -212,8 +212,8 @@ def _stale_address(ingress: Ingress, name: str, settings: Settings) -> Iterator[
     yield Problem(Reason.STALE_ADDRESS, message)
 
 
-def _words(ingress: Ingress) -> object:
-    """Return all that `options_of` reads. Many Ingresses of a namespace say the same."""
+def _cache_key(ingress: Ingress) -> object:
+    """Return all that `options_of` reads, as a key. Many Ingresses of a namespace are alike."""
     written = tuple(ingress.annotations.items()), tuple(ingress.labels.items())
     elsewhere = ingress.slips.stray, ingress.misplaced, ingress.guards
     return ingress.kind, ingress.namespace, written, elsewhere
@@ -245,8 +245,9 @@ def options_of(
 
 
 def _stray_ports(source: Ingress) -> Iterator[Problem]:
-    for key in _PORTS if source.kind != names.SERVICE else ():
-        if key in source.annotations:
+    """Yield a problem for each annotation for ports on an object that is no Service."""
+    for key in _PORTS:
+        if key in source.annotations and source.kind != names.SERVICE:
             message = f"{key} has no effect on an {source.kind}. Write it on the Service"
             yield Problem(Reason.UNKNOWN_ANNOTATION, message, annotation=key)
 
@@ -257,7 +258,7 @@ def class_of(ingress: Ingress) -> str:
 
 
 def class_origin(ingress: Ingress) -> str:
-    """Say what gives an Ingress its class."""
+    """Return, for an explanation, which field or annotation gives an Ingress its class."""
     if ingress.class_name:
         return "spec.ingressClassName"
     annotated = ingress.annotations.get(annotations.LEGACY_CLASS)
@@ -267,7 +268,7 @@ def class_origin(ingress: Ingress) -> str:
 def any_ours(
     ingresses: Iterable[Ingress], classes: tuple[IngressClass, ...] | None, settings: Settings
 ) -> bool:
-    """Say whether an Ingress of files has a class that pic exposes."""
+    """Say whether any source in manifest files is a Service or has a class that pic exposes."""
     default = cache(partial(_default_class, classes, settings, Absences(FilesRead(partial=True))))
     return any(
         it.kind == names.SERVICE
@@ -287,7 +288,7 @@ def _our_class(name: str, default: Callable[[], str], settings: Settings) -> str
 def _default_class(
     classes: tuple[IngressClass, ...] | None, settings: Settings, absences: Absences
 ) -> str:
-    """Return the class of Ingresses without one; the pattern "" includes those."""
+    """Return the class of pic that Ingresses without a class get; "" if they are not pic's."""
     if "" not in settings.ingress_classes:
         return ""
     # A plan from files need not include the classes. Then the setting alone decides.
@@ -301,7 +302,7 @@ def _default_class(
 
 
 def _class_tunnel(name: str, settings: Settings) -> tuple[str, str]:
-    """Return the tunnel of a class, and what says so."""
+    """Return the tunnel of an ingress class, and the setting or class that names the tunnel."""
     suffix = name.removeprefix(f"{OWN_CLASS}-")
     if suffix == name:
         return settings.default_tunnel, wording.setting("defaultTunnel")
@@ -340,6 +341,7 @@ def is_solver_path(path: IngressPath) -> bool:
 
 
 def _is_solver(ingress: Ingress) -> bool:
+    """Say whether an Ingress exists only for an HTTP-01 challenge of cert-manager."""
     if ingress.labels.get(SOLVER_LABEL) == "true":
         return True
     # cert-manager may also edit an existing Ingress, which then has other paths as well.

@@ -25,9 +25,10 @@ _NO_POLICIES = frozenset({GATEWAY, GATEWAY_CLASS, LISTENER_SET})
 
 
 def set_apart(snapshot: Snapshot, settings: Settings) -> Snapshot:
-    """Return a snapshot in which what pic has read only to judge a proxy asks for nothing."""
+    """Return a snapshot in which objects that were read only to check a proxy are no sources."""
 
     def is_apart(kind: str, namespace: str) -> bool:
+        """Say whether pic has read such an object only to check a proxy."""
         if kind in (INGRESS, HTTP_ROUTE):
             return not settings.reads(kind)
         if kind in (GATEWAY, LISTENER_SET) and BY_NAME[kind].wanted(settings):
@@ -53,6 +54,7 @@ def set_apart(snapshot: Snapshot, settings: Settings) -> Snapshot:
 
 
 def _without_our_keys(gateway: Gateway) -> Gateway:
+    """Return a Gateway without the annotations for pic and for Pi-hole."""
     written = gateway.head.annotations
     others = {key: it for key, it in written.items() if not key.startswith((PREFIX, DNS_PREFIX))}
     return gateway._replace(head=replace(gateway.head, annotations=others))
@@ -66,12 +68,13 @@ def notices(snapshot: Snapshot, settings: Settings, plan: Plan) -> Iterator[Noti
             yield Notice(Reason.INVALID_OBJECT, Ref(it.kind, it.namespace, it.name), it.problem)
     unread = [it for it in snapshot.all_unreadable if it.name == UNLISTED and it.kind in optional]
     kinds = {it.kind for it in unread}
-    if kinds and _matter(kinds, settings, plan):
+    if kinds and _may_hide_protection(kinds, settings, plan):
         about = Ref(POLICY if POLICY in kinds else min(kinds), "", UNLISTED)
         yield Notice(Reason.POLICIES_UNREAD, about, _message(unread))
 
 
-def _matter(kinds: set[str], settings: Settings, plan: Plan) -> bool:
+def _may_hide_protection(kinds: set[str], settings: Settings, plan: Plan) -> bool:
+    """Say whether the kinds that pic could not list may protect a host of this stack."""
     if settings.has_proxies and settings.capabilities.hosts:
         return True
     if settings.foreign_protection is ForeignProtection.IGNORE or kinds <= _NO_POLICIES:
@@ -82,6 +85,7 @@ def _matter(kinds: set[str], settings: Settings, plan: Plan) -> bool:
 
 
 def _message(unread: list[Unreadable]) -> str:
+    """Return the message that names the unlisted kinds, and how to let pic read them."""
     sentences = ["pic cannot see everything that may protect a host in the cluster"]
     forbidden = [BY_NAME[it.kind] for it in unread if not it.problem]
     if resources := sorted(f"{it.plural}.{group}" for it in forbidden for group in it.groups):

@@ -1,4 +1,4 @@
-"""Answers each object that asks pic for something and is not used, with the way forward."""
+"""Reports the objects that seem to be meant for pic but are not used, and how to correct them."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
@@ -49,22 +49,22 @@ def report(
         ignored: Why sources do not count, by their key.
         log: Gets the notices.
     """
-    log.put(*_default_unknown(snapshot, ignored))
+    log.put(*_unknown_default_class(snapshot, ignored))
     sources: Sequence[Ingress] = snapshot.ingresses
     if snapshot.is_chosen and settings.capabilities.hosts:
         # The component warns of an Ingress of another class, unless that has a notice already.
         sources = [it for it in sources if it.route or it.key not in ignored]
     for notice in _of_ignored(sources, ignored, settings):
         log.put_unless(notice, [notice.about])
-    for it in _objects(snapshot, settings):
-        if asked := _asked(it, settings):
+    for it in _unused_objects(snapshot, settings):
+        if asked := _sign_of_use(it, settings):
             # Protection at a Service or a Namespace is reported at the sources that it was for.
             topics: list[object] = [(it.about, key) for key in it.keys]
             if it.about.kind != SERVICE:
                 topics.append((it.about, Reason.UNKNOWN_ANNOTATION))
             # A stack with other settings may read it.
             is_elsewhere = it.about.kind in (INGRESS, HTTP_ROUTE, GATEWAY)
-            message = f"{asked}, but {_way(it, settings)}"
+            message = f"{asked}, but {_why_unused(it, settings)}"
             notice = Notice(Reason.OBJECT_IGNORED, it.about, message, urgent=not is_elsewhere)
             log.put_unless(notice, topics)
     log.put(*_misspelt_opt_ins(snapshot.ingresses, ignored), *_without_target(sources, settings))
@@ -86,7 +86,7 @@ def _of_ignored(
         if stop.reason is Ignored.MISSPELT_CLASS:
             message = f"pic ignores this Ingress because of its {stop.message}"
             yield Notice(Reason.OBJECT_IGNORED, source.about, message, urgent=True)
-        elif stop.reason in _OTHER_STACK and _asks(source):
+        elif stop.reason in _OTHER_STACK and _has_pic_annotations(source):
             way = way_to_expose(source, settings)
             message = (
                 f"this object has pic's annotations, but this stack ignores it. To expose it, {way}"
@@ -95,7 +95,7 @@ def _of_ignored(
 
 
 def way_to_expose(source: Ingress, settings: Settings) -> str:
-    """Say how to expose one source. A new entry in `pic:ingressClasses` would expose others too."""
+    """Return how to expose one ignored source, without exposing the others of its class."""
     if source.route:
         return f"attach it to a Gateway of {wording.setting('gateways')}"
     ours = ", ".join(filter(None, settings.ingress_classes)) or selection.OWN_CLASS
@@ -113,7 +113,7 @@ def way_to_expose(source: Ingress, settings: Settings) -> str:
     return f"{through}. Or {directly}, so that no controller stands in front of it"
 
 
-def _default_unknown(snapshot: Snapshot, ignored: Mapping[Key, Stop]) -> Iterator[Notice]:
+def _unknown_default_class(snapshot: Snapshot, ignored: Mapping[Key, Stop]) -> Iterator[Notice]:
     """Yield a warning for each new Ingress that an unread default class may expose."""
     files = snapshot.files
     if files is None or any(it.default for it in snapshot.classes or ()):
@@ -124,16 +124,13 @@ def _default_unknown(snapshot: Snapshot, ignored: Mapping[Key, Stop]) -> Iterato
         remedy = "let pic list ingressclasses"
     else:
         is_unknown, remedy = files.partial, "add the default IngressClass to the files"
-    for source in snapshot.ingresses if is_unknown else ():
-        stop = ignored.get(source.key)
-        is_new = bool(source.origin) and not source.created
+    if not is_unknown:
+        return
+    for source in snapshot.ingresses:
+        is_new = source.origin and not source.created
+        has_no_class = ignored.get(source.key, NO_STOP).reason is Ignored.NO_CLASS
         # Files alone often have Ingresses that are not meant for pic at all.
-        if (
-            is_new
-            and stop
-            and stop.reason is Ignored.NO_CLASS
-            and (snapshot.cluster_id or _asks(source))
-        ):
+        if is_new and has_no_class and (snapshot.cluster_id or _has_pic_annotations(source)):
             message = (
                 "the Ingress has no class, so it gets the cluster's default class, which pic has"
                 " not read. A deployment may expose it, although this report does not show that."
@@ -143,10 +140,10 @@ def _default_unknown(snapshot: Snapshot, ignored: Mapping[Key, Stop]) -> Iterato
 
 
 def _misspelt_opt_ins(sources: Sequence[Ingress], ignored: Mapping[Key, Stop]) -> Iterator[Notice]:
-    """Yield a warning for each Ingress of a controller that seems to opt in, and stays local."""
+    """Yield a warning for each Ingress of a controller that misspells the annotation `enabled`."""
     for source in sources:
-        stop = ignored.get(source.key)
-        if not stop or stop.reason is not Ignored.LOCAL or _ENABLED in source.annotations:
+        stop = ignored.get(source.key, NO_STOP)
+        if stop.reason is not Ignored.LOCAL or _ENABLED in source.annotations:
             continue
         slips = [key[:MOST_SHOWN] for key in source.annotations if _reads_like_opt_in(key)]
         labels = (it for it in source.labels if annotations.LOOK_ALIKES.labelled(it) == "enabled")
@@ -160,6 +157,7 @@ def _misspelt_opt_ins(sources: Sequence[Ingress], ignored: Mapping[Key, Stop]) -
 
 
 def _reads_like_opt_in(key: str) -> bool:
+    """Say whether an annotation key may be meant as `enabled`."""
     if key == "enabled":
         return True
     if meant := annotations.LOOK_ALIKES.meant(key):
@@ -169,15 +167,16 @@ def _reads_like_opt_in(key: str) -> bool:
 
 
 def rows(snapshot: Snapshot, settings: Settings) -> Iterator[SourceAccount]:
-    """Yield what became of each such object, and of each route of a kind that pic does not read."""
+    """Yield a row of the account of sources for each unused object and each unread route."""
     sources = {it.about for it in snapshot.ingresses if it.kind == SERVICE}
-    for it in _objects(snapshot, settings):
-        if it.about not in sources and (it.is_route or _asked(it, settings)):
-            stop = Stop(Reason.OBJECT_IGNORED, _way(it, settings))
+    for it in _unused_objects(snapshot, settings):
+        if it.about not in sources and (it.is_route or _sign_of_use(it, settings)):
+            stop = Stop(Reason.OBJECT_IGNORED, _why_unused(it, settings))
             yield SourceAccount(it.about, Ending.IGNORED, stop, origin=it.origin)
 
 
-def _objects(snapshot: Snapshot, settings: Settings) -> list[Unused]:
+def _unused_objects(snapshot: Snapshot, settings: Settings) -> list[Unused]:
+    """Return the objects in this stack's namespaces of a kind that pic takes no hosts from."""
     # A program that has named its sources does not mean other objects.
     live = () if snapshot.is_chosen else snapshot.unused
     # An object of the files may be among both, and only the files know its line.
@@ -186,8 +185,8 @@ def _objects(snapshot: Snapshot, settings: Settings) -> list[Unused]:
     return [it for it in found.values() if not settings.namespaces or it.about.namespace in places]
 
 
-def _asked(it: Unused, settings: Settings) -> str:
-    """Say how an object speaks to pic; empty if it does not, or if pic uses it."""
+def _sign_of_use(it: Unused, settings: Settings) -> str:
+    """Return what shows that an object is meant for pic; "" if nothing does or pic uses it."""
     kind = it.about.kind
     if kind == GATEWAY and _is_listed(str(it.about), settings):
         return ""
@@ -199,17 +198,20 @@ def _asked(it: Unused, settings: Settings) -> str:
     if it.class_name and selection.is_ours(it.class_name, settings):
         return f"this object has the class {it.class_name[:MOST_SHOWN]}"
     gateways = (f"{ref.namespace}/{ref.name}" for ref in it.parents if ref.kind == GATEWAY)
-    listed = next((name for name in gateways if _is_listed(name, settings)), "")
-    return listed and f"this route is attached to Gateway {listed}"
+    for name in gateways:
+        if _is_listed(name, settings):
+            return f"this route is attached to Gateway {name}"
+    return ""
 
 
 def _is_listed(gateway: str, settings: Settings) -> bool:
+    """Say whether this stack reads routes and `pic:gateways` matches the Gateway `NS/NAME`."""
     entries = settings.gateways if settings.reads(HTTP_ROUTE) else ()
     return any(fnmatchcase(gateway, entry.gateway) for entry in entries)
 
 
-def _way(it: Unused, settings: Settings) -> str:
-    """Say why pic does not use an object, and what to write in its place."""
+def _why_unused(it: Unused, settings: Settings) -> str:
+    """Return why pic does not use an object, and what to write in its place."""
     kind = it.about.kind
     if kind in (INGRESS, HTTP_ROUTE):
         return f"this stack reads no {kind}. Add {kind.lower()} to {wording.setting('sources')}"
@@ -238,31 +240,34 @@ def _way(it: Unused, settings: Settings) -> str:
     )
 
 
-def _asks(source: Ingress) -> bool:
+def _has_pic_annotations(source: Ingress) -> bool:
+    """Say whether a source has one of pic's annotations and is not switched off."""
     is_off = annotations.switch(source.annotations, f"{PREFIX}enabled") is Switch.OFF
     return not is_off and any(key.startswith(PREFIX) for key in source.annotations)
 
 
-def _registers(source: Ingress) -> bool:
+def _wants_dns_record(source: Ingress) -> bool:
+    """Say whether a source asks Pi-hole for DNS records, with `pihole.io/register`."""
     is_on = annotations.switch(source.annotations, f"{_DNS}register") is Switch.ON
     return is_on and source.kind != SERVICE
 
 
 def _without_target(sources: Sequence[Ingress], settings: Settings) -> Iterator[Notice]:
     """Yield one notice for all sources that ask for a target which the stack does not have."""
-    wishes: dict[str, list[Ingress]] = {}
+    asking_for: dict[str, list[Ingress]] = {}
+    targets = wording.setting("targets")
     if not settings.capabilities.records:
-        wishes[f"a DNS record, but {wording.setting('targets')} lacks {PIHOLE}"] = list(
-            filter(_registers, sources)
+        asking_for[f"a DNS record, but {targets} lacks {PIHOLE}"] = list(
+            filter(_wants_dns_record, sources)
         )
     if not settings.capabilities.hosts:
         ours = (it for it in sources if selection.is_ours(selection.class_of(it), settings))
-        wishes[f"Pangolin, but {wording.setting('targets')} has only Pi-hole"] = [
-            it for it in ours if not _registers(it)
+        asking_for[f"Pangolin, but {targets} has only Pi-hole"] = [
+            it for it in ours if not _wants_dns_record(it)
         ]
-    for wish, asking in wishes.items():
+    for what, asking in asking_for.items():
         if asking:
             others = len(asking) - 1
             who = f"this object and {others:,} more ask" if others else "this object asks"
-            message = f"{who} for {wish}. Add the target, unless another stack has it"
+            message = f"{who} for {what}. Add the target, unless another stack has it"
             yield Notice(Reason.OBJECT_IGNORED, min(it.about for it in asking), message)

@@ -4,9 +4,9 @@ from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.serialise import order
+from pic.planning.decision_log import DecisionLog
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.routes import Resolver, Route, Routes
-from pic.planning.notice_log import NoticeLog
 from pic.planning.sources.paths import ROOT, PangolinMatch
 from pic.settings.parse import Settings
 from tests.support.unworded import sentences, unworded
@@ -25,7 +25,7 @@ def claim(*paths: str, default: ServiceBackend | None = None) -> Claim:
 
 
 def empty() -> Routes:
-    return Routes(HOST, RESOLVER, NoticeLog())
+    return Routes(HOST, RESOLVER, DecisionLog())
 
 
 def test_targets_keep_their_order_and_sort_by_priority_then_path() -> None:
