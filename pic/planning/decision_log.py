@@ -63,7 +63,7 @@ class FullDecisionLog(DecisionLog):
     shows no decisions uses `DecisionLog`.
 
     A decision is found by its type and its subject, so the log needs to know none of the steps.
-    `Selected`, `Claim` and `DnsName` are kept under the key of their source, and `Contest` and
+    `Selected`, `Claim` and `DnsName` are kept under the key of their source, and `ClaimedHost` and
     `Routes` under their host.
     """
 

@@ -22,7 +22,7 @@ from pic.planning.decision_log import DecisionLog, FullDecisionLog
 from pic.planning.desired import Desired
 from pic.planning.explain import accounting
 from pic.planning.guard import judge, register_capacity
-from pic.planning.hosts import abilities, api_host, claiming, resources
+from pic.planning.hosts import api_host, claiming, resources, target_limits
 from pic.planning.hosts.rules import HostRules
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import next_register, rebuild
@@ -78,7 +78,7 @@ def decide(
 
     for planner in planners:
         plan = planner.finish(request, desired, plan, log)
-    return desired, abilities.with_rule_warnings(plan, desired, log)
+    return desired, target_limits.with_rule_warnings(plan, desired, log)
 
 
 def build(

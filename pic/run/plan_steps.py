@@ -10,7 +10,7 @@ from pic.planning.decision_log import DecisionLog
 from pic.planning.hosts import api_host
 from pic.planning.ownership import markers
 from pic.planning.ownership.memory import Memory, recall
-from pic.planning.sources.unreadable import set_apart
+from pic.planning.sources.unreadable import with_sources_only
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import HTTP_ROUTE, INGRESS, register_namespace
 from pic.targets import registry as targets
@@ -26,7 +26,7 @@ def with_ownership(config: StackConfig, snapshot: Snapshot) -> Snapshot:
 
     Unreadable sources, and those that a component has not chosen, are set aside first.
     """
-    snapshot = set_apart(snapshot, config.settings)
+    snapshot = with_sources_only(snapshot, config.settings)
     if config.sources is not None:
         snapshot = _only_sources(snapshot, config.sources)
     snapshot = api_host.explained(snapshot, config.settings)

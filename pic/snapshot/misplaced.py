@@ -37,7 +37,7 @@ def keys(body: object) -> dict[str, str]:
     if _ENABLED in values and lists_ports(body):
         del values[_ENABLED]  # it is about the ports there
     return {
-        key: "true" if annotations.is_guard(key, "true") else "false"
+        key: "true" if annotations.asks_for_protection(key, "true") else "false"
         for key in sorted(_guards(values))
     }
 
@@ -76,7 +76,9 @@ def _guards(values: Raw) -> Iterator[str]:
     # Each key of ours has a prefix, so the fields of Kubernetes need no closer look.
     for key in values:
         name = str(key)
-        if ("." in name or "/" in name) and annotations.is_guard(name, text(values[key])):
+        if ("." in name or "/" in name) and annotations.asks_for_protection(
+            name, text(values[key])
+        ):
             yield key
 
 

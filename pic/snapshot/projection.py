@@ -155,8 +155,10 @@ def _meaning(key: str, value: object) -> str:
     written = text(value)
     is_off = written.strip().lower() in annotations.FALSE
     candidates = ("false",) if is_off else ("", "true")
-    protects = annotations.is_guard(key, written)
-    return next((it for it in candidates if annotations.is_guard(key, it) == protects), written)
+    protects = annotations.asks_for_protection(key, written)
+    return next(
+        (it for it in candidates if annotations.asks_for_protection(key, it) == protects), written
+    )
 
 
 def _with_misplaced(inner: Projection) -> Projection:

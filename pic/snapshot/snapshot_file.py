@@ -22,7 +22,7 @@ from pic.model.published import Published
 from pic.model.secrets import Secret, Stamp
 from pic.model.servers import Server
 from pic.planning.dns import requests as dns_requests
-from pic.planning.sources.unreadable import set_apart
+from pic.planning.sources.unreadable import with_sources_only
 from pic.settings import permissions
 from pic.settings.kinds import CONFIG_MAP, optional_kinds
 from pic.settings.parse import Settings
@@ -81,7 +81,7 @@ def render(raw: RawSnapshot, settings: Settings) -> str:
 
 def _pangolin_api(raw: RawSnapshot, settings: Settings) -> str:
     """Return what Pangolin has, or why it did not answer."""
-    sources = set_apart(assemble.snapshot(raw), settings).ingresses
+    sources = with_sources_only(assemble.snapshot(raw), settings).ingresses
     hosts = {rule.host.lower() for it in sources for rule in it.rules}
     return f'"pangolin": {json.dumps(published_file.content(raw, frozenset(hosts)))}, '
 
@@ -93,7 +93,7 @@ def _pihole(raw: RawSnapshot, settings: Settings) -> str:
     head = f'"unanswered": {json.dumps(why)}, "records": '
     if raw.records is None:
         return f"{head}null, "
-    snapshot = set_apart(assemble.snapshot(raw), settings)
+    snapshot = with_sources_only(assemble.snapshot(raw), settings)
     needed = dns_requests.requested_hosts(snapshot, settings)
     # Where Pi-hole's interface has no markers, the register says which records are ours.
     for register in (snapshot.registers or {}).values():

@@ -13,7 +13,7 @@ from pic.model.plan import OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE, Plan, Snapshot
 from pic.planning import plan as planning
 from pic.planning.decision_log import DecisionLog
 from pic.planning.ownership.memory import Memory, Ownership, PlanRequest, recall
-from pic.planning.sources.unreadable import set_apart
+from pic.planning.sources.unreadable import with_sources_only
 from pic.settings import targets as named
 from pic.settings.parse import Settings
 from pic.settings.permissions import (
@@ -85,7 +85,7 @@ def build_plan(  # noqa: PLR0913 - the parts of a request, and the log
     protects_only: bool = False,
 ) -> Plan:
     """Return the plan of all active targets; the log gets its decisions."""
-    snapshot = set_apart(snapshot, settings)
+    snapshot = with_sources_only(snapshot, settings)
     memory = recall(snapshot, ownership, settings)
     request = PlanRequest(snapshot, settings, stack, memory, protects_only)
     return planning.build(request, active(settings), log)

@@ -2,7 +2,7 @@
 
 import re
 
-from pic.planning.hosts.contests import FINISH
+from pic.planning.hosts.precedence import FINISH
 from tests.engine.stage import Stage
 
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}

@@ -285,7 +285,7 @@ def _requests_of(
     hidden = report_look_alikes(ingress, notices, registered=register is Switch.ON)
     if register not in (Switch.ON, Switch.UNREADABLE):
         return
-    notices.add(ingress, *annotations.slips(ingress))
+    notices.add(ingress, *annotations.yaml_problems(ingress))
     hosts, refused = _hosts(ingress, statuses, settings)
     # Problems with its hosts do not matter while it is unclear which records it requests.
     wanted: tuple[str, ...] | Problem | None = unreadable

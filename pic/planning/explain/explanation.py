@@ -25,7 +25,7 @@ from pic.model.secrets import Stamp
 from pic.planning.changes import Changes
 from pic.planning.classification import Action, HostChange, classify
 from pic.planning.decision_log import FullDecisionLog
-from pic.planning.hosts.claims import Claim, Contest, DomainBasis
+from pic.planning.hosts.claims import Claim, ClaimedHost, DomainBasis
 from pic.planning.hosts.routes import Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.notice_log import MOST_PORTS
@@ -364,10 +364,10 @@ class Explainer:
             stop = Stop("", self.plan.removal_reasons.get(change.subject.key, ""))
 
         live = change.live if change else None
-        contest = self.log.last(Contest, host)
-        if live is None and contest and contest.live:
+        claimed = self.log.last(ClaimedHost, host)
+        if live is None and claimed and claimed.live:
             # The watcher's audit may have added details to the snapshot since planning read it.
-            live = index.lives.get(contest.live.key, contest.live)
+            live = index.lives.get(claimed.live.key, claimed.live)
         if resource and resource.held:
             # The guard keeps the host, although perhaps no source asks for it any more.
             live, ending = live or index.lives.get(resource.key), Ending.HELD
@@ -436,14 +436,14 @@ class Explainer:
 
     def _facts(self, host: str, resource: Resource | None) -> Iterator[Fact]:
         """Yield the tunnel, domain and access settings of a host, each with where it was set."""
-        contest = self.log.last(Contest, host)
-        if contest is None:
+        claimed = self.log.last(ClaimedHost, host)
+        if claimed is None:
             return
-        head = contest.claims[0]
+        head = claimed.claims[0]
         selected = self.log.last(Selected, head.ingress.key)
         if selected is None:
             return
-        if head.basis or contest.port:
+        if head.basis or claimed.port:
             yield self._tunnel(head, selected)
         if head.basis is None:
             return
@@ -452,8 +452,8 @@ class Explainer:
         if head.options.subdomain:
             origin = f"annotation {annotations.PREFIX}subdomain"
         yield Fact("subdomain", head.subdomain or "none", origin)
-        yield from self._access(contest.claims, resource)
-        yield from _access_annotations(contest.claims, resource)
+        yield from self._access(claimed.claims, resource)
+        yield from _access_annotations(claimed.claims, resource)
         if head.ingress.route:
             return
         regex = f"{annotations.PREFIX}path-regex"

@@ -227,7 +227,7 @@ class _Mover:
         others = reading.read(source.annotations)
         found = (*others, *reading.implied(source, others, self._controller))
         found += tuple(_of_gateway(key) for key in _beyond(options, found))
-        problems = (*options.problems, *annotations.slips(source))
+        problems = (*options.problems, *annotations.yaml_problems(source))
         said = [it.message for it in problems if it.reason is not Reason.FOREIGN_ANNOTATION]
         hosts = () if source.kind == names.SERVICE else source.hosts
         return Migration(

@@ -185,7 +185,7 @@ def _with_live_backends(resource: Resource, live: LiveResource, *, is_private: b
     spec = kept.spec
     if is_private == bool(spec.access.private):
         return kept
-    if is_private and (not spec.targets or private.beyond(spec.access, spec.targets)):
+    if is_private and (not spec.targets or private.unsupported_backends(spec.access, spec.targets)):
         return kept
     access = Access(private=True) if is_private else NO_ACCESS
     targets = tuple(replace(it, health=None) for it in spec.targets)

@@ -66,7 +66,7 @@ def names_lock(options: IngressOptions) -> bool:
     return access is not NO_ACCESS and any(getattr(access, it) is not None for it in LOCKS)
 
 
-def has_other(options: IngressOptions) -> bool:
+def has_other_login(options: IngressOptions) -> bool:
     """Say whether a source asks for an email whitelist or a lock."""
     return bool(options.access.emails) or names_lock(options)
 
@@ -78,7 +78,7 @@ def has_sso(options: Sequence[IngressOptions]) -> bool:
     if not any(it.sso for it in options):
         return False
     if any(map(names_lock, options)):
-        return all(it.sso or not has_other(it) for it in options)
+        return all(it.sso or not has_other_login(it) for it in options)
     return True
 
 
@@ -113,7 +113,7 @@ def _excludes(options: IngressOptions, part: str) -> bool:
         is_locked = names_lock(options) and not options.sso
         # No role is left of `sso-roles: Admin`, which lets only administrators pass.
         return access.roles is not None or bool(access.users or access.emails or is_locked)
-    return options.sso or has_other(options)
+    return options.sso or has_other_login(options)
 
 
 def _behind_login(rules: tuple[AccessRule, ...], claims: Sequence[Claim]) -> tuple[AccessRule, ...]:

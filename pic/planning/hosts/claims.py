@@ -1,7 +1,7 @@
 """Finds the public hosts that each Ingress claims.
 
 A public host is the host of a rule after the annotations `domain-name` and `subdomain` have moved
-it. `pic.planning.hosts.contests` decides who gets a host that several Ingresses claim.
+it. `pic.planning.hosts.precedence` decides who gets a host that several Ingresses claim.
 """
 
 from collections import defaultdict
@@ -163,7 +163,7 @@ class Claims:
 
 
 @frozen
-class Contest(HostOrPort):
+class ClaimedHost(HostOrPort):
     """A public host with the claims of the namespace that gets it, the oldest first.
 
     Attributes:
@@ -202,14 +202,14 @@ class Contest(HostOrPort):
 
     def refusing(
         self, losers: Iterable[Claim], message: str, remedy: Remedy | None = None
-    ) -> "Contest":
+    ) -> "ClaimedHost":
         """Return the host without some claims, which are refused because it has another owner."""
         problem = Problem(Reason.HOST_CONFLICT, message, self.host, remedy=remedy)
         refused = {id(it): Refusal(it.ingress, self.host, problem) for it in losers}
         claims = tuple(it for it in self.claims if id(it) not in refused)
         return replace(self, claims=claims, refused=(*self.refused, *refused.values()))
 
-    def blocked_by(self, problem: Problem, notices: NoticeLog) -> "Contest":
+    def blocked_by(self, problem: Problem, notices: NoticeLog) -> "ClaimedHost":
         """Return the host with all claims blocked by a problem, and warn their sources."""
         problem = replace(problem, host=self.host)
         for claim in self.claims:

@@ -14,7 +14,7 @@ from pic.model.plan import Resource, Spec
 from pic.model.policy import AccessLevel, declared
 from pic.model.secrets import Stamp
 from pic.planning.hosts import access_merge, private, weakening
-from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.problems import Problem
@@ -26,18 +26,18 @@ from pic.settings.parse import Settings
 Flaw = tuple[Claim, Problem]
 
 
-def with_default(contest: Contest, inventory: Inventory) -> Contest:
+def with_default(claimed: ClaimedHost, inventory: Inventory) -> ClaimedHost:
     """Return the host with the login of `pic:defaultLogin`, unless it is public already."""
-    claims, live = contest.claims, contest.live
+    claims, live = claimed.claims, claimed.live
     options = [claim.options for claim in claims]
     is_decided = any(
-        it.sso or it.no_sso or it.unmet or access_merge.has_other(it) for it in options
+        it.sso or it.no_sso or it.unmet or access_merge.has_other_login(it) for it in options
     )
     # A blocked claim may say something else, and its live host keeps what it has.
-    if is_decided or contest.port or (live and any(it.blocked for it in claims)):
-        return contest
-    entry = inventory.remembered(contest.host, claims[0].ingress.home)
-    if entry and entry.passes_to(contest.tenants or (entry.namespace,)):
+    if is_decided or claimed.port or (live and any(it.blocked for it in claims)):
+        return claimed
+    entry = inventory.remembered(claimed.host, claims[0].ingress.home)
+    if entry and entry.passes_to(claimed.tenants or (entry.namespace,)):
         entry = None
     # A creation that failed leaves an entry, and perhaps a resource without targets.
     has_login = []
@@ -46,9 +46,9 @@ def with_default(contest: Contest, inventory: Inventory) -> Contest:
     if live and (has_login or not live.is_bare):
         has_login.append(live.spec.policy.has_login)
     if has_login and not any(has_login):
-        return contest
+        return claimed
     asking = (replace(it, options=replace(it.options, sso=True)) for it in claims)
-    return replace(contest, claims=tuple(asking))
+    return replace(claimed, claims=tuple(asking))
 
 
 @frozen
@@ -59,12 +59,12 @@ class Logins:
     inventory: Inventory
     settings: Settings
 
-    def checked(self, contest: Contest) -> tuple[Contest, Sequence[Flaw]]:
+    def checked(self, claimed: ClaimedHost) -> tuple[ClaimedHost, Sequence[Flaw]]:
         """Return the host with a stamp for each lock, and the flaws. A flaw blocks all claims."""
-        if not any(map(_wants_lock_or_privacy, contest.claims)):
-            return contest, ()
-        flaws = [*private.flaws(contest.claims), *_conflicts(contest)]
-        claims = [self._stamped(claim, flaws) for claim in contest.claims]
+        if not any(map(_wants_lock_or_privacy, claimed.claims)):
+            return claimed, ()
+        flaws = [*private.flaws(claimed.claims), *_conflicts(claimed)]
+        claims = [self._stamped(claim, flaws) for claim in claimed.claims]
         # Without the claim that asks for protection, the others would expose a new host openly.
         if flaws:
             cause, problem = flaws[0]
@@ -77,7 +77,7 @@ class Logins:
                     own = Problem(problem.reason, message)
                     flaws.append((claim, own))
                 claims[at] = replace(claim, blocked=own)
-        return replace(contest, claims=tuple(claims)), flaws
+        return replace(claimed, claims=tuple(claims)), flaws
 
     def _stamped(self, claim: Claim, flaws: list[Flaw]) -> Claim:
         """Return a claim with a stamp for each lock. Add each unusable Secret to `flaws`."""
@@ -98,9 +98,9 @@ def _wants_lock_or_privacy(claim: Claim) -> bool:
     return options.unmet or bool(options.access.private) or access_merge.names_lock(options)
 
 
-def _conflicts(contest: Contest) -> Iterator[Flaw]:
+def _conflicts(claimed: ClaimedHost) -> Iterator[Flaw]:
     """Yield a flaw for each claim if the claims share no authentication method."""
-    claims = contest.claims
+    claims = claimed.claims
     options = [claim.options for claim in claims]
     if not any(map(access_merge.names_lock, options)) or any(it.access.private for it in options):
         return
@@ -116,18 +116,18 @@ def _conflicts(contest: Contest) -> Iterator[Flaw]:
 
 
 def report(
-    contest: Contest,
+    claimed: ClaimedHost,
     flaws: Sequence[Flaw],
     resource: Resource | None,
     inventory: Inventory,
     notices: NoticeLog,
 ) -> None:
     """Warn of the flaws, and of a held host that stays more open than its claims ask for."""
-    host = contest.host
+    host = claimed.host
     is_open, still = False, ""
     if resource and resource.held:
-        is_open, still = _remaining_exposure(contest, resource, inventory)
-    fate = still or (_fate_of_held(contest, resource) if resource else "is not exposed")
+        is_open, still = _remaining_exposure(claimed, resource, inventory)
+    fate = still or (_fate_of_held(claimed, resource) if resource else "is not exposed")
     for claim, problem in flaws:
         told = replace(problem, message=f"{problem.message}. Until then {host} {fate}", host=host)
         notices.add(claim.ingress, _still_open(host, problem) if is_open else told)
@@ -140,10 +140,10 @@ def report(
         if is_open:
             cause = "the protection waits until the other problems are fixed"
             told = _still_open(host, replace(told, message=cause))
-        for claim in filter(_wants_lock_or_privacy, contest.claims):
+        for claim in filter(_wants_lock_or_privacy, claimed.claims):
             notices.add(claim.ingress, told)
     if resource:
-        notices.add(contest.claims[0].ingress, *_unread_secrets(resource))
+        notices.add(claimed.claims[0].ingress, *_unread_secrets(resource))
 
 
 def _still_open(host: str, cause: Problem) -> Problem:
@@ -165,9 +165,9 @@ def _unread_secrets(resource: Resource) -> Iterator[Problem]:
             yield Problem(Reason.SECRET_UNREAD, message, resource.host)
 
 
-def _fate_of_held(contest: Contest, resource: Resource) -> str:
+def _fate_of_held(claimed: ClaimedHost, resource: Resource) -> str:
     """Return, for a message, which protection a held host gains while the rest waits."""
-    had, http = (contest.live or resource).spec, resource.spec.http
+    had, http = (claimed.live or resource).spec, resource.spec.http
     gains = {
         "sso": http.sso and not had.http.sso,
         "the block": http.block_access and not had.http.block_access,
@@ -183,17 +183,17 @@ def _has_other_login(spec: Spec) -> bool:
 
 
 def _remaining_exposure(
-    contest: Contest, resource: Resource, inventory: Inventory
+    claimed: ClaimedHost, resource: Resource, inventory: Inventory
 ) -> tuple[bool, str]:
     """Return whether a held host stays public against its claims, and words for its state."""
     spec = resource.spec
-    if spec.http.block_access or not any(map(_wants_lock_or_privacy, contest.claims)):
+    if spec.http.block_access or not any(map(_wants_lock_or_privacy, claimed.claims)):
         return False, ""
-    if weakening.after(resource, contest.live).level is AccessLevel.PUBLIC:
+    if weakening.after(resource, claimed.live).level is AccessLevel.PUBLIC:
         entry = inventory.remembered(resource.host, resource.namespace)
         if entry and entry.declared.has_login:
             return False, "is still without the login that it had"  # the guard may block it
         return True, "is still open to everyone"
-    if any(claim.options.access.private for claim in contest.claims) and not spec.access.private:
+    if any(claim.options.access.private for claim in claimed.claims) and not spec.access.private:
         return False, "is still on the internet, with a login"
     return False, ""

@@ -26,8 +26,16 @@ from pic.model.plan import HttpConfig, LiveResource, Resource, Spec, TunnelRef
 from pic.model.policy import AccessLevel, declared
 from pic.model.widening import restrict, widenings
 from pic.planning.desired import RequestedAccess
-from pic.planning.hosts import abilities, access_merge, logins, private, routes, unplaced, weakening
-from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.hosts import (
+    access_merge,
+    logins,
+    private,
+    routes,
+    target_limits,
+    unclear_protection,
+    weakening,
+)
+from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.hosts.routes import Resolver, Route, Routes
 from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel, crd_name
 from pic.planning.notice_log import NoticeLog
@@ -80,7 +88,7 @@ class MergedHost:
         is_behind_proxy: Whether the host leads to an ingress controller or a Gateway.
     """
 
-    contest: Contest
+    claimed: ClaimedHost
     resource: Resource | None = None
     obstacles: Sequence[Problem] = ()
     requested: RequestedAccess | None = None
@@ -113,125 +121,129 @@ class Merger:
     on_cluster: bool = True
     exposure: "ProxyExposure | None" = None
 
-    def merged(self, contest: Contest) -> MergedHost:
+    def merged(self, claimed: ClaimedHost) -> MergedHost:
         """Return the resource that should exist for a host, or why there is none."""
-        contest = unplaced.checked(contest, self.inventory, self.settings, self.notices)
-        self.notices.keep(contest.host, contest)
-        is_plain = contest.is_plain
+        claimed = unclear_protection.checked(claimed, self.inventory, self.settings, self.notices)
+        self.notices.keep(claimed.host, claimed)
+        is_plain = claimed.is_plain
         if not is_plain:
-            contest = abilities.Can(self.schema, self.rules, self.notices).say(contest)
+            claimed = target_limits.TargetLimits(self.schema, self.rules, self.notices).applied(
+                claimed
+            )
         if self.settings.default_login:
-            contest = logins.with_default(contest, self.inventory)
+            claimed = logins.with_default(claimed, self.inventory)
         flaws: Sequence[logins.Flaw] = ()
         if not is_plain and self.schema.access:
             checker = logins.Logins(self.rules.secrets, self.inventory, self.settings)
-            contest, flaws = checker.checked(contest)
-            self._warn_of_secrets(contest)
-        access = NO_ACCESS if is_plain else self._access(contest)
-        resource, obstacles = self._resource_or_held(contest, access)
-        merged = MergedHost(contest, resource, obstacles, self._requested(contest, access, flaws))
+            claimed, flaws = checker.checked(claimed)
+            self._warn_of_secrets(claimed)
+        access = NO_ACCESS if is_plain else self._access(claimed)
+        resource, obstacles = self._resource_or_held(claimed, access)
+        merged = MergedHost(claimed, resource, obstacles, self._requested(claimed, access, flaws))
         if self.exposure:
             merged = self.exposure.checked(merged)
         # A plain host that is held may have a password from before.
         if not is_plain or (merged.resource and merged.resource.held):
-            logins.report(contest, flaws, merged.resource, self.inventory, self.notices)
+            logins.report(claimed, flaws, merged.resource, self.inventory, self.notices)
         return merged if is_plain else self._check_foreign_protection(merged)
 
-    def _warn_of_secrets(self, contest: Contest) -> None:
+    def _warn_of_secrets(self, claimed: ClaimedHost) -> None:
         """Warn of passwords and PINs that contain an invisible character."""
-        for claim in contest.claims:
+        for claim in claimed.claims:
             self.notices.add(
                 claim.ingress,
-                *locks.warnings(claim.options.access, self.rules.secrets, contest.host),
+                *locks.warnings(claim.options.access, self.rules.secrets, claimed.host),
             )
 
     def _requested(
-        self, contest: Contest, access: Access, flaws: Sequence[logins.Flaw]
+        self, claimed: ClaimedHost, access: Access, flaws: Sequence[logins.Flaw]
     ) -> RequestedAccess | None:
         """Return what the claims ask of a live host. The resource of a held host does not say."""
-        if contest.live is None:
+        if claimed.live is None:
             return None
-        options = [claim.options for claim in contest.claims]
+        options = [claim.options for claim in claimed.claims]
         obstacles = [problem.stop for _, problem in flaws]
         obstacles += [it.unusable.stop for it in options if it.unclear and it.unusable]
         if access is not NO_ACCESS:
-            for _, message in abilities.unsupported(contest.claims, self.schema):
+            for _, message in target_limits.unsupported(claimed.claims, self.schema):
                 obstacles.append(Problem(Reason.PROTECTION_UNSUPPORTED, message).stop)
         # Whitelists without an address in common fall back on the login for administrators.
         sso = access_merge.has_sso(options) or (access.emails == () and not access.locks)
         # An annotation that seems to be gone may be the one that cannot be read.
-        if not any(claim.blocked for claim in contest.claims):
-            access = access.ending(self._previous_access(contest, access))
+        if not any(claim.blocked for claim in claimed.claims):
+            access = access.ending(self._previous_access(claimed, access))
         policy = declared(access, sso=sso, blocked=any(map(_BLOCKS, options)))
         return RequestedAccess(policy, tuple(obstacles))
 
     def _check_foreign_protection(self, merged: MergedHost) -> MergedHost:
         """Warn if only another controller protects a public host, and hold the host if set so."""
-        contest, resource = merged.contest, merged.resource
-        claims = [claim for claim in contest.claims if claim.options.unguarded]
+        claimed, resource = merged.claimed, merged.resource
+        claims = [claim for claim in claimed.claims if claim.options.unguarded]
         if resource is None or not claims or resource.spec.policy.level is not _PUBLIC:
             return merged
-        waiting = {claim.ingress.key for claim in self._claims_to_hold(contest, claims, resource)}
+        waiting = {claim.ingress.key for claim in self._claims_to_hold(claimed, claims, resource)}
         for claim in claims:
-            hold, is_live = claim.ingress.key in waiting, contest.live is not None
-            problem = reading.unprotected(contest.host, claim.options, hold=hold, is_live=is_live)
+            hold, is_live = claim.ingress.key in waiting, claimed.live is not None
+            problem = reading.unprotected(claimed.host, claim.options, hold=hold, is_live=is_live)
             self.notices.add(claim.ingress, problem)
             if hold:
-                merged = merged.stopped_by(problem, self._held(contest))
+                merged = merged.stopped_by(problem, self._held(claimed))
         return merged
 
     def _claims_to_hold(
-        self, contest: Contest, claims: Sequence[Claim], resource: Resource
+        self, claimed: ClaimedHost, claims: Sequence[Claim], resource: Resource
     ) -> Sequence[Claim]:
         """Return the claims that would expose a new path without their controller's protection."""
         if self.settings.foreign_protection is not ForeignProtection.HOLD or resource.held:
             return ()
-        from pic.planning.hosts import joining  # noqa: PLC0415 - few runs need it
+        from pic.planning.hosts import unprotected_paths  # noqa: PLC0415 - few runs need it
 
-        if joining.leaves_protecting_proxy(resource, self.inventory):
+        if unprotected_paths.leaves_protecting_proxy(resource, self.inventory):
             return ()
-        if contest.live is None:
+        if claimed.live is None:
             return claims
-        entry = self.inventory.remembered(contest.host, contest.live.namespace)
+        entry = self.inventory.remembered(claimed.host, claimed.live.namespace)
         if entry and entry.form == serialise.form(resource.spec):
             return ()
-        serving = [claim for claim in contest.claims if not _must_wait(claim, contest.live)]
-        routing = self._routes(contest.host, serving)
-        return joining.among(claims, routing.routes, resource.spec, contest.live)
+        serving = [claim for claim in claimed.claims if not _must_wait(claim, claimed.live)]
+        routing = self._routes(claimed.host, serving)
+        return unprotected_paths.among(claims, routing.routes, resource.spec, claimed.live)
 
     def _resource_or_held(
-        self, contest: Contest, access: Access
+        self, claimed: ClaimedHost, access: Access
     ) -> tuple[Resource | None, list[Problem]]:
         """Return the resource of a host, and the problems for which it is held or missing."""
         # This check comes first, so that it is reported even where something else holds the host.
         unsupported: list[Problem] = []
         if access is not NO_ACCESS or not self.schema.protection:
-            unsupported += self._unsupported_protection(contest)
-        obstacles = [*unsupported, *self._deletions(contest)]
-        claims = [claim for claim in contest.claims if not _must_wait(claim, contest.live)]
-        blocked = [claim.blocked for claim in contest.claims if claim.blocked]
+            unsupported += self._unsupported_protection(claimed)
+        obstacles = [*unsupported, *self._deletions(claimed)]
+        claims = [claim for claim in claimed.claims if not _must_wait(claim, claimed.live)]
+        blocked = [claim.blocked for claim in claimed.claims if claim.blocked]
         # One blocked claim holds a live host, even if other Ingresses of the host can be read. A
         # resource without that claim would lose its paths.
-        if not claims or (blocked and contest.live):
-            return self._held(contest), obstacles + blocked
+        if not claims or (blocked and claimed.live):
+            return self._held(claimed), obstacles + blocked
         head = claims[0]
-        self._report_options(contest.host, claims)
+        self._report_options(claimed.host, claims)
         tunnel = self._tunnel(head)
-        routing = self._routes(contest.host, claims)
-        name = contest.live.name if contest.live else head.object_name
+        routing = self._routes(claimed.host, claims)
+        name = claimed.live.name if claimed.live else head.object_name
         if isinstance(head.tunnel, Problem):
             obstacles.append(head.tunnel)
-        problems = self._obstacles(contest, head, name, access) if tunnel else []
+        problems = self._obstacles(claimed, head, name, access) if tunnel else []
         if tunnel is None or problems or unsupported:
-            return self._held(contest), obstacles + problems
-        if not routing.routes or routing.lacks_rule or (contest.live and routing.flaws & HOLDING):
-            resource = None if routing.flaws <= DELETING else self._held(contest)
+            return self._held(claimed), obstacles + problems
+        if not routing.routes or routing.lacks_rule or (claimed.live and routing.flaws & HOLDING):
+            resource = None if routing.flaws <= DELETING else self._held(claimed)
             return resource, [*obstacles, _decisive_path_problem(routing)]
-        spec = self._spec(contest, head, tunnel, routing, access)
-        if spec.access.private and (problem := private.beyond(spec.access, spec.targets)):
-            self.notices.add(head.ingress, replace(problem, host=contest.host))
-            return self._held(contest), [*obstacles, problem]
-        return self._resource(contest, claims, spec, name), obstacles
+        spec = self._spec(claimed, head, tunnel, routing, access)
+        if spec.access.private and (
+            problem := private.unsupported_backends(spec.access, spec.targets)
+        ):
+            self.notices.add(head.ingress, replace(problem, host=claimed.host))
+            return self._held(claimed), [*obstacles, problem]
+        return self._resource(claimed, claims, spec, name), obstacles
 
     @property
     def _crd(self) -> str:
@@ -239,7 +251,7 @@ class Merger:
         return crd_name(on_cluster=self.on_cluster)
 
     def _resource(
-        self, contest: Contest, claims: Sequence[Claim], spec: Spec, name: str
+        self, claimed: ClaimedHost, claims: Sequence[Claim], spec: Spec, name: str
     ) -> Resource:
         """Return the resource with this spec and name, owned by the sources of `claims`."""
         # Two hosts of one Ingress may become the same public host.
@@ -249,29 +261,29 @@ class Merger:
         head = owners[0]
         kind = self.inventory.owner_kinds.get((head.namespace, name))
         return Resource(
-            host=contest.host,
+            host=claimed.host,
             namespace=head.namespace,
             name=name,
             owners=owners,
             labels=head.labels(self.stack, self.settings.stack_id),
             spec=spec,
-            adopts=contest.live is not None or kind in _TAKEN_OVER,
-            inherits=contest.live is not None and kind is OwnerKind.PREDECESSOR,
-            tenants=contest.tenants,
+            adopts=claimed.live is not None or kind in _TAKEN_OVER,
+            inherits=claimed.live is not None and kind is OwnerKind.PREDECESSOR,
+            tenants=claimed.tenants,
         )
 
-    def _held(self, contest: Contest) -> Resource | None:
+    def _held(self, claimed: ClaimedHost) -> Resource | None:
         """Return the live form of a host as a held resource; None if the host is not live.
 
         The sources that claim the host now become its owners, and get at once the protection that
         they ask for.
         """
-        live = contest.live
+        live = claimed.live
         if live is None:
             return None
         spec = live.held_spec
         has_login = live.policy.has_login
-        entry = self.inventory.remembered(contest.host, live.namespace)
+        entry = self.inventory.remembered(claimed.host, live.namespace)
         if entry and entry.withheld:
             # The live block and login replace a protection that pic cannot write.
             # The guard adds them again.
@@ -279,47 +291,47 @@ class Merger:
             spec = replace(spec, http=own)
             has_login = spec.policy.over(live.policy).has_login
         http = spec.http
-        sso, block = self._sso_and_block(contest, self._access(contest))
+        sso, block = self._sso_and_block(claimed, self._access(claimed))
         if self.schema.protection:
             sso, block = bool(http.sso) or sso, bool(http.block_access) or block
         http = replace(http, sso=sso, block_access=block)
         if self.schema.access:
-            access = self._held_access(contest, spec, has_login=has_login)
+            access = self._held_access(claimed, spec, has_login=has_login)
             spec = replace(spec, access=access.over(spec.access))
-            if has_login and any(claim.options.access.private for claim in contest.claims):
+            if has_login and any(claim.options.access.private for claim in claimed.claims):
                 # The users of a private host come through their clients, not through a login page.
                 http = replace(http, sso=bool(spec.http.sso))
         is_open = not has_login and declared(spec.access, sso=False, blocked=False).level is _PUBLIC
-        wants_login = any(it.options.unclear or it.options.sso for it in contest.claims)
+        wants_login = any(it.options.unclear or it.options.sso for it in claimed.claims)
         if is_open and self.schema.protection and wants_login:
             # pic cannot tell who is meant to pass, only that it is not everyone.
             http = replace(http, sso=True)
         spec = replace(spec, http=http)
-        kept = replace(self._resource(contest, contest.claims, spec, live.name), held=True)
-        return self._narrowed(kept, contest) if self.schema.access else kept
+        kept = replace(self._resource(claimed, claimed.claims, spec, live.name), held=True)
+        return self._narrowed(kept, claimed) if self.schema.access else kept
 
-    def _narrowed(self, kept: Resource, contest: Contest) -> Resource:
+    def _narrowed(self, kept: Resource, claimed: ClaimedHost) -> Resource:
         """Return a held host without the visitors that its claims no longer let in."""
-        asked, spec = self._access(contest), kept.spec
+        asked, spec = self._access(claimed), kept.spec
         if bool(asked.private) != bool(spec.access.private):
             return kept
         sso = bool(spec.http.sso)
         # An annotation that seems to be gone may be the one that cannot be read.
-        if not any(claim.blocked for claim in contest.claims):
-            sso = bool(self._sso_and_block(contest, asked)[0])
-            asked = asked.ending(self._previous_access(contest, asked))
-            asked = asked.over(self.inventory.access_to_clear(contest.host))
+        if not any(claim.blocked for claim in claimed.claims):
+            sso = bool(self._sso_and_block(claimed, asked)[0])
+            asked = asked.ending(self._previous_access(claimed, asked))
+            asked = asked.over(self.inventory.access_to_clear(claimed.host))
         access = self.rules.known(asked).over(spec.access)
-        before = weakening.after(kept, contest.live)
+        before = weakening.after(kept, claimed.live)
         wanted = declared(access, sso=sso, blocked=before.blocked, enabled=before.enabled)
         policy = restrict(before, wanted.over(before))
         narrowed = replace(kept, spec=spec.with_policy(policy))
-        return kept if widenings(before, weakening.after(narrowed, contest.live)) else narrowed
+        return kept if widenings(before, weakening.after(narrowed, claimed.live)) else narrowed
 
-    def _held_access(self, contest: Contest, live: Spec, *, has_login: bool) -> Access:
+    def _held_access(self, claimed: ClaimedHost, live: Spec, *, has_login: bool) -> Access:
         """Return the part of the requested access that is safe to apply to a held host."""
-        asked, options = self._access(contest), [claim.options for claim in contest.claims]
-        if any(claim.blocked for claim in contest.claims):
+        asked, options = self._access(claimed), [claim.options for claim in claimed.claims]
+        if any(claim.blocked for claim in claimed.claims):
             if has_login:
                 return NO_ACCESS
             # Any login closes a public host, whatever else is wrong.
@@ -332,48 +344,52 @@ class Merger:
             asked = Access(asked.roles, asked.users) if is_same or not has_login else NO_ACCESS
         return self.rules.known(asked)
 
-    def _sso_and_block(self, contest: Contest, access: Access) -> tuple[bool | None, bool | None]:
+    def _sso_and_block(
+        self, claimed: ClaimedHost, access: Access
+    ) -> tuple[bool | None, bool | None]:
         """Return whether any claim, blocked or not, asks for `sso` and for a block."""
         # The API server drops fields that the CRD does not have, so they would differ in every run.
         if not self.schema.protection:
             return None, None
-        options = [claim.options for claim in contest.claims]
+        options = [claim.options for claim in claimed.claims]
         # Both fields are always declared, also as false. Otherwise the operator writes and owns
         # them, and a later apply of true is a conflict.
         sso = (
             access_merge.has_sso(options)
             # The login of a shared policy is not pic's to remove.
-            or bool(contest.live and contest.live.policy.shared and contest.live.spec.http.sso)
+            or bool(claimed.live and claimed.live.policy.shared and claimed.live.spec.http.sso)
             # Of two whitelists without an address in common, neither opens the host.
             or (access.emails == () and not any(map(access_merge.names_lock, options)))
         )
         return sso, any(map(_BLOCKS, options))
 
-    def _obstacles(self, contest: Contest, head: Claim, name: str, access: Access) -> list[Problem]:
+    def _obstacles(
+        self, claimed: ClaimedHost, head: Claim, name: str, access: Access
+    ) -> list[Problem]:
         """Report and return why the target cannot take the host now."""
         checks = (
-            self._claimed_elsewhere(contest, head, name),
-            self._unverified_domain(contest, head),
-            None if access is NO_ACCESS else self.rules.unknown_member(access, contest.host),
+            self._claimed_elsewhere(claimed, head, name),
+            self._unverified_domain(claimed, head),
+            None if access is NO_ACCESS else self.rules.unknown_member(access, claimed.host),
             self._unsupported_apex(head),
         )
         problems = list(filter(None, checks))
         self.notices.add(head.ingress, *problems)
         return problems
 
-    def _claimed_elsewhere(self, contest: Contest, head: Claim, name: str) -> Problem | None:
+    def _claimed_elsewhere(self, claimed: ClaimedHost, head: Claim, name: str) -> Problem | None:
         """Return the conflict with a resource of another owner that has the host or the name."""
         # Pangolin knows each public host once, so two objects for it would overwrite each other.
-        host = contest.host
-        if contest.live is None and (reserved := self.rules.reserved(host)):
+        host = claimed.host
+        if claimed.live is None and (reserved := self.rules.reserved(host)):
             return reserved
-        if other := self.inventory.blocking(host, contest.live):
+        if other := self.inventory.blocking(host, claimed.live):
             kind, way_out = self.inventory.owner_kinds[other.key], self._adoption_advice(other.key)
             in_target = self.rules.taken(head.applicant, other, kind, way_out)
             return in_target or self._object_conflict(f"already exposes {host}", other.key, host)
         key = (head.ingress.home, name)
         named = self.inventory.owner_kinds.get(key, OwnerKind.OURS)
-        if named in _BLOCKING and not (contest.live and contest.live.key == key):
+        if named in _BLOCKING and not (claimed.live and claimed.live.key == key):
             return self._object_conflict(f"has the name that {host} needs", key, host)
         return None
 
@@ -400,13 +416,13 @@ class Merger:
             " Otherwise remove the host from that stack"
         )
 
-    def _unverified_domain(self, contest: Contest, head: Claim) -> Problem | None:
+    def _unverified_domain(self, claimed: ClaimedHost, head: Claim) -> Problem | None:
         """Return a problem if the host must wait because no verified domain covers it."""
         if head.organization is None:
             return None
-        is_live = contest.live is not None
+        is_live = claimed.live is not None
         placed = DomainPlacement(
-            contest.host, head.domain, head.organization, head.unverified, is_live
+            claimed.host, head.domain, head.organization, head.unverified, is_live
         )
         problem = self.rules.uncovered(placed)
         if problem and not is_live and self.rules.tries_uncovered:
@@ -426,32 +442,32 @@ class Merger:
         )
         return Problem(Reason.APEX_UNSUPPORTED, message, head.host)
 
-    def _deletions(self, contest: Contest) -> Iterator[Problem]:
+    def _deletions(self, claimed: ClaimedHost) -> Iterator[Problem]:
         """Report the sources that Kubernetes is deleting, and yield why their claims wait."""
-        for claim in contest.claims:
+        for claim in claimed.claims:
             ingress = claim.ingress
             if going := ingress.going:
-                effect, now = f"pic creates nothing new for {contest.host}", ""
-                if contest.live:
-                    kind = contest.claims[0].ingress.kind
-                    effect, now = f"{contest.host} stays until the {kind} is deleted", self.now
-                notice = deletions.source_notice(ingress, going, contest.host, effect, now)
+                effect, now = f"pic creates nothing new for {claimed.host}", ""
+                if claimed.live:
+                    kind = claimed.claims[0].ingress.kind
+                    effect, now = f"{claimed.host} stays until the {kind} is deleted", self.now
+                notice = deletions.source_notice(ingress, going, claimed.host, effect, now)
                 self.notices.put(notice)
-                if _must_wait(claim, contest.live):
+                if _must_wait(claim, claimed.live):
                     yield Problem(notice.reason, notice.message)
 
-    def _unsupported_protection(self, contest: Contest) -> Iterator[Problem]:
+    def _unsupported_protection(self, claimed: ClaimedHost) -> Iterator[Problem]:
         """Report and yield each protection that a claim asks for and the target cannot set."""
-        asking = list(abilities.unsupported(contest.claims, self.schema))
+        asking = list(target_limits.unsupported(claimed.claims, self.schema))
         if not self.schema.protection:
             message = (
                 f"{self._crd} has no sso and no blockAccess, so the host would be open to the"
                 " public. Upgrade the Pangolin operator, or remove the annotation"
             )
-            options = ((claim, claim.options) for claim in contest.claims)
+            options = ((claim, claim.options) for claim in claimed.claims)
             asking += [(claim, message) for claim, it in options if it.sso or it.block_access]
         for claim, message in asking:
-            problem = Problem(Reason.PROTECTION_UNSUPPORTED, message, contest.host)
+            problem = Problem(Reason.PROTECTION_UNSUPPORTED, message, claimed.host)
             self.notices.add(claim.ingress, problem)
             yield problem
 
@@ -491,16 +507,16 @@ class Merger:
         return routing
 
     def _spec(
-        self, contest: Contest, head: Claim, tunnel: TunnelRef, routing: Routes, access: Access
+        self, claimed: ClaimedHost, head: Claim, tunnel: TunnelRef, routing: Routes, access: Access
     ) -> Spec:
         """Return the spec of a host whose tunnel and backends are resolved."""
         # A new resource is named after its host, which is stable and unique.
-        live_name = contest.live.kept_name if contest.live else None
-        http, targets = self._http(contest, head, access), self._targets(head, routing)
+        live_name = claimed.live.kept_name if claimed.live else None
+        http, targets = self._http(claimed, head, access), self._targets(head, routing)
         if len(tunnel.sites) > 1 and not access.private and self.rules.checks_health(tunnel):
             targets = tuple(replace(it, health=it.health or _OF_SEVERAL_SITES) for it in targets)
         access, targets = access_merge.with_checks(
-            access, targets, self._previous_access(contest, access)
+            access, targets, self._previous_access(claimed, access)
         )
         return Spec(
             enabled=True,
@@ -513,26 +529,26 @@ class Merger:
             access=access,
         )
 
-    def _previous_access(self, contest: Contest, asked: Access) -> Access:
+    def _previous_access(self, claimed: ClaimedHost, asked: Access) -> Access:
         """Return the access settings that pic has written to this host's resource so far."""
-        before, live = self.inventory.remembered_access(contest.host), contest.live
+        before, live = self.inventory.remembered_access(claimed.host), claimed.live
         is_private = live.spec.access.private if live else before.private
         if bool(is_private) != bool(asked.private):
             # A change of visibility replaces the resource, so no earlier setting has to be undone.
             return Access(private=is_private)
         return before
 
-    def _access(self, contest: Contest) -> Access:
+    def _access(self, claimed: ClaimedHost) -> Access:
         """Return the access that the claims ask for together, with the target's user names."""
-        access = access_merge.merged(contest.claims)
+        access = access_merge.merged(claimed.claims)
         return self.rules.canonical(access_merge.without_unshared(access))
 
-    def _http(self, contest: Contest, head: Claim, access: Access) -> HttpConfig:
+    def _http(self, claimed: ClaimedHost, head: Claim, access: Access) -> HttpConfig:
         """Return the domain, subdomain, `sso` and block of a host."""
         organization = head.organization
         # The API server drops a field that the CRD does not have.
         known = organization.domain_ids if organization and self.schema.domain_id else {}
-        sso, block = self._sso_and_block(contest, access)
+        sso, block = self._sso_and_block(claimed, access)
         return HttpConfig(head.domain, head.subdomain, sso, block, known.get(head.domain))
 
     def _targets(self, head: Claim, routing: Routes) -> tuple[Backend, ...]:

@@ -25,7 +25,7 @@ def flaws(claims: Sequence[Claim]) -> Iterator[tuple[Claim, Problem]]:
         yield from ((claim, problem) for claim in asking)
 
 
-def beyond(access: Access, targets: Sequence[Backend]) -> Problem | None:
+def unsupported_backends(access: Access, targets: Sequence[Backend]) -> Problem | None:
     """Return why a private host cannot have these backends or headers; None if it can."""
     target = targets[0]
     if len(targets) > 1 or target.path is not None:

@@ -1,6 +1,6 @@
 """Turns the claims into the desired state, which is the second step of planning hosts.
 
-`contests` decides who gets each host. `merge` combines the winning claims into one resource. What
+`precedence` decides who gets each host. `merge` combines the winning claims into one resource. What
 differs between targets, both ask `rules`.
 """
 
@@ -11,9 +11,9 @@ from pic.model import names
 from pic.model.notices import Reason, Stop
 from pic.planning.desired import Desired, Refusal, by_source
 from pic.planning.hosts.claiming import optional_planners
-from pic.planning.hosts.claims import Claims, Contest
-from pic.planning.hosts.contests import settle
+from pic.planning.hosts.claims import ClaimedHost, Claims
 from pic.planning.hosts.merge import MergedHost, Merger
+from pic.planning.hosts.precedence import settle
 from pic.planning.hosts.routes import Resolver, Services
 from pic.planning.hosts.rules import HostRules
 from pic.planning.notice_log import NoticeLog
@@ -52,7 +52,7 @@ def desired(
         Refusal(claim.ingress, claim.host, it.obstacles[0])
         for it in hosts
         if it.obstacles
-        for claim in it.contest.claims
+        for claim in it.claimed.claims
     )
     refusals = by_source((*state.refused_hosts, *stopped))
     return replace(
@@ -81,9 +81,11 @@ def _hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterator[Mer
         for it in claims.refused
         if it.problem.reason is Reason.ROUTE_NOT_ATTACHED
     }
-    contests = list(settle(claims.of_hosts, merger.inventory, request.memory, notices, detached))
-    yield from (MergedHost(it) for it in contests if not it.claims)
-    won: Iterable[Contest] = (it for it in contests if it.claims)
+    claimed_hosts = list(
+        settle(claims.of_hosts, merger.inventory, request.memory, notices, detached)
+    )
+    yield from (MergedHost(it) for it in claimed_hosts if not it.claims)
+    won: Iterable[ClaimedHost] = (it for it in claimed_hosts if it.claims)
     for planner in optional_planners(request.settings):
         won = planner.whole_hosts(won, claims.of_hosts, request.snapshot, notices)
     if request.settings.has_proxies:
@@ -105,42 +107,43 @@ def _ports(claims: Claims, request: PlanRequest, merger: Merger) -> Iterable[Mer
 
 def _collected(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
     """Return the results of all hosts as one desired state."""
-    contests = [it.contest for it in hosts]
-    stopped = {it.contest.host: it.obstacles for it in hosts if it.obstacles}
-    conflicts = {it.host for it in contests if it.refused or it.has_guests}
+    claimed_hosts = [it.claimed for it in hosts]
+    stopped = {it.claimed.host: it.obstacles for it in hosts if it.obstacles}
+    conflicts = {it.host for it in claimed_hosts if it.refused or it.has_guests}
     unread = []
     for it in hosts:
         for problem in it.obstacles:
             if problem.reason is Reason.HOST_CONFLICT:
-                conflicts.add(it.contest.host)
+                conflicts.add(it.claimed.host)
             if problem.unread:
-                source = it.contest.claims[0].ingress.about
+                source = it.claimed.claims[0].ingress.about
                 unread.append((source, problem.host, problem.message, problem.unread))
-    refused_gateways = {it.host: it.refused_gateways for it in contests if it.refused_gateways}
+    refused_gateways = {it.host: it.refused_gateways for it in claimed_hosts if it.refused_gateways}
     return Desired(
         resources=tuple(
             sorted((it.resource for it in hosts if it.resource), key=lambda it: it.host)
         ),
         ignored=claims.ignored,
-        refused_hosts=claims.refused + tuple(refusal for it in contests for refusal in it.refused),
+        refused_hosts=claims.refused
+        + tuple(refusal for it in claimed_hosts for refusal in it.refused),
         obstacles={host: Stop(it[0].reason, it[0].message) for host, it in stopped.items()},
         conflicts=frozenset(conflicts),
         unread_lists=tuple(why for *_, why in sorted(unread)),
-        approved_moves={it.host: it.handover for it in contests if it.handover},
-        moved_from={it.host: it.moved_from for it in contests if it.moved_from},
-        approved_owners={it.host: dict(it.joins) for it in contests if it.joins},
-        rerouted=frozenset(it.host for it in contests if it.is_rerouted),
+        approved_moves={it.host: it.handover for it in claimed_hosts if it.handover},
+        moved_from={it.host: it.moved_from for it in claimed_hosts if it.moved_from},
+        approved_owners={it.host: dict(it.joins) for it in claimed_hosts if it.joins},
+        rerouted=frozenset(it.host for it in claimed_hosts if it.is_rerouted),
         gateways={
             (namespace, host): gateways - refused_gateways.get(host, set())
             for (namespace, host), gateways in claims.gateways.items()
         },
         behind_proxy={
-            it.contest.host: [claim.ingress.about for claim in it.contest.claims]
+            it.claimed.host: [claim.ingress.about for claim in it.claimed.claims]
             for it in hosts
             if it.is_behind_proxy
         },
         closed_ports=claims.closed_ports,
         requested_access={
-            it.contest.live.key: it.requested for it in hosts if it.contest.live and it.requested
+            it.claimed.live.key: it.requested for it in hosts if it.claimed.live and it.requested
         },
     )

@@ -6,7 +6,7 @@ The guard judges a host that the other stack has given up: `Memory.entry` return
 from pic.model.notices import Reason
 from pic.model.register import HostEntry
 from pic.model.widening import BLOCK, LOGIN, widenings
-from pic.planning.hosts.claims import Contest
+from pic.planning.hosts.claims import ClaimedHost
 from pic.planning.hosts.protections import shown
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import conflicts
@@ -18,24 +18,24 @@ from pic.planning.problems import Problem
 
 
 def remaining(
-    contest: Contest,
+    claimed: ClaimedHost,
     inventory: Inventory,
     memory: Memory,
     notices: NoticeLog,
     *,
     is_live: bool,
-) -> Contest:
+) -> ClaimedHost:
     """Return a host with only the claims that other stacks leave to this stack."""
-    host, claims = contest.host, contest.claims
+    host, claims = claimed.host, claimed.claims
     others, own = memory.other_entries(host), memory.stored.hosts.get(host)
     if not others:
-        return contest
+        return claimed
     if is_live:
-        return _after_double_creation(contest, own, inventory, memory, notices) if own else contest
+        return _after_double_creation(claimed, own, inventory, memory, notices) if own else claimed
     holder = conflicts.holder(others)
     # Merging reports a resource that is in the way, and names it.
     if holder is None or inventory.of_other_stacks(host):
-        return contest
+        return claimed
     # The namespace of the host may have come to this stack, and left no resource behind.
     entries = [holder.entry] if memory.other_stacks and memory.other_stacks.lists(holder) else []
     if own and conflicts.was_first(own, holder, memory):
@@ -48,7 +48,7 @@ def remaining(
     message = (
         f"stack {holder.stack} owns {host}. Remove the host from that stack, or use another host"
     )
-    return contest.refusing([it for it in claims if it.ingress.home not in allowed], message)
+    return claimed.refusing([it for it in claims if it.ingress.home not in allowed], message)
 
 
 def conflict_over(host: str, inventory: Inventory, memory: Memory) -> Conflict[HostEntry] | None:
@@ -69,25 +69,25 @@ def conflict_over(host: str, inventory: Inventory, memory: Memory) -> Conflict[H
 
 
 def _after_double_creation(
-    contest: Contest,
+    claimed: ClaimedHost,
     own: HostEntry,
     inventory: Inventory,
     memory: Memory,
     notices: NoticeLog,
-) -> Contest:
+) -> ClaimedHost:
     """Return a host that two stacks created at once, without claims if this stack has lost."""
     host = own.host
     conflict = conflict_over(host, inventory, memory)
     conflict = conflict or conflicts.recent(own, memory.other_entries(host), memory)
     if conflict is None:
-        return contest
+        return claimed
     if conflict.is_lost:
-        return contest.refusing(contest.claims, _created_twice(conflict))
+        return claimed.refusing(claimed.claims, _created_twice(conflict))
     problem = Problem(Reason.CREATED_TWICE, _created_twice(conflict), host)
-    for claim in contest.claims:
+    for claim in claimed.claims:
         if claim.ingress.home == own.namespace:
             notices.add(claim.ingress, problem)
-    return contest
+    return claimed
 
 
 def _created_twice(conflict: Conflict[HostEntry]) -> str:

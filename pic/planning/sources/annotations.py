@@ -185,7 +185,7 @@ def read(
     return _Reader(ours, alikes).options(namespace, inherited) if ours or alikes else NO_OPTIONS
 
 
-def is_guard(key: str, value: str | None) -> bool:
+def asks_for_protection(key: str, value: str | None) -> bool:
     """Say whether an annotation is, or looks like, one of pic's that asks for protection."""
     name = LOOK_ALIKES.labelled(key)
     if name is None:
@@ -200,7 +200,7 @@ def is_unknown(key: str) -> bool:
     return name != key and name not in NAMES and key not in peers.KEYS
 
 
-def is_almost_guard(key: str, value: str | None) -> bool:
+def resembles_protection(key: str, value: str | None) -> bool:
     """Say whether a key is about two typos away from a protection, and its value is not false.
 
     That is too vague to apply the protection, but clear enough not to publish without it.
@@ -230,7 +230,7 @@ def with_misplaced(
     )
 
 
-def slips(ingress: Ingress) -> Iterator[Problem]:
+def yaml_problems(ingress: Ingress) -> Iterator[Problem]:
     """Yield the YAML mistakes in a source's annotations: unquoted values and repeated keys."""
     if not_text := ingress.slips.not_text:
         keys = ", ".join(key[:MOST_SHOWN] for key in not_text[:MOST_KEYS])
@@ -310,7 +310,7 @@ class _Reader:
             if near:
                 hint = f"did you mean {PREFIX}{near[0]}?"
             message = f"{PREFIX}{name} is not a known annotation; {hint}"
-            if is_almost_guard(f"{PREFIX}{name}", self.values.get(name)):
+            if resembles_protection(f"{PREFIX}{name}", self.values.get(name)):
                 problem = Problem(Reason.UNKNOWN_ANNOTATION, f"{message} Until then {HOLDS}")
                 self.unreadable[name] = problem
             else:
@@ -471,7 +471,7 @@ def _is_not_false(alike: LookAlike) -> bool:
 
 def _holds_hosts(alike: LookAlike) -> bool:
     """Say whether a misspelt annotation may keep visitors out, so that its hosts must wait."""
-    # Another tool may own a name without a prefix. `hosts.unplaced` makes only new hosts wait.
+    # Another tool may own a name without a prefix, so only new hosts wait (`unclear_protection`).
     if alike.key == alike.name:
         return False
     # To take it for `enabled: "false"` would delete a live host.
@@ -494,7 +494,9 @@ def _alike_message(alike: LookAlike) -> str:
         return f"{message} Until then {HOLDS}"
     waits = f"{message} Until then a new host waits, and for an existing one"
     if alike.name not in PROTECTING or not _is_not_false(alike):
-        is_ignored = key == alike.name and key in RESTRICTING and is_guard(right, alike.value)
+        is_ignored = (
+            key == alike.name and key in RESTRICTING and asks_for_protection(right, alike.value)
+        )
         return f"{waits} it has no effect" if is_ignored else message
     effect = "a login is required" if alike.name == "sso" else "all access is blocked"
     if key == alike.name:

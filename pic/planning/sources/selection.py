@@ -187,7 +187,7 @@ def select(
             notices.add(ingress, Problem(reason, WHY_IGNORED[reason]))
             continue
         stale = _stale_address(ingress, name, settings)
-        notices.add(ingress, *options.problems, *annotations.slips(ingress), *stale)
+        notices.add(ingress, *options.problems, *annotations.yaml_problems(ingress), *stale)
         tunnel, origin = _class_tunnel(name, settings)
         selected = Selected(ingress, options, tunnel, name, origin)
         notices.keep(ingress.key, selected)

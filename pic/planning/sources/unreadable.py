@@ -24,7 +24,7 @@ from pic.settings.parse import ForeignProtection, Settings
 _NO_POLICIES = frozenset({GATEWAY, GATEWAY_CLASS, LISTENER_SET})
 
 
-def set_apart(snapshot: Snapshot, settings: Settings) -> Snapshot:
+def with_sources_only(snapshot: Snapshot, settings: Settings) -> Snapshot:
     """Return a snapshot in which objects that were read only to check a proxy are no sources."""
 
     def is_apart(kind: str, namespace: str) -> bool:

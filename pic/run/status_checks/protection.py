@@ -22,7 +22,7 @@ from pic.model.policy import (
 )
 from pic.model.problems import HostProblem, Link, ReadyState, not_in_force, remark, unverified
 from pic.model.widening import widenings
-from pic.planning.hosts.abilities import advice_on_skipping
+from pic.planning.hosts.target_limits import advice_on_skipping
 from pic.run.status_checks.host import HostUnderCheck
 
 _MOST_NAMED = 3

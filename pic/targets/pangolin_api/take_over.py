@@ -46,7 +46,7 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         desired = desired_hosts(request, answers, NoticeLog())
         return (it for it in desired.resources if it.host in rows)
 
-    # Only planning knows who gets a host: classes, policies and contests decide.
+    # Only planning knows who gets a host: classes, policies and precedence decide.
     offers = {it.host: _offer(published, rows[it.host], it) for it in planned()}
     taken = {
         offers[it.host].pangolin_id: offers[it.host]

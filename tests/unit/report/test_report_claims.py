@@ -8,7 +8,7 @@ from pic.model.access import Access, rule
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import HttpConfig, Plan, Resource, Spec
 from pic.planning.changes import Changes
-from pic.planning.hosts.contests import MoveOffer
+from pic.planning.hosts.precedence import MoveOffer
 from pic.report.layout import wrapping
 from pic.report.plans import markdown, offers, review, summary, text
 from tests.support.wording import says

@@ -8,7 +8,7 @@ from pic.model import names
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref, Stop
 from pic.model.plan import Snapshot
-from pic.planning.hosts.claims import Claim, ClaimReader, Contest
+from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader
 from pic.planning.hosts.controllers.services import ControllerServices
 from pic.planning.hosts.proxies import proxy_service
 from pic.planning.hosts.proxies.middlewares import Middlewares
@@ -89,7 +89,10 @@ class _ControllerIngresses:
             problem = obstacle or proxied.blocked.get(host)
             blocked = {host: replace(problem, host=host)} if problem else {}
             self._notices.add(
-                ingress, *proxied.options.problems, *annotations.slips(ingress), *blocked.values()
+                ingress,
+                *proxied.options.problems,
+                *annotations.yaml_problems(ingress),
+                *blocked.values(),
             )
             yield replace(proxied, blocked=blocked)
 
@@ -147,35 +150,38 @@ class _ControllerIngresses:
 
 
 def whole_hosts(
-    contests: Iterable[Contest], _claims: Sequence[Claim], _snapshot: Snapshot, notices: NoticeLog
-) -> Iterator[Contest]:
-    """Yield the contests, and block a host unless all or none of its claims use one controller.
+    claimed_hosts: Iterable[ClaimedHost],
+    _claims: Sequence[Claim],
+    _snapshot: Snapshot,
+    notices: NoticeLog,
+) -> Iterator[ClaimedHost]:
+    """Yield the hosts, and block a host unless all or none of its claims use one controller.
 
     Otherwise the other sources could set the annotations of `proxy_service.RESERVED` for the host.
     """
-    for contest in contests:
-        by_controller = {it.ingress.controller: it.ingress for it in contest.claims}
+    for claimed in claimed_hosts:
+        by_controller = {it.ingress.controller: it.ingress for it in claimed.claims}
         if len(by_controller) == 1:
-            yield _all_or_none(contest, notices)
+            yield _all_or_none(claimed, notices)
             continue
         first, second, *_ = by_controller.values()
         message = (
-            f"{first.about.title} and {second.about.title} lead to {contest.host} in different"
+            f"{first.about.title} and {second.about.title} lead to {claimed.host} in different"
             " ways, but an ingress controller serves a whole host. Remove the host from one of them"
         )
-        yield contest.blocked_by(Problem(Reason.SOURCES_DIFFER, message), notices)
+        yield claimed.blocked_by(Problem(Reason.SOURCES_DIFFER, message), notices)
 
 
-def _all_or_none(contest: Contest, notices: NoticeLog) -> Contest:
+def _all_or_none(claimed: ClaimedHost, notices: NoticeLog) -> ClaimedHost:
     """Block all claims with one, because the controller would serve its paths all the same."""
-    for claim in contest.claims:
+    for claim in claimed.claims:
         if claim.ingress.controller and claim.blocked:
             message = (
-                f"the ingress controller also serves {claim.ingress.about.title} at {contest.host},"
+                f"the ingress controller also serves {claim.ingress.about.title} at {claimed.host},"
                 " and pic cannot expose that one as it is. Follow its warning"
             )
-            return contest.blocked_by(Problem(claim.blocked.reason, message), notices)
-    return contest
+            return claimed.blocked_by(Problem(claim.blocked.reason, message), notices)
+    return claimed
 
 
 def _needs_policy() -> Problem:

@@ -20,7 +20,7 @@ from pic.model.plan import LiveResource, Snapshot
 from pic.model.proxies import FilterKind
 from pic.planning.desired import Refusal
 from pic.planning.hosts import access_merge
-from pic.planning.hosts.claims import Claim, ClaimReader, Contest
+from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader
 from pic.planning.hosts.gateway import direct
 from pic.planning.hosts.gateway.attachment import (
     AttachedListener,
@@ -235,7 +235,7 @@ class RouteClaims:
     def _claim(self, selected: Selected) -> Iterator[Claim]:
         source = selected.ingress
         self._notices.keep(selected.ingress.key, selected)
-        problems = (*selected.options.problems, *annotations.slips(source))
+        problems = (*selected.options.problems, *annotations.yaml_problems(source))
         self._notices.add(source, *problems, *selected.blocked.values())
         for claim in self._reader.of(selected):
             self._reader.gateways[source.home, claim.host].add(selected.class_name)
@@ -447,12 +447,15 @@ def claims_of(
 
 
 def whole_hosts(
-    contests: Iterable[Contest], claims: Sequence[Claim], snapshot: Snapshot, notices: NoticeLog
-) -> Iterator[Contest]:
-    """Yield the contests, with all claims blocked where one rule of the host would be lost.
+    claimed_hosts: Iterable[ClaimedHost],
+    claims: Sequence[Claim],
+    snapshot: Snapshot,
+    notices: NoticeLog,
+) -> Iterator[ClaimedHost]:
+    """Yield the hosts, with all claims blocked where one rule of the host would be lost.
 
     Args:
-        contests: Who gets each host.
+        claimed_hosts: Who gets each host.
         claims: All claims, also those that lose.
         snapshot: Has the ReferenceGrants.
         notices: Gets why a source waits for another one.
@@ -461,11 +464,11 @@ def whole_hosts(
     for claim in claims:
         if claim.ingress.route and claim.blocked:
             blocked[claim.host].append(claim)
-    for contest in contests:
-        home = contest.claims[0].ingress.home
-        vetoes = [it for it in blocked.get(contest.host, ()) if _counts(it, home, snapshot)]
-        problem = _veto(vetoes) if vetoes else _differing_headers(contest)
-        yield contest.blocked_by(problem, notices) if problem else contest
+    for claimed in claimed_hosts:
+        home = claimed.claims[0].ingress.home
+        vetoes = [it for it in blocked.get(claimed.host, ()) if _counts(it, home, snapshot)]
+        problem = _veto(vetoes) if vetoes else _differing_headers(claimed)
+        yield claimed.blocked_by(problem, notices) if problem else claimed
 
 
 def _counts(claim: Claim, home: str, snapshot: Snapshot) -> bool:
@@ -491,13 +494,13 @@ def _veto(claims: Sequence[Claim]) -> Problem:
     )
 
 
-def _differing_headers(contest: Contest) -> Problem | None:
+def _differing_headers(claimed: ClaimedHost) -> Problem | None:
     """Return a problem if rules set different headers: Pangolin sets them for a whole host."""
-    routes = (it.ingress.route for it in contest.claims if not it.ingress.gateway)
+    routes = (it.ingress.route for it in claimed.claims if not it.ingress.gateway)
     filtered = (rule for it in routes if it for rule in it.rules if rule.filters)
     if all(rule.for_host == NO_ACCESS for rule in filtered):
         return None
-    places = {headers: place for claim in contest.claims for headers, place in _headers(claim)}
+    places = {headers: place for claim in claimed.claims for headers, place in _headers(claim)}
     if len(places) == 1:
         return None
     first, second, *_ = places.values()

@@ -16,7 +16,7 @@ from pic.model.notices import Reason, digest_of
 from pic.model.policy import declared
 from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge, protections
-from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory
 from pic.planning.problems import Problem
@@ -24,65 +24,65 @@ from pic.planning.sources.annotations import IngressOptions
 
 
 def settled(
-    contest: Contest,
+    claimed: ClaimedHost,
     entry: HostEntry | None,
     memory: Memory,
     detached: Collection[Key],
     notices: NoticeLog,
-) -> Contest:
-    """Return a contest with its tenants, whose claims come first, and warn the guests."""
-    contest = _at_one_proxy(contest, entry.owners if entry else ())
-    asking = _asking(contest)
+) -> ClaimedHost:
+    """Return a host with its tenants, whose claims come first, and warn the guests."""
+    claimed = _at_one_proxy(claimed, entry.owners if entry else ())
+    asking = _asking(claimed)
     tenants = asking
     if entry and entry.passes_to(asking):
         # The guard judges the move. Nothing of the old owners may be kept for the new ones.
-        contest = replace(contest, live=None)
+        claimed = replace(claimed, live=None)
     elif entry and entry.owners:
         guests, joins = asking.difference(entry.owners), {}
-        tenants = set(_remaining(contest, entry, memory, detached))
+        tenants = set(_remaining(claimed, entry, memory, detached))
         if memory.limits.moves == math.inf:
             tenants |= guests
         else:
-            joins = _approved_joins(contest, guests, entry, memory, notices)
+            joins = _approved_joins(claimed, guests, entry, memory, notices)
             tenants.update(joins)
-        contest = replace(
-            contest,
+        claimed = replace(
+            claimed,
             joins=tuple(joins.items()),
             has_guests=not guests <= tenants,
-            is_rerouted=contest.claims[0].ingress.home != entry.namespace,
+            is_rerouted=claimed.claims[0].ingress.home != entry.namespace,
         )
-    if not any(it.ingress.gateway for it in contest.claims):
-        return contest
+    if not any(it.ingress.gateway for it in claimed.claims):
+        return claimed
     # The first claim decides the tunnel. The sort is stable, so that is the oldest of an owner.
-    claims = sorted(contest.claims, key=lambda it: it.ingress.namespace not in tenants)
-    return replace(contest, claims=tuple(claims), tenants=tuple(sorted(tenants)))
+    claims = sorted(claimed.claims, key=lambda it: it.ingress.namespace not in tenants)
+    return replace(claimed, claims=tuple(claims), tenants=tuple(sorted(tenants)))
 
 
-def closed_by_owners(contest: Contest, claims: Sequence[Claim]) -> Contest:
+def closed_by_owners(claimed: ClaimedHost, claims: Sequence[Claim]) -> ClaimedHost:
     """Add the block and the first login of the owners' claims that lead another way.
 
     Those have lost, since the host has one object. But they are as much the owners' word.
     """
-    head, *others = contest.claims
-    owners = contest.tenants or (head.ingress.namespace,)
+    head, *others = claimed.claims
+    owners = claimed.tenants or (head.ingress.namespace,)
     lost = [
         it.options for it in claims if it.is_of(owners) and it.ingress.home != head.ingress.home
     ]
     options = head.options
     if any(it.block_access for it in lost):
         options = replace(options, block_access=True)
-    if any(map(_has_login, lost)) and not any(_has_login(it.options) for it in contest.claims):
+    if any(map(_has_login, lost)) and not any(_has_login(it.options) for it in claimed.claims):
         options = replace(options, sso=True)
-    return replace(contest, claims=(replace(head, options=options), *others))
+    return replace(claimed, claims=(replace(head, options=options), *others))
 
 
 def _has_login(options: IngressOptions) -> bool:
-    return options.sso or options.unclear or access_merge.has_other(options)
+    return options.sso or options.unclear or access_merge.has_other_login(options)
 
 
-def _at_one_proxy(contest: Contest, owners: Collection[str]) -> Contest:
+def _at_one_proxy(claimed: ClaimedHost, owners: Collection[str]) -> ClaimedHost:
     """Refuse the namespaces whose routes no visitor reaches, since they have another proxy."""
-    claims, host = contest.claims, contest.host
+    claims, host = claimed.claims, claimed.host
     head = min(claims, key=lambda it: (not it.is_of(owners), it.by_wildcard))
     gateway, services = head.ingress.owner, _services(head)
     sharing = set(owners)
@@ -92,7 +92,7 @@ def _at_one_proxy(contest: Contest, owners: Collection[str]) -> Contest:
     message = f"{host} belongs to {head.ingress.about.title}, and leads to {gateway.about.title}"
     losers = [it for it in claims if it.ingress.namespace not in sharing]
     gateways = frozenset(str(it.ingress.owner.about) for it in losers)
-    return replace(contest.refusing(losers, message), refused_gateways=gateways)
+    return replace(claimed.refusing(losers, message), refused_gateways=gateways)
 
 
 def _services(claim: Claim) -> set[tuple[str, str]]:
@@ -100,33 +100,37 @@ def _services(claim: Claim) -> set[tuple[str, str]]:
     return {(it.namespace, it.service) for it in backends if isinstance(it, ServiceBackend)}
 
 
-def _asking(contest: Contest) -> set[str]:
+def _asking(claimed: ClaimedHost) -> set[str]:
     """Return the namespaces for which pic would publish the host."""
-    claims = [it for it in contest.claims if not it.by_wildcard]
-    if contest.live is None:
+    claims = [it for it in claimed.claims if not it.by_wildcard]
+    if claimed.live is None:
         claims = [it for it in claims if it.ingress.going is None]
-    return {it.ingress.namespace for it in claims or contest.claims}
+    return {it.ingress.namespace for it in claims or claimed.claims}
 
 
 def _remaining(
-    contest: Contest, entry: HostEntry, memory: Memory, detached: Collection[Key]
+    claimed: ClaimedHost, entry: HostEntry, memory: Memory, detached: Collection[Key]
 ) -> Iterator[str]:
     """Yield the owners that are not known to have given the host up."""
-    claiming = {it.ingress.namespace for it in contest.claims}
+    claiming = {it.ingress.namespace for it in claimed.claims}
     read = memory.limits.settings.namespaces
     for owner in entry.owners:
         is_unread = bool(read) and owner not in read
-        if owner in claiming or is_unread or (owner, contest.host) in detached:
+        if owner in claiming or is_unread or (owner, claimed.host) in detached:
             yield owner
 
 
 def _approved_joins(
-    contest: Contest, guests: Collection[str], entry: HostEntry, memory: Memory, notices: NoticeLog
+    claimed: ClaimedHost,
+    guests: Collection[str],
+    entry: HostEntry,
+    memory: Memory,
+    notices: NoticeLog,
 ) -> dict[str, str]:
     """Return the digest of each guest that becomes an owner. The others get a warning with it."""
-    host, joins = contest.host, {}
+    host, joins = claimed.host, {}
     for guest in sorted(guests):
-        claims = [it for it in contest.claims if it.ingress.namespace == guest]
+        claims = [it for it in claimed.claims if it.ingress.namespace == guest]
         digest = _digest(claims, entry, memory)
         if digest in memory.limits.settings.acknowledge.split(","):
             joins[guest] = digest

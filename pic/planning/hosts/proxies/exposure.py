@@ -32,12 +32,12 @@ class ProxyExposure:
 
     def checked(self, merged: MergedHost) -> MergedHost:
         """Name what else a host serves, and return the host as far as it may be exposed."""
-        contest, resource = merged.contest, merged.resource
+        claimed, resource = merged.claimed, merged.resource
         if resource is None or not (virtual_host := self._virtual_hosts.at(resource)):
             return merged
         merged = replace(merged, is_behind_proxy=True)
-        live, policy = contest.live, weakening.after(resource, contest.live)
-        sources = [it.ingress.about for it in contest.claims]
+        live, policy = claimed.live, weakening.after(resource, claimed.live)
+        sources = [it.ingress.about for it in claimed.claims]
         is_new = not (live and self._virtual_hosts.at(live))
         self._log.put(*_of_routes(virtual_host, sources, is_new=is_new))
         if lists := virtual_host.bypassed(policy):

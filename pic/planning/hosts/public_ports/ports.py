@@ -1,6 +1,6 @@
 """Plans the public TCP and UDP ports that Services ask for.
 
-A port is a host with the name `tcp:15432`, so contests, register and guard serve it as any other.
+A port is a host with the name `tcp:15432`, so precedence, register and guard serve it as any other.
 It has no login. So only `pic:portPolicy` opens one, and no Service that asks for protection gets
 one. It has no paths either, so two Services cannot share it.
 """
@@ -18,9 +18,9 @@ from pic.model.notices import MOST_HOSTS, Reason, Ref
 from pic.model.plan import HttpConfig, Resource, Snapshot
 from pic.model.ports import HostOrPort
 from pic.planning.desired import Refusal
-from pic.planning.hosts.claims import Claim, ClaimReader, Contest
-from pic.planning.hosts.contests import settle
+from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader
 from pic.planning.hosts.merge import MergedHost, Merger
+from pic.planning.hosts.precedence import settle
 from pic.planning.hosts.public_ports import port_lists
 from pic.planning.hosts.public_ports.port_lists import PortEntry
 from pic.planning.hosts.routes import BackendError, Route, Routes
@@ -82,7 +82,7 @@ class PortClaims:
             return
         entries = port_lists.read(service.annotations)
         broken = filter(None, (entry.problem for entry in entries))
-        self.notices.add(service, *options.problems, *annotations.slips(service), *broken)
+        self.notices.add(service, *options.problems, *annotations.yaml_problems(service), *broken)
         yield from (self._claim(selected, entry) for entry in entries if entry.host)
         yield from self._perhaps_meant(service, [it for it in entries if not it.host])
 
@@ -165,24 +165,24 @@ class PortMerger(Merger):
 
     def ports(self, claims: Sequence[Claim], memory: Memory) -> Iterator[MergedHost]:
         """Yield what becomes of each claimed port."""
-        for contest in settle(claims, self.inventory, memory, self.notices):
-            merged = self.merged(self._alone(contest)) if contest.claims else MergedHost(contest)
+        for claimed in settle(claims, self.inventory, memory, self.notices):
+            merged = self.merged(self._alone(claimed)) if claimed.claims else MergedHost(claimed)
             yield replace(merged, resource=merged.resource and _bare(merged.resource))
 
-    def _alone(self, contest: Contest) -> Contest:
+    def _alone(self, claimed: ClaimedHost) -> ClaimedHost:
         """Leave a port with the Service that has it, or else give it to the oldest."""
-        having = {owner.about for owner in contest.live.sources} if contest.live else set()
+        having = {owner.about for owner in claimed.live.sources} if claimed.live else set()
         winner = min(
-            contest.claims,
+            claimed.claims,
             key=lambda it: (it.ingress.going is not None, it.ingress.about not in having),
         )
-        about, host = winner.ingress.about, contest.host
+        about, host = winner.ingress.about, claimed.host
         why = "already owns the port" if about in having else f"is {winner.ingress.precedence}"
         message = f"{host} belongs to {about.title}, which {why}. Use another public port"
-        losers = [claim for claim in contest.claims if claim is not winner]
+        losers = [claim for claim in claimed.claims if claim is not winner]
         for claim in losers:
             self.notices.add(claim.ingress, Problem(Reason.HOST_CONFLICT, message, host))
-        return contest.refusing(losers, message)
+        return claimed.refusing(losers, message)
 
     def _routes(self, host: str, claims: Sequence[Claim]) -> Routes:
         service, backend = claims[0].ingress, claims[0].paths[0].backend
@@ -236,11 +236,16 @@ def _protected(service: Ingress) -> Problem | None:
     keys = [
         key[: annotations.MOST_SHOWN]
         for key, value in sorted({**service.labels, **service.annotations}.items())
-        if annotations.is_guard(key, value) and annotations.LOOK_ALIKES.labelled(key) != "enabled"
+        if annotations.asks_for_protection(key, value)
+        and annotations.LOOK_ALIKES.labelled(key) != "enabled"
     ]
     # Without the prefix, only sso and block-access count as misspelt.
     bare = sorted(annotations.PROTECTING & service.annotations.keys())
-    keys += (it for it in bare if annotations.is_guard(f"{PREFIX}{it}", service.annotations[it]))
+    keys += (
+        it
+        for it in bare
+        if annotations.asks_for_protection(f"{PREFIX}{it}", service.annotations[it])
+    )
     if not keys:
         return None
     message = (

@@ -6,8 +6,8 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.operators import Tunnel
 from pic.model.plan import Snapshot, Spec, TunnelRef, Unreadable
 from pic.planning.decision_log import DecisionLog
-from pic.planning.hosts.claims import Claim, ClaimReader, Contest
-from pic.planning.hosts.contests import settle
+from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader
+from pic.planning.hosts.precedence import settle
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Ownership
@@ -28,7 +28,7 @@ def claim(host: str, namespace: str, name: str, created: str = "") -> Claim:
     return Claim(host, Ingress(namespace, name, f"uid-{name}", created))
 
 
-def test_contests_are_sorted_by_host_with_the_oldest_claim_first() -> None:
+def test_hosts_are_sorted_by_host_with_the_oldest_claim_first() -> None:
     young, old = (
         claim("b.example", "prod", "young", "2025"),
         claim("b.example", "prod", "old", "2024"),
@@ -36,11 +36,11 @@ def test_contests_are_sorted_by_host_with_the_oldest_claim_first() -> None:
     other = claim("a.example", "prod", "other")
     notices = DecisionLog()
 
-    contests = list(settle([young, other, old], EMPTY, MEMORY, notices))
+    claimed_hosts = list(settle([young, other, old], EMPTY, MEMORY, notices))
 
-    assert contests == [
-        Contest("a.example", (other,), None),
-        Contest("b.example", (old, young), None),
+    assert claimed_hosts == [
+        ClaimedHost("a.example", (other,), None),
+        ClaimedHost("b.example", (old, young), None),
     ]
     assert notices.sorted() == ()
 
@@ -49,10 +49,10 @@ def test_the_loser_of_a_contest_gets_a_warning() -> None:
     lost, won = claim("a.example", "prod", "web", "2025"), claim("a.example", "test", "web", "2024")
     notices = DecisionLog()
 
-    contests = list(settle([lost, won], EMPTY, MEMORY, notices))
+    claimed_hosts = list(settle([lost, won], EMPTY, MEMORY, notices))
 
-    assert [it.claims for it in contests] == [(won,)]
-    assert [it.ingress for it in contests[0].refused] == [lost.ingress]
+    assert [it.claims for it in claimed_hosts] == [(won,)]
+    assert [it.ingress for it in claimed_hosts[0].refused] == [lost.ingress]
     assert unworded(notices.sorted()) == (
         Notice(Reason.HOST_CONFLICT, Ref("Ingress", "prod", "web"), "", "a.example"),
     )
@@ -63,9 +63,9 @@ def test_an_incumbent_counts_only_while_its_namespace_claims_the_host() -> None:
     live = OperatorObject("test", "x", "u", "a.example", {STACK_LABEL: "pic.prod"})
     web = claim("a.example", "prod", "web")
 
-    contests = list(settle([web], Inventory([live], MEMORY), MEMORY, NoticeLog()))
+    claimed_hosts = list(settle([web], Inventory([live], MEMORY), MEMORY, NoticeLog()))
 
-    assert contests == [Contest("a.example", (web,), None)]
+    assert claimed_hosts == [ClaimedHost("a.example", (web,), None)]
 
 
 def test_only_an_ingress_has_claims() -> None:

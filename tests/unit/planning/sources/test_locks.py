@@ -63,7 +63,7 @@ def test_a_slip_in_a_lock_or_the_visibility_holds(key, value, holds):
     options = annotations.read({key: value})
 
     assert (options.holds, options.unmet) == (holds, holds)
-    assert annotations.is_guard(key, value) == holds
+    assert annotations.asks_for_protection(key, value) == holds
 
 
 @pytest.mark.parametrize("asked", [DOOR, {"visibility": "private", "sso_roles": "Devs"}])

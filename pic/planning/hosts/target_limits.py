@@ -12,7 +12,7 @@ from pic.model.pass_through import Option
 from pic.model.plan import Plan, Resource
 from pic.model.policy import is_evadable, reached
 from pic.planning.desired import Desired
-from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
 from pic.planning.problems import Problem
@@ -102,22 +102,22 @@ def _source(resource: Resource, desired: Desired) -> Ref:
 
 
 @frozen
-class Can:
+class TargetLimits:
     """Leaves out what a target cannot do, where that is no protection, and reports it."""
 
     schema: Schema
     rules: HostRules
     notices: NoticeLog
 
-    def say(self, contest: Contest) -> Contest:
+    def applied(self, claimed: ClaimedHost) -> ClaimedHost:
         """Return a host whose claims have only the options that the target supports."""
-        is_private = any(claim.options.access.private for claim in contest.claims)
-        claims = tuple(self._supported(claim, is_private=is_private) for claim in contest.claims)
+        is_private = any(claim.options.access.private for claim in claimed.claims)
+        claims = tuple(self._supported(claim, is_private=is_private) for claim in claimed.claims)
         if is_private and self.schema.access:
             claims = tuple(
                 it if self._has_newt_sites(it) else replace(it, tunnel=_NO_NEWT) for it in claims
             )
-        return replace(contest, claims=claims)
+        return replace(claimed, claims=claims)
 
     def _supported(self, claim: Claim, *, is_private: bool) -> Claim:
         """Return a claim without the options that the target lacks, and warn of those."""

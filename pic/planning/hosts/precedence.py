@@ -21,7 +21,7 @@ from pic.model.plan import LiveResource
 from pic.model.policy import OPEN, AccessPolicy, declared
 from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge, protections, stack_conflicts, weakening
-from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
@@ -116,7 +116,7 @@ def _requested_policy(claims: Sequence[Claim], *, by_default: bool) -> AccessPol
     access, options = access_merge.merged(claims), [claim.options for claim in claims]
     by_default = by_default and not any(it.no_sso for it in options)
     # Which methods are left is not settled yet, so any login stands for all of them.
-    has_login = any(it.sso or access_merge.has_other(it) for it in options)
+    has_login = any(it.sso or access_merge.has_other_login(it) for it in options)
     sso = by_default or has_login or access.emails is not None
     return declared(access, sso=sso, blocked=any(it.block_access for it in options))
 
@@ -127,7 +127,7 @@ def settle(
     memory: Memory,
     notices: NoticeLog,
     detached: Collection[Key] = (),
-) -> Iterator[Contest]:
+) -> Iterator[ClaimedHost]:
     """Yield each claimed host with the claims that get it, sorted by host.
 
     Args:
@@ -145,10 +145,10 @@ def settle(
     }
     settler = _Settler(inventory, memory, notices, detached, made_for)
     for host in sorted(by_host):
-        contest = settler.settled(host, by_host[host])
-        for refusal in contest.refused:
+        claimed = settler.settled(host, by_host[host])
+        for refusal in claimed.refused:
             notices.add(refusal.ingress, refusal.problem)
-        yield contest
+        yield claimed
 
 
 @frozen
@@ -165,17 +165,17 @@ class _Settler:
     detached: Collection[Key]
     made_for: Mapping[Key, str]
 
-    def settled(self, host: str, claims: list[Claim]) -> Contest:
+    def settled(self, host: str, claims: list[Claim]) -> ClaimedHost:
         """Return a host with the claims that get it, and with its live object."""
         inventory, memory = self.inventory, self.memory
         if is_shared := len(claims) > 1:
             claims.sort(key=lambda claim: claim.ingress.age)
-        contest, entry = Contest(host, tuple(claims)), memory.entry(host)
+        claimed, entry = ClaimedHost(host, tuple(claims)), memory.entry(host)
         if is_shared:
-            contest = _without_foreign_routes(
-                _without_gateway_namespace(contest, inventory, memory)
+            claimed = _without_foreign_routes(
+                _without_gateway_namespace(claimed, inventory, memory)
             )
-        claimants = [claim.ingress for claim in contest.claims]
+        claimants = [claim.ingress for claim in claimed.claims]
         # Reversed, so that of several objects in a namespace the first one stays: ours come before
         # those to adopt, and both before those that are going.
         live_by_namespace = {
@@ -187,24 +187,24 @@ class _Settler:
         }
         if memory.other_stacks:
             is_live = any(not live.going for live in live_by_namespace.values())
-            contest = stack_conflicts.remaining(
-                contest, inventory, memory, self.notices, is_live=is_live
+            claimed = stack_conflicts.remaining(
+                claimed, inventory, memory, self.notices, is_live=is_live
             )
-        contenders = contest.claims
+        contenders = claimed.claims
         if not contenders:
-            return contest
+            return claimed
         known = entry if entry and _agrees_with_live(entry, live_by_namespace, inventory) else None
         if is_shared:
-            contest = _with_one_namespace(contest, known, live_by_namespace, memory)
-        live = live_by_namespace.get(contest.claims[0].ingress.home)
+            claimed = _with_one_namespace(claimed, known, live_by_namespace, memory)
+        live = live_by_namespace.get(claimed.claims[0].ingress.home)
         if live and not live.going:
-            contest = replace(contest, live=live)
+            claimed = replace(claimed, live=live)
         if (entry and entry.tenants) or any(it.gateway for it in claimants):
             from pic.planning.hosts.gateway import tenancy  # noqa: PLC0415 - few runs need it
 
-            contest = tenancy.settled(contest, known, memory, self.detached, self.notices)
-            return tenancy.closed_by_owners(contest, contenders)
-        return contest
+            claimed = tenancy.settled(claimed, known, memory, self.detached, self.notices)
+            return tenancy.closed_by_owners(claimed, contenders)
+        return claimed
 
 
 def _agrees_with_live(
@@ -217,30 +217,30 @@ def _agrees_with_live(
 
 
 def _with_one_namespace(
-    contest: Contest,
+    claimed: ClaimedHost,
     entry: HostEntry | None,
     live_by_namespace: Mapping[str, LiveResource],
     memory: Memory,
-) -> Contest:
+) -> ClaimedHost:
     """Return a host with the claims of the one namespace that gets it."""
     if entry is None:
-        return _by_precedence(contest, live_by_namespace, "", {})
-    claims = contest.claims
+        return _by_precedence(claimed, live_by_namespace, "", {})
+    claims = claimed.claims
     if entry.tenants or any(it.ingress.gateway for it in claims):
         homes = [it.ingress.home for it in claims if it.is_of(entry.owners)]
         if entry.owners and entry.namespace not in homes:
             # The owners have left the place of the object, so a claim there has no precedence.
-            return _by_precedence(contest, (), homes[0] if homes else "", {})
+            return _by_precedence(claimed, (), homes[0] if homes else "", {})
     offers = list(offers_of(entry, claims, memory, live_by_namespace.get(entry.namespace)))
     advice = {it.namespace: it.advice for it in offers}
     for offer in (*offers, *(replace(it, digest=it.earlier) for it in offers)):
         if _is_approved(offer, memory):
             winners = [it for it in claims if it.ingress.home == offer.namespace]
-            return replace(_handed_over(contest, winners, offer), moved_from=entry.namespace)
+            return replace(_handed_over(claimed, winners, offer), moved_from=entry.namespace)
     if advice and any(claim.ingress.home == entry.moved_from for claim in claims):
-        contest = replace(contest, moved_from=entry.moved_from)
+        claimed = replace(claimed, moved_from=entry.moved_from)
         advice[entry.moved_from] = ConflictAdvice(FINISH)
-    return _by_precedence(contest, live_by_namespace, entry.namespace, advice)
+    return _by_precedence(claimed, live_by_namespace, entry.namespace, advice)
 
 
 def _is_approved(offer: MoveOffer, memory: Memory) -> bool:
@@ -248,32 +248,34 @@ def _is_approved(offer: MoveOffer, memory: Memory) -> bool:
     return offer.digest in memory.limits.settings.acknowledge.split(",")
 
 
-def _without_gateway_namespace(contest: Contest, inventory: Inventory, memory: Memory) -> Contest:
+def _without_gateway_namespace(
+    claimed: ClaimedHost, inventory: Inventory, memory: Memory
+) -> ClaimedHost:
     """Refuse the Ingresses in a Gateway's namespace that ask for a host of its tenants."""
-    host, claims, entry = contest.host, contest.claims, memory.entry(contest.host)
+    host, claims, entry = claimed.host, claimed.claims, memory.entry(claimed.host)
     if entry is None or not entry.tenants or entry.namespace in entry.tenants:
-        return contest
+        return claimed
     owner = next((it.ingress for it in claims if it.is_of(entry.tenants)), None)
     direct = [
         it for it in claims if not it.ingress.gateway and it.ingress.namespace == entry.namespace
     ]
     if owner is None or not direct:
-        return contest
+        return claimed
     offer = _offer(entry, direct, memory, next(iter(inventory.ours_for(host)), None))
     if offer and _is_approved(offer, memory):
-        return _handed_over(contest, direct, offer)
-    return _refusing(contest, direct, owner, _OWNS, offer.advice if offer else None)
+        return _handed_over(claimed, direct, offer)
+    return _refusing(claimed, direct, owner, _OWNS, offer.advice if offer else None)
 
 
-def _without_foreign_routes(contest: Contest) -> Contest:
+def _without_foreign_routes(claimed: ClaimedHost) -> ClaimedHost:
     """Refuse routes of other namespaces if the Gateway's own namespace claims the host."""
-    direct = {it.ingress.namespace: it.ingress for it in contest.claims if not it.ingress.gateway}
-    for home, claims in _by_home(contest.claims).items():
+    direct = {it.ingress.namespace: it.ingress for it in claimed.claims if not it.ingress.gateway}
+    for home, claims in _by_home(claimed.claims).items():
         intruders = [it for it in claims if it.ingress.namespace != home]
         if intruders and home in direct:
             why = "the Gateway is in that namespace"
-            contest = _refusing(contest, intruders, direct[home], why)
-    return contest
+            claimed = _refusing(claimed, intruders, direct[home], why)
+    return claimed
 
 
 def _by_home(claims: Iterable[Claim]) -> dict[str, list[Claim]]:
@@ -284,30 +286,30 @@ def _by_home(claims: Iterable[Claim]) -> dict[str, list[Claim]]:
     return by_home
 
 
-def _handed_over(contest: Contest, winners: Sequence[Claim], offer: MoveOffer) -> Contest:
+def _handed_over(claimed: ClaimedHost, winners: Sequence[Claim], offer: MoveOffer) -> ClaimedHost:
     """Return a host with only the claims to which an approved offer moves it."""
-    losers = [it for it in contest.claims if it not in winners]
+    losers = [it for it in claimed.claims if it not in winners]
     why = f"the move was approved with {offer.digest}"
-    return replace(_refusing(contest, losers, winners[0].ingress, why), handover=offer.digest)
+    return replace(_refusing(claimed, losers, winners[0].ingress, why), handover=offer.digest)
 
 
 def _by_precedence(
-    contest: Contest,
+    claimed: ClaimedHost,
     live_by_namespace: Collection[str],
     first: str,
     advice: Mapping[str, ConflictAdvice],
-) -> Contest:
+) -> ClaimedHost:
     """Give the host to the oldest claim of a namespace that has it, else to the oldest of all.
 
     An Ingress that is being deleted comes last.
 
     Args:
-        contest: The host with all its claims, the oldest first.
+        claimed: The host with all its claims, the oldest first.
         live_by_namespace: The namespaces in which this stack has a live object for the host.
         first: The namespace that has the host by the register; empty for none.
         advice: What the claims of a namespace that loses can do, by namespace.
     """
-    claims = contest.claims
+    claims = claimed.claims
 
     def owns(claim: Claim) -> bool:
         namespace = claim.ingress.home
@@ -331,19 +333,19 @@ def _by_precedence(
         why = "its name sorts first"  # Ingresses in files have no age.
     for home, losers in _by_home(claims).items():
         if home != winner.home:
-            contest = _refusing(contest, losers, winner, why, advice.get(home))
-    return contest
+            claimed = _refusing(claimed, losers, winner, why, advice.get(home))
+    return claimed
 
 
 def _refusing(
-    contest: Contest,
+    claimed: ClaimedHost,
     losers: Iterable[Claim],
     owner: Ingress,
     why: str,
     advice: ConflictAdvice | None = None,
-) -> Contest:
+) -> ClaimedHost:
     """Return a host without some claims, which are told who owns the host and why."""
-    message = f"{contest.host} belongs to {owner.about.title}, because {why}"
+    message = f"{claimed.host} belongs to {owner.about.title}, because {why}"
     if advice is None:
-        return contest.refusing(losers, message)
-    return contest.refusing(losers, f"{message}. {advice.text}", advice.remedy)
+        return claimed.refusing(losers, message)
+    return claimed.refusing(losers, f"{message}. {advice.text}", advice.remedy)

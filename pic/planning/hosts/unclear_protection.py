@@ -5,7 +5,7 @@ protection, the others would expose the host openly.
 """
 
 from pic.model.notices import Reason
-from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.problems import Problem
@@ -17,21 +17,21 @@ from pic.settings.parse import ForeignProtection, Settings
 
 
 def checked(
-    contest: Contest, inventory: Inventory, settings: Settings, notices: NoticeLog
-) -> Contest:
+    claimed: ClaimedHost, inventory: Inventory, settings: Settings, notices: NoticeLog
+) -> ClaimedHost:
     """Return the host, with all claims blocked if one of them has an unclear protection."""
     # A host that changes its namespace or its Gateway is not new. To wait would remove it.
-    lives = [contest.live] if contest.live else inventory.ours_for(contest.host)
+    lives = [claimed.live] if claimed.live else inventory.ours_for(claimed.host)
     is_new = all(live.is_bare for live in lives)
-    for claim in contest.claims:
+    for claim in claimed.claims:
         if claim.blocked and claim.options.unclear:
             message = f"the host waits for the protection of {claim.ingress.about.title}"
-            return contest.blocked_by(Problem(claim.blocked.reason, message), notices)
+            return claimed.blocked_by(Problem(claim.blocked.reason, message), notices)
         # A bare or unknown key is too weak a sign to stop the changes of a live host.
         if is_new and (why := _why_waiting(claim, settings)):
-            message = f"{contest.host} is not exposed, because {why}"
-            return contest.blocked_by(Problem(Reason.UNKNOWN_ANNOTATION, message), notices)
-    return contest
+            message = f"{claimed.host} is not exposed, because {why}"
+            return claimed.blocked_by(Problem(Reason.UNKNOWN_ANNOTATION, message), notices)
+    return claimed
 
 
 def _why_waiting(claim: Claim, settings: Settings) -> str:
@@ -41,7 +41,7 @@ def _why_waiting(claim: Claim, settings: Settings) -> str:
         source += " or its Gateway"
     for key, value in sorted(written.items()):
         right = f"{PREFIX}{key}"
-        if key in annotations.RESTRICTING and annotations.is_guard(right, value):
+        if key in annotations.RESTRICTING and annotations.asks_for_protection(right, value):
             # If the full key says the same, the protection is in place.
             if (right, value) not in written.items():
                 return f"{source} has the annotation {key}. Rename it to {right}"
@@ -61,4 +61,4 @@ def _is_doubtful(key: str, value: str | None, settings: Settings) -> bool:
     if settings.foreign_protection is ForeignProtection.HOLD:
         return True
     is_guessed = any(it.effect is AnnotationEffect.PROTECTS for it in reading.read({key: value}))
-    return is_guessed or annotations.is_almost_guard(key, value)
+    return is_guessed or annotations.resembles_protection(key, value)
