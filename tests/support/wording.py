@@ -16,9 +16,13 @@ from syrupy.extensions.amber import AmberSnapshotExtension
 from syrupy.location import PyTestLocation
 
 from pic.core.version import RELEASE
+from pic.planning.sources.keys import NAMES
 
 TESTS = Path(__file__).parent.parent
 EXPECTED = TESTS / "expected"
+
+# The list of all annotations in a message, which a terminal may wrap.
+_ANNOTATIONS = r",\s+".join(NAMES)
 
 _request: ContextVar[pytest.FixtureRequest] = ContextVar("request")
 _NICE_IDS = pytest.StashKey[list[Mapping[str, int]]]()
@@ -83,6 +87,9 @@ def _of_this_run(request: pytest.FixtureRequest) -> dict[str, str]:
     }
     return {
         **nice_ids,
+        # A new annotation changes no expected text, not even where the rest of its line wraps.
+        _ANNOTATIONS: "<annotations>",
+        r"<annotations>\s+\(its\s+hosts:\s+": "<annotations> (its hosts: ",
         re.escape(str(temporary)) + r"/[\w-]+": "<tmp>",
         re.escape(sys.executable): "<python>",
         re.escape(str(TESTS.parent)) + r"(?![\w-])": "<checkout>",

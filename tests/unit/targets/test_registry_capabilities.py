@@ -7,8 +7,11 @@ import pytest
 from dev import capabilities
 from dev.capabilities import COLUMNS, FEATURES, YES, Feature
 from pic.model.operators import OPERATORS
+from pic.model.pass_through import OPTIONS
 from pic.planning.sources import annotations
 from tests.support.wording import says
+
+PASSED_ON = [it for it in FEATURES if any(option.annotation in it.options for option in OPTIONS)]
 
 
 def outcomes(feature: Feature) -> list[str]:
@@ -28,9 +31,14 @@ def test_every_operator_and_pangolin_itself_have_a_column() -> None:
 
 def test_what_each_target_does_with_each_feature() -> None:
     heads = ("feature", *(column.title for column in COLUMNS))
-    rows = [(feature.name, *outcomes(feature)) for feature in FEATURES]
+    rows = [(feature.name, *outcomes(feature)) for feature in FEATURES if feature not in PASSED_ON]
 
     assert says(" | ".join(row) for row in (heads, *rows))
+
+
+@pytest.mark.parametrize("feature", PASSED_ON, ids=[feature.name for feature in PASSED_ON])
+def test_only_pangolin_itself_gets_a_pass_through_annotation(feature: Feature) -> None:
+    assert outcomes(feature) == [*["warned (`TargetCannot`)"] * len(OPERATORS), YES]
 
 
 @pytest.mark.parametrize("feature", FEATURES, ids=[feature.name for feature in FEATURES])
