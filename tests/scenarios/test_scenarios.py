@@ -16,11 +16,12 @@ from pic.planning.decision_log import FullDecisionLog
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Ownership, PlanRequest, recall
 from pic.planning.plan import build, decide
+from pic.planning.sources.unreadable import with_sources_only
 from pic.run.stack_config import OFFLINE_STACK, stack_label
 from pic.settings.parse import parse
 from pic.snapshot import assemble
 from pic.snapshot.files.branch import offline_snapshot
-from pic.targets.registry import active, build_plan, set_apart
+from pic.targets.registry import active, build_plan
 from tests.support.scenarios import SCENARIOS, Scenario, load, raw_snapshot, with_secrets
 from tests.support.wording import says
 
@@ -41,7 +42,7 @@ def request_of(scenario: Scenario) -> PlanRequest:
         stack_id=settings.stack_id,
     )
     snapshot = with_secrets(assemble.snapshot(raw_snapshot(scenario)), scenario, settings)
-    snapshot = set_apart(snapshot, settings)
+    snapshot = with_sources_only(snapshot, settings)
     return PlanRequest(snapshot, settings, label, recall(snapshot, ownership, settings))
 
 
