@@ -13,6 +13,9 @@ WORKERS ?= 3
 HEAVY := engine or cluster or browser
 # The folders that have only such tests. Each worker would import them just to leave them out.
 HEAVY_FOLDERS := tests/engine tests/cluster tests/browser
+# Runs the tests that need only Python, once -m has left out HEAVY.
+PYTHON_TESTS := $(PY) -m pytest -q -n auto --maxprocesses 4 --dist worksteal \
+  $(addprefix --ignore ,$(HEAVY_FOLDERS) tests/installed)
 # The modules whose server can be a real Pangolin. The tests of safety make thousands of changes, in the simulated one.
 REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
   tests/unit/targets/pangolin_api tests/engine/test_pangolin_provider.py tests/engine/test_visitors*.py \
@@ -20,7 +23,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-newest test-pangolin record-pangolin cases compare histories histories-engine test-traefik test-node kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-python test-all test-newest test-pangolin record-pangolin cases compare histories histories-engine test-traefik test-node kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
 
 ##@ Start here
 
@@ -37,10 +40,10 @@ $(VENV)/.ready: requirements-dev.txt pyproject.toml
 	@dev/install.sh $(VENV) --no-build-isolation --editable .
 	@touch $@
 
-test: setup ## Runs the tests that need only Python, in a few minutes
-	@$(PY) -m pytest -q -n auto --maxprocesses 4 --dist worksteal -m "not ($(HEAVY))" \
-	  $(addprefix --ignore ,$(HEAVY_FOLDERS) tests/installed) $(ARGS)
-	@echo "make test-all adds the tests on the real engine, the real API server and a browser, and the tutorial."
+test: setup ## Runs the quick tests that need only Python, in about three minutes
+	@$(PYTHON_TESTS) -m "not (slow or $(HEAVY))" $(ARGS)
+	@echo "make test-python adds the slow tests, such as the histories."
+	@echo "make test-all adds those, the tests on the real engine, the real API server and a browser, and the tutorial."
 	@echo "It also installs programs such as helm, flux and dnsmasq, without which some tests here are skipped."
 
 fmt: setup ## Formats the code
@@ -61,8 +64,11 @@ help: ## Lists the targets
 
 ##@ After a change
 
+test-python: setup ## Runs the quick and the slow tests that need only Python; ARGS=tests/histories
+	@$(PYTHON_TESTS) -m "not ($(HEAVY))" $(ARGS)
+
 expected: setup ## Rewrites the expected wording of messages; ARGS=tests/unit/cli
-	@$(MAKE) --no-print-directory test ARGS="--snapshot-update $(ARGS)"
+	@$(MAKE) --no-print-directory test-python ARGS="--snapshot-update $(ARGS)"
 
 docs: setup ## Writes the generated pages and files
 	@$(PY) -m dev.docs
@@ -79,8 +85,8 @@ lock: setup ## Compiles the lock files
 	  $(COMPILE) --constraint dev/constraints.txt pyproject.toml --output-file $$out || exit; done
 	@$(COMPILE) dev/publishing.in --output-file dev/publishing.txt
 
-test-all: toolchain servers ## Runs the tests on the real engine too, with coverage; needs Linux and Go
-	@$(MAKE) --no-print-directory test ARGS="--cov --cov-report=term"
+test-all: toolchain servers ## Runs test-python with coverage, and the tests on the real engine; needs Linux and Go
+	@$(MAKE) --no-print-directory test-python ARGS="--cov --cov-report=term"
 	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY)" $(HEAVY_FOLDERS) tests/toolchain
 	@$(MAKE) --no-print-directory --jobs 2 tutorial test-newest
 

@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [lint, test]
+        target: [lint, test-python]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

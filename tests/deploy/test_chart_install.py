@@ -24,7 +24,7 @@ from tests.support.helm import (
     try_install,
 )
 
-pytestmark = needs_helm
+pytestmark = [pytest.mark.slow, needs_helm]
 URL = "https://pangolin.example.com"
 PANGOLIN = {"url": URL, "apiUrl": "https://api.example.com", "org": "acme"}
 CLOUD = "https://app.pangolin.net"

@@ -22,6 +22,7 @@ def test_no_value_is_gone(old):
     assert set(old["keys"].split()) <= set(schema_keys(CHART))
 
 
+@pytest.mark.slow
 @needs_helm
 @pytest.mark.parametrize("program", [programs.helm, programs.helm3], ids=lambda it: it.name)
 def test_an_upgrade_that_reuses_all_values_keeps_every_object(old, program, tmp_path):

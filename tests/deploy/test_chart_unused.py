@@ -14,7 +14,7 @@ import yaml
 from dev.workspace import ROOT
 from tests.support.helm import CHART, HelmError, needs_helm, try_install
 
-pytestmark = needs_helm
+pytestmark = [pytest.mark.slow, needs_helm]
 DEFAULTS = yaml.safe_load((CHART / "values.yaml").read_text())
 # Every install accepted these values. A later one was refused from the start where it is idle.
 RELEASED = {

@@ -50,6 +50,7 @@ def validate(schema: str, *words: str | Path) -> str:
     return subprocess.run([*command, *words], check=False, capture_output=True, text=True).stdout
 
 
+@pytest.mark.slow
 def test_each_file_is_valid_against_the_public_schema(tmp_path: Path) -> None:
     header, body = tmp_path / "header.json", tmp_path / "body.json"
     header.write_text(json.dumps(load(COMPONENT)))

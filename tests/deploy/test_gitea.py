@@ -20,6 +20,8 @@ from tests.support.forge import commit
 from tests.support.gitea import REPOSITORY, Gitea, Job
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.slow
+
 
 def push(server: Gitea, branch: str) -> str:
     made = commit(Path.cwd(), ".")

@@ -21,7 +21,7 @@ from tests.support.helm import (
 )
 from tests.support.installed import required
 
-pytestmark = needs_helm
+pytestmark = [pytest.mark.slow, needs_helm]
 HTTPS, SSH = "https://git.example/a.git", "git@git.example:a.git"
 REF = {"type": "Secret", "secret": {"name": "git", "key": "key"}}
 KEY = {"sshAuth": {"sshPrivateKey": REF}}

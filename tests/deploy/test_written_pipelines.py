@@ -66,6 +66,7 @@ def test_actionlint_finds_nothing(tmp_path: Path) -> None:
     assert (result.returncode, result.stdout + result.stderr) == (0, "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("forge", "schema", "pattern"),
     [

@@ -2,6 +2,8 @@
 
 import json
 
+import pytest
+
 from bench import offline_review
 from bench.plan import BEHIND_TRAEFIK, make_snapshot, planned, with_default_backends, with_nonsense
 
@@ -19,6 +21,7 @@ def test_every_host_is_planned_beside_the_default_backends() -> None:
     assert len(planned(snapshot, BEHIND_TRAEFIK).resources) == 101
 
 
+@pytest.mark.slow
 def test_the_offline_commands_see_all_hosts_and_the_three_changes(tmp_path) -> None:
     repository = offline_review.make_repository(tmp_path, 3)
 

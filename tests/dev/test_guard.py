@@ -15,6 +15,7 @@ def test_the_snapshot_leaves_nothing_to_do(tmp_path, target):
     assert list(guard_round.measure(str(file), pairs)) == ["parse", "plan", "compare", "digest"]
 
 
+@pytest.mark.slow
 def test_the_yardstick_has_nothing_to_do_either():
     words = ["git", "cat-file", "-e", guard.YARDSTICK]
     if subprocess.run(words, cwd=guard.ROOT, capture_output=True, check=False).returncode:

@@ -238,6 +238,7 @@ def test_23_an_object_that_is_being_deleted_stays_until_its_finalizer_is_release
     assert finalizers == [["chaos.example/stuck"], None, None]
 
 
+@pytest.mark.slow
 def test_the_others_keep_their_namespaces_and_their_logins() -> None:
     world = World(FakeApi(), random.Random(1))  # noqa: S311 - nothing secret
     world.populate()

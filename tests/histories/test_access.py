@@ -35,6 +35,8 @@ from tests.histories.steps import (
 from tests.histories.test_writes import BLOCK, DENY, LOCK, PRIVATE, SSO, Stack, printed
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 ALLOW = {"rules": "- allow path /*"}
 PORT, TWO_PORTS = {"tcp-ports": "15432:5432"}, {"tcp-ports": "15432:5432, 15433:5433"}
 NO_REMOVAL = Set({"maxRemovals": 0, "maxRemovalRatio": 0})

@@ -5,6 +5,8 @@ import pytest
 from tests.histories import replaying
 from tests.histories.steps import Apply, Backend, Dns, Gateway, Set, Up, UseOperator
 
+pytestmark = pytest.mark.slow
+
 BLOCK, SSO = {"block-access": "true"}, {"sso": "true"}
 OBSTACLES = {
     "kept": [Backend("red", exists=False)],

@@ -34,6 +34,8 @@ from tests.histories.steps import (
     UseOperator,
 )
 
+pytestmark = pytest.mark.slow
+
 BLOCK, PASSWORD = {"block-access": "true"}, {"password-secret-ref": "door"}
 SSO = {"sso": "true"}
 FOUND = {

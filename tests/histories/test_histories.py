@@ -20,15 +20,20 @@ WITNESSES = {
     "shared": 0,
 }
 SAMPLE = sorted({*range(20), *WITNESSES.values()})
+# The histories that `make test` runs.
+QUICK = (0, 6)
 
 
-@pytest.mark.parametrize("number", SAMPLE)
+@pytest.mark.parametrize(
+    "number", [pytest.param(it, marks=() if it in QUICK else pytest.mark.slow) for it in SAMPLE]
+)
 def test_a_history_of_the_sample_breaks_no_invariant(number):
     tally = machine.run(SEED, number)
     shown = [f"# {kind}\n{replaying.as_text(it[0])}" for kind, it in tally.found.items()]
     assert not shown, "\n".join([*shown, "For a trace: python -m tests.histories --replay FILE"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("verdict", Verdict)
 def test_the_sample_notices_a_guard_that_lacks_a_verdict(verdict, monkeypatch):
     decide = _Guard.decide

@@ -5,6 +5,8 @@ import pytest
 from tests.histories import replaying
 from tests.histories.steps import Apply, Filter, Neighbour, Set, Share, Target, Up
 
+pytestmark = pytest.mark.slow
+
 WAYS = {
     "controller": {"through": True},
     "Envoy": {"route": "gateway"},

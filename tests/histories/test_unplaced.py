@@ -4,6 +4,8 @@ import pytest
 
 from tests.support.rebuilding import WAYS, host, new_lab
 
+pytestmark = pytest.mark.slow
+
 A = host("a")
 LOGIN = {"pangolin.ingress.k8s.io/login": "true"}
 

@@ -5,6 +5,8 @@ import pytest
 from tests.histories import machine, replaying
 from tests.histories.steps import Apply, Backup, Edit, Lose, Restore, UseOperator, Watch
 
+pytestmark = pytest.mark.slow
+
 LOGIN = Apply("red/a", {"sso": "true"})
 RESTORED = [
     Apply("red/a", {"sso": "true", "sso-roles": "Devs, Ops"}),

@@ -25,6 +25,8 @@ from tests.histories.steps import (
 )
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 A, B = "a.example.com", "b.example.com"
 SSO, BLOCK, LOCK = {"sso": "true"}, {"block-access": "true"}, {"password-secret-ref": "door"}
 DENY = {"rules": "- deny path /admin/*"}

@@ -1,4 +1,4 @@
-"""Says how many random examples a property gets. `PIC_EXAMPLES=4 make test` searches longer."""
+"""Says how many random examples a property gets. `PIC_EXAMPLES=4 make test-python` tries more."""
 
 import os
 

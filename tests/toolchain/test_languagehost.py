@@ -197,6 +197,7 @@ def test_an_installation_refuses_a_link(host: Host, tmp_path: Path) -> None:
         list(host.calls.InstallDependencies(request))
 
 
+@pytest.mark.slow
 def test_an_installation_takes_the_environment_of_pic_init(host: Host, tmp_path: Path) -> None:
     list(environment_folder.create(tmp_path))
     (tmp_path / "requirements.txt").write_text("--no-index\npulumi\n")
@@ -215,6 +216,7 @@ def test_an_environment_without_pip_cannot_list_its_packages(host: Host, tmp_pat
         host.calls.GetRequiredPackages(request)
 
 
+@pytest.mark.slow
 def test_a_missing_environment_is_built_from_the_requirements(host: Host, tmp_path: Path) -> None:
     (tmp_path / "requirements.txt").write_text("--no-index\nabsent-package\n")
     request = proto.GetRequiredPackagesRequest(info=info(tmp_path, virtualenv="env"))

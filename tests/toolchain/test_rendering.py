@@ -60,6 +60,7 @@ def test_a_chart_replaces_the_live_ingress_only_with_its_release_name(capsys: Ca
     assert held(out) == LOST
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("dropped_in", ["valuesObject", "values", "a file"])
 def test_the_recipe_for_argo_cd_shows_a_lost_login(dropped_in: str) -> None:
     if not shutil.which("yq"):

@@ -15,6 +15,8 @@ from tests.support.command_line import complains
 from tests.support.systems import System
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 HOST = "app.example.com"
 OFFLINE = f"--offline --manifests {ROOT / 'dev' / 'try'}"
 REFUSED = ("init", "doctor", "preview", "up", "history", "drift", "watch", "destroy")

@@ -25,6 +25,7 @@ def pinned_of(user: Raw | None = None, cluster: Raw | None = None) -> Pinned:
     return Pinned("here", {"server": SERVER, **(cluster or {})}, user or {"token": TOKEN})
 
 
+@pytest.mark.slow
 def test_a_process_of_its_own_reads_the_same_of_a_provider() -> None:
     claims = base64.urlsafe_b64encode(b'{"exp": 99999999999}').decode().rstrip("=")
     token = f"e30.{claims}.c2ln"

@@ -51,6 +51,7 @@ def ingress(name, *hosts, **annotations):
     return pulumi.CustomResource(INGRESS, name, api.ingress(name, *hosts, **annotations))
 
 
+@pytest.mark.slow
 def test_the_example_passes_with_an_empty_path_and_no_kubeconfig():
     done = subprocess.run(
         [sys.executable, "-m", "unittest"],

@@ -114,6 +114,7 @@ def test_the_environment_is_a_folder_with_the_packages_of_pic(tmp_path: Path) ->
     assert (tmp_path / ".venv/.gitignore").read_text() == "*\n"
 
 
+@pytest.mark.slow
 def test_a_deleted_environment_is_made_again(tmp_path: Path) -> None:
     list(scaffold.write(tmp_path))
     shutil.rmtree(tmp_path / ".venv")
@@ -143,6 +144,7 @@ def earlier_project(root: Path, target: str) -> Path:
     return root / ".venv"
 
 
+@pytest.mark.slow
 def test_the_link_of_an_earlier_release_becomes_a_folder(tmp_path: Path) -> None:
     link = earlier_project(tmp_path, sys.prefix)
 

@@ -69,6 +69,7 @@ def words_of(page):
     return " | ".join(" ".join(it.split()) for it in Outline(page).text if it.strip())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("target", ["pangolin-api", "pihole"])
 def test_an_unread_target_is_never_an_empty_one(target, url, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)

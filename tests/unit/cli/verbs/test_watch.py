@@ -107,6 +107,7 @@ def is_watching(text: str) -> bool:
     return "prod" in text
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("api")
 def test_the_watcher_follows_runs_and_stops_on_a_signal(tmp_path: Path) -> None:
     with Terminal(tmp_path, has_failed) as terminal:
@@ -120,6 +121,7 @@ def test_the_watcher_follows_runs_and_stops_on_a_signal(tmp_path: Path) -> None:
     assert says(lines[-3:], "WARN", 30, "not ready")
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("api")
 def test_changed_settings_restart_the_watcher_and_invalid_ones_are_logged(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -272,6 +274,7 @@ def test_the_page_gets_the_settings_of_the_watcher(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("api")
 def test_the_watcher_serves_the_page_if_asked(tmp_path: Path) -> None:
     pages: list[str] = []
