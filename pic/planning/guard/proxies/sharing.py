@@ -1,8 +1,8 @@
-"""Guards the hosts that lead to a proxy, which serves every route of a host.
+"""Guards the hosts whose backend is a proxy, which serves every route of a host.
 
-What `opt_ins` finds holds a host before strangers can reach it. Once they can, the proxy serves
-each change at once, and pic mostly warns. It blocks a host only for an address list, or for an
-unknown filter on a new route of the host's owner.
+An unapproved route or an unknown filter holds a host before strangers can reach it. Once they can,
+the proxy serves each change at once, and pic mostly warns. It blocks a host only for an address
+list, or for an unknown filter on a new route of the host's owner.
 """
 
 from collections import defaultdict
@@ -33,31 +33,34 @@ from pic.settings.parse import ForeignProtection
 
 @frozen
 class _Unapproved:
-    """What a host exposes without an approval.
+    """The routes and filters that a host exposes without an approval.
 
     Attributes:
-        routes: The words for each route that has not agreed, by its token.
-        unknown: The unknown filters that strangers get to.
-        arrivals: Those of them whose route was not public in the last run.
+        routes: A description of each route that has not opted in, by approval token.
+        unknown: The unknown filters that strangers can reach.
+        on_new_routes: The unknown filters whose route was not public in the last run.
         owners: The namespaces that own the host.
     """
 
     virtual_host: VirtualHost
     routes: Mapping[str, str]
     unknown: Sequence[RouteFilter]
-    arrivals: Sequence[RouteFilter]
+    on_new_routes: Sequence[RouteFilter]
     owners: Collection[str]
 
     @property
     def tokens(self) -> tuple[str, ...]:
+        """The approval tokens of all routes and unknown filters."""
         return tuple(dict.fromkeys((*self.routes, *(it.token for it in self.unknown))))
 
     @property
     def blocks(self) -> bool:
+        """Whether pic must block the host, since an owner's new route has an unknown filter."""
         # Another namespace must not be able to close the host in this way.
-        return any(it.route.about.namespace in self.owners for it in self.arrivals)
+        return any(it.route.about.namespace in self.owners for it in self.on_new_routes)
 
     def in_words(self, exposes: str) -> str:
+        """Return sentences that name the routes, after the verb `exposes`, and the filters."""
         sentences = []
         if self.unknown:
             sentences.append(exposure.unknown_in_words(self.virtual_host, self.unknown))
@@ -68,10 +71,10 @@ class _Unapproved:
 
 
 class SharedHostGuard:
-    """Judges the hosts of one plan.
+    """Finds what needs an approval at the proxies behind the hosts of one plan.
 
     Attributes:
-        changes: What waits for an approval.
+        changes: The changes that the guard holds until they are approved.
         offers: What visitors can reach already. An approval only ends the warning.
     """
 
@@ -93,6 +96,7 @@ class SharedHostGuard:
         return [it.shown for it in virtual_host.served] if virtual_host else []
 
     def _judge(self, planned: Resource) -> None:
+        """Add to `changes` or `offers` whatever a planned host needs approved at its proxy."""
         approved, past = self._approved(planned), self._hosts.with_history(planned)
         bypass = bypasses.change(past, planned, self._virtual_hosts) if past else None
         if bypass and not approved.issuperset(bypass.tokens):
@@ -103,10 +107,10 @@ class SharedHostGuard:
         unapproved = self._unapproved(planned, virtual_host, approved)
         if (
             host
-            and self._leads_there(host, virtual_host)
+            and self._is_live_behind(host, virtual_host)
             and not moves.changes_owners(host.entry, planned)
         ):
-            self._judge_served(host, planned, unapproved)
+            self._judge_live(host, planned, unapproved)
         elif self._request.snapshot.shows_what_is_new:
             new = HostSubject(planned.host, HostEntry(planned.host, *planned.key), None, planned)
             if self._request.settings.foreign_protection is ForeignProtection.HOLD:
@@ -119,7 +123,8 @@ class SharedHostGuard:
                 stays = f"away from the {noun}"
                 self.changes.append(_change(host or new, stays, unapproved))
 
-    def _judge_served(self, host: HostSubject, planned: Resource, unapproved: _Unapproved) -> None:
+    def _judge_live(self, host: HostSubject, planned: Resource, unapproved: _Unapproved) -> None:
+        """Hold, block or only warn about a host that is live behind its proxy already."""
         unlisted = self._unlisted(planned) if self._may_hide_a_list(host, planned) else {}
         if unlisted or _would_open(host, unapproved):
             unapproved = replace(unapproved, routes={**unapproved.routes, **unlisted})
@@ -130,17 +135,19 @@ class SharedHostGuard:
         elif unapproved.tokens:
             self.offers.append(_change(host, "", unapproved))
 
-    def _leads_there(self, host: HostSubject, virtual_host: VirtualHost) -> bool:
+    def _is_live_behind(self, host: HostSubject, virtual_host: VirtualHost) -> bool:
+        """Say whether a host is live, and its backend already is this virtual host's proxy."""
         now = self._virtual_hosts.at(host.live) if host.live and not host.live.going else None
         return now is not None and now.proxy.address == virtual_host.proxy.address
 
     def _may_hide_a_list(self, host: HostSubject, planned: Resource) -> bool:
-        """Say whether a host would open that had a filter, which pic may just no longer see."""
+        """Say whether a host opens to strangers, and the register has a filter of its proxy."""
         if not (host.entry.proxy and host.entry.proxy.filters):
             return False
         return strangers.can_enter(self._policy(planned)) and not strangers.can_enter(host.approved)
 
     def _unlisted(self, resource: Resource) -> dict[str, str]:
+        """Return a token and a description for the kinds that pic may not list, unless approved."""
         kinds = self._opt_ins.unlisted
         token = "+".join(("unlisted", *kinds))
         if not kinds or token in self._approved(resource):
@@ -148,21 +155,23 @@ class SharedHostGuard:
         return {token: f"whatever pic cannot see while it may not list {', '.join(kinds)}"}
 
     def _entry(self, resource: Resource) -> HostEntry | None:
-        """Return what the register has of a host, unless that was for other owners."""
+        """Return a host's entry in the register; None if it is gone or belongs to other owners."""
         entry = self._request.memory.entry(resource.host)
         if entry is None or entry.gone or moves.changes_owners(entry, resource):
             return None
         return entry
 
     def _approved(self, resource: Resource) -> set[str]:
+        """Return the tokens of the routes and filters that were approved for a host."""
         entry = self._entry(resource)
         return set(entry.shared) if entry else set()
 
     def _policy(self, resource: Resource) -> AccessPolicy:
+        """Return whom Pangolin will let into a host once the resource is deployed."""
         return weakening.after(resource, self._hosts.current(resource))
 
     def _sources(self, resource: Resource) -> Sequence[Ref]:
-        """Return the routes whose annotations count for a host."""
+        """Return the Ingresses and routes that claim a host; none if it moves to new owners."""
         planned = self._hosts.planned.get(resource.host)
         entry = self._entry(resource)
         if planned is None or (entry and moves.changes_owners(entry, planned)):
@@ -172,6 +181,7 @@ class SharedHostGuard:
     def _unapproved(
         self, resource: Resource, virtual_host: VirtualHost, approved: Collection[str]
     ) -> _Unapproved:
+        """Return the routes and filters of a virtual host whose tokens are not in `approved`."""
         entry, policy = self._entry(resource), self._policy(resource)
         before = entry.proxy if entry else None
         owners = resource.tenants or (entry.owners if entry else ()) or (resource.namespace,)
@@ -182,11 +192,14 @@ class SharedHostGuard:
         missing = self._opt_ins.missing(others, policy, owners, before.sources if before else ())
         routes = {token: words for token, words in missing if token not in approved}
         unknown = [it for it in virtual_host.unknown(policy) if it.token not in approved]
-        arrivals = [it for it in unknown if _is_arrival(it, before)]
-        return _Unapproved(virtual_host, routes, unknown, arrivals, owners)
+        on_new_routes = [it for it in unknown if _is_on_new_route(it, before)]
+        return _Unapproved(virtual_host, routes, unknown, on_new_routes, owners)
 
     def settle(self, draft: PlanBuilder, passing: Iterable[GuardedChange]) -> None:
-        """Close what must be closed among the hosts that a run declares, and note the approvals."""
+        """Record the approvals in the draft's resources, and block the hosts that must be blocked.
+
+        `passing` has the changes that the guard lets through, whose tokens count as approved.
+        """
         tokens: dict[str, set[str]] = defaultdict(set)
         for change in passing:
             tokens[change.subject.id].update(change.tokens)
@@ -199,14 +212,14 @@ class SharedHostGuard:
                 approved |= tokens[host]
             if virtual_host := self._virtual_hosts.at(resource):
                 unapproved = self._unapproved(resource, virtual_host, approved)
-                draft.resources[host] = self._noted(resource, unapproved, approved)
-                self._close(draft, unapproved, is_judged=host in judged)
+                draft.resources[host] = self._with_proxy_entry(resource, unapproved, approved)
+                self._block(draft, unapproved, is_judged=host in judged)
             elif resource.held and (entry := self._entry(resource)):
                 shared = tuple(sorted(approved))
                 draft.resources[host] = replace(resource, shared=shared, proxy=entry.proxy)
 
     def _with_its_gateway(self, resource: Resource) -> Resource:
-        """Return a held host with the Gateway that it still leads to as its source.
+        """Return a resource; if it is held behind a Gateway, with its live owners and labels.
 
         If the settings no longer name the Gateway's Service, nothing else shows that it is a proxy.
         """
@@ -217,19 +230,17 @@ class SharedHostGuard:
             return resource
         return replace(resource, owners=host.live.sources, labels=host.live.labels)
 
-    def _noted(self, resource: Resource, unapproved: _Unapproved, approved: set[str]) -> Resource:
-        """Return a host with what the register has to remember of its proxy."""
-        virtual_host, entry, policy = (
-            unapproved.virtual_host,
-            self._entry(resource),
-            self._policy(resource),
-        )
+    def _with_proxy_entry(
+        self, resource: Resource, unapproved: _Unapproved, approved: set[str]
+    ) -> Resource:
+        """Return a resource with the approvals, routes and filters that the register must keep."""
+        virtual_host, entry = unapproved.virtual_host, self._entry(resource)
         before = entry.proxy if entry else None
-        # A held host may need an approval for the way that it is about to take.
+        # Drop the approvals of what is gone. A held host may still need them for its next proxy.
         if approved and not resource.held:
             present = self._unapproved(resource, virtual_host, ()).tokens
             approved = approved & {*present, *(it.token for it in virtual_host.unknown(OPEN))}
-        waiting = {it.route.about for it in unapproved.arrivals}
+        waiting = {it.route.about for it in unapproved.on_new_routes}
         public = {it.mark for it in virtual_host.served if it.about not in waiting}
         public.update(self._opt_ins.unlisted)
         if before and resource.held:
@@ -237,16 +248,16 @@ class SharedHostGuard:
         sources = {mark_of(it) for it in self._sources(resource)}
         if before:
             sources.update(it.mark for it in virtual_host.served if it.mark in before.sources)
+        keeps_filters = resource.held or self._opt_ins.unlisted
         proxy = replace(
-            bypasses.passed(
-                virtual_host, before if resource.held or self._opt_ins.unlisted else None
-            ),
-            public=tuple(sorted(public)) if strangers.can_enter(policy) else (),
+            bypasses.passed(virtual_host, before if keeps_filters else None),
+            public=tuple(sorted(public)) if strangers.can_enter(self._policy(resource)) else (),
             sources=tuple(sorted(sources)),
         )
         return replace(resource, shared=tuple(sorted(approved)), proxy=proxy)
 
-    def _close(self, draft: PlanBuilder, unapproved: _Unapproved, *, is_judged: bool) -> None:
+    def _block(self, draft: PlanBuilder, unapproved: _Unapproved, *, is_judged: bool) -> None:
+        """Block a host in the draft for a bypassed address list or a new route's unknown filter."""
         virtual_host, host = unapproved.virtual_host, unapproved.virtual_host.host
         resource = draft.resources[host]
         if not self._request.snapshot.schema.protection:
@@ -260,16 +271,17 @@ class SharedHostGuard:
             blocked = exposure.blocked(resource)
             draft.put(host, Hold(blocked, Withheld(blocked, policy)))
             if not is_judged:
-                why = exposure.unknown_in_words(virtual_host, unapproved.arrivals)
+                why = exposure.unknown_in_words(virtual_host, unapproved.on_new_routes)
                 message = f"{host} is blocked. {why}"
                 self._notices.put(Notice(Reason.UNKNOWN_FILTER, about, message, host))
 
     def _about(self, resource: Resource) -> Ref:
+        """Return the object to which a notice about a host is attached."""
         named = (*self._sources(resource), *(it.about for it in resource.owners))
         return named[0] if named else Ref("Host", "", resource.host)
 
     def warn(self, declared: Mapping[str, Resource], digests: Digests) -> None:
-        """Warn of what visitors can reach, and nobody has approved."""
+        """Warn about the routes and filters that visitors reach already, and nobody approved."""
         offers = {it.subject.id: it for it in self.offers}
         for resource, virtual_host in self._unblocked(declared):
             self._log_reached(virtual_host)
@@ -280,7 +292,7 @@ class SharedHostGuard:
             if not unapproved.tokens:
                 continue
             reason = Reason.UNKNOWN_FILTER
-            if unapproved.routes or unapproved.arrivals:
+            if unapproved.routes or unapproved.on_new_routes:
                 reason = Reason.SHARED_UNAPPROVED
             message = (
                 f"{unapproved.in_words('also exposes')}. Visitors of {resource.host} get there"
@@ -298,6 +310,7 @@ class SharedHostGuard:
     def _unblocked(
         self, declared: Mapping[str, Resource]
     ) -> Iterator[tuple[Resource, VirtualHost]]:
+        """Yield each resource behind a proxy that is not blocked, with its virtual host."""
         for resource in declared.values():
             if not resource.spec.http.block_access and (
                 virtual_host := self._virtual_hosts.at(resource)
@@ -315,23 +328,22 @@ class SharedHostGuard:
 
 
 def _change(host: HostSubject, stays: str, unapproved: _Unapproved) -> GuardedChange:
+    """Return the change that exposes unapproved routes. `stays` describes the host while held."""
     # Digests are made of the difference, so its words must stay.
-    difference, reason = (
-        (stays, ", ".join(unapproved.tokens)),
-        unapproved.in_words("would also expose"),
-    )
+    difference = stays, ", ".join(unapproved.tokens)
+    reason = unapproved.in_words("would also expose")
     return GuardedChange(Verdict.SHARED, host, difference, reason, tokens=unapproved.tokens)
 
 
 def _would_open(host: HostSubject, unapproved: _Unapproved) -> bool:
-    """Say whether it is pic's own change that lets strangers get to an unknown filter."""
+    """Say whether the planned access lets strangers reach an unknown filter for the first time."""
     if not unapproved.unknown:
         return False
     return not set(unapproved.unknown) <= set(unapproved.virtual_host.unknown(host.approved))
 
 
-def _is_arrival(route_filter: RouteFilter, before: ProxyEntry | None) -> bool:
-    """Say whether pic knows that a filter has come with a route that was not public."""
+def _is_on_new_route(route_filter: RouteFilter, before: ProxyEntry | None) -> bool:
+    """Say whether the register shows that a filter's route was not public in the last run."""
     route = route_filter.route
     # An earlier release has not noted the routes, and neither has a run that could not list them.
     if route_filter.doubt or before is None or route.about.kind in before.public:

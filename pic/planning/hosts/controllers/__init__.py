@@ -1,1 +1,1 @@
-"""Plans the hosts that Pangolin reaches through an ingress controller of `pic:controllers`."""
+"""Plans the hosts whose backend is an ingress controller that `pic:controllers` lists."""

@@ -1,4 +1,4 @@
-"""Finds the hosts of the Ingresses that opt in, and leads each to its ingress controller."""
+"""Claims the hosts of the Ingresses that opt in, with their ingress controller as backend."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
@@ -30,7 +30,7 @@ from pic.settings.fields import ControllerEntry
 def claims_of(
     request: PlanRequest, reader: ClaimReader, _inventory: Inventory, notices: NoticeLog
 ) -> list[Claim]:
-    """Return the claims of all Ingresses that opt in."""
+    """Return the claims of the Ingresses that have a controller's class and `enabled: "true"`."""
     notices.put(*_of_unknown_classes(request))
     ingresses = _ControllerIngresses(request, notices)
     claims: list[Claim] = []
@@ -47,6 +47,7 @@ def claims_of(
 
 
 def _of_unknown_classes(request: PlanRequest) -> Iterator[Notice]:
+    """Yield a warning for each class in `pic:controllers` that the cluster does not know."""
     snapshot = request.snapshot
     if not (snapshot.cluster_id and snapshot.classes):
         return
@@ -65,19 +66,17 @@ def _of_unknown_classes(request: PlanRequest) -> Iterator[Notice]:
 
 
 class _ControllerIngresses:
-    """Leads hosts to their controllers."""
+    """Rewrites the Ingresses of a controller, so that its Service is their only backend."""
 
     def __init__(self, request: PlanRequest, notices: NoticeLog) -> None:
         self._settings, self._schema = request.settings, request.snapshot.schema
-        self._notices, self._services = (
-            notices,
-            ControllerServices(request.snapshot, request.settings),
-        )
+        self._notices = notices
+        self._services = ControllerServices(request.snapshot, request.settings)
         self._middlewares = Middlewares(request.snapshot.middlewares)
         self._classes = Classes(request.snapshot)
 
     def hosts(self, ingress: Ingress, entry: ControllerEntry) -> Iterator[Selected]:
-        """Yield an Ingress once for each of its hosts."""
+        """Yield a copy of an Ingress for each host, which sends that host to the controller."""
         proxy = self._services.proxies[entry.class_name]
         selected = self._selected(ingress, entry)
         self._notices.keep(selected.ingress.key, selected)
@@ -97,6 +96,7 @@ class _ControllerIngresses:
             yield replace(proxied, blocked=blocked)
 
     def _selected(self, ingress: Ingress, entry: ControllerEntry) -> Selected:
+        """Return an Ingress with its options and tunnel, and warn about reserved annotations."""
         name = entry.class_name
         for key in sorted(proxy_service.RESERVED & ingress.annotations.keys()):
             message = (
@@ -114,12 +114,11 @@ class _ControllerIngresses:
         )
         options = selection.options_of(ours, self._settings)
         tunnel = entry.tunnel or self._settings.default_tunnel
-        origin = (
-            wording.setting("controllers") if entry.tunnel else wording.setting("defaultTunnel")
-        )
+        origin = wording.setting("controllers" if entry.tunnel else "defaultTunnel")
         return Selected(replace(source, controller=name), options, tunnel, name, origin)
 
     def _obstacle(self, ingress: Ingress, entry: ControllerEntry) -> Problem | None:
+        """Return why no host of an Ingress can be exposed through its controller; else None."""
         if self._settings.tenants is Tenants.MANY and self._settings.host_policy is None:
             return _needs_policy()
         if problem := self._services.problems.get(entry.class_name):
@@ -173,7 +172,10 @@ def whole_hosts(
 
 
 def _all_or_none(claimed: ClaimedHost, notices: NoticeLog) -> ClaimedHost:
-    """Block all claims with one, because the controller would serve its paths all the same."""
+    """Return a claimed host, with all claims blocked if one Ingress of the controller is blocked.
+
+    The controller would serve the paths of that Ingress all the same.
+    """
     for claim in claimed.claims:
         if claim.ingress.controller and claim.blocked:
             message = (
@@ -185,6 +187,7 @@ def _all_or_none(claimed: ClaimedHost, notices: NoticeLog) -> ClaimedHost:
 
 
 def _needs_policy() -> Problem:
+    """Return the problem of a stack with many tenants, a controller and no `pic:hostPolicy`."""
     return Problem(
         Reason.HOST_NOT_ALLOWED,
         "pic cannot see every route of an ingress controller, so a namespace could expose the"

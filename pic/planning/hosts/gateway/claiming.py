@@ -1,13 +1,14 @@
 """Finds the hosts that HTTPRoutes claim.
 
-A route that is attached claims its hosts as an Ingress does. One that is not attached claims no new
-host, but keeps those that are live: only its own spec, or its deletion, removes a host.
+An attached route claims its hosts as an Ingress does. A detached route, which no listener admits,
+claims no new host. But it holds its live hosts: only its own spec, or its deletion, removes a host.
 """
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, cached_property
+from itertools import chain
 from typing import NamedTuple
 
 from pic.core import wording
@@ -44,11 +45,9 @@ from pic.settings.fields import GatewayTarget
 from pic.settings.kinds import GATEWAY, LISTENER_SET
 from pic.settings.parse import ForeignProtection, Settings
 
-# A route can override a default, but it cannot let anyone pass whom its Gateway keeps out.
-
 
 def gateway_defaults(gateway: Ingress) -> dict[str, str | None]:
-    """Return the annotations of a Gateway that are ours, or were meant to be."""
+    """Return the annotations that routes inherit from a Gateway: pic's own, even if misspelt."""
     return {
         key: value
         for key, value in gateway.annotations.items()
@@ -57,10 +56,12 @@ def gateway_defaults(gateway: Ingress) -> dict[str, str | None]:
 
 
 def route_options(route: Ingress, inherited: IngressOptions, settings: Settings) -> IngressOptions:
-    """Return what a route asks for.
+    """Return what the annotations of a route ask for, combined with those of its Gateway.
+
+    A route can override a default, but it cannot let anyone in whom its Gateway keeps out.
 
     Args:
-        route: With the defaults among its annotations.
+        route: The route, with the Gateway's defaults among its annotations.
         inherited: What the Gateway alone asks for.
         settings: The settings of the stack.
     """
@@ -87,7 +88,10 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
 def with_gateway_protections(
     own: IngressOptions, route: Ingress, listeners: Iterable[AttachedListener], settings: Settings
 ) -> IngressOptions:
-    """Add what protects a route only at its Gateway, which requests of Pangolin do not pass."""
+    """Return a route's options, with the filters at its Gateway added to `unguarded`.
+
+    With `target: routes`, requests do not pass the Gateway, so these protections would be lost.
+    """
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
     if ignoring or reading.is_decided(own, route.annotations):
         return own
@@ -108,12 +112,12 @@ _ASSUMED = (
     "the Gateway is not in the files, so pic assumes that it admits its routes and has no"
     " annotations. Add the Gateway, or pass --complete if the files hold everything"
 )
-_MOVING = frozenset(f"{annotations.PREFIX}{name}" for name in ("domain-name", "subdomain"))
+_RENAMING = frozenset(f"{annotations.PREFIX}{name}" for name in ("domain-name", "subdomain"))
 ByHost = Mapping[str, Sequence[Attachment]]
 
 
 class _Route(NamedTuple):
-    """A route that names one of our Gateways, with where it is attached and where not."""
+    """An HTTPRoute with its attachments to listed Gateways, and the parents that refuse it."""
 
     source: Ingress
     spec: HttpRoute
@@ -150,52 +154,55 @@ class RouteClaims:
         }
         self._by_host: dict[str, list[tuple[Ingress, Attachment]]] = defaultdict(list)
         # Any number of routes may share a host.
-        self._split, self._waiting_at = cache(self._find_split), cache(self._find_waiting_at)
+        self._split_at, self._waiting_at = cache(self._find_split_at), cache(self._find_waiting_at)
 
     def all(self) -> list[Claim]:
-        """Return the claims, and report each rule that keeps a route out."""
+        """Return the claims of all routes, and warn about each route that is not attached."""
         routes = list(self._routes())
         for gateway in self._parents.assumed:
             self._notices.put(Notice(Reason.NOT_IN_FILES, gateway, _ASSUMED))
         for route in routes:
             for attachment in route.attached:
                 self._by_host[attachment.host].append((route.source, attachment))
-        claims = [list(self._of_attached(route)) for route in routes]
-        shared = {it.host: it.ingress.gateway for own in claims for it in own if it.ingress.gateway}
-        for route, own in zip(routes, claims, strict=True):
-            own.extend(self._covering(route, shared))
-        kept = {it.host for own in claims for it in own if self._is_of_tenant(it)}
-        return [
-            claim
-            for route, own in zip(routes, claims, strict=True)
-            for claim in (*own, *self._of_excluded(route, own, kept))
-        ]
+        # Each step needs the claims that the step before has found for all routes.
+        by_route = [list(self._of_attached(route)) for route in routes]
+        gateways = {it.host: it.ingress.gateway for it in chain(*by_route) if it.ingress.gateway}
+        for route, claims in zip(routes, by_route, strict=True):
+            claims.extend(self._of_wildcard(route, gateways))
+        kept = {it.host for it in chain(*by_route) if self._is_by_owner(it)}
+        for route, claims in zip(routes, by_route, strict=True):
+            claims.extend(self._of_detached(route, {it.host for it in claims}, kept))
+        return list(chain(*by_route))
 
-    def _is_of_tenant(self, claim: Claim) -> bool:
+    def _is_by_owner(self, claim: Claim) -> bool:
+        """Say whether a claim goes through a Gateway, from a namespace that may own the host."""
         if claim.ingress.gateway is None:
             return False
         tenants = self._inventory.remembered_tenants(claim.host)
         return not tenants or claim.is_of(tenants)
 
     def _routes(self) -> Iterator[_Route]:
+        """Yield the HTTPRoutes that pic plans, and record why it ignores each of the others."""
         for source in self._snapshot.ingresses:
-            if spec := source.route:
-                hostnames = [names.normalised(rule.host) for rule in source.rules] or [""]
-                parents = self._parents.attach(spec, source.namespace, hostnames)
-                route = _Route(source, spec, hostnames, *parents)
-                if stop := _ignored(route):
-                    self._reader.ignored[source.key] = stop
-                    if not route.excluded and (slip := self._parents.misspelt_parent(spec)):
-                        self._notices.add(source, Problem(Reason.ROUTE_NOT_ATTACHED, slip))
-                else:
-                    yield route
+            spec = source.route
+            if spec is None:
+                continue
+            hostnames = [names.normalised(rule.host) for rule in source.rules] or [""]
+            attached, excluded = self._parents.attach(spec, source.namespace, hostnames)
+            route = _Route(source, spec, hostnames, attached, excluded)
+            if stop := _ignored(route):
+                self._reader.ignored[source.key] = stop
+                if not excluded and (typo := self._parents.misspelt_parent(spec)):
+                    self._notices.add(source, Problem(Reason.ROUTE_NOT_ATTACHED, typo))
+            else:
+                yield route
 
     def _of_attached(self, route: _Route) -> Iterator[Claim]:
+        """Yield a route's claims on the hosts for which it is attached, Gateway by Gateway."""
         by_gateway: dict[Key, dict[str, list[Attachment]]] = {}
         for it in route.attached:
-            by_gateway.setdefault(it.listener.gateway.head.key, {}).setdefault(it.host, []).append(
-                it
-            )
+            by_host = by_gateway.setdefault(it.listener.gateway.head.key, {})
+            by_host.setdefault(it.host, []).append(it)
         for _, by_host in sorted(by_gateway.items()):
             listener = next(iter(by_host.values()))[0].listener
             selected = self._as_ingress(route, listener, by_host)
@@ -203,14 +210,13 @@ class RouteClaims:
                 self._reader.ignored[route.source.key] = selection.DISABLED
             elif listener.entry.target is GatewayTarget.GATEWAY:
                 for host, attached in by_host.items():
-                    yield from self._claim(
-                        self._through_gateway(selected, host, [it.listener for it in attached])
-                    )
+                    listeners = [it.listener for it in attached]
+                    yield from self._claim(self._through_gateway(selected, host, listeners))
             else:
-                yield from map(self._awaiting_policies, self._claim(selected))
+                yield from map(self._blocked_by_unread_policies, self._claim(selected))
 
-    def _awaiting_policies(self, claim: Claim) -> Claim:
-        """Block the claim on a new public host that an unread policy may protect."""
+    def _blocked_by_unread_policies(self, claim: Claim) -> Claim:
+        """Return a claim, blocked if its host is new and public, and an unread policy may apply."""
         settings = self._settings
         if self._unread is None or settings.foreign_protection is not ForeignProtection.HOLD:
             return claim
@@ -222,17 +228,22 @@ class RouteClaims:
         self._notices.add(claim.ingress, problem)
         return replace(claim, blocked=problem)
 
-    def _covering(self, route: _Route, shared: Mapping[str, Owner]) -> Iterator[Claim]:
-        """Protect the hosts of other routes, at which a Gateway serves a wildcard route too."""
+    def _of_wildcard(self, route: _Route, gateways: Mapping[str, Owner]) -> Iterator[Claim]:
+        """Yield a protected wildcard route's claims on the matching hosts of other routes.
+
+        The Gateway serves the wildcard route at those hosts too, so its login must apply there.
+        `gateways` has the Gateway of each host that goes through one.
+        """
         for pattern, listener, _ in route.attached:
             if is_pattern(pattern) and _protects(route.source):
                 selected = self._as_ingress(route, listener, {})
-                for host, gateway in shared.items():
+                for host, gateway in gateways.items():
                     if gateway == listener.gateway.head.owner and covers(pattern, host):
                         claims = self._claim(self._through_gateway(selected, host, [listener]))
                         yield from (replace(it, by_wildcard=True) for it in claims)
 
     def _claim(self, selected: Selected) -> Iterator[Claim]:
+        """Yield the claims of a selected route, and log its problems and its Gateway."""
         source = selected.ingress
         self._notices.keep(selected.ingress.key, selected)
         problems = (*selected.options.problems, *annotations.yaml_problems(source))
@@ -242,7 +253,10 @@ class RouteClaims:
             yield claim
 
     def _as_ingress(self, route: _Route, listener: AttachedListener, by_host: ByHost) -> Selected:
-        """Return a route as an Ingress of one Gateway would say it."""
+        """Return an HTTPRoute in the form of a selected Ingress, for one of its Gateways.
+
+        It has a rule for each host in `by_host`, and the Gateway's default annotations and tunnel.
+        """
         head, entry = listener.gateway.head, listener.entry
         inherited, of_gateway = self._defaults.get(head.key, ({}, annotations.NO_OPTIONS))
         paths = tuple(path for rule in route.spec.rules for path in rule.paths)
@@ -257,12 +271,18 @@ class RouteClaims:
             options = direct.options(options, route.spec, entry, self._snapshot.schema)
             listeners = (it.listener for attached in by_host.values() for it in attached)
             options = with_gateway_protections(options, source, listeners, self._settings)
-        tunnel = entry.tunnel or self._settings.default_tunnel
-        origin = wording.setting("gateways") if entry.tunnel else wording.setting("defaultTunnel")
-        name = f"{head.namespace}/{head.name}"
-        return Selected(source, options, tunnel, name, origin, blocked, inherited)
+        return Selected(
+            source,
+            options,
+            class_tunnel=entry.tunnel or self._settings.default_tunnel,
+            class_name=f"{head.namespace}/{head.name}",
+            class_origin=wording.setting("gateways" if entry.tunnel else "defaultTunnel"),
+            blocked=blocked,
+            inherited=inherited,
+        )
 
     def _annotations(self, source: Ingress, listener: AttachedListener) -> Mapping[str, str | None]:
+        """Return a route's annotations; with `target: gateway`, without the reserved ones."""
         if listener.entry.target is GatewayTarget.ROUTES:
             return source.annotations
         for key in proxy_service.RESERVED & source.annotations.keys():
@@ -271,14 +291,15 @@ class RouteClaims:
         return proxy_service.unreserved(source.annotations)
 
     def _blocked(self, route: _Route, by_host: ByHost) -> Iterator[tuple[str, Problem]]:
+        """Yield each host of a route that `target: routes` cannot expose now, with the reason."""
         namespace = route.source.namespace
         of_rules = direct.problem(route.spec, namespace, self._snapshot)
         for host, attached in by_host.items():
-            if problem := of_rules or _waiting(attached) or self._split(host, namespace):
+            if problem := of_rules or _waiting(attached) or self._split_at(host, namespace):
                 yield host, replace(problem, host=host)
 
-    def _find_split(self, host: str, namespace: str) -> Problem | None:
-        """Return a problem unless one port of one Gateway has all routes of a host."""
+    def _find_split_at(self, host: str, namespace: str) -> Problem | None:
+        """Return a problem unless one Gateway port has all routes of a namespace for a host."""
         if len(self._by_host[host]) == 1:
             return None
         ports: dict[str, set[str]] = defaultdict(set)
@@ -293,23 +314,27 @@ class RouteClaims:
     def _through_gateway(
         self, selected: Selected, host: str, listeners: Sequence[AttachedListener]
     ) -> Selected:
-        """Lead a host through a Gateway. Its routes share the way, so one accepted is enough."""
+        """Return a route that sends a host to its Gateway's Service, blocked if it has to wait.
+
+        All routes of the host share that backend, so it is enough that the Gateway accepts one.
+        """
         proxied = self._backends.with_backend(selected, host, listeners)
         problem = self._waiting_at(host, listeners[0].gateway.head.key) or proxied.blocked.get(host)
         return replace(proxied, blocked={host: replace(problem, host=host)} if problem else {})
 
     def _find_waiting_at(self, host: str, gateway: Key) -> Problem | None:
+        """Return why a Gateway serves none of a host's routes yet; None if it serves any."""
         attached = (it for _, it in self._by_host[host])
         return _waiting([it for it in attached if it.listener.gateway.head.key == gateway])
 
-    def _of_excluded(
-        self, route: _Route, own: Sequence[Claim], shared: Collection[str]
+    def _of_detached(
+        self, route: _Route, claimed: Collection[str], shared: Collection[str]
     ) -> Iterator[Claim]:
-        """Report the hostnames that no listener takes, and hold those that are live.
+        """Warn about a route's hostnames that no listener takes, and yield claims that hold them.
 
         Args:
             route: The route.
-            own: What it claims where it is attached.
+            claimed: The hosts that the route claims where it is attached.
             shared: The hosts that one of their owners claims through a Gateway.
         """
         attached = [it.host for it in route.attached]
@@ -318,28 +343,32 @@ class RouteClaims:
         if not refusals or route.source.key in self._reader.ignored:
             return
         problem = Problem(Reason.ROUTE_NOT_ATTACHED, "; ".join(sorted({it.why for it in refusals})))
-        taken = {claim.host for claim in own}
         held = {
             host: source
-            for host, source in self._live(route, lost, refusals)
-            if host not in taken and (not source.gateway or self._may_hold(source, host, shared))
+            for host, source in self._live_hosts(route, lost, refusals)
+            if host not in claimed and (not source.gateway or self._may_hold(source, host, shared))
         }
         named = {(it.gateway.namespace, it.gateway.name) for it in refusals if it.gateway}
         heads = (it.head for it in self._snapshot.gateways if not it.parent)
         parents = [it for it in heads if (it.namespace, it.name) in named]
         if any(map(_protects, (route.source, *parents))):
-            # Or a new host would be public until the next run, in which the route holds it.
-            held = dict(self._coming(route.source, lost)) | held
+            # Otherwise a new host would be public until the next run, in which the route holds it.
+            held = dict(self._claimed_by_others(route.source, lost)) | held
         yield from self._hold(route, lost, held, problem)
 
-    def _coming(self, source: Ingress, lost: Sequence[str]) -> Iterator[tuple[str, Ingress]]:
-        """Yield the hosts of a detached route that another source of its namespace claims."""
+    def _claimed_by_others(
+        self, source: Ingress, lost: Sequence[str]
+    ) -> Iterator[tuple[str, Ingress]]:
+        """Yield the hosts of a detached route that another source in its namespace claims."""
         for host in lost:
             if other := self._reader.claimants.get((source.namespace, host)):
                 yield host, replace(source, gateway=other.gateway)
 
     def _may_hold(self, source: Ingress, host: str, shared: Collection[str]) -> bool:
-        """Say whether a host of a Gateway needs a detached route, and has been its own."""
+        """Say whether a detached route may hold a live host that goes through a Gateway.
+
+        Only an owner's route may. While an attached route keeps the host, it must also protect it.
+        """
         tenants = self._inventory.remembered_tenants(host)
         if host in shared:
             return source.namespace in tenants and _protects(source)
@@ -348,6 +377,7 @@ class RouteClaims:
     def _hold(
         self, route: _Route, lost: Sequence[str], held: Mapping[str, Ingress], problem: Problem
     ) -> Iterator[Claim]:
+        """Yield a holding claim for each host in `held`, and refuse the other `lost` hostnames."""
         source = route.source
         gateways = sorted(f"{it.namespace}/{it.name}" for _, it, _ in route.excluded if it)
         if not gateways and not held:
@@ -367,25 +397,29 @@ class RouteClaims:
         for host, holder in held.items():
             yield from self._reader.holding(replace(selected, ingress=holder), host, problem)
 
-    def _live(
+    def _live_hosts(
         self, route: _Route, lost: Sequence[str], refusals: Sequence[Exclusion]
     ) -> Iterator[tuple[str, Ingress]]:
-        """Yield the live hosts that a route may still mean, each with what holds it."""
+        """Yield the live hosts that a detached route may still mean, each with the route.
+
+        For a host behind a Gateway, the route is a copy that names that Gateway.
+        """
         source, inventory = route.source, self._inventory
         # A host that came from the hostname of a listener follows that listener.
         is_cut_off = not all(it.by_hostname for it in refusals)
         patterns = list(filter(is_pattern, route.hostnames)) if is_cut_off else []
         owned = inventory.owned_by(source.key)
-        candidates = [*owned, *self._of_gateways] if patterns else []
+        candidates = [*owned, *self._behind_gateways] if patterns else []
         meant = [live for name in lost for live in inventory.ours_for(name)]
         meant += [it for it in candidates if any(covers(name, it.host) for name in patterns)]
-        # An annotation may have moved its hosts, perhaps one of a Gateway that is gone.
-        is_moved = not any(covers(name, it.host) for name in route.hostnames for it in owned)
-        may_move = is_cut_off or not _MOVING.isdisjoint(source.annotations)
-        meant += owned if may_move and is_moved and not route.attached else ()
+        # An annotation may have renamed the route's hosts, perhaps on a Gateway that is gone.
+        is_renamed = not any(covers(name, it.host) for name in route.hostnames for it in owned)
+        may_rename = is_cut_off or not _RENAMING.isdisjoint(source.annotations)
+        if may_rename and is_renamed and not route.attached:
+            meant += owned
         for live in meant:
             gateway = next((it for it in live.sources if it.kind == names.GATEWAY), None)
-            if gateway and any(_may_be(it, gateway) for it in refusals):
+            if gateway and any(_may_name(it, gateway) for it in refusals):
                 yield live.host, replace(source, gateway=gateway)
             elif live.namespace == source.namespace:
                 yield live.host, source
@@ -394,35 +428,39 @@ class RouteClaims:
                 yield live.host, replace(source, gateway=gateway)
 
     @cached_property
-    def _of_gateways(self) -> list[LiveResource]:
+    def _behind_gateways(self) -> list[LiveResource]:
+        """The live resources of this stack whose backend is a Gateway."""
         return [
             it for it in self._inventory.ours if it.labels.get(names.KIND_LABEL) == names.GATEWAY
         ]
 
 
 def _protects(source: Ingress) -> bool:
+    """Say whether the annotations of a route or a Gateway ask for any protection."""
     options = annotations.read(source.annotations, source.labels)
     return bool(options.sso or options.block_access or options.access.protects or options.unmet)
 
 
-def _may_be(exclusion: Exclusion, owner: Owner) -> bool:
+def _may_name(exclusion: Exclusion, owner: Owner) -> bool:
+    """Say whether the parent that refuses a route may be the Gateway of a live host."""
     named = exclusion.gateway
     place = owner.namespace, owner.name
     return named is None or (named.namespace, names.label_value(named.name)) == place
 
 
 def _ignored(route: _Route) -> Stop | None:
+    """Return why pic ignores an HTTPRoute; None if pic plans it."""
+    # Each parent that the settings list gives an exclusion, even if it takes the route.
     if not route.excluded:
         parents = ", ".join(dict.fromkeys(map(str, route.spec.parents)))
-        message = (
-            f"{wording.setting('gateways')} does not list {parents}"
-            if parents
-            else ("the route has no parentRefs")
-        )
-        if parents and all(it.kind not in (GATEWAY, LISTENER_SET) for it in route.spec.parents):
+        if not parents:
+            message = "the route has no parentRefs"
+        elif any(it.kind in (GATEWAY, LISTENER_SET) for it in route.spec.parents):
+            message = f"{wording.setting('gateways')} does not list {parents}"
+        else:
             message = f"pic reads Gateways and ListenerSets, but not {parents}"
         return Stop(Ignored.OTHER_GATEWAY, message)
-    if annotations.switch(route.source.annotations, f"{annotations.PREFIX}enabled") is Switch.OFF:
+    if annotations.switch(route.source.annotations, f"{PREFIX}enabled") is Switch.OFF:
         return selection.DISABLED
     if route.source.labels.get(selection.SOLVER_LABEL) == "true":
         return Stop(Reason.SOLVER_IGNORED, selection.WHY_IGNORED[Reason.SOLVER_IGNORED])
@@ -433,10 +471,6 @@ def _waiting(attached: Sequence[Attachment]) -> Problem | None:
     """Return why a host waits at all of its listeners; None if one of them serves it."""
     why = min((it.waiting for it in attached), default="")
     return Problem(Reason.ROUTE_NOT_ATTACHED, why) if why else None
-
-
-# Without one rule, its requests would go to a more general one: a path that a header or a filter
-# protects would be public.
 
 
 def claims_of(
@@ -452,7 +486,10 @@ def whole_hosts(
     snapshot: Snapshot,
     notices: NoticeLog,
 ) -> Iterator[ClaimedHost]:
-    """Yield the hosts, with all claims blocked where one rule of the host would be lost.
+    """Yield the hosts, and block a whole host if pic cannot expose one of its route's rules.
+
+    Without that rule, its requests would go to a more general rule. So a path that a header or a
+    filter protects would be public.
 
     Args:
         claimed_hosts: Who gets each host.
@@ -466,15 +503,16 @@ def whole_hosts(
             blocked[claim.host].append(claim)
     for claimed in claimed_hosts:
         home = claimed.claims[0].ingress.home
-        vetoes = [it for it in blocked.get(claimed.host, ()) if _counts(it, home, snapshot)]
+        vetoes = [it for it in blocked.get(claimed.host, ()) if _may_block(it, home, snapshot)]
         problem = _veto(vetoes) if vetoes else _differing_headers(claimed)
         yield claimed.blocked_by(problem, notices) if problem else claimed
 
 
-def _counts(claim: Claim, home: str, snapshot: Snapshot) -> bool:
-    """Say whether a rule is about the Services of the namespace that has the host.
+def _may_block(claim: Claim, home: str, snapshot: Snapshot) -> bool:
+    """Say whether a blocked claim blocks the whole host, whose resource is in namespace `home`.
 
-    Any other route of another namespace must not be able to hold the host.
+    Its route must be in that namespace, or have a ReferenceGrant for a Service there. Otherwise
+    any tenant could block the host.
     """
     source = claim.ingress
     backends = direct.backends(source.route) if source.route else ()
@@ -485,6 +523,7 @@ def _counts(claim: Claim, home: str, snapshot: Snapshot) -> bool:
 
 
 def _veto(claims: Sequence[Claim]) -> Problem:
+    """Return the problem that makes a host wait for the oldest of these blocked claims."""
     return next(
         Problem(
             it.blocked.reason, f"the host waits for {it.ingress.about.title}: {it.blocked.message}"
@@ -509,6 +548,7 @@ def _differing_headers(claimed: ClaimedHost) -> Problem | None:
 
 
 def _headers(claim: Claim) -> Iterator[tuple[object, str]]:
+    """Yield the headers that each rule of a claim sets, with the rule's place for a message."""
     source = claim.ingress
     if source.route is None:
         host = claim.options.access.pass_through.get(HOST_HEADER)

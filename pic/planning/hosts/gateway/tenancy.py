@@ -1,4 +1,4 @@
-"""Decides which namespaces own a host behind a Gateway.
+"""Decides which namespaces own a host behind a Gateway. These owners are its tenants.
 
 The host's object is in the namespace of the Gateway, so only the register says whose the host is.
 A route that another namespace adds later is a guest. The Gateway serves it whatever pic does, so
@@ -30,7 +30,7 @@ def settled(
     detached: Collection[Key],
     notices: NoticeLog,
 ) -> ClaimedHost:
-    """Return a host with its tenants, whose claims come first, and warn the guests."""
+    """Return a claimed host with `tenants` set and their claims first, and warn the guests."""
     claimed = _at_one_proxy(claimed, entry.owners if entry else ())
     asking = _asking(claimed)
     tenants = asking
@@ -59,9 +59,10 @@ def settled(
 
 
 def closed_by_owners(claimed: ClaimedHost, claims: Sequence[Claim]) -> ClaimedHost:
-    """Add the block and the first login of the owners' claims that lead another way.
+    """Return a claimed host that also has the block and the login of its owners' losing claims.
 
-    Those have lost, since the host has one object. But they are as much the owners' word.
+    A host has one resource, so an owner's claim loses if it needs the resource in another
+    namespace, as one through a Gateway does. The protection that it asks for still counts.
     """
     head, *others = claimed.claims
     owners = claimed.tenants or (head.ingress.namespace,)
@@ -77,11 +78,15 @@ def closed_by_owners(claimed: ClaimedHost, claims: Sequence[Claim]) -> ClaimedHo
 
 
 def _has_login(options: IngressOptions) -> bool:
+    """Say whether options ask for any kind of login, or may be meant to."""
     return options.sso or options.unclear or access_merge.has_other_login(options)
 
 
 def _at_one_proxy(claimed: ClaimedHost, owners: Collection[str]) -> ClaimedHost:
-    """Refuse the namespaces whose routes no visitor reaches, since they have another proxy."""
+    """Return a claimed host without the namespaces whose routes all use a different proxy.
+
+    The host has one backend, so no visitor would reach those routes.
+    """
     claims, host = claimed.claims, claimed.host
     head = min(claims, key=lambda it: (not it.is_of(owners), it.by_wildcard))
     gateway, services = head.ingress.owner, _services(head)
@@ -96,12 +101,16 @@ def _at_one_proxy(claimed: ClaimedHost, owners: Collection[str]) -> ClaimedHost:
 
 
 def _services(claim: Claim) -> set[tuple[str, str]]:
+    """Return the namespace and name of each backend Service of a claim."""
     backends = (it.backend for it in claim.paths)
     return {(it.namespace, it.service) for it in backends if isinstance(it, ServiceBackend)}
 
 
 def _asking(claimed: ClaimedHost) -> set[str]:
-    """Return the namespaces for which pic would publish the host."""
+    """Return the namespaces that ask for a host.
+
+    Wildcard routes, and routes of a new host that are being deleted, count only if no other does.
+    """
     claims = [it for it in claimed.claims if not it.by_wildcard]
     if claimed.live is None:
         claims = [it for it in claims if it.ingress.going is None]
@@ -111,7 +120,7 @@ def _asking(claimed: ClaimedHost) -> set[str]:
 def _remaining(
     claimed: ClaimedHost, entry: HostEntry, memory: Memory, detached: Collection[Key]
 ) -> Iterator[str]:
-    """Yield the owners that are not known to have given the host up."""
+    """Yield the registered owners that still claim a host, are detached, or were not read."""
     claiming = {it.ingress.namespace for it in claimed.claims}
     read = memory.limits.settings.namespaces
     for owner in entry.owners:
@@ -127,7 +136,7 @@ def _approved_joins(
     memory: Memory,
     notices: NoticeLog,
 ) -> dict[str, str]:
-    """Return the digest of each guest that becomes an owner. The others get a warning with it."""
+    """Return the digest of each guest that is approved as an owner, and warn the other guests."""
     host, joins = claimed.host, {}
     for guest in sorted(guests):
         claims = [it for it in claimed.claims if it.ingress.namespace == guest]
@@ -147,6 +156,7 @@ def _approved_joins(
 
 
 def _digest(claims: Sequence[Claim], entry: HostEntry, memory: Memory) -> str:
+    """Return the digest that approves a guest's routes, with their access, as a host's owners."""
     options = [it.options for it in claims]
     asked = declared(
         access_merge.merged(claims),

@@ -1,4 +1,4 @@
-"""Reports what a host exposes at its proxy, and closes a host that would open an address list.
+"""Reports what a host exposes at its proxy, and closes a host that would bypass an address list.
 
 The proxy sees the address of the tunnel in place of the visitor's. That address is inside the
 cluster, so a list of local addresses would admit the whole internet.
@@ -24,14 +24,17 @@ _TIGHT_RULES = "deny cidr 0.0.0.0/0 and deny cidr ::/0"
 
 
 class ProxyExposure:
-    """Looks at each planned host that leads to a proxy."""
+    """Checks each planned host whose backend is a proxy."""
 
     def __init__(self, request: PlanRequest, log: NoticeLog) -> None:
         self._snapshot, self._log = request.snapshot, log
         self._virtual_hosts = VirtualHosts(request.snapshot, request.settings)
 
     def checked(self, merged: MergedHost) -> MergedHost:
-        """Name what else a host serves, and return the host as far as it may be exposed."""
+        """Log the routes and filters behind a host, and return the host as it may be exposed.
+
+        If strangers would pass an address list, a live host is blocked and a new one is refused.
+        """
         claimed, resource = merged.claimed, merged.resource
         if resource is None or not (virtual_host := self._virtual_hosts.at(resource)):
             return merged
@@ -63,12 +66,13 @@ class ProxyExposure:
         return merged
 
     def _refused(self, merged: MergedHost, notice: Notice) -> MergedHost:
+        """Log a notice, and return the host without a resource for that reason."""
         self._log.put(notice)
         return merged.stopped_by(Problem(notice.reason, notice.message), None)
 
 
 def blocked(resource: Resource) -> Resource:
-    """Return a host that lets nobody in."""
+    """Return a copy of a resource that lets nobody in."""
     http = replace(resource.spec.http, block_access=True)
     return replace(resource, spec=replace(resource.spec, http=http))
 
@@ -76,7 +80,7 @@ def blocked(resource: Resource) -> Resource:
 def list_notice(
     virtual_host: VirtualHost, lists: Sequence[RouteFilter], about: Ref, fate: str
 ) -> Notice:
-    """Return the warning about a host that is closed because of an address list."""
+    """Return the warning that a host "is blocked" or "is not exposed" for an address list."""
     message = (
         f"{virtual_host.host} {fate}, because {lists[0]}. The {virtual_host.proxy.noun} sees only"
         " the address of the tunnel, so the list cannot tell a stranger from a local visitor. Add a"
@@ -88,10 +92,10 @@ def list_notice(
     return Notice(Reason.ALLOW_LIST_BYPASSED, about, message, virtual_host.host)
 
 
-def unknown_in_words(virtual_host: VirtualHost, checks: Sequence[RouteFilter]) -> str:
-    """Name some unknown filters, and say how to vouch for them."""
-    sentences = list(dict.fromkeys(map(str, checks)))
-    names = dict.fromkeys(filters.trusted_name(it.filter) for it in checks if not it.doubt)
+def unknown_in_words(virtual_host: VirtualHost, unknown: Sequence[RouteFilter]) -> str:
+    """Return sentences that name unknown filters, and say how to list them in `trusted`."""
+    sentences = list(dict.fromkeys(map(str, unknown)))
+    names = dict.fromkeys(filters.trusted_name(it.filter) for it in unknown if not it.doubt)
     if listed := " and ".join(filter(None, names)):
         sentences.append(
             f"If that lets nobody in for having a local address, you can add {listed} to trusted in"
@@ -103,6 +107,7 @@ def unknown_in_words(virtual_host: VirtualHost, checks: Sequence[RouteFilter]) -
 def _of_routes(
     virtual_host: VirtualHost, sources: Sequence[Ref], *, is_new: bool
 ) -> Iterator[Notice]:
+    """Yield notices on a host's other routes, the proxy's logins, and sources with an outage."""
     host, proxy, own = virtual_host.host, virtual_host.proxy, set(sources)
     if others := [it.shown for it in virtual_host.served if it.about not in own]:
         message = f"the {proxy.noun} also serves {', '.join(others)} at {host}"
@@ -128,15 +133,18 @@ def _of_routes(
 
 
 def _of_filters(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) -> Iterator[Notice]:
-    host, lists = virtual_host.host, virtual_host.of_kind(FilterKind.ADDRESS_LIST)
+    """Yield notices on unlisted annotations, and on address lists that may refuse the tunnel."""
+    host = virtual_host.host
     if unlisted := virtual_host.open_to_strangers(FilterKind.UNLISTED, policy):
         yield Notice(Reason.UNKNOWN_FILTER, about, unknown_in_words(virtual_host, unlisted), host)
-    for check in () if policy.blocked else lists:
-        is_closed = set(check.filter.ranges) - {"::/0", "::1/128"} == {ELSEWHERE}
-        message = f"{check}, which must admit the address of the tunnel's pod"
-        if is_closed:
+    if policy.blocked:
+        return
+    for it in virtual_host.of_kind(FilterKind.ADDRESS_LIST):
+        refuses_pods = set(it.filter.ranges) - {"::/0", "::1/128"} == {ELSEWHERE}
+        message = f"{it}, which must admit the address of the tunnel's pod"
+        if refuses_pods:
             message = (
-                f"{check}, which has no usual range of pods. The {virtual_host.proxy.noun} will"
+                f"{it}, which has no usual range of pods. The {virtual_host.proxy.noun} will"
                 " probably refuse every visitor. Add the address of the tunnel's pod to the list"
             )
-        yield Notice(Reason.TUNNEL_FILTERED, about, message, host, urgent=is_closed)
+        yield Notice(Reason.TUNNEL_FILTERED, about, message, host, urgent=refuses_pods)

@@ -62,6 +62,7 @@ class PortClaims:
         return [*allowed, *self._allowed(self._of_unreadable())]
 
     def _claims(self, service: Ingress) -> Iterator[Claim]:
+        """Yield a claim for each port that a Service lists, unless it is disabled or refused."""
         options = options_of(service, self.settings)
         if options.enabled is Switch.OFF:
             self.reader.ignored[service.key] = selection.DISABLED
@@ -87,6 +88,7 @@ class PortClaims:
         yield from self._perhaps_meant(service, [it for it in entries if not it.host])
 
     def _claim(self, selected: Selected, entry: PortEntry) -> Claim:
+        """Return the claim of a Service on one public port."""
         service, options = selected.ingress, selected.options
         tunnel = self.rules.find(selected.tunnel, service.namespace)
         if isinstance(tunnel, ResolvedTunnel):
@@ -103,17 +105,17 @@ class PortClaims:
         )
 
     def _perhaps_meant(self, service: Ingress, unread: Sequence[PortEntry]) -> Iterator[Claim]:
-        """Hold each live port that the Service does not list, but that a broken entry may mean."""
+        """Yield a holding claim for each unlisted live port that a broken entry may mean."""
         problems = {it.protocol: it.problem for it in reversed(unread) if it.problem}
         listed = set(service.hosts) if problems else set()
         unlisted = (it for it in self.inventory.owned_by(service.key) if it.host not in listed)
         held = {it.host: problems.get(_protocol(it)) for it in unlisted}
         yield from (Claim(host, service, blocked=why) for host, why in held.items() if why)
-        for problem in () if any(held.values()) else problems.values():
-            self.reader.refused.append(Refusal(service, "", problem))
+        if not any(held.values()):
+            self.reader.refused.extend(Refusal(service, "", it) for it in problems.values())
 
     def _of_unreadable(self) -> Iterator[Claim]:
-        """Hold the live ports of Services that cannot be read."""
+        """Yield a holding claim for each live port of a Service that pic cannot parse."""
         for it in self.snapshot.unreadable:
             if it.kind == names.SERVICE:
                 service = Ingress(it.namespace, it.name, it.uid, it.created, kind=it.kind)
@@ -121,6 +123,7 @@ class PortClaims:
                 yield from (Claim(host, service, blocked=problem) for host in self._owned(service))
 
     def _owned(self, service: Ingress) -> list[str]:
+        """Return the names of the live ports of a Service, such as `tcp:15432`."""
         return [live.host for live in self.inventory.owned_by(service.key)]
 
     def _allowed(self, claims: Iterable[Claim]) -> Iterator[Claim]:
@@ -144,6 +147,7 @@ class PortClaims:
                 self.reader.refused.append(Refusal(service, host, problem))
 
     def _not_allowed(self, ports: Sequence[str], namespace: str) -> Problem:
+        """Return the problem of ports that `pic:portPolicy` does not allow in a namespace."""
         more = f" and {len(ports) - MOST_HOSTS} more" if len(ports) > MOST_HOSTS else ""
         verb, them = ("is", "it") if len(ports) == 1 else ("are", "them")
         policy = ", ".join(self.settings.port_policy.get(namespace, ())) or "no ports"
@@ -164,13 +168,17 @@ class PortMerger(Merger):
     """Builds the resources of ports."""
 
     def ports(self, claims: Sequence[Claim], memory: Memory) -> Iterator[MergedHost]:
-        """Yield what becomes of each claimed port."""
+        """Yield each claimed port with its resource, or with the reason why it has none."""
         for claimed in settle(claims, self.inventory, memory, self.notices):
-            merged = self.merged(self._alone(claimed)) if claimed.claims else MergedHost(claimed)
-            yield replace(merged, resource=merged.resource and _bare(merged.resource))
+            if not claimed.claims:
+                yield MergedHost(claimed)
+                continue
+            merged = self.merged(self._with_one_winner(claimed))
+            resource = merged.resource and _without_http_options(merged.resource)
+            yield replace(merged, resource=resource)
 
-    def _alone(self, claimed: ClaimedHost) -> ClaimedHost:
-        """Leave a port with the Service that has it, or else give it to the oldest."""
+    def _with_one_winner(self, claimed: ClaimedHost) -> ClaimedHost:
+        """Return a port with one claim: that of its present owner, or else the oldest."""
         having = {owner.about for owner in claimed.live.sources} if claimed.live else set()
         winner = min(
             claimed.claims,
@@ -185,6 +193,7 @@ class PortMerger(Merger):
         return claimed.refusing(losers, message)
 
     def _routes(self, host: str, claims: Sequence[Claim]) -> Routes:
+        """Return a port's only route, to the Service of its claim, or record why there is none."""
         service, backend = claims[0].ingress, claims[0].paths[0].backend
         resolver = replace(self.resolver, protocol=_protocol(claims[0]).upper())
         routing = Routes(host, resolver, self.notices)
@@ -207,14 +216,14 @@ def _protocol(value: HostOrPort) -> str:
 
 
 def options_of(service: Ingress, settings: Settings) -> IngressOptions:
-    """Return what a Service asks for besides its ports, as far as a port can do it."""
+    """Return the options of a Service with ports, and a warning for those that a port lacks."""
     written = {key: it for key, it in service.annotations.items() if not names.is_port_list(key)}
     # A port can do `sso: "false"`, which says that everyone may connect.
     is_public = annotations.switch(written, f"{PREFIX}sso") is Switch.OFF
     usable = (*_READ, "sso") if is_public else _READ
     known = (name for name in annotations.NAMES if name not in usable)
-    idle = [name for name in known if f"{PREFIX}{name}" in written]
-    read = {key: it for key, it in written.items() if key.removeprefix(PREFIX) not in idle}
+    unsupported = [name for name in known if f"{PREFIX}{name}" in written]
+    read = {key: it for key, it in written.items() if key.removeprefix(PREFIX) not in unsupported}
     options = annotations.read(read, service.labels)
     if stray := service.slips.stray:
         options = annotations.with_misplaced(options, stray, "in metadata.annotations")
@@ -223,16 +232,17 @@ def options_of(service: Ingress, settings: Settings) -> IngressOptions:
     if settings.foreign_protection is not ForeignProtection.IGNORE:
         others = reading.read(service.annotations)
         options = replace(options, unguarded=reading.unguarded(service, options, others))
-    if not idle:
+    if not unsupported:
         return options
     cannot = Problem(
-        Reason.TARGET_CANNOT, f"a port does not support {', '.join(idle)}, so pic leaves that out"
+        Reason.TARGET_CANNOT,
+        f"a port does not support {', '.join(unsupported)}, so pic leaves that out",
     )
     return replace(options, problems=(*options.problems, cannot))
 
 
 def _protected(service: Ingress) -> Problem | None:
-    """Return a problem if a Service asks for protection."""
+    """Return a problem if a Service asks for a protection, since a port cannot have any."""
     keys = [
         key[: annotations.MOST_SHOWN]
         for key, value in sorted({**service.labels, **service.annotations}.items())
@@ -255,8 +265,8 @@ def _protected(service: Ingress) -> Problem | None:
     return Problem(Reason.PROTECTION_UNSUPPORTED, message)
 
 
-def _bare(resource: Resource) -> Resource:
-    """Return a port without what settings give each host, such as a login or a health check."""
+def _without_http_options(resource: Resource) -> Resource:
+    """Return a port's resource without the defaults for hosts, such as login and health check."""
     spec = replace(
         resource.spec,
         protocol=_protocol(resource),
