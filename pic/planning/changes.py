@@ -37,7 +37,7 @@ from pic.model.plan import (
 from pic.model.register import HostEntry
 from pic.model.serialise import Json
 from pic.planning.hosts.weakening import lost
-from pic.planning.ownership import change_reasons, unconfirmed_writes
+from pic.planning.ownership import change_reasons, markers, unconfirmed_writes
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.planning.ownership.next_register import changed_buckets
@@ -89,7 +89,7 @@ def record_changes(live: Sequence[LiveRecord] | None, planned: Sequence[Record])
         return RecordChanges(planned_count=len(planned))
     planned_keys = {record.key for record in planned}
     # Pi-hole keeps its records in a plain list, so the same line may occur twice.
-    unique = set(change_reasons.counted(live, set(map(record_id, planned))))
+    unique = set(markers.managed_records(live, set(map(record_id, planned))))
     ours = sorted(unique, key=_record_order)
     live_keys = {record.key for record in ours}
     ordered = sorted(planned, key=_record_order)

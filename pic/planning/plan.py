@@ -25,7 +25,7 @@ from pic.planning.guard import judge, register_capacity
 from pic.planning.hosts import api_host, claiming, resources, target_limits
 from pic.planning.hosts.rules import HostRules
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership import next_register, rebuild
+from pic.planning.ownership import rebuild, register_notices
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import files, secret_names, unreadable, unused
@@ -73,7 +73,7 @@ def decide(
     if request.memory.ownership.stack:
         desired = register_capacity.fitted(request, desired, log)
         plan = judge.judge(request, desired, log)
-        next_register.report(request, log)
+        register_notices.report(request, log)
         rebuild.report(request, desired, plan, log)
 
     for planner in planners:

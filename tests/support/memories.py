@@ -5,7 +5,8 @@ from collections.abc import Iterable
 from pic.model.names import object_name
 from pic.model.plan import Snapshot
 from pic.model.register import Bucket, HostEntry, RecordEntry, Register, RegisterStatus, bucket_of
-from pic.planning.ownership.memory import Limits, Memory, Ownership, recall
+from pic.planning.ownership.limits import Limits
+from pic.planning.ownership.memory import Memory, Ownership, recall
 from pic.settings.parse import Settings
 
 NOW = "2026-01-02T00:00:00Z"

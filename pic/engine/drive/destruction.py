@@ -19,7 +19,7 @@ from pic.model.plan import Plan, Record, record_id
 from pic.model.register import Register, RegisterStatus
 from pic.planning import changes as comparing
 from pic.planning.changes import Changes
-from pic.planning.ownership import change_reasons, markers
+from pic.planning.ownership import markers
 from pic.planning.ownership.memory import Memory
 from pic.run.run_context import RunContext, read_settings, with_own_records
 from pic.settings.targets import capabilities
@@ -40,7 +40,7 @@ def full_removal(context: RunContext) -> Changes:
         proven = tuple(it for it in known if it.doubt != markers.UNPROVEN)
         snapshot = replace(snapshot, records=proven)
     changes = comparing.between(snapshot, Plan(), config.label, memory)
-    unclear = tuple(filter(change_reasons.is_unclear, snapshot.records or ()))
+    unclear = tuple(filter(markers.is_unclear, snapshot.records or ()))
     records = replace(
         changes.records,
         live_count=changes.records.live_count + len(unclear),

@@ -33,7 +33,7 @@ def add(
     asked: Mapping[str, Resource],
     desired: Desired,
 ) -> None:
-    """Give each unchanged host the block and the login that its sources and Gateways ask for.
+    """Give each kept or held host the block and login that its sources and Gateways ask for.
 
     Args:
         builder: What the run declares. It is changed in place.

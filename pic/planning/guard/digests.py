@@ -49,7 +49,7 @@ class Digests:
         """Return the digest of a change."""
         subject = change.subject
         if change.verdict in REMOVALS:
-            # A block may reach the host while it waits, so its protection does not count.
+            # A block may reach the host while its removal is held, so access does not count.
             result = [subject.namespace, _removed_object(subject)]
         else:
             result = [change.difference, self._result(subject)]
@@ -63,8 +63,13 @@ class Digests:
         entry = change.subject.entry
         subject = *self._stack, change.subject.id, change.verdict
         return (
-            digest_of(*subject, *change.token, entry.serial, entry.since),
-            digest_of(*subject, *(change.earlier or change.token), entry.serial, entry.since),
+            digest_of(*subject, *change.legacy_difference, entry.serial, entry.since),
+            digest_of(
+                *subject,
+                *(change.older_difference or change.legacy_difference),
+                entry.serial,
+                entry.since,
+            ),
         )
 
     def earlier_warning(self, warning: GuardedChange) -> str:

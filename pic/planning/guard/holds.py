@@ -118,18 +118,28 @@ def _blocked_without_locks(resource: Resource, host: HostSubject, locks: Sequenc
 
 
 def hold(changes: Sequence[GuardedChange]) -> Hold:
-    """Return what the run does with one host, given all its held changes."""
+    """Return what the run does with one host, given all its held changes.
+
+    A held removal or move keeps the live host as it is. A host that is new under the name of a
+    server, or that its owner has given up, is not declared. Any other host is declared in part.
+    """
     by_verdict = {it.verdict: it.subject for it in changes if isinstance(it.subject, HostSubject)}
     if removed := next((by_verdict[it] for it in REMOVALS if it in by_verdict), None):
         return as_it_is(removed)
     host = next(iter(by_verdict.values()))
-    resource, live = host.planned, host.live
+    resource = host.planned
     if resource is None or Verdict.SHADOWING in by_verdict or any(it.is_given_up for it in changes):
         return Hold(None)
+    if host.is_moved_by(resource) and not all(it.is_about_access for it in changes):
+        if any(it.foreign_locks for it in changes):
+            return as_it_is(host)
+        return _hold_move(resource, host)
+    return _hold_in_part(resource, host, changes)
+
+
+def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[GuardedChange]) -> Hold:
+    """Return a planned host without its held widenings, and with its live backends if needed."""
     foreign_locks = [lock for it in changes for lock in it.foreign_locks]
-    is_only_access = all(it.is_about_access for it in changes)
-    if host.is_moved_by(resource) and not is_only_access:
-        return as_it_is(host) if foreign_locks else _hold_move(resource, host)
     held_parts = frozenset(part for it in changes for part in it.parts)
     wanted = weakening.after(resource, host.current)
     if foreign_locks:
@@ -141,10 +151,10 @@ def hold(changes: Sequence[GuardedChange]) -> Hold:
         # A new resource could only copy the protection that others had set. The copy would count as
         # pic's own, and the settings may allow that to end without an approval.
         return Hold(None, Withheld(resource, allowed))
-    if not is_only_access:
-        if live is None:
+    if not all(it.is_about_access for it in changes):
+        if host.live is None:
             return Hold(None)
-        resource = _with_live_backends(resource, live, is_private=wanted.private)
+        resource = _with_live_backends(resource, host.live, is_private=wanted.private)
     return _restricted(resource, host, allowed, wanted)
 
 
@@ -216,6 +226,7 @@ def _restricted(
     in_force = weakening.after(declared, live)
     if policy.private == in_force.private and not widenings(allowed, in_force):
         return Hold(declared)
+    # pic cannot write an access that is as narrow as the allowed one, so it withholds the host.
     if policy.emails == ():
         # The register cannot say that a whitelist is on and empty.
         policy = policy.setting(Part.EMAILS, allowed.emails)

@@ -16,7 +16,7 @@ from pic.core.remedies import Adopt, Approve, Set
 from pic.model.plan import LiveResource
 from pic.planning.changes import Changes
 from pic.planning.ownership import rebuild
-from pic.planning.ownership.memory import Limits
+from pic.planning.ownership.limits import Limits
 from pic.settings.parse import Settings
 
 MAX_LISTED = 10
@@ -220,5 +220,6 @@ def _nothing_survives(changes: Changes) -> Iterator[Refusal]:
 
 
 def _listed(names: Sequence[str]) -> str:
+    """Return the first `MAX_LISTED` names, and how many more there are."""
     shown = ", ".join(names[:MAX_LISTED])
     return f"{shown} and {len(names) - MAX_LISTED} more" if len(names) > MAX_LISTED else shown

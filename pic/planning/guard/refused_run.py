@@ -8,7 +8,7 @@ from pic.planning.desired import Desired
 from pic.planning.guard import added_protection
 from pic.planning.guard.holds import Hold, PlanBuilder, as_it_is
 from pic.planning.guard.subjects import HostSubject, HostSubjects
-from pic.planning.ownership import change_reasons
+from pic.planning.ownership import markers
 from pic.planning.ownership.inventory import live_form
 from pic.planning.ownership.memory import PlanRequest
 
@@ -60,5 +60,5 @@ def _only_protected(host: HostSubject, builder: PlanBuilder) -> Hold:
 
 def _live_records(builder: PlanBuilder, request: PlanRequest) -> dict[str, Record]:
     """Return this stack's live DNS records, each declared as it is, by id."""
-    live = change_reasons.counted(request.snapshot.records or (), builder.records)
+    live = markers.managed_records(request.snapshot.records or (), builder.records)
     return {record_id(it): Record(it.host, it.ip, (), held=True) for it in live}

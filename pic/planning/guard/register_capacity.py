@@ -26,7 +26,7 @@ Entry = HostEntry | RecordEntry
 EntryChange = tuple[Entry, Entry | None]
 # In bytes. Only namespaces with a small share of a bucket may fill it beyond _SHARED.
 _FULL, _SHARED, _SMALL_SHARE = 1_000_000, 900_000, 32_000
-# What an entry may gain without waiting: a login, a block, and when and why it went.
+# What an entry may gain in any case: a login, a block, and the time and cause of a removal.
 _RESERVE = 100
 _LONGEST_PLAIN = 1_500  # an entry with the longest names, and without access
 
@@ -132,7 +132,7 @@ def _fixed_and_optional(
             old, can_wait = None, False
         elif isinstance(entry, HostEntry):
             old = known.hosts.get(entry.host)
-            # What is live needs an entry, whether it is held or not.
+            # A live host needs an entry in any case.
             is_unregistered = old is None and bool(inventory.ours_for(entry.host))
             can_wait = not (resources[entry.host].held or is_unregistered)
         else:
@@ -160,6 +160,7 @@ def _left_out(fixed: list[Entry], changes: list[EntryChange]) -> Iterator[EntryC
         shares[entry.namespace] += _entry_size(entry)
 
     def order(change: EntryChange) -> tuple[int, str, int, str]:
+        """Return a sort key: by the size of the namespace, and then by the growth of the entry."""
         new, old = change
         return shares[new.namespace], new.namespace, _entry_size(new) - _entry_size(old), new.host
 
@@ -204,7 +205,7 @@ def _entry_size(entry: Entry | None) -> int:
 
 
 def _with_login_and_block(held: Resource, wanted: Resource) -> Resource:
-    """Return an unchanged host with the login and the block of `wanted`, which always have room."""
+    """Return a kept host with the login and the block of `wanted`, which always have room."""
     live, requested = held.spec.http, wanted.spec.http
     http = replace(
         live,
@@ -215,6 +216,7 @@ def _with_login_and_block(held: Resource, wanted: Resource) -> Resource:
 
 
 def _message(entry: Entry) -> str:
+    """Return the text of the notice for a host or record that does not fit into the register."""
     return (
         f"the register has no room for {entry.host}. A new host is not exposed, and an existing"
         f" host stays as it is. Shorten the access rules in namespace {entry.namespace}, or remove"

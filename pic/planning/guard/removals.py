@@ -37,18 +37,22 @@ def beyond_limits(
         live: How many of that kind each namespace has live, which counts before the first register.
     """
     names = {removal.name for removal in removals}
-    earlier = Counter(
+    removed_earlier = Counter(
         _namespace(entry) for entry in counted(entries, memory) if _name(entry) not in names
     )
-    now = Counter(removal.namespace for removal in removals)
+    removed_now = Counter(removal.namespace for removal in removals)
     sizes = Counter(_namespace(entry) for entry in entries if not entry.gone)
     limits = {
         namespace: memory.limits.removals(max(sizes[namespace], live.get(namespace, 0)))
-        for namespace in {*now, *earlier}
+        for namespace in {*removed_now, *removed_earlier}
     }
-    over = {name for name in now if now[name] + earlier[name] > limits[name]}
+    over = {
+        name for name in removed_now if removed_now[name] + removed_earlier[name] > limits[name]
+    }
+    # A namespace over its limit removes nothing now, and none counts for more than its limit.
     total = sum(
-        min(earlier[name] + (0 if name in over else now[name]), limits[name]) for name in limits
+        min(removed_earlier[name] + (0 if name in over else removed_now[name]), limits[name])
+        for name in limits
     )
     if total > memory.limits.removals(max(sizes.total(), sum(live.values()))):
         return list(removals)
@@ -75,4 +79,5 @@ def _namespace(entry: HostEntry | RecordEntry) -> str:
 
 
 def _name(entry: HostEntry | RecordEntry) -> str:
+    """Return the host or the record id of an entry."""
     return entry.host if isinstance(entry, HostEntry) else entry.record

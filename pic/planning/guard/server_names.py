@@ -21,7 +21,7 @@ from pic.planning.guard.subjects import (
 from pic.planning.hosts import protections
 from pic.planning.ownership.memory import PlanRequest
 
-# Digests are made of it.
+# The old value of such a change. Digests contain this word: keep it.
 _STAYS = "unpublished"
 
 

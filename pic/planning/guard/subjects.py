@@ -22,9 +22,8 @@ from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
 from pic.model.secrets import Stamp
 from pic.planning.hosts import protections, stack_conflicts, weakening
-from pic.planning.ownership import change_reasons, conflicts, moves
+from pic.planning.ownership import conflicts, markers, moves
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.markers import UNPROVEN
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import entry_of_live, tunnel_of
 from pic.planning.sources import annotations, selection
@@ -50,7 +49,7 @@ class HostSubject:
         objects: `live`, and each other object whose protection counts: a second one, one that the
             plan takes over, or one that is being deleted.
         is_confirmed: Whether its last write is known to be complete.
-        locks_to_clear: The passwords and PINs that an unconfirmed write was to remove.
+        locks_to_clear: The locks, such as a password, that an unconfirmed write was to remove.
         is_awaited: Whether its source may just not have arrived yet, as in a rebuilt cluster.
     """
 
@@ -284,8 +283,8 @@ class GuardedChange:
         reason: The sentence that tells the user why the change is held.
         is_given_up: Whether the owner has given the subject up, so that it is removed while its
             move to another namespace is held.
-        named: What a digest of release 0.2 covers in place of `difference`.
-        earlier: The same for the releases before that.
+        difference_0_2: What a digest of release 0.2 covers in place of `difference`.
+        older_difference: The same for the releases before that.
         parts: The parts of the host's access that must not widen while the change is held.
         ends_login_or_block: Whether the change ends a login or a block, unlike other widenings.
         ignores_limit: Whether it is held however many changes of its kind the settings allow.
@@ -300,8 +299,8 @@ class GuardedChange:
     difference: Difference
     reason: str
     is_given_up: bool = False
-    named: Difference | None = None
-    earlier: Difference | None = None
+    difference_0_2: Difference | None = None
+    older_difference: Difference | None = None
     parts: frozenset[Part] = frozenset()
     ends_login_or_block: bool = False
     ignores_limit: bool = False
@@ -318,9 +317,9 @@ class GuardedChange:
         return bool(self.foreign_locks) or (self.verdict is Verdict.WEAKENED and not self.tokens)
 
     @property
-    def token(self) -> Difference:
+    def legacy_difference(self) -> Difference:
         """The old and the new value that the digest of release 0.2 covers."""
-        return self.named or self.difference
+        return self.difference_0_2 or self.difference
 
 
 def ids_of(changes: Iterable[GuardedChange]) -> set[str]:
@@ -487,7 +486,7 @@ class HostSubjects:
         to_clear = self._memory.access_to_clear(host)
         unset_locks = (it for it in LOCKS if it not in entry.access.locks)
         locks_to_clear = frozenset(it for it in unset_locks if getattr(to_clear, it) is not None)
-        # An operator's object says itself whose it is.
+        # An operator's object names its own source, so pic need not wait for that source.
         is_awaited = bool(live and live.is_observed) and self._memory.is_awaited(host)
         return HostSubject(
             host, entry, live, planned, stack, objects, is_confirmed, locks_to_clear, is_awaited
@@ -523,7 +522,7 @@ class RecordSubjects:
         self._perhaps_wanted = perhaps_wanted
         self._snapshot, self._memory = request.snapshot, request.memory
         records = request.snapshot.records
-        self._live = {record_id(it): it for it in change_reasons.counted(records or (), planned)}
+        self._live = {record_id(it): it for it in markers.managed_records(records or (), planned)}
         self.planned = planned
         # Records that were not read cannot be judged, and no run deploys them.
         self.known = {} if records is None else {it: self._subject(it) for it in planned}
@@ -581,7 +580,7 @@ class RecordSubjects:
     def _never_removed(self) -> Collection[str]:
         """The ids of the live records that may not be ours, or may have an unreadable source."""
         live = self._live.values()
-        sure = set(map(record_id, change_reasons.counted(live, ())))
+        sure = set(map(record_id, markers.managed_records(live, ())))
         return (self.live_ids - sure) | self.live_ids.intersection(self._perhaps_wanted)
 
     def _subject(self, name: str) -> RecordSubject:
@@ -592,7 +591,9 @@ class RecordSubjects:
             )
         entry = self._memory.record(name) or RecordEntry(name, "", "")
         live = self._live.get(name)
-        is_awaited = live is not None and (live.doubt == UNPROVEN or self._memory.is_awaited(name))
+        is_awaited = live is not None and (
+            live.doubt == markers.UNPROVEN or self._memory.is_awaited(name)
+        )
         return RecordSubject(name, entry, live, self.planned.get(name), is_awaited=is_awaited)
 
 
@@ -603,6 +604,7 @@ def is_outside(namespace: str | None, settings: Settings) -> bool:
 
 
 def _with_stack(namespace: str, stack: str) -> str:
+    """Return a namespace in words, with the name of its stack if that is another one."""
     return f"{namespace} of stack {stack}" if stack else namespace
 
 
@@ -617,4 +619,5 @@ def _owner_uids(live: LiveResource) -> set[str]:
 
 
 def _addresses(targets: Collection[Backend]) -> str:
+    """Return the backends as a sorted list in words, each as `address:port`."""
     return ", ".join(sorted({f"{target.ip}:{target.port}" for target in targets}))

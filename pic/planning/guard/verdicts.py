@@ -100,10 +100,11 @@ class Verdicts:
                 yield replace(change, meanwhile="stays as it is")
 
     def is_exempt(self, subject: Subject) -> bool:
-        """Say whether a removal is exempt from the limits.
+        """Say whether a removal is exempt from the limits, which is so in these cases.
 
-        That is so if the owner has switched the subject off, in a preview environment, if another
-        stack had the subject first, for a port that must close, and for the host of Pangolin's API.
+        - Its sources have switched the subject off, or are in a preview environment.
+        - Another stack had the subject first.
+        - The subject is a port that must close, or the host of Pangolin's API.
         """
         if self._is_api_host(subject):
             return True
@@ -136,17 +137,22 @@ class Verdicts:
         """
         for subject in self._subjects.known.values():
             if move := subject.planned_move():
-                difference, named, reason = move
+                difference, for_digest, reason = move
                 if subject.is_awaited:
                     # Its owner may still arrive, so pic cannot know that it has given the host up.
                     yield GuardedChange(
-                        Verdict.MOVED, subject, difference, reason, named=named, ignores_limit=True
+                        Verdict.MOVED,
+                        subject,
+                        difference,
+                        reason,
+                        difference_0_2=for_digest,
+                        ignores_limit=True,
                     )
                 elif self._request.settings.host_policy is None or subject.port:
                     reason = reason if subject.live else f"the name is still reserved, and {reason}"
                     is_given_up = self._subjects.is_given_up(subject.id)
                     yield GuardedChange(
-                        Verdict.MOVED, subject, difference, reason, is_given_up, named
+                        Verdict.MOVED, subject, difference, reason, is_given_up, for_digest
                     )
             elif tunnels := subject.other_tunnel():
                 reason = "the new tunnel is in another namespace"
@@ -193,7 +199,9 @@ class Verdicts:
                 if isinstance(subject, HostSubject):
                     shown = subject.with_tunnels(addresses)
                 reason = self._subjects.why_retargeted()
-                yield GuardedChange(Verdict.RETARGETED, subject, shown, reason, named=addresses)
+                yield GuardedChange(
+                    Verdict.RETARGETED, subject, shown, reason, difference_0_2=addresses
+                )
 
     def _held_removals(self) -> Iterator[GuardedChange]:
         """Yield the removals to hold: those outside `pic:namespaces`, and those over the limit."""
@@ -240,6 +248,7 @@ def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> G
 
 
 def _removal(verdict: Verdict, subject: Subject, reason: str) -> GuardedChange:
+    """Return the change that removes a subject, with the verdict removed or outside."""
     return GuardedChange(
-        verdict, subject, (subject.place, ""), reason, named=(subject.digest_place, "")
+        verdict, subject, (subject.place, ""), reason, difference_0_2=(subject.digest_place, "")
     )

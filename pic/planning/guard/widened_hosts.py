@@ -159,14 +159,20 @@ class _WidenedHost:
         result. The next run then finds the same changes and digests. Earlier releases measured from
         `before`, and their digest counts too.
         """
-        earlier_tokens = {it.ends_login_or_block: it.token for it in self._changes(before)}
+        older_differences = {
+            it.ends_login_or_block: it.legacy_difference for it in self._changes(before)
+        }
         is_unmanaged = self._loses_unmanaged(before)
         opens = before.level is not AccessLevel.PUBLIC and self.wanted.label == AccessLevel.PUBLIC
         for change in self._changes(restrict(before, self.wanted)):
             reason = f"{change.reason}. {_NOT_OURS}" if is_unmanaged else change.reason
-            earlier = earlier_tokens.get(change.ends_login_or_block)
+            older = older_differences.get(change.ends_login_or_block)
             yield replace(
-                change, reason=reason, earlier=earlier, ignores_limit=is_unmanaged, opens=opens
+                change,
+                reason=reason,
+                older_difference=older,
+                ignores_limit=is_unmanaged,
+                opens=opens,
             )
 
     def _loses_unmanaged(self, before: AccessPolicy) -> bool:
@@ -222,7 +228,7 @@ class _WidenedHost:
             host,
             difference,
             reason,
-            named=token,
+            difference_0_2=token,
             parts=parts,
             ends_login_or_block=True,
             meanwhile=meanwhile,
@@ -252,7 +258,7 @@ class _WidenedHost:
         remarks = dict.fromkeys(it.remark for it in found if it.remark)
         reason = "; ".join((f"more visitors would get in: {difference[1]}", *remarks))
         change = GuardedChange(
-            Verdict.WEAKENED, self.host, difference, reason, named=token, parts=parts
+            Verdict.WEAKENED, self.host, difference, reason, difference_0_2=token, parts=parts
         )
         if all(it.part in (Part.ROLES, Part.USERS) for it in found):
             # A login for administrators has no roles or users that it could keep.
@@ -317,5 +323,6 @@ def supported_by_crd(
 
 
 def _without_protection(resource: Resource) -> Resource:
+    """Return a resource without the fields for the login and the block."""
     http = replace(resource.spec.http, sso=None, block_access=None)
     return replace(resource, spec=replace(resource.spec, http=http))

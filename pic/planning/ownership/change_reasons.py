@@ -12,17 +12,17 @@ from pic.core import wording
 from pic.model import names, serialise
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Ref, Stop
-from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Resource, record_id
+from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, record_id
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
 from pic.planning.desired import Cause, Desired, by_source
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.markers import UNPROVEN
+from pic.planning.ownership.markers import managed_records
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations
 
 # The annotations that protect a host.
 SSO, BLOCK = "sso", "block-access"
-# As `by_source` returns them.
+# Why sources do not get a host, by the key of the source and then by host.
 Refusals = Mapping[Key, Mapping[str, Stop]]
 
 
@@ -56,7 +56,7 @@ def of_records(request: PlanRequest, desired: Desired) -> dict[Key, Cause]:
     reasons = _RemovalReasons(request, {}, by_source(desired.refused_records))
     return {
         it.key: reasons.record_reason(it.host, request.memory.record(record_id(it)))
-        for it in counted(request.snapshot.records or (), ids)
+        for it in managed_records(request.snapshot.records or (), ids)
         if record_id(it) not in ids
     }
 
@@ -244,24 +244,3 @@ def _annotation_in_words(ingress: Ingress, name: str) -> Cause:
         # Each of these requires a login, and any of them may have been the last to be removed.
         says = f"{says}, {' or '.join(members)}"
     return Cause(f"{ingress.about.title} {says}", ingress.origin)
-
-
-def is_unclear(record: LiveRecord) -> bool:
-    """Say whether a record has the old marker of all stacks, and no proof of its owner yet."""
-    return record.legacy and record.ours
-
-
-def counted(records: Iterable[LiveRecord], planned: Collection[str]) -> Iterator[LiveRecord]:
-    """Yield the live DNS records that this stack manages.
-
-    A record that may also be another stack's counts only while it is planned, so pic never deletes
-    it.
-
-    Args:
-        records: All records in Pi-hole.
-        planned: The ids of the planned records.
-    """
-    for record in records:
-        is_sure = not is_unclear(record) and record.doubt in ("", UNPROVEN)
-        if record.ours and (is_sure or record_id(record) in planned):
-            yield record

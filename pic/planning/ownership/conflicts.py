@@ -63,7 +63,7 @@ def current(
         memory: Has the name of this stack.
         is_live: Says whether the object or the record of another stack's entry exists.
     """
-    # The loser's entry goes before its object does, and the deletion may have failed.
+    # A stack that has lost marks its entry as gone first, and its deletion may then have failed.
     if own is None or (own.gone and not lost_conflict(own)):
         return None
     # A damaged entry has no time, so it cannot win.

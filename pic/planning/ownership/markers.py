@@ -1,11 +1,12 @@
-"""Protects what another stack with the same `pic:stackId` has made, as after a copied stack file.
+"""Decides which DNS records and resources a stack's marker proves to be its own.
 
-pic marks its DNS records and resources with the id of the stack. If two stacks have one id, that
-marker proves only that one of them made a record. The registers and the state say which one.
+pic marks what it makes in Pi-hole and Pangolin with the id of the stack. Two stacks can have one
+id, as after a copied stack file. The marker then proves only that one of them made a record, and
+the registers and the state say which one.
 """
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from pic.core import wording
@@ -33,10 +34,11 @@ def with_doubts(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple
     of_same_id = records_of_same_id(registers, memory.ownership, settings)
     adopted = registers.get(memory.ownership.earlier, Register()).records
     own = {it.record for it in (*entries.values(), *adopted.values()) if not it.gone}
-    # An entry is gone before its record is. Only the state knows whether that deletion failed.
+    # pic marks an entry as gone before it deletes the record. Only the state knows if that failed.
     own |= {it.record for it in state.records} if state else entries.keys() - of_same_id.keys()
 
-    def decide(record: LiveRecord) -> LiveRecord:
+    def with_doubt(record: LiveRecord) -> LiveRecord:
+        """Return a record with this stack's marker, with its doubt as the registers decide."""
         name = record_id(record)
         other_stack = of_same_id.get(name)
         if other_stack is None:
@@ -47,7 +49,9 @@ def with_doubts(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple
         doubt = f"stack {other_stack} has too, with the same {wording.setting('stackId')}"
         return replace(record, ours=name in own, maker=maker, doubt=doubt)
 
-    return tuple(decide(it) if it.doubt or (it.ours and not it.legacy) else it for it in records)
+    return tuple(
+        with_doubt(it) if it.doubt or (it.ours and not it.legacy) else it for it in records
+    )
 
 
 def records_of_same_id(
@@ -99,17 +103,14 @@ def stack_with_same_marker(snapshot: Snapshot, ownership: Ownership, settings: S
     own = _name_in_marker(ownership.stack.removeprefix(f"{PROJECT}."))
     registers = None if snapshot.schema.namespaced else snapshot.registers
     others = _other_registers(registers or {}, ownership.stack, ownership.earlier)
-    return next(
-        (
-            name
-            for name, it in others
-            if _name_in_marker(name) == own and matches_settings(it.known, settings)
-        ),
-        "",
-    )
+    for name, register in others:
+        if _name_in_marker(name) == own and matches_settings(register.known, settings):
+            return name
+    return ""
 
 
 def _name_in_marker(name: str) -> str:
+    """Return the name of a stack as the identifier of a resource in Pangolin spells it."""
     return re.sub(r"[^A-Za-z0-9]+", "-", name)[:_IN_NICE_ID].strip("-")
 
 
@@ -119,3 +120,26 @@ def _other_registers(
     """Yield the name and the register of each stack whose label is not among `labels`."""
     for label in sorted(registers.keys() - {*labels}):
         yield label.removeprefix(f"{PROJECT}."), registers[label]
+
+
+def is_unclear(record: LiveRecord) -> bool:
+    """Say whether a record has the old marker of all stacks, and no proof of its owner yet."""
+    return record.legacy and record.ours
+
+
+def managed_records(
+    records: Iterable[LiveRecord], planned: Collection[str]
+) -> Iterator[LiveRecord]:
+    """Yield the live DNS records that this stack manages.
+
+    A record that may also be another stack's counts only while it is planned, so pic never deletes
+    it.
+
+    Args:
+        records: All records in Pi-hole.
+        planned: The ids of the planned records.
+    """
+    for record in records:
+        is_sure = not is_unclear(record) and record.doubt in ("", UNPROVEN)
+        if record.ours and (is_sure or record_id(record) in planned):
+            yield record

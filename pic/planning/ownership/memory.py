@@ -2,16 +2,14 @@
 
 The people of a namespace can write its live objects. So as soon as there is a register, an object
 is this stack's ("ours") only if the register or the state has it. Before the first register, the
-labels of an object decide (docs/safety.md). The module also has the guard's `Limits`, and
-`PlanRequest`, the input of planning.
+labels of an object decide (docs/safety.md). The module also has `PlanRequest`, the input of
+planning.
 """
 
-import math
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
-from fnmatch import fnmatchcase
 
 from pic.core.frozen import frozen
 from pic.model import names
@@ -33,6 +31,7 @@ from pic.model.register import (
 )
 from pic.model.widening import counted, restrict, widenings
 from pic.model.writes import NO_WRITES, Writes, ended_by
+from pic.planning.ownership.limits import Limits
 from pic.planning.ownership.other_stacks import (
     Entry,
     OtherStackEntry,
@@ -41,70 +40,10 @@ from pic.planning.ownership.other_stacks import (
     other_stacks_of,
 )
 from pic.settings.kinds import register_namespace
-from pic.settings.parse import Settings, Tenants
+from pic.settings.parse import Settings
 
-_RETARGETED_RATIO = 0.3
-_RESERVED = timedelta(hours=24)
 # How long pic remembers the protection of a host that is gone.
 _PROTECTED = timedelta(days=30)
-
-
-@frozen
-class Limits:
-    """How much a run may change without an approval."""
-
-    settings: Settings
-
-    @property
-    def move_after(self) -> timedelta:
-        """How long a host that is gone stays reserved for its namespace."""
-        if self.settings.move_after is not None:
-            return self.settings.move_after
-        return timedelta() if self._has_one_tenant else _RESERVED
-
-    @property
-    def moves(self) -> float:
-        """How many hosts may move in one run where `pic:hostPolicy` does not permit it."""
-        if self.settings.max_moves is not None:
-            return self.settings.max_moves
-        return math.inf if self._has_one_tenant else 0
-
-    def removals(self, count: int) -> int:
-        """Return how many of `count` hosts pic may remove within `pic:removalWindow`.
-
-        With few hosts the share alone would round down to no removal at all.
-        """
-        return max(self.settings.max_removals, _share(self.settings.max_removal_ratio, count))
-
-    def weakened(self, count: int) -> int:
-        """Return how many of `count` protected hosts may have their access widened in one run."""
-        if self.settings.max_weakened is not None:
-            return self.settings.max_weakened
-        return self.removals(count) if self._has_one_tenant else 0
-
-    def retargeted(self, count: int) -> int:
-        """Return how many of `count` hosts may get other backends in one run."""
-        return max(self.settings.max_retargeted, _share(_RETARGETED_RATIO, count))
-
-    def is_ephemeral(self, namespace: str) -> bool:
-        """Say whether a namespace is a preview environment, in which no removal counts."""
-        return any(fnmatchcase(namespace, pattern) for pattern in self.settings.ephemeral)
-
-    def is_of_preview(self, entry: HostEntry | RecordEntry) -> bool:
-        """Say whether only preview environments own a host or a record."""
-        tenants = entry.tenants if isinstance(entry, HostEntry) else ()
-        return all(map(self.is_ephemeral, tenants or (entry.namespace,)))
-
-    @property
-    def _has_one_tenant(self) -> bool:
-        """Whether `pic:tenants` says that one team owns all namespaces."""
-        return self.settings.tenants is Tenants.ONE
-
-
-def _share(ratio: float, count: int) -> int:
-    """Return a ratio of a count, rounded down."""
-    # In binary 0.29 x 100 is slightly less than 29. It must count as 29.
-    return math.floor(ratio * count + 1e-9)
 
 
 # The stack label and the stack id decide. An object that lost its labels may still be ours while
@@ -443,6 +382,8 @@ class Memory:
             return kind if live.key in self.hosts else self.ownership.without_manager(live)
         if kind is not OwnerKind.OURS or not self.strict or live.key in self.hosts:
             return kind
+        # The object has our labels, but pic does not remember it. It is ours only if it looks as
+        # pic would make it for an unregistered host, or is the old object of a move.
         entry = self.entry(live.host)
         if entry is None:
             is_made = self.ownership.could_have_made(live)
@@ -464,8 +405,8 @@ def _recency(entry: HostEntry | RecordEntry) -> tuple[bool, bool, datetime, bool
 
 def _supersedes(own: HostEntry, other: HostEntry) -> bool:
     """Say whether another stack's entry is a stale copy of ours, left by `pic:adoptFrom`."""
-    is_later = own.serial > other.serial or (own.serial == other.serial and not other.gone)
-    return bool(own.gone) and is_later and (own.key, own.since) == (other.key, other.since)
+    is_newer = own.serial > other.serial or (own.serial == other.serial and not other.gone)
+    return bool(own.gone) and is_newer and (own.key, own.since) == (other.key, other.since)
 
 
 def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memory:
@@ -532,14 +473,15 @@ def _with_state(register: Register, snapshot: Snapshot) -> Register:
 
 def _with_visibility(register: Register, snapshot: Snapshot, ownership: Ownership) -> Register:
     """Return a register with the live access for each host that failed to become private."""
-    planned = {host for host, entry in register.hosts.items() if entry.access.private}
-    if not planned or snapshot.published is None or snapshot.published.private_unread:
+    not_private = {host for host, entry in register.hosts.items() if entry.access.private}
+    if not not_private or snapshot.published is None or snapshot.published.private_unread:
         return register
-    lives = [it for it in snapshot.live if it.host in planned]
-    planned -= {it.host for it in lives if it.pangolin_id.private}
+    lives = [it for it in snapshot.live if it.host in not_private]
+    # These were planned as private. Those that have become private need no correction.
+    not_private -= {it.host for it in lives if it.pangolin_id.private}
     hosts = dict(register.hosts)
     for live in lives:
-        if live.host in planned and live.is_observed and ownership.of(live) is OwnerKind.OURS:
+        if live.host in not_private and live.is_observed and ownership.of(live) is OwnerKind.OURS:
             sso, access = bool(live.spec.http.sso), live.spec.access.kept
             hosts[live.host] = replace(hosts[live.host], sso=sso, access=access)
     return replace(register, hosts=hosts)

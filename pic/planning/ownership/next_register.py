@@ -9,12 +9,9 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import field, fields, replace
 from operator import attrgetter
 
-from pic.core import wording
 from pic.core.frozen import frozen
-from pic.core.remedies import Init
 from pic.model import serialise, unmanaged
 from pic.model.names import GATEWAY
-from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Plan, Record, Resource, TunnelRef, record_id
 from pic.model.policy import OPEN, AccessPolicy, declared
 from pic.model.register import (
@@ -28,12 +25,10 @@ from pic.model.register import (
     RegisterStatus,
     bucket_of,
 )
-from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import Memory, OwnerKind, PlanRequest
+from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import Entry
-from pic.settings.kinds import register_namespace
 from pic.settings.parse import Settings
 
 _UNREAD = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
@@ -126,33 +121,30 @@ class RegisterBuilder:
         Args:
             resources: The planned resources by host.
             records: The planned records by their id.
-            reasons: Why hosts and records leave the plan, by host and by id. What is not in the map
-                is removed because no Ingress asks for it.
+            reasons: Who has removed the hosts and records that the plan lacks, by host and by id.
+                The default is pic itself, because no source asks for them.
         """
         old = self.memory.register
         if self.memory.stored.status in _UNREAD or not self.memory.ownership.stack:
             return None
         known = {**old.hosts, **dict(self._unregistered()), **dict(self._given_up(resources))}
-        known |= {
-            it: _with_access(known[it], self.removed_access[it])
-            for it in known.keys() & self.removed_access
-        }
+        for host in known.keys() & self.removed_access:
+            known[host] = _with_access(known[host], self.removed_access[host])
         planned = {host: self._host_entry(resource) for host, resource in resources.items()}
-        planned |= {
-            host: self._withheld_entry(it, host in resources) for host, it in self.withheld.items()
-        }
+        for host, withheld in self.withheld.items():
+            planned[host] = self._withheld_entry(withheld, is_live=host in resources)
         hosts = {
             host: moves.without_idle_write(self._marked(host, entry), known.get(host))
             for host, entry in self._next_entries(known, planned, reasons)
         }
-        after = self._next_entries(old.records, dict(self._record_entries(records)), reasons)
-        entries = {name: self._marked(name, entry) for name, entry in after}
+        next_records = self._next_entries(old.records, dict(self._record_entries(records)), reasons)
+        record_entries = {name: self._marked(name, entry) for name, entry in next_records}
         stored, carried = self.memory.stored, self.memory.carried
         if self.keeps_hosts:
             hosts = {**stored.hosts, **carried.hosts}
         if self.keeps_records:
-            entries = {**stored.records, **carried.records}
-        return self._with_buckets(hosts, entries)
+            record_entries = {**stored.records, **carried.records}
+        return self._with_buckets(hosts, record_entries)
 
     def _marked(self, name: str, entry: Entry) -> Entry:
         """Return an entry with the marks of its held changes (`pic.planning.guard.hold_marks`)."""
@@ -180,16 +172,7 @@ class RegisterBuilder:
         """Return the entry for a planned host, still without its time and its serial."""
         host, spec = resource.host, resource.spec
         old = self.memory.register.hosts.get(host) if resource.held else None
-        sso, block = bool(spec.http.sso), bool(spec.http.block_access)
-        # An operator's object that stays as it is keeps its login and its block. With the
-        # Integration API, a host may lose them while only its new backends are held.
-        keeps_live_protection = resource.held and not self.memory.keeps_forms
-        for live in self.inventory.ours_for(host) if keeps_live_protection else ():
-            sso |= bool(live.spec.http.sso)
-            block |= bool(live.spec.http.block_access)
-        remembered = self.memory.entry(host) if self.keeps_protection else None
-        if remembered and not moves.is_move(remembered, resource):
-            sso, block = sso or remembered.sso, block or remembered.block_access
+        sso, block = self._login_and_block(resource)
         others, moved_from = resource.unmanaged, self.moved_from.get(host, "")
         is_disabled = spec.enabled is False and self.memory.keeps_forms
         entry = HostEntry(
@@ -220,10 +203,24 @@ class RegisterBuilder:
             return self._without_edits(entry, old, resource)
         return entry
 
-    def _without_edits(self, entry: HostEntry, old: HostEntry, held: Resource) -> HostEntry:
-        """Return the entry of an unchanged host, without what someone has edited in Pangolin.
+    def _login_and_block(self, resource: Resource) -> tuple[bool, bool]:
+        """Return whether the entry of a planned host has a login, and whether it has a block."""
+        sso, block = bool(resource.spec.http.sso), bool(resource.spec.http.block_access)
+        # An operator's object that is kept as it is keeps its login and its block. With the
+        # Integration API, a host may lose them while only its new backends are held.
+        if resource.held and not self.memory.keeps_forms:
+            for live in self.inventory.ours_for(resource.host):
+                sso |= bool(live.spec.http.sso)
+                block |= bool(live.spec.http.block_access)
+        remembered = self.memory.entry(resource.host) if self.keeps_protection else None
+        if remembered and not moves.is_move(remembered, resource):
+            return sso or remembered.sso, block or remembered.block_access
+        return sso, block
 
-        Such a host is declared as it is live. Its entry must not record an edit as pic's own work.
+    def _without_edits(self, entry: HostEntry, old: HostEntry, held: Resource) -> HostEntry:
+        """Return the entry of a kept host, without what someone has edited in Pangolin.
+
+        A kept host is declared as it is live. Its entry must not record an edit as pic's own work.
         """
         from pic.planning.ownership import edits  # noqa: PLC0415 - few runs need it
 
@@ -256,7 +253,7 @@ class RegisterBuilder:
         return tuple(sorted({*kept.owners, *self.approved_owners.get(resource.host, ())}))
 
     def _gateways(self, resource: Resource) -> tuple[str, ...]:
-        """Return the Gateways that a host is published through. An unchanged host keeps its own."""
+        """Return the Gateways that a host is published through; the old ones for a kept host."""
         old = self.memory.register.hosts.get(resource.host)
         if resource.held and old and old.gateways:
             return old.gateways
@@ -274,17 +271,24 @@ class RegisterBuilder:
         old = self.memory.register.hosts.get(resource.host)
         return old.former_uid if old and old.key == resource.key else ""
 
-    def _withheld_entry(self, withheld: Withheld, is_live: bool) -> HostEntry:  # noqa: FBT001
+    def _withheld_entry(self, withheld: Withheld, *, is_live: bool) -> HostEntry:
         """Return the entry of a withheld host, with the approved and not the declared access."""
         entry, policy = self._host_entry(withheld.resource), withheld.approved
         access = replace(policy.into(entry.access), private=policy.private or None).kept
         # A login or a block that others had set does not become pic's by being remembered.
         last = None if is_live else self.memory.last_entry(entry.host)
-        had = last.unmanaged if last else OPEN
-        sso, blocked = policy.sso and had.sso, policy.blocked and had.blocked
-        own = declared(access, sso=policy.sso and not sso, blocked=policy.blocked and not blocked)
-        others = unmanaged.of(policy, own)
-        others = replace(others, enabled=policy.enabled, sso=sso, blocked=blocked)
+        by_others = last.unmanaged if last else OPEN
+        own = declared(
+            access,
+            sso=policy.sso and not by_others.sso,
+            blocked=policy.blocked and not by_others.blocked,
+        )
+        others = replace(
+            unmanaged.of(policy, own),
+            enabled=policy.enabled,
+            sso=policy.sso and by_others.sso,
+            blocked=policy.blocked and by_others.blocked,
+        )
         return replace(
             entry,
             sso=own.sso,
@@ -312,7 +316,7 @@ class RegisterBuilder:
         """
         old = self.memory.register.hosts.get(resource.host)
         if old and serialise.is_unconfirmed(old.form) and resource.host in self.held:
-            # It tells the next run why the host is held.
+            # The old form tells the next run why the host is held.
             return old.form
         lives = self.inventory.ours_for(resource.host)
         if any(live.policy.shared or live.access.why or live.twin for live in lives):
@@ -375,7 +379,7 @@ class RegisterBuilder:
         if old is None or old.namespace != new.namespace:
             serial = old.serial + 1 if old else 1
             return replace(new, since=self.memory.now, serial=serial)
-        # What only the state knows has no time and no serial yet.
+        # An entry that was made from the state has no time and no serial yet.
         since, serial = old.since or self.memory.now, old.serial or 1
         content = _CONTENT[type(new)]
         is_same = content(new) == content(old)
@@ -522,93 +526,10 @@ def tunnel_of(resource: Resource) -> str:
 
 
 def _tunnel(tunnel: TunnelRef | None, namespace: str) -> str:
+    """Return a tunnel as `namespace/name`, by default in the given namespace; empty for None."""
     return f"{tunnel.namespace or namespace}/{tunnel.name}" if tunnel else ""
 
 
 def _source(resource: Resource) -> str:
+    """Return the first source of a resource, such as `Ingress/web`; empty if it has none."""
     return resource.owners[0].entry if resource.owners else ""
-
-
-def report(request: PlanRequest, notices: NoticeLog) -> None:
-    """Add the notices about the register of a run on the cluster."""
-    # Files have no register, and no run on them writes one.
-    if request.snapshot.now:
-        notices.put(
-            *_missing_notices(request), *_stale_notices(request), *_missing_id_notices(request)
-        )
-
-
-def _missing_notices(request: PlanRequest) -> Iterator[Notice]:
-    """Yield a notice if the register is not configured, not readable, missing or new."""
-    memory, namespace = request.memory, register_namespace(request.settings)
-    match memory.stored.status:
-        case RegisterStatus.UNSET:
-            yield _notice(
-                Reason.REGISTER_MISSING,
-                "no setting names a namespace for the register, so pic cannot remember who owns a"
-                f" host. To fix this, {_choose_namespace()}",
-            )
-        case RegisterStatus.FORBIDDEN:
-            yield _notice(
-                Reason.REGISTER_MISSING,
-                f"pic may not list ConfigMaps in namespace {namespace}, so it can neither read nor"
-                " update its record of who owns a host. If the state has a copy, a deployment uses"
-                " it and accepts no approval. Grant that permission (docs/permissions.md)",
-            )
-        case RegisterStatus.ABSENT if request.snapshot.state and request.snapshot.state.moving:
-            yield _notice(Reason.REGISTER_BEGUN, f"the register moves to namespace {namespace}")
-        case RegisterStatus.ABSENT if memory.strict:
-            yield _notice(
-                Reason.REGISTER_MISSING,
-                f"the register is missing from namespace {namespace}. {wording.deployer()} writes"
-                " it again from the state and the live hosts",
-            )
-        # A new stack begins its register with its first host, which is worth no notice.
-        case RegisterStatus.ABSENT if any(
-            memory.kind_of(live) is OwnerKind.OURS for live in request.snapshot.live
-        ):
-            yield _notice(
-                Reason.REGISTER_BEGUN,
-                f"{wording.deployer()} creates the register, its record of who owns which host, in"
-                f" namespace {namespace}",
-            )
-        case _:
-            return
-
-
-def _stale_notices(request: PlanRequest) -> Iterator[Notice]:
-    """Yield a notice for each bucket that is damaged, or older than the state's copy."""
-    stored, state = request.memory.stored, request.snapshot.state
-    serials = state.serials if state else {}
-    stale = {
-        digit
-        for digit, serial in serials.items()
-        if digit in stored.buckets and stored.buckets[digit].serial < serial
-    }
-    for digit in sorted(stale | set(stored.unreadable)):
-        yield _notice(
-            Reason.REGISTER_STALE,
-            f"part {digit} of the register is not what pic last wrote. pic completes it from the"
-            " state and the live hosts",
-        )
-
-
-def _missing_id_notices(request: PlanRequest) -> Iterator[Notice]:
-    """Yield a notice if the stack has a register but no `pic:stackId`."""
-    if not request.settings.stack_id and request.memory.stored.status is not RegisterStatus.UNSET:
-        setting = Ref("Setting", "", "stackId")
-        message = (
-            "the stack has no id, so pic cannot tell it from another with its name:"
-            f" {wording.step(Init('stackId'))}"
-        )
-        yield Notice(Reason.STACK_ID_MISSING, setting, message)
-
-
-def _notice(reason: Reason, message: str) -> Notice:
-    return Notice(reason, Ref("Register", "", "register"), message)
-
-
-def _choose_namespace() -> str:
-    """Return the advice for how to set the namespace of the register."""
-    by_hand = f"set {wording.setting('registerNamespace')}"
-    return by_hand if wording.is_component() else f"run {wording.command('init')}, or {by_hand}"

@@ -52,13 +52,17 @@ class OtherStacks:
 
     def hosts(self, host: str) -> list[OtherStackEntry[HostEntry]]:
         """Return the other stacks' entries of a host, by rank. Another Pangolin does not count."""
-        found, settings = [], self.settings
+        found, uses_api = [], self.settings.capabilities.direct
+        own_organisation = self.settings.pangolin_url, self.settings.pangolin_org
         for stack, register in self.registers:
-            if (entry := register.hosts.get(host)) and self._bucket(register, host):
-                known, own = register.known, (settings.pangolin_url, settings.pangolin_org)
-                if not (known and settings.capabilities.direct) or (known.url, known.org) == own:
-                    is_same_target = bool(known or entry.form) == settings.capabilities.direct
-                    found.append(OtherStackEntry(stack, entry, is_same_target))
+            entry, known = register.hosts.get(host), register.known
+            if not entry or not self._bucket(register, host):
+                continue
+            if uses_api and known and (known.url, known.org) != own_organisation:
+                continue
+            # Only a stack that uses the Integration API stores an organisation or a form.
+            is_same_target = bool(known or entry.form) == uses_api
+            found.append(OtherStackEntry(stack, entry, is_same_target))
         return sorted(found, key=lambda it: it.rank)
 
     def records(self, record: str) -> list[OtherStackEntry[RecordEntry]]:

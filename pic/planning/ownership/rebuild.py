@@ -38,7 +38,8 @@ def report(request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLo
     lives = (it for it in snapshot.live if it.is_observed and it.host in refused)
     ids = [it.labels.get(STACK_ID_LABEL, "")[:_IN_MARK] for it in lives]
     ids += [it.stack_id for it in records if it.host in refused]
-    # A stack with a register in this cluster is not gone.
+    # `ids` has the id of each stack whose host or record is in the way. A stack with a register in
+    # this cluster is not gone, so its id cannot be a former one of this stack.
     buckets = (
         it for register in (snapshot.registers or {}).values() for it in register.buckets.values()
     )

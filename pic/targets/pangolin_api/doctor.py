@@ -17,7 +17,8 @@ from pic.model.ports import Port
 from pic.model.published import BaseDomain, PublicResource, Published, Site
 from pic.planning.decision_log import DecisionLog
 from pic.planning.hosts import api_host
-from pic.planning.ownership.memory import Limits, Memory, Ownership, PlanRequest
+from pic.planning.ownership.limits import Limits
+from pic.planning.ownership.memory import Memory, Ownership, PlanRequest
 from pic.planning.plan import desired_hosts
 from pic.report.findings import (
     UNREACHABLE,

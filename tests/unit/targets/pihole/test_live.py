@@ -4,7 +4,7 @@ import pytest
 
 from pic.model.plan import LiveRecord, Snapshot
 from pic.model.register import RecordEntry, Register, RegisterStatus, StateMemory
-from pic.planning.ownership.change_reasons import is_unclear
+from pic.planning.ownership.markers import is_unclear
 from pic.planning.ownership.memory import Ownership, recall
 from pic.settings.parse import Settings
 from pic.targets.pihole.live import judged, remembered

@@ -5,7 +5,7 @@ from datetime import timedelta
 
 import pytest
 
-from pic.planning.ownership.memory import Limits
+from pic.planning.ownership.limits import Limits
 from pic.settings.parse import Settings, Tenants
 
 MANY, ONE = Settings(), Settings(tenants=Tenants.ONE)

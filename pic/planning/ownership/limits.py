@@ -1,0 +1,73 @@
+"""Derives the guard's limits from the settings, with defaults that depend on `pic:tenants`."""
+
+import math
+from datetime import timedelta
+from fnmatch import fnmatchcase
+
+from pic.core.frozen import frozen
+from pic.model.register import (
+    HostEntry,
+    RecordEntry,
+)
+from pic.settings.parse import Settings, Tenants
+
+_RETARGETED_RATIO = 0.3
+_RESERVED = timedelta(hours=24)
+
+
+@frozen
+class Limits:
+    """How much a run may change without an approval."""
+
+    settings: Settings
+
+    @property
+    def move_after(self) -> timedelta:
+        """How long a host that is gone stays reserved for its namespace."""
+        if self.settings.move_after is not None:
+            return self.settings.move_after
+        return timedelta() if self._has_one_tenant else _RESERVED
+
+    @property
+    def moves(self) -> float:
+        """How many hosts may move in one run where `pic:hostPolicy` does not permit it."""
+        if self.settings.max_moves is not None:
+            return self.settings.max_moves
+        return math.inf if self._has_one_tenant else 0
+
+    def removals(self, count: int) -> int:
+        """Return how many of `count` hosts pic may remove within `pic:removalWindow`.
+
+        With few hosts the share alone would round down to no removal at all.
+        """
+        return max(self.settings.max_removals, _share(self.settings.max_removal_ratio, count))
+
+    def weakened(self, count: int) -> int:
+        """Return how many of `count` protected hosts may have their access widened in one run."""
+        if self.settings.max_weakened is not None:
+            return self.settings.max_weakened
+        return self.removals(count) if self._has_one_tenant else 0
+
+    def retargeted(self, count: int) -> int:
+        """Return how many of `count` hosts may get other backends in one run."""
+        return max(self.settings.max_retargeted, _share(_RETARGETED_RATIO, count))
+
+    def is_ephemeral(self, namespace: str) -> bool:
+        """Say whether a namespace is a preview environment, in which no removal counts."""
+        return any(fnmatchcase(namespace, pattern) for pattern in self.settings.ephemeral)
+
+    def is_of_preview(self, entry: HostEntry | RecordEntry) -> bool:
+        """Say whether only preview environments own a host or a record."""
+        tenants = entry.tenants if isinstance(entry, HostEntry) else ()
+        return all(map(self.is_ephemeral, tenants or (entry.namespace,)))
+
+    @property
+    def _has_one_tenant(self) -> bool:
+        """Whether `pic:tenants` says that one team owns all namespaces."""
+        return self.settings.tenants is Tenants.ONE
+
+
+def _share(ratio: float, count: int) -> int:
+    """Return a ratio of a count, rounded down."""
+    # In binary 0.29 x 100 is slightly less than 29. It must count as 29.
+    return math.floor(ratio * count + 1e-9)

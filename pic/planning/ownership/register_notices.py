@@ -1,0 +1,99 @@
+"""Reports a register that is missing, new, stale or damaged, and a stack without an id."""
+
+from collections.abc import Iterator
+
+from pic.core import wording
+from pic.core.remedies import Init
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.register import (
+    RegisterStatus,
+)
+from pic.planning.notice_log import NoticeLog
+from pic.planning.ownership.memory import OwnerKind, PlanRequest
+from pic.settings.kinds import register_namespace
+
+
+def report(request: PlanRequest, notices: NoticeLog) -> None:
+    """Add the notices about the register of a run on the cluster."""
+    # Files have no register, and no run on them writes one.
+    if request.snapshot.now:
+        notices.put(
+            *_missing_notices(request), *_stale_notices(request), *_missing_id_notices(request)
+        )
+
+
+def _missing_notices(request: PlanRequest) -> Iterator[Notice]:
+    """Yield a notice if the register is not configured, not readable, missing or new."""
+    memory, namespace = request.memory, register_namespace(request.settings)
+    match memory.stored.status:
+        case RegisterStatus.UNSET:
+            yield _notice(
+                Reason.REGISTER_MISSING,
+                "no setting names a namespace for the register, so pic cannot remember who owns a"
+                f" host. To fix this, {_choose_namespace()}",
+            )
+        case RegisterStatus.FORBIDDEN:
+            yield _notice(
+                Reason.REGISTER_MISSING,
+                f"pic may not list ConfigMaps in namespace {namespace}, so it can neither read nor"
+                " update its record of who owns a host. If the state has a copy, a deployment uses"
+                " it and accepts no approval. Grant that permission (docs/permissions.md)",
+            )
+        case RegisterStatus.ABSENT if request.snapshot.state and request.snapshot.state.moving:
+            yield _notice(Reason.REGISTER_BEGUN, f"the register moves to namespace {namespace}")
+        case RegisterStatus.ABSENT if memory.strict:
+            yield _notice(
+                Reason.REGISTER_MISSING,
+                f"the register is missing from namespace {namespace}. {wording.deployer()} writes"
+                " it again from the state and the live hosts",
+            )
+        # A new stack begins its register with its first host, which is worth no notice.
+        case RegisterStatus.ABSENT if any(
+            memory.kind_of(live) is OwnerKind.OURS for live in request.snapshot.live
+        ):
+            yield _notice(
+                Reason.REGISTER_BEGUN,
+                f"{wording.deployer()} creates the register, its record of who owns which host, in"
+                f" namespace {namespace}",
+            )
+        case _:
+            return
+
+
+def _stale_notices(request: PlanRequest) -> Iterator[Notice]:
+    """Yield a notice for each bucket that is damaged, or older than the state's copy."""
+    stored, state = request.memory.stored, request.snapshot.state
+    serials = state.serials if state else {}
+    stale = {
+        digit
+        for digit, serial in serials.items()
+        if digit in stored.buckets and stored.buckets[digit].serial < serial
+    }
+    for digit in sorted(stale | set(stored.unreadable)):
+        yield _notice(
+            Reason.REGISTER_STALE,
+            f"part {digit} of the register is not what pic last wrote. pic completes it from the"
+            " state and the live hosts",
+        )
+
+
+def _missing_id_notices(request: PlanRequest) -> Iterator[Notice]:
+    """Yield a notice if the stack has a register but no `pic:stackId`."""
+    if not request.settings.stack_id and request.memory.stored.status is not RegisterStatus.UNSET:
+        setting = Ref("Setting", "", "stackId")
+        message = (
+            "the stack has no id, so pic cannot tell it from another with its name:"
+            f" {wording.step(Init('stackId'))}"
+        )
+        yield Notice(Reason.STACK_ID_MISSING, setting, message)
+
+
+def _notice(reason: Reason, message: str) -> Notice:
+    """Return a notice about the register as a whole."""
+    return Notice(reason, Ref("Register", "", "register"), message)
+
+
+def _choose_namespace() -> str:
+    """Return the advice for how to set the namespace of the register."""
+    by_hand = f"set {wording.setting('registerNamespace')}"
+    return by_hand if wording.is_component() else f"run {wording.command('init')}, or {by_hand}"
