@@ -114,6 +114,11 @@ class Notice:
         return f"{self.message} (its hosts: {shown}{rest})"
 
     @property
+    def stop(self) -> "Stop":
+        """The notice without its object, so that a report can tell whether it has shown it."""
+        return Stop(self.reason, self.message)
+
+    @property
     def level(self) -> Level:
         """Normal or Warning, which the reason decides unless the notice is urgent."""
         return Level.WARNING if self.urgent else self.reason.level
@@ -269,6 +274,11 @@ class Held:
     meanwhile: str = field(default="", compare=False)
     is_withheld: bool = field(default=False, compare=False)
     opens: bool = field(default=False, compare=False)
+
+    @property
+    def stop(self) -> Stop:
+        """The hold as the reason why its host is not exposed as requested."""
+        return Stop(self.verdict, self.reason)
 
     @property
     def outcome(self) -> str:

@@ -7,6 +7,7 @@ from enum import StrEnum
 from pic.core import wording
 from pic.core.frozen import frozen
 from pic.core.remedies import Remedy
+from pic.model.notices import Stop
 
 
 class ReadyState(StrEnum):
@@ -15,6 +16,27 @@ class ReadyState(StrEnum):
     ERROR = "error"
     PENDING = "pending"
     READY = "ready"
+
+
+class State(StrEnum):
+    """The state of a link in `pic explain`, the worst first. JSON contains the values.
+
+    BROKEN, PENDING: As `error` and `pending` in `pic status`.
+    REMARK: It may be intended, or pic cannot be sure of it.
+    """
+
+    BROKEN = "broken"
+    PENDING = "pending"
+    REMARK = "remark"
+    NOT_CHECKED = "not-checked"
+    OK = "ok"
+
+
+_STATES = {
+    ReadyState.ERROR: State.BROKEN,
+    ReadyState.PENDING: State.PENDING,
+    ReadyState.READY: State.REMARK,
+}
 
 
 class Link(StrEnum):
@@ -53,6 +75,7 @@ class HostProblem:
         remedy: The step that `advice` names, for code that must know it.
         reason: That of the notice that it stands for; empty for none.
         may_stop: Whether it can be why requests fail, even if it is no error.
+        repeats: The notice or stop of the plan that says the same, so that reports show it once.
     """
 
     link: Link
@@ -63,6 +86,12 @@ class HostProblem:
     remedy: Remedy | None = field(default=None, compare=False, metadata={"restored": False})
     reason: str = ""
     may_stop: bool = False
+    repeats: Stop | None = field(default=None, compare=False, metadata={"restored": False})
+
+    @property
+    def state(self) -> State:
+        """The readiness as `pic explain` shows it."""
+        return _STATES[self.readiness]
 
     def cured_by(self, remedy: Remedy) -> "HostProblem":
         """Return the same problem with a remedy."""

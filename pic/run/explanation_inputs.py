@@ -14,7 +14,7 @@ from pic.model.resource_id import NO_ID
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.explain.chain import Chains
 from pic.planning.explain.explanation import Explainer, Explanation
-from pic.planning.explain.steps import Step, as_recorded
+from pic.planning.explain.steps import LinkResult, as_recorded
 from pic.run import published_status
 from pic.run.run_context import RunContext, gather, read_in_detail
 from pic.run.sources import Sources
@@ -49,7 +49,7 @@ class StackStatus:
         """Return the status row of an explained host; None if the host is not live."""
         return self.rows.get(explained.live.key) if explained.live else None
 
-    def chain(self, explained: Explanation) -> list[Step]:
+    def chain(self, explained: Explanation) -> list[LinkResult]:
         """Return the steps that a request takes on its way to a host's backend, with problems."""
         row = self.row(explained)
         steps = self._chains.of(explained, row.problems if row else None)

@@ -14,7 +14,7 @@ from pic.model.plan import require_read
 from pic.planning.explain import past
 from pic.planning.explain.explanation import Explanation
 from pic.planning.explain.past import HostHistory
-from pic.planning.explain.steps import Step
+from pic.planning.explain.steps import LinkResult
 from pic.report import page
 from pic.report.explain import exposure
 from pic.report.explain.exposure import ExposureReport
@@ -111,7 +111,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     return 0
 
 
-def _says(explained: Explanation, stack_status: StackStatus) -> tuple[str, Sequence[Step]]:
+def _says(explained: Explanation, stack_status: StackStatus) -> tuple[str, Sequence[LinkResult]]:
     row = stack_status.row(explained)
     return row.readiness.value if row else "", stack_status.chain(explained)
 

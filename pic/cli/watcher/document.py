@@ -70,7 +70,7 @@ def dump(status: Status, largest: int = mailbox.LARGEST) -> bytes:
         }
         for it in status.shown.unread
     ]
-    plain = asdict(replace(status, shown=replace(status.shown, unread=())))
+    plain = asdict(replace(status, shown=replace(status.shown, unread=())), dict_factory=_stored)
     # Earlier releases show no age for a row. With this key, they print a general caveat.
     plain["is_quick"] = any(it.age or it.is_remembered for it in status.shown.report.rows)
     document = {"version": VERSION, "status": plain, "unread": read_failures}
@@ -79,6 +79,11 @@ def dump(status: Status, largest: int = mailbox.LARGEST) -> bytes:
     if len(content) > largest and not status.is_cut:
         return dump(replace(status, explanations={}, hosts_of={}, is_cut=True), largest)
     return content
+
+
+def _stored(fields: list[tuple[str, object]]) -> Json:
+    """Return the fields of a dataclass without `HostProblem.repeats`, which no reader needs."""
+    return {name: value for name, value in fields if name != "repeats"}
 
 
 def load(content: bytes) -> Status:

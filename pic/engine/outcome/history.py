@@ -147,9 +147,9 @@ def _absent(after: StackState) -> dict[str, HostEntry]:
 def _explained(happening: Happening, entry: HostEntry | None, *, is_after_gap: bool) -> Happening:
     """Add why a host went, and the doubt which deployment did something."""
     if is_after_gap and happening.deployment:
-        return replace(happening, remark=AFTER_GAP)
+        return replace(happening, remark=AFTER_GAP, is_after_gap=True)
     if entry and entry.gone_by and happening.what is What.REMOVED and not happening.is_record:
-        return replace(happening, remark=REASONS[entry.gone_by])
+        return replace(happening, remark=REASONS[entry.gone_by], gone_by=entry.gone_by)
     return happening
 
 

@@ -116,7 +116,7 @@ class Accountant:
         stop = self._desired.obstacles.get(host, NO_STOP)
         resource = self._resources.get(host)
         if held := self._held.get(host):
-            return HostFate(host, Ending.HELD, Stop(held.verdict, held.reason))
+            return HostFate(host, Ending.HELD, held.stop)
         if resource is None:
             return HostFate(host, Ending.REFUSED, stop)
         if resource.held:

@@ -4,7 +4,7 @@ The problems of the host's row in `pic status` are passed on as they are, so the
 agree. This module adds what works, what pic has not checked, and remarks.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property
 from typing import TYPE_CHECKING
@@ -13,25 +13,20 @@ from pic.core import wording
 from pic.core.remedies import Deploy
 from pic.model.endpoints import Endpoints
 from pic.model.knowledge import Basis
-from pic.model.notices import Ending, Level, Notice, Reason, Stop
+from pic.model.notices import Ending, Level, Reason, Stop
 from pic.model.plan import LiveResource, Snapshot
 from pic.model.policy import Part
-from pic.model.problems import HostProblem, Link, ReadyState
+from pic.model.problems import HostProblem, Link, ReadyState, State
 from pic.model.published import Published
 from pic.planning.explain import readings
 from pic.planning.explain.explanation import CREATED, Explanation
 from pic.planning.explain.services import Services
-from pic.planning.explain.steps import State, Step, suspect
+from pic.planning.explain.steps import LinkResult, Step, is_shown, suspect
 from pic.settings.parse import Settings
 
 if TYPE_CHECKING:
     from pic.planning.hosts.proxies.routes import ProxyRoutes
 
-_STATES = {
-    ReadyState.ERROR: State.BROKEN,
-    ReadyState.PENDING: State.PENDING,
-    ReadyState.READY: State.REMARK,
-}
 # The notices that can say why requests fail, each with the link that it is about.
 _LINKS: dict[str, Link] = {
     Reason.DOMAIN_NOT_VERIFIED: Link.RESOURCE,
@@ -63,21 +58,25 @@ class Chains:
 
     @cached_property
     def _routes(self) -> "ProxyRoutes":
+        """The routes of the ingress controllers and Gateways in the snapshot."""
         from pic.planning.hosts.proxies.routes import ProxyRoutes  # noqa: PLC0415 - few need it
 
         return ProxyRoutes(self._snapshot)
 
-    def of(self, explained: Explanation, problems: Sequence[HostProblem] | None) -> list[Step]:
-        """Return the steps of a host, in the order of a request.
+    def of(
+        self, explained: Explanation, problems: Sequence[HostProblem] | None
+    ) -> list[LinkResult]:
+        """Return the state of each link to a host, in the order in which a request passes them.
 
         Args:
             explained: The host.
-            problems: Those of its row in `pic status`; None if it has no row.
+            problems: The host's problems in `pic status`; None if the status has no row for it.
         """
+        steps: Iterable[LinkResult]
         if explained.is_pangolin_unread:
-            steps = list(self._without_pangolin(explained.host))
+            steps = self._without_pangolin(explained.host)
         elif explained.live is None or explained.change == CREATED:
-            steps = list(_of_absent(explained))
+            steps = _of_absent(explained)
         elif problems is None:
             steps = _unchecked("this stack does not manage the live host yet")
         else:
@@ -85,6 +84,7 @@ class Chains:
         return sorted(dict.fromkeys(steps), key=lambda it: list(Link).index(it.link))
 
     def _without_pangolin(self, host: str) -> Iterator[Step]:
+        """Yield the steps of a host while Pangolin cannot be read: those inside the cluster."""
         from pic.planning.explain import proxy_steps  # noqa: PLC0415 - few need it
 
         for link in (Link.RESOURCE, Link.SITE):
@@ -96,30 +96,31 @@ class Chains:
 
     def _of_live(
         self, explained: Explanation, live: LiveResource, problems: Sequence[HostProblem]
-    ) -> list[Step]:
-        steps = [_of_problem(it, live) for it in problems]
+    ) -> list[LinkResult]:
+        """Return the problems of a live host, and steps for the links that they do not cover."""
+        steps: list[LinkResult] = [_with_hints(it, live) for it in problems]
         failing = {it.link for it in problems if it.readiness is not ReadyState.READY}
         if live.policy.private and self._private_unread:
             return [*steps, *_unchecked("pic cannot list the private resources")]
         if Link.RESOURCE not in failing:
             steps += _resource(explained, live)
-        steps += [it for it in _of_notices(explained) if not is_told(it, steps)]
+        steps += _of_notices(explained, tuple(steps))
         steps += _block(explained, live)
         if live.is_observed:
             steps += self._online_sites(live)
         elif all(it.link is not Link.SITE for it in steps):
             steps.append(self._tunnel(live))
-        further = [it for it in self._backends(explained, live) if not is_told(it, steps)]
-        for step in further:
+        backends = self._backends(explained, live)
+        for step in [it for it in backends if not (it.repeats and is_shown(it.repeats, steps))]:
             if step.state is not State.BROKEN:
                 steps.append(step)
             elif step.link not in failing:
                 # The row does not fail for it, for example because the route is a stranger's.
-                steps.append(suspect(step.link, step.message, step.fix))
-        return [*steps, _beyond(live)]
+                steps.append(suspect(step.link, step.message, step.advice))
+        return [*steps, _probe_hint(live)]
 
     def _online_sites(self, live: LiveResource) -> Iterator[Step]:
-        """Yield the sites that the row does not complain about."""
+        """Yield a step for each online site of a host. `pic status` reports the offline sites."""
         for number in sorted({it.site for it in self._targets.get(live.pangolin_id, ())}):
             site = self._sites.get(number)
             if site is None or not site.online:
@@ -131,6 +132,7 @@ class Chains:
                 yield Step(Link.SITE, State.NOT_CHECKED, message)
 
     def _tunnel(self, live: LiveResource) -> Step:
+        """Return the step for the PangolinTunnel of a host that has no problem at its site."""
         ref = live.spec.tunnel
         if ref is None:
             return Step(Link.SITE, State.NOT_CHECKED, "the PangolinResource names no tunnel")
@@ -143,6 +145,7 @@ class Chains:
         return Step(Link.SITE, State.OK, f"the operator reports {title} as ready")
 
     def _backends(self, explained: Explanation, live: LiveResource) -> Iterator[Step]:
+        """Yield the steps from the site on: the proxy if there is one, Services and endpoints."""
         if explained.virtual_host:
             from pic.planning.explain import proxy_steps  # noqa: PLC0415 - few need it
 
@@ -155,42 +158,33 @@ class Chains:
             yield from self._services.at(target, protocol)
 
 
-def is_told(told: Notice | Stop | Step, chain: Sequence[Step]) -> bool:
-    """Say whether a chain already says what a notice or a stop would."""
-    if told.reason == Reason.TUNNEL_NOT_READY:
-        return any(it.link is Link.SITE and it.state is not State.OK for it in chain)
-    return any(told.message in (it.message, f"{it.message}. {it.fix}") for it in chain)
-
-
 def _of_absent(explained: Explanation) -> Iterator[Step]:
-    """Yield why Pangolin has nothing for a host. A request gets no further than that."""
-    stop, absent = explained.stop, Step(Link.RESOURCE, State.BROKEN, "")
-    if (
-        explained.resource is None
-        and (explained.records or explained.unserved_dns_sources)
-        and not stop.message
-    ):
+    """Yield why Pangolin has no resource for a host. A request gets no further than that."""
+    stop = explained.stop
+    wants_record = explained.records or explained.unserved_dns_sources
+    if wants_record and explained.resource is None and not stop.message:
         return  # the host asks only for a local DNS record
     if explained.failure:
-        yield replace(
-            absent, message=" ".join(explained.failure.split()), reason=Reason.HOST_FAILED
-        )
+        message = " ".join(explained.failure.split())
+        yield Step(Link.RESOURCE, State.BROKEN, message, reason=Reason.HOST_FAILED)
     elif explained.held:
         held = explained.held[0]
-        fix = explained.approval(held)
-        yield replace(absent, message=held.reason, fix=fix, reason=held.verdict)
-    elif explained.resource is None:
-        message = stop.message or "nothing asks pic to expose this host"
+        advice = explained.approval(held)
         yield Step(
-            _LINKS.get(stop.reason, Link.RESOURCE), State.BROKEN, message, reason=stop.reason
+            Link.RESOURCE, State.BROKEN, held.reason, advice, held.verdict, repeats=held.stop
         )
+    elif explained.resource is None:
+        link = _LINKS.get(stop.reason, Link.RESOURCE)
+        message = stop.message or "nothing asks pic to expose this host"
+        yield Step(link, State.BROKEN, message, reason=stop.reason, repeats=stop)
     elif explained.observed:
-        yield replace(absent, message=_undeployed(explained), fix=wording.sentence(Deploy()))
+        yield Step(Link.RESOURCE, State.BROKEN, _undeployed(explained), wording.sentence(Deploy()))
     else:
         yield from _unchecked("pic has read only files")
 
 
 def _undeployed(explained: Explanation) -> str:
+    """Return the message for a planned host that has no live resource."""
     message = explained.kind.absent
     if explained.entry and not explained.entry.gone:
         message += ", although the register lists it. Someone may have deleted it"
@@ -198,25 +192,24 @@ def _undeployed(explained: Explanation) -> str:
 
 
 def _unchecked(why: str) -> list[Step]:
+    """Return an unchecked step for each main link, all with the same explanation."""
     links = (Link.RESOURCE, Link.SITE, Link.SERVICE, Link.ENDPOINTS)
-    return [Step(it, State.NOT_CHECKED, why) for it in links]
+    return [Step(it, State.NOT_CHECKED, why, repeats=Stop(message=why)) for it in links]
 
 
-def _of_problem(problem: HostProblem, live: LiveResource) -> Step:
-    state = _STATES[problem.readiness]
-    step = Step(
-        problem.link, state, problem.message, problem.advice, problem.reason, problem.may_stop
-    )
-    step = replace(step, needs_full_run=problem.remedy == Deploy("--full"))
-    is_unfinished = live.is_unfinished
-    if step.link is Link.RESOURCE and step.state is State.PENDING and is_unfinished:
-        step = replace(step, may_stop=True)
-    if step.link is Link.RESOURCE and is_unfinished and not step.fix:
-        step = replace(step, fix=live.kind.unfinished)
-    return step
+def _with_hints(problem: HostProblem, live: LiveResource) -> HostProblem:
+    """Return a problem, marked as a likely cause if it is about a resource that is not ready."""
+    if problem.link is not Link.RESOURCE or not live.is_unfinished:
+        return problem
+    if problem.state is State.PENDING:
+        problem = replace(problem, may_stop=True)
+    if not problem.advice:
+        problem = replace(problem, advice=live.kind.unfinished)
+    return problem
 
 
 def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
+    """Yield the steps for a healthy resource: it exists, and what pic knows of its paths."""
     message = live.kind.exists
     # pic plans neither share links nor clients.
     access = readings.of_access(live)
@@ -228,7 +221,7 @@ def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     yield Step(Link.RESOURCE, State.OK, message)
     routing = live.routing
     if not live.policy.enabled:
-        yield suspect(Link.RESOURCE, "it is disabled", _reopening(explained))
+        yield suspect(Link.RESOURCE, "it is disabled", _how_to_reopen(explained))
     if routing.basis is Basis.UNKNOWN:
         yield Step(Link.RESOURCE, State.NOT_CHECKED, f"its paths are unknown ({routing.why})")
     elif routing.basis is Basis.REMEMBERED:
@@ -240,16 +233,20 @@ def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
         yield Step(Link.RESOURCE, State.REMARK, message)
 
 
-def _of_notices(explained: Explanation) -> Iterator[Step]:
+def _of_notices(explained: Explanation, chain: Sequence[LinkResult]) -> Iterator[Step]:
+    """Yield a remark for each notice that can say why requests fail, unless the chain has it."""
     for notice in explained.notices:
-        is_urgent = notice.level is Level.WARNING or notice.reason is Reason.SCHEME_GUESS
-        if _LINKS.get(notice.reason) is Link.PROXY and not explained.virtual_host:
+        link = _LINKS.get(notice.reason)
+        if link is None or is_shown(notice.stop, chain):
+            continue
+        if link is Link.PROXY and not explained.virtual_host:
             continue  # no request passes that Gateway
-        if is_urgent and notice.reason in _LINKS:
-            yield suspect(_LINKS[notice.reason], notice.message, reason=notice.reason)
+        if notice.level is Level.WARNING or notice.reason is Reason.SCHEME_GUESS:
+            yield replace(suspect(link, notice.message, repeats=notice.stop), reason=notice.reason)
 
 
 def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
+    """Yield a step if a host is blocked, or if pic has not read whether it is blocked."""
     reasons = {it.reason for it in explained.notices}
     if not live.knowledge(Part.BLOCKED).is_read:
         yield Step(Link.PROTECTION, State.NOT_CHECKED, "pic has not read whether it is blocked")
@@ -257,7 +254,7 @@ def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     if not live.policy.blocked or Reason.ALLOW_LIST_BYPASSED in reasons:
         return
     entry = explained.entry
-    message, fix = "the host is blocked", _reopening(explained)
+    message, fix = "the host is blocked", _how_to_reopen(explained)
     if Reason.BLOCK_ACCESS in reasons:
         message += " by the annotation pangolin.ingress.k8s.io/block-access"
         fix = "If that is not intended, remove the annotation"
@@ -272,7 +269,8 @@ def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     yield suspect(Link.PROTECTION, message, fix)
 
 
-def _reopening(explained: Explanation) -> str:
+def _how_to_reopen(explained: Explanation) -> str:
+    """Return the advice that opens a blocked or disabled host; empty if the plan keeps it so."""
     if explained.held:
         return explained.approval(explained.held[0])
     planned = explained.resource.policy if explained.resource else None
@@ -281,8 +279,8 @@ def _reopening(explained: Explanation) -> str:
     return ""
 
 
-def _beyond(live: LiveResource) -> Step:
-    """Return what only a real request would show."""
+def _probe_hint(live: LiveResource) -> Step:
+    """Return the last step, which names what pic cannot check without a real request."""
     if live.port:
         message = "Pangolin's server needs an entry point and an open firewall for this port"
     elif live.policy.private:

@@ -49,7 +49,7 @@ class Deployment:
 
     @property
     def has_failed(self) -> bool:
-        """Whether it ended in another way than with success. It may have changed some hosts."""
+        """Whether the deployment did not succeed. It may still have changed some hosts."""
         return self.result not in ("", "succeeded")
 
 
@@ -66,6 +66,8 @@ class Happening:
         deployment: What did it, or by the remark only found it; None if only the register knows.
         remark: Why it happened, or how pic knows.
         is_record: Whether it is about a DNS record.
+        gone_by: Who or what removed the host, if `remark` says so.
+        is_after_gap: Whether an unread deployment may have done it. `remark` then says so.
         shown: What changed, for a reader: also what was removed, and roles by their names. None
             if `fields` has to do.
         namespaces: The namespaces of `place`: two for a move, and none for a record.
@@ -82,10 +84,12 @@ class Happening:
     is_record: bool = False
     shown: tuple[FieldChange, ...] | None = field(default=None, compare=False)
     namespaces: tuple[str, ...] = field(default=(), compare=False)
+    gone_by: GoneBy | None = field(default=None, compare=False)
+    is_after_gap: bool = field(default=False, compare=False)
 
     @property
     def subject(self) -> tuple[str, bool]:
-        """What it happened to: the host, or its DNS records."""
+        """The name of the host, and whether the event is about a DNS record of that host."""
         return self.host, self.is_record
 
 
@@ -133,7 +137,7 @@ def tell(
     remarks: Sequence[str] = (),
     unmade: Collection[str] = (),
 ) -> HostHistory:
-    """Combine what the deployments did with what the register knows.
+    """Return the history of all hosts, from the deployments and, before those, the register.
 
     Args:
         deployments: Those that the backend has, in their order.
@@ -166,12 +170,12 @@ def never_made(host: str) -> str:
 
 
 def of_host(past: HostHistory, host: str) -> HostHistory:
-    """Return the past of one host."""
+    """Return a history with only the events of one host."""
     return replace(past, happenings=tuple(it for it in past.happenings if it.host == host))
 
 
 def _remembered(register: Register) -> Iterator[Happening]:
-    """Yield what the register knows: since when something is exposed, and when it went."""
+    """Yield the creation and the removal of each host and DNS record in the register."""
     for _, entry in sorted(register.hosts.items()):
         place, access = "/".join(entry.key), _access(entry)
         began = Happening(
@@ -192,10 +196,12 @@ def _remembered(register: Register) -> Iterator[Happening]:
 
 
 def _with_end(began: Happening, entry: HostEntry | RecordEntry) -> Iterator[Happening]:
+    """Yield the creation of a host or a record, and its removal if the register has one."""
     yield began
     if entry.gone:
         remark = REASONS[entry.gone_by] if entry.gone_by else REGISTER
-        yield replace(began, time=entry.gone, what=What.REMOVED, access="", remark=remark)
+        ended = replace(began, time=entry.gone, what=What.REMOVED, access="")
+        yield replace(ended, remark=remark, gone_by=entry.gone_by)
 
 
 def _access(entry: HostEntry) -> str:
@@ -204,6 +210,7 @@ def _access(entry: HostEntry) -> str:
 
 
 def _clocks(deployments: Sequence[Deployment]) -> Iterator[str]:
+    """Yield a remark if the times of the deployments contradict their order."""
     times = [it.time for it in deployments if it.time]
     if times != sorted(times):
         yield (

@@ -7,11 +7,11 @@ from pic.model.ingress import ServiceBackend
 from pic.model.names import SERVICE
 from pic.model.notices import Ending
 from pic.model.plan import LiveResource
-from pic.model.problems import Link
+from pic.model.problems import Link, State
 from pic.model.proxies import FilterKind
 from pic.planning.explain.explanation import Explanation
 from pic.planning.explain.services import Services
-from pic.planning.explain.steps import State, Step, suspect
+from pic.planning.explain.steps import Step, suspect
 from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 
@@ -27,7 +27,12 @@ def through(
         yield replace(last, link=Link.PROXY, message=f"at the {noun}, {last.message}")
     own = {it.source.about for it in explained.claimants if it.fate.ending is not Ending.IGNORED}
     for about in sorted(own & virtual_host.outages.keys()):
-        yield suspect(Link.PROXY, virtual_host.why_unserved(about), virtual_host.remedy(about))
+        yield suspect(
+            Link.PROXY,
+            virtual_host.why_unserved(about),
+            virtual_host.remedy(about),
+            virtual_host.outage(about),
+        )
     routes = [it for served in virtual_host.served for it in served.routes if not it.is_bare]
     # Another object's default backend gets only what this host does not ask for.
     routes = [it for it in routes if it.about in own or not it.is_default]
@@ -52,6 +57,7 @@ def through(
 
 
 def _unknown_filters(explained: Explanation, virtual_host: VirtualHost) -> Iterator[Step]:
+    """Yield an unchecked step for each filter at the proxy whose effect pic does not know."""
     approved = explained.entry.shared if explained.entry else ()
     for check in virtual_host.filters:
         if (

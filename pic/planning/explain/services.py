@@ -8,8 +8,8 @@ from pic.model.endpoints import Endpoint, Endpoints
 from pic.model.ingress import Service, ServiceBackend, ServicePort, services_at
 from pic.model.names import SERVICE
 from pic.model.plan import Snapshot
-from pic.model.problems import Link
-from pic.planning.explain.steps import State, Step, suspect
+from pic.model.problems import Link, State
+from pic.planning.explain.steps import Step, suspect
 from pic.settings.parse import Settings
 
 _MOST_NAMED = 3
@@ -26,7 +26,7 @@ class Services:
         }
 
     def at(self, target: Backend, protocol: str = "TCP") -> Iterator[Step]:
-        """Follow a target of Pangolin, which has only an address and a port."""
+        """Yield the steps to the Service and the endpoints behind a target's address and port."""
         found = next(iter(services_at([target.ip])), None)
         if found is None:
             message = f"{target.ip}:{target.port} is not the address of a Service"
@@ -39,7 +39,7 @@ class Services:
         yield from self.named(ServiceBackend(found.service, number, found.namespace), protocol)
 
     def named(self, backend: ServiceBackend, protocol: str = "TCP") -> Iterator[Step]:
-        """Follow a backend that names its namespace. Without a port, any port counts."""
+        """Yield the steps to a Service and its endpoints. Without a port, any port counts."""
         title = f"Service {backend.namespace}/{backend.service}"
         service = self._services.get((backend.namespace, backend.service))
         if why := self._why_unread(backend):
@@ -53,16 +53,17 @@ class Services:
             yield Step(Link.ENDPOINTS, State.NOT_CHECKED, message)
         elif backend.port is None:
             yield Step(Link.SERVICE, State.OK, f"{title} exists")
-            yield self._behind(service, None)
+            yield self._endpoints_step(service, None)
         elif port := _port(service, backend.port, protocol):
             yield Step(Link.SERVICE, State.OK, f"{title} has port {backend.port}")
-            yield self._behind(service, port)
+            yield self._endpoints_step(service, port)
         else:
             ports = ", ".join(f"{it.port}/{it.protocol}" for it in service.ports) or "none"
             message = f"{title} has no {protocol} port {backend.port} (its ports: {ports})"
             yield Step(Link.SERVICE, State.BROKEN, message, "Name a port that the Service has")
 
     def _why_unread(self, backend: ServiceBackend) -> str:
+        """Return why pic cannot check the Service of a backend; empty if it can."""
         namespaces = self._settings.namespaces
         if self._snapshot.files:
             return "may be different in the cluster, because this plan includes files"
@@ -72,7 +73,8 @@ class Services:
             return f"cannot be read ({problem})"
         return ""
 
-    def _behind(self, service: Service, port: ServicePort | None) -> Step:
+    def _endpoints_step(self, service: Service, port: ServicePort | None) -> Step:
+        """Return whether a Service has ready endpoints for a port. None stands for any port."""
         if why := self._endpoints.why_unread(service.namespace):
             return Step(Link.ENDPOINTS, State.NOT_CHECKED, why)
         key = service.namespace, service.name
@@ -99,6 +101,7 @@ class Services:
 
 
 def _port(service: Service, wanted: int | str, protocol: str) -> ServicePort | None:
+    """Return the port of a Service with a number or name and a protocol; None if it has none."""
     for port in service.ports:
         if wanted in (port.port, port.name) and port.protocol == protocol:
             return port
@@ -106,6 +109,7 @@ def _port(service: Service, wanted: int | str, protocol: str) -> ServicePort | N
 
 
 def _without_endpoints(service: Service, selector: str) -> Step:
+    """Return the remark on a Service that has no endpoints at all."""
     message = f"Service {service.namespace}/{service.name} has no endpoints"
     if not selector:
         fix = "Give the Service a selector, or create an EndpointSlice for it"
@@ -119,6 +123,7 @@ def _without_endpoints(service: Service, selector: str) -> Step:
 
 
 def _without_port(title: str, port: ServicePort, selector: str) -> Step:
+    """Return the remark on a Service whose ready endpoints all lack the requested port."""
     if selector and isinstance(port.target, str):
         message = f"{title} has the targetPort {port.target}, but no ready pod has such a port"
         return suspect(Link.ENDPOINTS, message, "Set targetPort to a port of the containers")
@@ -128,10 +133,12 @@ def _without_port(title: str, port: ServicePort, selector: str) -> Step:
 
 
 def _names(endpoints: Sequence[Endpoint]) -> list[str]:
+    """Return the distinct names of endpoints, sorted."""
     return sorted({it.name for it in endpoints})
 
 
 def _listed(endpoints: Sequence[Endpoint]) -> str:
+    """Return the first names of endpoints as text, and how many more there are."""
     names = _names(endpoints)
     more = len(names) - _MOST_NAMED
     return ", ".join(names[:_MOST_NAMED]) + (f" and {more} more" if more > 0 else "")

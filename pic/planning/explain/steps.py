@@ -2,67 +2,64 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
-from enum import StrEnum
 
 from pic.core.frozen import frozen
-from pic.model.problems import Link
-
-
-class State(StrEnum):
-    """The state of a link, the worst first. The values are public: JSON contains them.
-
-    BROKEN, PENDING: As `error` and `pending` in `pic status`.
-    REMARK: It may be intended, or pic cannot be sure of it.
-    """
-
-    BROKEN = "broken"
-    PENDING = "pending"
-    REMARK = "remark"
-    NOT_CHECKED = "not-checked"
-    OK = "ok"
+from pic.model.notices import Reason, Stop
+from pic.model.problems import HostProblem, Link, State
 
 
 @frozen
 class Step:
-    """One finding about a link.
+    """What `pic explain` finds at a link, besides the problems that `pic status` has found.
 
     Attributes:
-        fix: What to do about it; empty if there is nothing to do, or if the message says it.
-        reason: That of the notice or the stop that it stands for; empty for none.
+        advice: What to do; empty if there is nothing to do, or if the message says it.
+        reason: The reason of a notice or a stop to print before the message; empty for none.
         may_stop: Whether a step that is not broken can still be why requests fail.
-        needs_full_run: Whether a usual run may read too little to repair it.
+        repeats: The notice, stop or hold that says the same, so that reports show it once.
     """
 
     link: Link
     state: State
     message: str
-    fix: str = ""
+    advice: str = ""
     reason: str = ""
     may_stop: bool = False
-    needs_full_run: bool = False
+    repeats: Stop | None = None
 
 
-def suspect(link: Link, message: str, fix: str = "", reason: str = "") -> Step:
+# A chain is the list of these for one host, in the order in which a request passes the links.
+LinkResult = Step | HostProblem
+
+
+def suspect(link: Link, message: str, advice: str = "", repeats: Stop | None = None) -> Step:
     """Return a remark that can be why requests fail."""
-    return Step(link, State.REMARK, message, fix, reason, may_stop=True)
+    return Step(link, State.REMARK, message, advice, may_stop=True, repeats=repeats)
 
 
-def as_recorded(step: Step) -> Step:
-    """Return a step that rests on a snapshot file, which cannot show that a link works now."""
-    if step.state is not State.OK:
+def as_recorded(step: LinkResult) -> LinkResult:
+    """Turn a working link into an unchecked one, because a snapshot file may be out of date."""
+    if isinstance(step, HostProblem) or step.state is not State.OK:
         return step
     return replace(step, state=State.NOT_CHECKED, message=f"by the snapshot file, {step.message}")
 
 
-def is_down(chain: Sequence[Step]) -> bool:
+def is_down(chain: Sequence[LinkResult]) -> bool:
     """Say whether a link is broken for every request, and not only for those to one path."""
     broken = {it.link for it in chain if it.state is State.BROKEN}
     services = {it.state for it in chain if it.link is Link.SERVICE}
     return Link.SITE in broken or Link.ENDPOINTS in broken or services == {State.BROKEN}
 
 
-def cause(chain: Sequence[Step]) -> Step | None:
-    """Return the first broken link, or else the first one that may stop a request."""
+def is_shown(stop: Stop, chain: Sequence[LinkResult]) -> bool:
+    """Say whether a chain already reports a stop, or the notice or hold that it stands for."""
+    if stop.reason == Reason.TUNNEL_NOT_READY:
+        return any(it.link is Link.SITE and it.state is not State.OK for it in chain)
+    return any(it.repeats == stop for it in chain)
+
+
+def cause(chain: Sequence[LinkResult]) -> LinkResult | None:
+    """Return the first broken link, or else the first link that may stop a request, if any."""
     broken = [it for it in chain if it.state is State.BROKEN]
     # A protection that is not in force stops no request, so any other broken link comes first.
     broken.sort(key=lambda it: it.link is Link.PROTECTION)

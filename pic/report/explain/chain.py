@@ -2,14 +2,15 @@
 
 from collections.abc import Iterator, Sequence
 
+from pic.model.problems import State
 from pic.model.serialise import Json
-from pic.planning.explain.steps import State, Step, cause
+from pic.planning.explain.steps import LinkResult, cause
 from pic.report.advice.reasons import advice_on
 
 Entry = tuple[str, str]
 
 
-def lead(chain: Sequence[Step]) -> Iterator[Entry]:
+def lead(chain: Sequence[LinkResult]) -> Iterator[Entry]:
     """Yield the first broken link with its remedy; nothing if pic has found none."""
     first = cause(chain)
     if first is None:
@@ -20,12 +21,14 @@ def lead(chain: Sequence[Step]) -> Iterator[Entry]:
         yield "fix", fix
 
 
-def links(chain: Sequence[Step]) -> Iterator[Entry]:
+def links(chain: Sequence[LinkResult]) -> Iterator[Entry]:
     """Yield every link with its state."""
     first = cause(chain)
-    if len({it.message for it in chain}) == 1:
-        if first is None:
-            yield "not checked", f"{', '.join(it.link for it in chain)} ({chain[0].message})"
+    if len(chain) == 1:
+        return  # `lead` has shown the only link
+    if chain and all(it.state is State.NOT_CHECKED and it.repeats for it in chain):
+        # pic has not followed the request at all, so every link has the same explanation.
+        yield "not checked", f"{', '.join(it.link for it in chain)} ({chain[0].message})"
         return
     for step in chain:
         text = step.message
@@ -36,26 +39,26 @@ def links(chain: Sequence[Step]) -> Iterator[Entry]:
         yield step.link.value, f"{step.state.replace('-', ' '):<12} {text}"
 
 
-def troubles(chain: Sequence[Step]) -> Iterator[str]:
+def troubles(chain: Sequence[LinkResult]) -> Iterator[str]:
     """Yield the broken links that no notice names."""
     for step in chain:
         if step.state is State.BROKEN and not step.reason:
             yield step.message
 
 
-def _fix(step: Step) -> str:
-    if step.fix or not step.reason:
-        return step.fix
+def _fix(step: LinkResult) -> str:
+    if step.advice or not step.reason:
+        return step.advice
     return advice_on(step.reason).remedy
 
 
-def as_json(chain: Sequence[Step]) -> Json:
+def as_json(chain: Sequence[LinkResult]) -> Json:
     """Return the keys `cause` and `chain` of a host."""
     first = cause(chain)
     return {"cause": _json(first) if first else None, "chain": [_json(it) for it in chain]}
 
 
-def _json(step: Step) -> Json:
+def _json(step: LinkResult) -> Json:
     return {
         "link": step.link.value,
         "state": step.state.value,

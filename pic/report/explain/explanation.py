@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pic.core import wording
+from pic.core.remedies import Deploy
 from pic.core.text import visible
 from pic.model import serialise
 from pic.model.backends import Backend
@@ -11,12 +12,11 @@ from pic.model.names import DNS_REGISTER, SERVICE
 from pic.model.notices import Ending, Notice, Reason, SourceAccount
 from pic.model.plan import LiveResource, Resource
 from pic.model.policy import UNKNOWN
-from pic.model.problems import Link
+from pic.model.problems import HostProblem, Link, State
 from pic.model.proxies import FilterKind
 from pic.model.register import HostEntry
 from pic.model.serialise import Json, held_json, notice, spec
 from pic.planning.explain import readings
-from pic.planning.explain.chain import is_told
 from pic.planning.explain.explanation import (
     CREATED,
     DEFAULT,
@@ -28,7 +28,7 @@ from pic.planning.explain.explanation import (
     RecordFact,
 )
 from pic.planning.explain.past import REASONS
-from pic.planning.explain.steps import State, Step, is_down
+from pic.planning.explain.steps import LinkResult, is_down, is_shown
 from pic.planning.sources import paths
 from pic.report.advice.reasons import advice_on
 from pic.report.explain import chain
@@ -56,7 +56,7 @@ def render_source(source: SourceAccount, absent: Mapping[str, str] = accounts.AL
     return visible_lines([headline, *_lines(_of_source(source, absent))])
 
 
-def render(explained: Explanation, steps: Sequence[Step] = ()) -> str:
+def render(explained: Explanation, steps: Sequence[LinkResult] = ()) -> str:
     """Return the explanation of a host as text, with the steps of a request to it."""
     return visible_lines([_headline(explained, steps), *_lines(entries(explained, steps))])
 
@@ -66,7 +66,7 @@ def visible_lines(lines: Sequence[str]) -> str:
     return "\n".join(visible(line).rstrip() for line in lines)
 
 
-def entries(explained: Explanation, steps: Sequence[Step] = ()) -> Iterator[Entry]:
+def entries(explained: Explanation, steps: Sequence[LinkResult] = ()) -> Iterator[Entry]:
     """Yield the explanation of a host: what each entry is about, and what it says."""
     yield from chain.lead(steps)
     if ways := AccessMethods.of(explained):
@@ -90,13 +90,13 @@ def entries(explained: Explanation, steps: Sequence[Step] = ()) -> Iterator[Entr
     yield from (("notice", notice_line(it)) for it in _other_notices(explained, steps))
 
 
-def _other_notices(explained: Explanation, steps: Sequence[Step]) -> Iterator[Notice]:
+def _other_notices(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Notice]:
     """Yield the notices that no other entry repeats."""
     has_logins = (
         explained.virtual_host and explained.virtual_host.logins and AccessMethods.of(explained)
     )
     for told in groups.besides(explained.held, explained.notices):
-        if told.message == explained.stop.message or is_told(told, steps):
+        if told.stop == explained.stop or is_shown(told.stop, steps):
             continue
         if told.reason is Reason.UNKNOWN_FILTER and steps and _only_lacks_filters(explained):
             continue  # an approval would not bring the Middleware back
@@ -130,7 +130,7 @@ def _of_source(source: SourceAccount, absent: Mapping[str, str]) -> Iterator[Ent
         yield "" if at else "host", f"{fate.host or '(no host)'} {accounts.state(fate, absent)}"
 
 
-def _headline(explained: Explanation, steps: Sequence[Step]) -> str:
+def _headline(explained: Explanation, steps: Sequence[LinkResult]) -> str:
     """Say what is live. What a deployment would make of it follows as an entry."""
     host, ending, resource = explained.host, explained.ending, explained.resource
     if explained.is_pangolin_unread:
@@ -147,7 +147,7 @@ def _headline(explained: Explanation, steps: Sequence[Step]) -> str:
     return f"{host} is {word or _unasked(explained)}"
 
 
-def _fault(explained: Explanation, steps: Sequence[Step]) -> str:
+def _fault(explained: Explanation, steps: Sequence[LinkResult]) -> str:
     """Return the state of a live host with a broken link; empty for any other host."""
     live = explained.live
     # A host whose protection is not in force still answers.
@@ -207,7 +207,7 @@ def access_after(explained: Explanation, resource: Resource) -> str:
     return (live if live and is_unchanged else resource).policy.label
 
 
-def _plan(explained: Explanation, steps: Sequence[Step]) -> Iterator[Entry]:
+def _plan(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Entry]:
     """Yield what stands between the host and what its sources ask for, unless a step says it."""
     if explained.failure and not steps and not any(it.error for it in explained.records):
         yield "failed", " ".join(explained.failure.split())
@@ -215,23 +215,25 @@ def _plan(explained: Explanation, steps: Sequence[Step]) -> Iterator[Entry]:
         yield "plan", text
     if explained.is_kept and explained.live:
         yield "kept", "pic leaves its paths and backends as they are until the problem is solved"
-    shown, stop = {it.message for it in steps}, explained.stop
     for held in explained.held:
-        if held.reason not in shown:
+        if not is_shown(held.stop, steps):
             yield "held", f"{held.reason} ({held.verdict}). {explained.approval(held)}"
-    shown.update(it.reason for it in explained.held)
+    stop = explained.stop
+    is_hold = any(it.stop == stop for it in explained.held)
     is_step = bool(stop.reason) and any(it.reason == stop.reason for it in steps)
-    if not (is_step or stop.message in shown or is_told(stop, steps)):
+    if not (is_hold or is_step or is_shown(stop, steps)):
         yield from _stop(explained)
 
 
-def _next_deployment(explained: Explanation, steps: Sequence[Step]) -> str:
+def _next_deployment(explained: Explanation, steps: Sequence[LinkResult]) -> str:
     now, resource = _live_access(explained), explained.resource
     if resource is None:
         return explained.change.text or ("pic does not expose this host" if now else "")
     if not (explained.observed and explained.change.action):
         return ""
-    run = "a full deployment" if any(it.needs_full_run for it in steps) else "the next deployment"
+    run = "the next deployment"
+    if any(isinstance(it, HostProblem) and it.remedy == Deploy("--full") for it in steps):
+        run = "a full deployment"
     text, after = _change(explained.change, run), access_after(explained, resource)
     return text if after == now else f"{text}, and sets the access to {after}"
 
@@ -258,7 +260,7 @@ def _fact(fact: Fact) -> Entry:
     return fact.name, f"{fact.value} ({fact.origin})"
 
 
-def _paths(explained: Explanation, steps: Sequence[Step]) -> Iterator[Entry]:
+def _paths(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Entry]:
     """Yield the paths that are in force, and those of the sources where they differ."""
     name = "port" if explained.port else "path"
     asked = [it.target for it in explained.paths if it.target]
@@ -320,7 +322,9 @@ def _since(entry: HostEntry) -> str:
 
 
 def as_json(
-    explained: Explanation, operator: Mapping[str, object] | None = None, steps: Sequence[Step] = ()
+    explained: Explanation,
+    operator: Mapping[str, object] | None = None,
+    steps: Sequence[LinkResult] = (),
 ) -> Json:
     """Return the explanation of a host as JSON."""
     live, resource, entry = explained.live, explained.resource, explained.entry

@@ -20,7 +20,7 @@ from pic.model.register import moment
 from pic.planning.classification import Action
 from pic.planning.explain.explanation import CREATED, UNREAD, Claimant, Explainer, Explanation
 from pic.planning.explain.past import HostHistory, What
-from pic.planning.explain.steps import Step
+from pic.planning.explain.steps import LinkResult
 from pic.report.explain import chain, explanation
 from pic.report.explain.access_summary import AccessMethods
 from pic.report.explain.chain import Entry
@@ -154,8 +154,8 @@ class ExposureReport:
 
 
 # Returns the state of a host in `pic status`, and the steps of a request to it.
-Says = Callable[[Explanation], tuple[str, Sequence[Step]]]
-SILENT: tuple[str, Sequence[Step]] = ("", ())
+Says = Callable[[Explanation], tuple[str, Sequence[LinkResult]]]
+SILENT: tuple[str, Sequence[LinkResult]] = ("", ())
 
 
 def rows(
@@ -234,16 +234,16 @@ def _concerns(explained: Explanation, errors: Sequence[str]) -> Iterator[Concern
     texts += errors
     if explained.ending is Ending.REFUSED:
         texts.append(explained.stop.message)
-    texts += (
-        notice.message
-        for notice in groups.besides(explained.held, explained.notices)
-        if notice.level is Level.WARNING
-    )
-    # A reader copies the command at the end of these, so no full stop may follow it.
-    offers = {it.message for it in explained.notices if offered(it.remedy)}
-    for text in dict.fromkeys(filter(None, texts)):
+    is_offer = dict.fromkeys(filter(None, texts), False)
+    for notice in groups.besides(explained.held, explained.notices):
+        if notice.level is Level.WARNING:
+            is_offer[notice.message] = bool(offered(notice.remedy))
+    for text, ends_with_command in is_offer.items():
         line = " ".join(text.split())
-        yield Concern(_clipped(line if text in offers else blocks.sentence(line), LONGEST_SENTENCE))
+        # A reader copies the command at the end of an offer, so no full stop may follow it.
+        yield Concern(
+            _clipped(line if ends_with_command else blocks.sentence(line), LONGEST_SENTENCE)
+        )
 
 
 @frozen
@@ -364,7 +364,7 @@ def _since(explained: Explanation) -> str:
     return (entry.gone or entry.since) if entry else ""
 
 
-def _story(explained: Explanation, steps: Sequence[Step]) -> Iterable[Entry]:
+def _story(explained: Explanation, steps: Sequence[LinkResult]) -> Iterable[Entry]:
     for name, text in explanation.entries(explained, steps):
         # The row shows that already.
         if name != explanation.WHO:

@@ -10,7 +10,7 @@ from pic.core.text import table, visible
 from pic.model.plan import FieldChange
 from pic.model.register import GoneBy
 from pic.model.serialise import Json
-from pic.planning.explain.past import AFTER_GAP, REASONS, Deployment, Happening, HostHistory, What
+from pic.planning.explain.past import Deployment, Happening, HostHistory, What
 from pic.report.plans import ingress_words, text
 
 VERSION = 1
@@ -93,10 +93,10 @@ def row(happening: Happening) -> dict[str, str]:
 
 def _by(happening: Happening) -> str:
     run = _run(happening.deployment) if happening.deployment else ""
-    if happening.remark == REASONS[GoneBy.KUBERNETES]:
+    if happening.gone_by is GoneBy.KUBERNETES:
         return f"Kubernetes; noticed by {run}" if run else "Kubernetes"
     # This remark doubts the actor. The others are details.
-    return "; ".join(filter(None, (run, AFTER_GAP if happening.remark == AFTER_GAP else "")))
+    return "; ".join(filter(None, (run, happening.remark if happening.is_after_gap else "")))
 
 
 def _run(made: Deployment) -> str:
@@ -113,7 +113,7 @@ def _details(happening: Happening) -> list[str]:
         fields.append(f"and {more} more")
     if happening.what is What.CHANGED and happening.shown == ():
         fields.append("same access and backends")
-    remark = "" if happening.remark == AFTER_GAP else happening.remark
+    remark = "" if happening.is_after_gap else happening.remark
     return list(filter(None, (happening.place, *fields, remark)))
 
 

@@ -46,7 +46,9 @@ class Backends:
             advice = (
                 "" if link is Link.PROXY else "Correct the Service, or the backend that names it"
             )
-            yield HostProblem(link, ReadyState.ERROR, notice.message, advice=advice)
+            yield HostProblem(
+                link, ReadyState.ERROR, notice.message, advice=advice, repeats=notice.stop
+            )
         # Planning does not look at the backends of a host that it keeps for another reason.
         if not notices:
             for message in self._of_targets(host):

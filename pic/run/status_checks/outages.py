@@ -26,7 +26,14 @@ def problems(
     for notice in host.notices_with(Reason.DOMAIN_NOT_VERIFIED)[:1]:
         # Pangolin goes on routing a host whose domain exists, even if that is not verified.
         state = ReadyState.ERROR if _has_lost_domain(host, snapshot) else ReadyState.READY
-        yield HostProblem(Link.RESOURCE, state, notice.message, reason=notice.reason, may_stop=True)
+        yield HostProblem(
+            Link.RESOURCE,
+            state,
+            notice.message,
+            reason=notice.reason,
+            may_stop=True,
+            repeats=notice.stop,
+        )
     yield from _unready_tunnel(host, snapshot)
     if virtual_host:
         yield from _unreached_routes(host, virtual_host)
@@ -71,7 +78,14 @@ def _unreached_routes(host: HostUnderCheck, virtual_host: "VirtualHost") -> Iter
                 ReadyState.ERROR if about in virtual_host.missing_middlewares else ReadyState.READY
             )
             message, advice = virtual_host.why_unserved(about), virtual_host.remedy(about)
-            yield HostProblem(Link.PROXY, state, message, advice=advice, may_stop=True)
+            yield HostProblem(
+                Link.PROXY,
+                state,
+                message,
+                advice=advice,
+                may_stop=True,
+                repeats=virtual_host.outage(about),
+            )
 
 
 def _unattached_routes(
@@ -87,6 +101,7 @@ def _unattached_routes(
             notice.message,
             advice=f"Correct the route or its Gateway. For the details, run {command}",
             reason=notice.reason,
+            repeats=notice.stop,
             may_stop=True,
         )
 

@@ -58,7 +58,7 @@ def _closed_by_pic(host: HostUnderCheck) -> Iterator[HostProblem]:
     if not host.live.policy.blocked or host.requested.policy.blocked:
         return
     if lists := host.notices_with(Reason.ALLOW_LIST_BYPASSED):
-        yield HostProblem(Link.PROXY, ReadyState.ERROR, lists[0].message)
+        yield HostProblem(Link.PROXY, ReadyState.ERROR, lists[0].message, repeats=lists[0].stop)
     elif host.planned and host.planned.spec.policy.blocked:
         yield remark("it stays blocked for now, although its sources ask for no block")
 

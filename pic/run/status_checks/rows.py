@@ -80,4 +80,6 @@ def _lost_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProbl
         is_lost = all((it.namespace, it.name) != key for it in snapshot.tunnels or ())
     if is_lost:
         advice = f"Once the host has a {live.kind.tunnel} that exists, {wording.step(Deploy())}"
-        yield HostProblem(Link.SITE, ReadyState.ERROR, host.stop.message, advice=advice)
+        yield HostProblem(
+            Link.SITE, ReadyState.ERROR, host.stop.message, advice=advice, repeats=host.stop
+        )

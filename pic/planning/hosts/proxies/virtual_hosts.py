@@ -8,7 +8,7 @@ from functools import cache, cached_property
 
 from pic.core.frozen import frozen
 from pic.model.names import INGRESS
-from pic.model.notices import Ref, digest_of
+from pic.model.notices import Reason, Ref, Stop, digest_of
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.model.policy import AccessPolicy
 from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch
@@ -123,6 +123,10 @@ class VirtualHost:
     def why_unserved(self, source: Ref) -> str:
         """Return a sentence on why the proxy may not serve an object in `outages`."""
         return f"the tunnel leads to {self.proxy.address}, which {self.outages[source]}"
+
+    def outage(self, source: Ref) -> Stop:
+        """Return why the proxy may not serve an object in `outages`, together with the advice."""
+        return Stop(Reason.TARGET_CANNOT, f"{self.why_unserved(source)}. {self.remedy(source)}")
 
     def remedy(self, source: Ref) -> str:
         """Return advice on how to end the outage of an object in `outages`."""

@@ -2,6 +2,7 @@
 
 import json
 import lzma
+from dataclasses import replace
 
 import pytest
 
@@ -10,6 +11,7 @@ from pic.cli.watcher import document
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core.remedies import Deploy
 from pic.model.knowledge import Knowledge
+from pic.model.notices import Stop
 from pic.model.problems import ReadyState, not_in_force
 from pic.report.plans.text import View
 from pic.run.status_checks.records import RecordRow
@@ -60,3 +62,13 @@ def test_a_published_status_says_that_an_operators_access_was_not_checked(is_dir
     read = document.load(document.dump(document.Status("prod", NOW, NOW, shown))).shown
 
     assert ("not checked" in read.as_text("", View())) != is_direct
+
+
+def test_the_notice_that_a_problem_repeats_is_not_published():
+    problem = not_in_force("it lacks the login")
+
+    def stored(problem):
+        row = StatusRow("a.org", "red", "a", ReadyState.READY).having(problem)
+        return document.dump(document.Status("prod", NOW, NOW, Shown(StatusReport((row,)))))
+
+    assert stored(replace(problem, repeats=Stop("Held", "it waits"))) == stored(problem)

@@ -8,12 +8,11 @@ import pytest
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord, LiveResource, Snapshot, Unreadable
-from pic.model.problems import Link
+from pic.model.problems import Link, State
 from pic.model.register import HostEntry, RecordEntry
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.dns.requests import REGISTER
 from pic.planning.explain.past import Deployment, Happening, HostHistory, What
-from pic.planning.explain.steps import State as StepState
 from pic.planning.explain.steps import Step
 from pic.report.explain import exposure
 from pic.report.explain.exposure import Concern, ExposureReport, HostRow, HostState
@@ -142,7 +141,7 @@ def test_what_the_operator_says_is_the_state() -> None:
     read = Reading(cluster([ingress(A)], [live(A)], [entry(A)]))
     explainer = explanation_inputs.explainer(gather(config, read, FullDecisionLog))
 
-    steps = [Step(Link.RESOURCE, StepState.BROKEN, "no certificate")]
+    steps = [Step(Link.RESOURCE, State.BROKEN, "no certificate")]
 
     (row,) = exposure.rows(explainer, lambda _: ("error", steps))
 
