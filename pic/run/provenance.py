@@ -82,6 +82,7 @@ def _first(values: Mapping[str, str], names: Sequence[str]) -> str:
 
 
 def _short(text: str) -> str:
+    """Return a text with its control characters made visible, cut to `LONGEST` characters."""
     return visible(text.strip())[:LONGEST]
 
 

@@ -151,6 +151,7 @@ def _still_unconfirmed(
     new_ids = _read_lock_ids(context, locked, lives)
 
     def is_unconfirmed(host: str) -> bool:
+        """Say whether the live host may still differ from its entry in the register."""
         resource, live = planned.get(host), lives.get(host)
         if (
             resource

@@ -122,6 +122,7 @@ def _without_digests(context: RunContext) -> RunContext:
 
 
 def _without_remedy(notice: Notice) -> Notice:
+    """Return a notice without its next step, which may contain a digest."""
     return replace(notice, remedy=None)
 
 
