@@ -103,6 +103,7 @@ class Notice:
     @property
     def text(self) -> str:
         """The message with the host or the hosts that it is about, unless it names them already."""
+        # A message may quote a value with a host in it, so only its text can tell.
         if self.host:
             known = self.host in self.message or self.host in (self.about.shown or self.about.name)
             return self.message if known else f"{self.host}: {self.message}"

@@ -47,17 +47,5 @@ class NoticeLog:
             names_none = ingress.kind == names.SERVICE and (
                 names.is_port_list(problem.annotation) or len(ingress.rules) > MOST_PORTS
             )
-            self.put(
-                Notice(
-                    problem.reason,
-                    ingress.about,
-                    problem.message,
-                    problem.host,
-                    problem.annotation,
-                    problem.urgent,
-                    hosts=() if problem.host or names_none else ingress.hosts,
-                    remedy=problem.remedy,
-                    misplaced=problem.misplaced,
-                    is_still_open=problem.is_still_open,
-                )
-            )
+            hosts = () if problem.host or names_none else ingress.hosts
+            self.put(problem.notice(ingress.about, hosts))

@@ -1,8 +1,10 @@
 """Defines what a step of planning finds wrong, before that is a notice about an object."""
 
+from dataclasses import fields
+
 from pic.core.frozen import frozen
 from pic.core.remedies import Remedy
-from pic.model.notices import Misplaced, Reason, Stop
+from pic.model.notices import Misplaced, Notice, Reason, Ref, Stop
 
 
 @frozen
@@ -31,10 +33,19 @@ class Problem:
     unread: str = ""
     misplaced: tuple[Misplaced, ...] = ()
 
+    def notice(self, about: Ref, hosts: tuple[str, ...]) -> Notice:
+        """Return the problem as a notice about an object that has these hosts."""
+        shared = {name: getattr(self, name) for name in _NOTICE_FIELDS}
+        return Notice(about=about, hosts=hosts, **shared)
+
     @property
     def stop(self) -> Stop:
         """The problem as the reason why something is not exposed."""
         return Stop(self.reason, self.message, self.remedy)
+
+
+# A field that both classes have reaches the notice without further code.
+_NOTICE_FIELDS = {it.name for it in fields(Problem)} & {it.name for it in fields(Notice)}
 
 
 class ProblemError(ValueError):

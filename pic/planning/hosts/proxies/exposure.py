@@ -128,7 +128,7 @@ def _of_routes(
         )
         yield Notice(Reason.TARGET_CANNOT, sources[0], message, host)
     for source in own & virtual_host.outages.keys():
-        message = f"{virtual_host.why_unserved(source)}. {virtual_host.remedy(source)}"
+        message = virtual_host.outage(source).message
         yield Notice(Reason.TARGET_CANNOT, source, message, host)
 
 
