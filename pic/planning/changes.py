@@ -36,7 +36,7 @@ from pic.model.plan import (
 )
 from pic.model.register import HostEntry
 from pic.model.serialise import Json
-from pic.planning.hosts.weakening import lost
+from pic.planning.hosts.effective_access import lost
 from pic.planning.ownership import change_reasons, markers, unconfirmed_writes
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, OwnerKind

@@ -30,7 +30,7 @@ def full_removal(context: RunContext) -> Changes:
     """Return the changes that remove everything of ours.
 
     Only the engine knows which of the records with the earlier marker it deletes. A stack without a
-    register has only its marker to go by, so it lists all records with it that no twin has.
+    register has only its marker to go by, so it lists all records with it that no other stack has.
     """
     config, snapshot = context.config, context.snapshot
     memory = context.memory
@@ -56,7 +56,7 @@ def full_removal(context: RunContext) -> Changes:
 
 
 def _inferred_records(memory: Memory) -> set[str]:
-    """Return the records that the register has only for their marker. A twin may own them."""
+    """Return the records that the register has only for their marker. Others may own them."""
     return set(filter(memory.is_inferred, memory.register.records))
 
 

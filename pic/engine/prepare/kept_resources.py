@@ -41,7 +41,7 @@ def withhold(context: RunContext, state: StackState, *, refreshes: bool = False)
             over would then put our labels back, so the hook before a delete has to protect it.
     """
     context = _with_hosts(without_unread(context, state), state, refreshes=refreshes)
-    # With the live address, since the twin may have changed it.
+    # With the live address, since the other stack with this id may have changed it.
     shared = {
         name: replace(state.records[name], ip=live.ip)
         for name, live in shared_records(context, state).items()

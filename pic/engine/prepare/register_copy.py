@@ -46,7 +46,7 @@ def carried(context: RunContext, state: StackState) -> tuple[RunContext, Registe
     former = [*_former(context, state)]
     entries = Register()
     for copy in (register.read(it).get(label) for it in (state.config_maps, former)):
-        # A namesake may have its register in the former namespace by now.
+        # A stack with the same name may have its register in the former namespace by now.
         if copy and all(
             it.stack_id in ("", context.settings.stack_id) for it in copy.buckets.values()
         ):

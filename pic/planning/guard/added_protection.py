@@ -21,7 +21,7 @@ from pic.model.widening import widenings
 from pic.planning.desired import Desired, by_source
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subjects import HostSubject, HostSubjects
-from pic.planning.hosts import access_merge, weakening
+from pic.planning.hosts import access_merge, effective_access
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, locks, selection
 
@@ -59,7 +59,7 @@ def add(
 
 def with_protection(kept: Resource, live: LiveResource, requested: AccessPolicy) -> Resource:
     """Return a resource with the requested block, and the requested login if it has no login."""
-    in_force, policy = weakening.after(kept, live), kept.spec.policy
+    in_force, policy = effective_access.after(kept, live), kept.spec.policy
     if requested.blocked:
         policy = replace(policy, blocked=True)
     # Under a shared policy, pic can only block.

@@ -22,7 +22,7 @@ from pic.planning.guard.subjects import (
     HostSubjects,
     RecordSubject,
 )
-from pic.planning.hosts import private, weakening
+from pic.planning.hosts import effective_access, private
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import live_form
@@ -141,7 +141,7 @@ def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[Guard
     """Return a planned host without its held widenings, and with its live backends if needed."""
     foreign_locks = [lock for it in changes for lock in it.foreign_locks]
     held_parts = frozenset(part for it in changes for part in it.parts)
-    wanted = weakening.after(resource, host.current)
+    wanted = effective_access.after(resource, host.current)
     if foreign_locks:
         # The guard has judged the access with these locks. Without them, no part may widen.
         held_parts |= frozenset(Part) - {Part.BLOCKED, Part.ENABLED}
@@ -163,14 +163,14 @@ def _hold_move(resource: Resource, host: HostSubject) -> Hold:
     # A move is one step. The access of the new namespace must not open the old backend.
     if host.live is None or moves.changes_owners(host.entry, resource):
         return as_it_is(host)
-    wanted = weakening.after(resource, host.current)
+    wanted = effective_access.after(resource, host.current)
     return _restricted(live_form(host.live), host, host.approved, wanted)
 
 
 def _without_locks(resource: Resource, host: HostSubject, locks: Sequence[Part]) -> AccessPolicy:
     """Return the access that a host would have if its resource did not ask for some locks."""
-    in_place = replace(weakening.surviving(resource, host.current), managed=frozenset())
-    policy = weakening.after(resource, host.current).taking(in_place, locks)
+    in_place = replace(effective_access.surviving(resource, host.current), managed=frozenset())
+    policy = effective_access.after(resource, host.current).taking(in_place, locks)
     for lock in host.approved.managed.intersection(locks):
         policy = policy.setting(lock, None)
     return policy
@@ -181,7 +181,7 @@ def as_it_is(host: HostSubject) -> Hold:
     if host.live is None:
         return Hold(None)
     resource = live_form(host.live)
-    return _restricted(resource, host, host.approved, weakening.after(resource, host.live))
+    return _restricted(resource, host, host.approved, effective_access.after(resource, host.live))
 
 
 def _with_live_backends(resource: Resource, live: LiveResource, *, is_private: bool) -> Resource:
@@ -219,18 +219,18 @@ def _restricted(
     if policy.private != bool(resource.spec.access.private) and live:
         resource = _with_live_backends(resource, live, is_private=policy.private)
     # A part that pic has set and the policy lacks must be cleared in Pangolin, so it stays managed.
-    if live and weakening.keeps(resource, live):
+    if live and effective_access.keeps(resource, live):
         policy = replace(policy, managed=policy.managed | allowed.managed)
     spec = resource.spec.with_policy(_without_unwritable_locks(policy, wanted, resource, host))
     declared = replace(resource, spec=spec)
-    in_force = weakening.after(declared, live)
+    in_force = effective_access.after(declared, live)
     if policy.private == in_force.private and not widenings(allowed, in_force):
         return Hold(declared)
     # pic cannot write an access that is as narrow as the allowed one, so it withholds the host.
     if policy.emails == ():
         # The register cannot say that a whitelist is on and empty.
         policy = policy.setting(Part.EMAILS, allowed.emails)
-    if live is None or not weakening.keeps(declared, live):
+    if live is None or not effective_access.keeps(declared, live):
         return Hold(None, Withheld(resource, replace(allowed, managed=policy.managed)))
     # Should someone lift the block, visitors still meet a login.
     http = replace(spec.http, block_access=True, sso=spec.http.sso or not in_force.has_login)
@@ -245,7 +245,7 @@ def _without_unwritable_locks(
 
     pic reads a Secret only while a source names it, and never gives one to another namespace.
     """
-    in_place = weakening.surviving(resource, host.current).locks
+    in_place = effective_access.surviving(resource, host.current).locks
     # During a move, the password in Pangolin may still be that of the former namespace.
     if moves.is_move(host.entry, resource) or host.is_moving or host.entry.withheld:
         in_place = {}

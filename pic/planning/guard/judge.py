@@ -30,7 +30,7 @@ from pic.planning.guard.subjects import (
     ids_of,
 )
 from pic.planning.guard.verdicts import Verdicts
-from pic.planning.hosts import weakening
+from pic.planning.hosts import effective_access
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
@@ -262,7 +262,7 @@ def _with_offline_note(change: GuardedChange, builder: PlanBuilder) -> GuardedCh
 def _with_unmanaged(resource: Resource, hosts: HostSubjects) -> Resource:
     """Return a resource, noting the protection that others have set in Pangolin and that stays."""
     live = hosts.current(resource)
-    if live is None or not weakening.keeps(resource, live):
+    if live is None or not effective_access.keeps(resource, live):
         return resource
     policy = live.policy
     # Under a shared policy, nothing that pic declares decides.

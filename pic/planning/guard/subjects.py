@@ -21,7 +21,7 @@ from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
 from pic.model.secrets import Stamp
-from pic.planning.hosts import protections, stack_conflicts, weakening
+from pic.planning.hosts import effective_access, protections, stack_conflicts
 from pic.planning.ownership import conflicts, markers, moves
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
@@ -86,7 +86,7 @@ class HostSubject:
     @property
     def approved(self) -> AccessPolicy:
         """The access that the host may have without a new approval."""
-        policy = weakening.approved(self.entry, self.objects, is_confirmed=self.is_confirmed)
+        policy = effective_access.approved(self.entry, self.objects, is_confirmed=self.is_confirmed)
         # A hold that kept these locks would put the old namespace's password before the new
         # backend. Of a move by release 0.2, the register has only `moved_from`.
         if self.locks_to_clear and (self.is_moving or self.entry.moved_from):
@@ -151,7 +151,7 @@ class HostSubject:
             if planned.tenants:
                 new = " and ".join(planned.tenants)
                 reason = f"the routes of {new} ask for the host through {source}"
-        after = protections.shown(weakening.after(planned, self.current))
+        after = protections.shown(effective_access.after(planned, self.current))
         difference = f"{old} ({protections.shown(self.approved)})", f"{new} ({after})"
         return difference, for_digest, reason
 

@@ -18,7 +18,7 @@ from pic.model.plan import KIND, Resource
 from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part
 from pic.model.widening import BLOCK, LOGIN, Widening, counted, restrict
 from pic.planning.guard.subjects import Difference, GuardedChange, HostSubject, HostSubjects
-from pic.planning.hosts import protections, weakening
+from pic.planning.hosts import effective_access, protections
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons
 from pic.planning.ownership.memory import PlanRequest
@@ -61,7 +61,7 @@ def changes(
     for name, resource in hosts.planned.items():
         if (host := hosts.with_history(resource)) is None:
             continue
-        before, wanted = host.approved, weakening.after(resource, host.current)
+        before, wanted = host.approved, effective_access.after(resource, host.current)
         if name in moving:
             before = replace(before, private=wanted.private)
         if counted(before, wanted):
@@ -178,7 +178,7 @@ class _WidenedHost:
     def _loses_unmanaged(self, before: AccessPolicy) -> bool:
         """Say whether a new resource would lack protection that no annotation has asked for."""
         current = self.host.current
-        if current and not weakening.is_replaced(self.resource, current):
+        if current and not effective_access.is_replaced(self.resource, current):
             return False
         by_annotations = counted(self.host.entry.declared, self.wanted)
         return not {*counted(before, self.wanted)} <= {*by_annotations}

@@ -171,9 +171,10 @@ class ClaimedHost(HostOrPort):
         live: Our object for this host in that namespace; None if the host is new there.
         tenants: The namespaces that own the host, if it leads through a Gateway.
         refused: Why each of the other claims has lost.
-        handover: The digest that approves the move of the host to that namespace; else empty.
+        move_digest: The digest that approves the move of the host to that namespace; else empty.
         moved_from: The namespace that lost the host by such a move, and still asks for it.
-        joins: Each namespace that becomes a further owner, with the digest that approves that.
+        approved_owners: Each namespace that becomes a further owner, with the digest that approves
+            that.
         has_guests: Whether a namespace has a route for the host and is no owner.
         is_rerouted: Whether the object changes its namespace, because the Gateway changes.
         refused_gateways: The Gateways that only refused claims lead through.
@@ -184,9 +185,9 @@ class ClaimedHost(HostOrPort):
     live: LiveResource | None = None
     tenants: tuple[str, ...] = ()
     refused: tuple[Refusal, ...] = ()
-    handover: str = ""
+    move_digest: str = ""
     moved_from: str = ""
-    joins: tuple[tuple[str, str], ...] = ()
+    approved_owners: tuple[tuple[str, str], ...] = ()
     has_guests: bool = False
     is_rerouted: bool = False
     refused_gateways: frozenset[str] = frozenset()

@@ -13,7 +13,7 @@ from pic.model.notices import Reason
 from pic.model.plan import Resource, Spec
 from pic.model.policy import AccessLevel, declared
 from pic.model.secrets import Stamp
-from pic.planning.hosts import access_merge, private, weakening
+from pic.planning.hosts import access_merge, effective_access, private
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
@@ -189,7 +189,7 @@ def _remaining_exposure(
     spec = resource.spec
     if spec.http.block_access or not any(map(_wants_lock_or_privacy, claimed.claims)):
         return False, ""
-    if weakening.after(resource, claimed.live).level is AccessLevel.PUBLIC:
+    if effective_access.after(resource, claimed.live).level is AccessLevel.PUBLIC:
         entry = inventory.remembered(resource.host, resource.namespace)
         if entry and entry.declared.has_login:
             return False, "is still without the login that it had"  # the guard may block it

@@ -28,12 +28,12 @@ from pic.model.widening import restrict, widenings
 from pic.planning.desired import RequestedAccess
 from pic.planning.hosts import (
     access_merge,
+    effective_access,
     logins,
     private,
     routes,
     target_limits,
     unclear_protection,
-    weakening,
 )
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.hosts.routes import Resolver, Route, Routes
@@ -322,11 +322,13 @@ class Merger:
             asked = asked.ending(self._previous_access(claimed, asked))
             asked = asked.over(self.inventory.access_to_clear(claimed.host))
         access = self.rules.known(asked).over(spec.access)
-        before = weakening.after(kept, claimed.live)
+        before = effective_access.after(kept, claimed.live)
         wanted = declared(access, sso=sso, blocked=before.blocked, enabled=before.enabled)
         policy = restrict(before, wanted.over(before))
         narrowed = replace(kept, spec=spec.with_policy(policy))
-        return kept if widenings(before, weakening.after(narrowed, claimed.live)) else narrowed
+        return (
+            kept if widenings(before, effective_access.after(narrowed, claimed.live)) else narrowed
+        )
 
     def _held_access(self, claimed: ClaimedHost, live: Spec, *, has_login: bool) -> Access:
         """Return the part of the requested access that is safe to apply to a held host."""

@@ -20,7 +20,7 @@ from pic.model.notices import Verdict, digest_of
 from pic.model.plan import LiveResource
 from pic.model.policy import OPEN, AccessPolicy, declared
 from pic.model.register import HostEntry
-from pic.planning.hosts import access_merge, protections, stack_conflicts, weakening
+from pic.planning.hosts import access_merge, effective_access, protections, stack_conflicts
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
@@ -87,7 +87,7 @@ def _offer(
     if not usable:
         return None
     settings, ownership, home = memory.limits.settings, memory.ownership, usable[0].ingress.home
-    before = weakening.approved(entry, [live] if live else [])
+    before = effective_access.approved(entry, [live] if live else [])
     asked = _requested_policy(usable, by_default=settings.default_login and not entry.port)
     # What someone has set in Pangolin's dashboard stays, unless the move replaces the resource.
     after = asked.over(OPEN)
@@ -290,7 +290,7 @@ def _handed_over(claimed: ClaimedHost, winners: Sequence[Claim], offer: MoveOffe
     """Return a host with only the claims to which an approved offer moves it."""
     losers = [it for it in claimed.claims if it not in winners]
     why = f"the move was approved with {offer.digest}"
-    return replace(_refusing(claimed, losers, winners[0].ingress, why), handover=offer.digest)
+    return replace(_refusing(claimed, losers, winners[0].ingress, why), move_digest=offer.digest)
 
 
 def _by_precedence(

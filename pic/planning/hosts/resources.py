@@ -129,9 +129,11 @@ def _collected(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
         obstacles={host: Stop(it[0].reason, it[0].message) for host, it in stopped.items()},
         conflicts=frozenset(conflicts),
         unread_lists=tuple(why for *_, why in sorted(unread)),
-        approved_moves={it.host: it.handover for it in claimed_hosts if it.handover},
+        approved_moves={it.host: it.move_digest for it in claimed_hosts if it.move_digest},
         moved_from={it.host: it.moved_from for it in claimed_hosts if it.moved_from},
-        approved_owners={it.host: dict(it.joins) for it in claimed_hosts if it.joins},
+        approved_owners={
+            it.host: dict(it.approved_owners) for it in claimed_hosts if it.approved_owners
+        },
         rerouted=frozenset(it.host for it in claimed_hosts if it.is_rerouted),
         gateways={
             (namespace, host): gateways - refused_gateways.get(host, set())

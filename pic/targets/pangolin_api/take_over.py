@@ -18,7 +18,7 @@ from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
 from pic.model.widening import counted
-from pic.planning.hosts import weakening
+from pic.planning.hosts import effective_access
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.plan import desired_hosts
@@ -89,7 +89,7 @@ def _keeps(resource: Resource, live: LiveResource, memory: Memory) -> bool:
     """Say whether a resource would keep its id and its protection."""
     if resource.held or resource.key != live.key or resource.spec.access.private:
         return False
-    opens = counted(weakening.found(live), weakening.after(resource, live))
+    opens = counted(effective_access.found(live), effective_access.after(resource, live))
     return not opens or _guard_holds(memory)
 
 

@@ -22,7 +22,7 @@ def observed(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot
     """Return a snapshot in which the register decides whose the DNS records are.
 
     Where there is a register, or the state was read, a record without a marker, or with the one of
-    earlier versions, is ours if one of them has it. So is one that a twin may have made.
+    earlier versions, is ours if one of them has it. So is one with a shared stack id.
     """
     if not snapshot.records:
         return snapshot

@@ -9,7 +9,7 @@ from pic.model.plan import Resource
 from pic.model.proxies import FilterKind
 from pic.model.register import ProxyEntry
 from pic.planning.guard.subjects import GuardedChange, HostSubject
-from pic.planning.hosts import weakening
+from pic.planning.hosts import effective_access
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost, VirtualHosts
 from pic.planning.ownership import moves
@@ -32,7 +32,7 @@ def passed(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> Proxy
 def change(
     host: HostSubject, planned: Resource, virtual_hosts: VirtualHosts
 ) -> GuardedChange | None:
-    """Return a weakening if a host's new backend lacks a filter of its old proxy; else None."""
+    """Return a widening if a host's new backend lacks a filter of its old proxy; else None."""
     before, virtual_host = host.entry.proxy, virtual_hosts.at(planned)
     if host.live and (now := virtual_hosts.at(host.live)):
         if virtual_host is None or virtual_host.proxy.address != now.proxy.address:
@@ -45,7 +45,7 @@ def change(
     if after.address == before.address:
         return None
     lost = set(before.logins) - set(after.logins)
-    if strangers.can_enter(weakening.after(planned, host.current)):
+    if strangers.can_enter(effective_access.after(planned, host.current)):
         lost |= set(before.filters) - set(after.filters)
     if not lost:
         return None

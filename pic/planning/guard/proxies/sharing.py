@@ -21,7 +21,7 @@ from pic.planning.guard.digests import Digests
 from pic.planning.guard.holds import Hold, PlanBuilder
 from pic.planning.guard.proxies import bypasses, opt_ins
 from pic.planning.guard.subjects import GuardedChange, HostSubject, HostSubjects, ids_of
-from pic.planning.hosts import weakening
+from pic.planning.hosts import effective_access
 from pic.planning.hosts.proxies import exposure, strangers
 from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, VirtualHosts, mark_of
 from pic.planning.notice_log import NoticeLog, ReachedThrough
@@ -168,7 +168,7 @@ class SharedHostGuard:
 
     def _policy(self, resource: Resource) -> AccessPolicy:
         """Return whom Pangolin will let into a host once the resource is deployed."""
-        return weakening.after(resource, self._hosts.current(resource))
+        return effective_access.after(resource, self._hosts.current(resource))
 
     def _sources(self, resource: Resource) -> Sequence[Ref]:
         """Return the Ingresses and routes that claim a host; none if it moves to new owners."""
@@ -195,28 +195,28 @@ class SharedHostGuard:
         on_new_routes = [it for it in unknown if _is_on_new_route(it, before)]
         return _Unapproved(virtual_host, routes, unknown, on_new_routes, owners)
 
-    def settle(self, draft: PlanBuilder, passing: Iterable[GuardedChange]) -> None:
-        """Record the approvals in the draft's resources, and block the hosts that must be blocked.
+    def settle(self, builder: PlanBuilder, approved_changes: Iterable[GuardedChange]) -> None:
+        """Record the approvals in the planned resources, and block the hosts that must be blocked.
 
-        `passing` has the changes that the guard lets through, whose tokens count as approved.
+        The tokens of `approved_changes` count as approved.
         """
         tokens: dict[str, set[str]] = defaultdict(set)
-        for change in passing:
+        for change in approved_changes:
             tokens[change.subject.id].update(change.tokens)
         judged = ids_of(it for it in self.changes if it.verdict is Verdict.SHARED)
-        for host in list(draft.resources):
-            resource = self._with_its_gateway(draft.resources[host])
+        for host in list(builder.resources):
+            resource = self._with_its_gateway(builder.resources[host])
             approved, planned = self._approved(resource), self._hosts.planned.get(host)
             # What was approved for new owners does not count while their move is held.
             if planned and self._entry(planned) is self._entry(resource):
                 approved |= tokens[host]
             if virtual_host := self._virtual_hosts.at(resource):
                 unapproved = self._unapproved(resource, virtual_host, approved)
-                draft.resources[host] = self._with_proxy_entry(resource, unapproved, approved)
-                self._block(draft, unapproved, is_judged=host in judged)
+                builder.resources[host] = self._with_proxy_entry(resource, unapproved, approved)
+                self._block(builder, unapproved, is_judged=host in judged)
             elif resource.held and (entry := self._entry(resource)):
                 shared = tuple(sorted(approved))
-                draft.resources[host] = replace(resource, shared=shared, proxy=entry.proxy)
+                builder.resources[host] = replace(resource, shared=shared, proxy=entry.proxy)
 
     def _with_its_gateway(self, resource: Resource) -> Resource:
         """Return a resource; if it is held behind a Gateway, with its live owners and labels.
@@ -256,20 +256,20 @@ class SharedHostGuard:
         )
         return replace(resource, shared=tuple(sorted(approved)), proxy=proxy)
 
-    def _block(self, draft: PlanBuilder, unapproved: _Unapproved, *, is_judged: bool) -> None:
-        """Block a host in the draft for a bypassed address list or a new route's unknown filter."""
+    def _block(self, builder: PlanBuilder, unapproved: _Unapproved, *, is_judged: bool) -> None:
+        """Block a planned host for a bypassed address list or a new route's unknown filter."""
         virtual_host, host = unapproved.virtual_host, unapproved.virtual_host.host
-        resource = draft.resources[host]
+        resource = builder.resources[host]
         if not self._request.snapshot.schema.protection:
             return
         policy, about = self._policy(resource), self._about(resource)
         if lists := virtual_host.bypassed(policy):
             self._notices.put(exposure.list_notice(virtual_host, lists, about, "is blocked"))
-            draft.resources[host] = exposure.blocked(resource)
+            builder.resources[host] = exposure.blocked(resource)
         elif unapproved.blocks:
             # The register keeps the access without the block, so that it ends with its cause.
             blocked = exposure.blocked(resource)
-            draft.put(host, Hold(blocked, Withheld(blocked, policy)))
+            builder.put(host, Hold(blocked, Withheld(blocked, policy)))
             if not is_judged:
                 why = exposure.unknown_in_words(virtual_host, unapproved.on_new_routes)
                 message = f"{host} is blocked. {why}"

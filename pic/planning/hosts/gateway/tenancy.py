@@ -38,16 +38,16 @@ def settled(
         # The guard judges the move. Nothing of the old owners may be kept for the new ones.
         claimed = replace(claimed, live=None)
     elif entry and entry.owners:
-        guests, joins = asking.difference(entry.owners), {}
+        guests, approved_owners = asking.difference(entry.owners), {}
         tenants = set(_remaining(claimed, entry, memory, detached))
         if memory.limits.moves == math.inf:
             tenants |= guests
         else:
-            joins = _approved_joins(claimed, guests, entry, memory, notices)
-            tenants.update(joins)
+            approved_owners = _approved_owners(claimed, guests, entry, memory, notices)
+            tenants.update(approved_owners)
         claimed = replace(
             claimed,
-            joins=tuple(joins.items()),
+            approved_owners=tuple(approved_owners.items()),
             has_guests=not guests <= tenants,
             is_rerouted=claimed.claims[0].ingress.home != entry.namespace,
         )
@@ -129,7 +129,7 @@ def _remaining(
             yield owner
 
 
-def _approved_joins(
+def _approved_owners(
     claimed: ClaimedHost,
     guests: Collection[str],
     entry: HostEntry,
@@ -137,12 +137,12 @@ def _approved_joins(
     notices: NoticeLog,
 ) -> dict[str, str]:
     """Return the digest of each guest that is approved as an owner, and warn the other guests."""
-    host, joins = claimed.host, {}
+    host, approved_owners = claimed.host, {}
     for guest in sorted(guests):
         claims = [it for it in claimed.claims if it.ingress.namespace == guest]
         digest = _digest(claims, entry, memory)
         if digest in memory.limits.settings.acknowledge.split(","):
-            joins[guest] = digest
+            approved_owners[guest] = digest
             continue
         remedy = Approve(digest)
         message = (
@@ -152,7 +152,7 @@ def _approved_joins(
         )
         for claim in claims:
             notices.add(claim.ingress, Problem(Reason.HOST_CONFLICT, message, host, remedy=remedy))
-    return joins
+    return approved_owners
 
 
 def _digest(claims: Sequence[Claim], entry: HostEntry, memory: Memory) -> str:

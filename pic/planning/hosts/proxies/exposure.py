@@ -12,7 +12,7 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Resource
 from pic.model.policy import AccessPolicy
 from pic.model.proxies import ELSEWHERE, FilterKind
-from pic.planning.hosts import weakening
+from pic.planning.hosts import effective_access
 from pic.planning.hosts.merge import MergedHost
 from pic.planning.hosts.proxies import assignment, filters
 from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, VirtualHosts
@@ -39,7 +39,7 @@ class ProxyExposure:
         if resource is None or not (virtual_host := self._virtual_hosts.at(resource)):
             return merged
         merged = replace(merged, is_behind_proxy=True)
-        live, policy = claimed.live, weakening.after(resource, claimed.live)
+        live, policy = claimed.live, effective_access.after(resource, claimed.live)
         sources = [it.ingress.about for it in claimed.claims]
         is_new = not (live and self._virtual_hosts.at(live))
         self._log.put(*_of_routes(virtual_host, sources, is_new=is_new))

@@ -15,6 +15,7 @@ from pic.model.ingress import Owner
 from pic.model.plan import HttpConfig, Plan, Record, Resource, Snapshot, Spec
 from pic.model.register import bucket_of
 from pic.planning import plan as planning
+from pic.planning.desired import Desired
 from pic.planning.guard import register_capacity
 from pic.planning.ownership.memory import PlanRequest, recall
 from pic.settings.parse import Settings
@@ -57,12 +58,12 @@ def resource(host, namespace, access):
 
 class Asking:
     def __init__(self, resources, records):
-        self._plan = Plan(resources=tuple(resources), records=tuple(records))
+        self._desired = Desired(resources=tuple(resources), records=tuple(records))
 
     def plan(self, *_):
-        return self._plan
+        return self._desired
 
-    def finish(self, _request, plan, _notices):
+    def finish(self, _request, _desired, plan, _notices):
         return plan
 
 
