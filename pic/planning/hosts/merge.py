@@ -196,7 +196,7 @@ class Merger:
         """Return the claims that would expose a new path without their controller's protection."""
         if self.settings.foreign_protection is not ForeignProtection.HOLD or resource.held:
             return ()
-        from pic.planning.hosts import unprotected_paths  # noqa: PLC0415 - few runs need it
+        from pic.planning.hosts.controllers import unprotected_paths  # noqa: PLC0415 - few runs need it
 
         if unprotected_paths.leaves_protecting_proxy(resource, self.inventory):
             return ()
