@@ -99,7 +99,10 @@ def test_the_plan_of_an_example_is_the_expected_one(folder: Path) -> None:
 
 
 def test_a_log_that_discards_everything_changes_no_decision() -> None:
-    for path in SCENARIOS:
+    # Only a scenario with a stack reaches the guard.
+    guarded = [it for it in SCENARIOS if "\nstack:" in it.read_text(encoding="utf-8")]
+    assert guarded
+    for path in guarded:
         request = request_of(load(path))
         planners = active(request.settings)
 

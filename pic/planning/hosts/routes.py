@@ -199,7 +199,9 @@ class Resolver:
         """Return a target with the scheme of the annotation, of the port or of the settings."""
         if scheme:
             return Resolved(Backend(address, number, scheme))
-        by_port, remark = _scheme_of(service, port, h2c=self.h2c)
+        by_port, remark = None, None
+        if port.app_protocol:
+            by_port, remark = _scheme_of(service, port, h2c=self.h2c)
         method = by_port or self.settings.backend_scheme
         if by_port is None and remark is None and method == "http":
             remark = _https_hint(service, port)
@@ -217,13 +219,14 @@ def _usable(backend: IngressBackend | None) -> ServiceBackend:
             f"the backend is {backend.description}, but must be a Service",
         )
     port = backend.port if isinstance(backend.port, str) else ""
-    if not port and names.is_label_name(backend.service):
-        return backend
+    is_valid = names.is_label_name(backend.service)
+    if is_valid and (not port or port.isalpha()):
+        return backend  # the usual case, which needs no search for variables
     if variable := not_filled_in(backend.service) or not_filled_in(port):
         raise BackendError(Reason.BACKEND_INVALID, f"the backend has a {variable}")
     # Objects in manifest files have not passed the API server, and the name becomes part of a
     # DNS name.
-    if not names.is_label_name(backend.service):
+    if not is_valid:
         raise BackendError(
             Reason.BACKEND_INVALID, f"{backend.service[:80]!r} is not a valid name of a Service"
         )
