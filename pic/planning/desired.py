@@ -6,10 +6,9 @@ from typing import NamedTuple
 
 from pic.core.frozen import frozen
 from pic.model.ingress import Ingress, Key
-from pic.model.notices import Ref, Stop
+from pic.model.notices import Problem, Ref, Stop
 from pic.model.plan import Record, Resource
 from pic.model.policy import AccessPolicy
-from pic.planning.problems import Problem
 
 
 class Refusal(NamedTuple):

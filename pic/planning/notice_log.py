@@ -5,8 +5,7 @@ from typing import NamedTuple
 
 from pic.model import names
 from pic.model.ingress import Ingress, Key
-from pic.model.notices import Notice
-from pic.planning.problems import Problem
+from pic.model.notices import Notice, Problem
 
 # One Service can list thousands of ports, and a report has a row for each that it accounts for.
 MOST_PORTS = 50

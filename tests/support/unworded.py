@@ -3,8 +3,7 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
-from pic.model.notices import Held, Notice, Stop
-from pic.planning.problems import Problem
+from pic.model.notices import Held, Notice, Problem, Stop
 
 Worded = Held | Notice | Problem | Stop
 

@@ -12,7 +12,7 @@ from pic.core import wording
 from pic.core.remedies import Deploy
 from pic.model.ingress import Ingress
 from pic.model.names import SOURCE_KINDS
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.model.plan import Family, LiveRecord, Maker, Record, Snapshot, record_id
 from pic.model.register import RegisterStatus
 from pic.planning.desired import Desired, Refusal
@@ -29,7 +29,6 @@ from pic.planning.dns.requests import (
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import conflicts, markers
 from pic.planning.ownership.memory import Memory, PlanRequest
-from pic.planning.problems import Problem
 from pic.planning.sources import deletions
 from pic.settings.field import TakeOver
 from pic.settings.parse import Settings

@@ -17,13 +17,12 @@ from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.ingress import Ingress, Owner, managed_hosts
 from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.model.plan import Family, LiveRecord, Snapshot
 from pic.model.servers import name_in
 from pic.planning.desired import Refusal
 from pic.planning.dns.addresses import NoAddressError, ProxyAddresses, Statuses
 from pic.planning.notice_log import DnsName, NoticeLog
-from pic.planning.problems import Problem
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import MOST_SHOWN, Key, Switch
 from pic.planning.sources.look_alikes import LookAlikes, simplified

@@ -2,12 +2,11 @@
 
 from collections.abc import Sequence
 
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.model.plan import LiveRecord, Record, record_id
 from pic.planning.ownership import conflicts
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import lost_conflict
-from pic.planning.problems import Problem
 
 
 def problem(

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from pic.model import bucket_data, unmanaged
 from pic.model.access import NO_ACCESS, as_json
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.model.plan import Record, Resource, record_id
 from pic.model.policy import OPEN
 from pic.model.register import Bucket, HostEntry, RecordEntry, bucket_of
@@ -19,7 +19,6 @@ from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import RegisterBuilder
-from pic.planning.problems import Problem
 
 Entry = HostEntry | RecordEntry
 # A new entry, and the old one that stays if the new one does not fit.

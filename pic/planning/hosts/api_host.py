@@ -10,10 +10,9 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.errors import PangolinError, TargetError
 from pic.model import servers
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.model.plan import PANGOLIN_API, Snapshot
 from pic.planning.ownership.memory import OwnerKind, PlanRequest
-from pic.planning.problems import Problem
 from pic.settings.parse import Settings
 
 _SETTING = Ref("Setting", "", "pangolinUrl")

@@ -15,7 +15,7 @@ from pic.core.remedies import Remedy
 from pic.model import names
 from pic.model.access import NO_ACCESS
 from pic.model.ingress import Ingress, IngressPath, Key, Rule
-from pic.model.notices import Reason, Stop
+from pic.model.notices import Problem, Reason, Stop
 from pic.model.operators import Organization
 from pic.model.plan import LiveResource, TunnelRef, Unreadable
 from pic.model.ports import HostOrPort
@@ -24,7 +24,6 @@ from pic.planning.hosts import api_host
 from pic.planning.hosts.rules import Applicant, HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.problems import Problem
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.paths import shown as shown_path

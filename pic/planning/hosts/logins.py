@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import Any
 
 from pic.core.frozen import frozen
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.model.plan import Resource, Spec
 from pic.model.policy import AccessLevel, declared
 from pic.model.secrets import Stamp
@@ -17,7 +17,6 @@ from pic.planning.hosts import access_merge, effective_access, private
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.problems import Problem
 from pic.planning.sources import locks
 from pic.planning.sources.keys import PREFIX
 from pic.settings.parse import Settings

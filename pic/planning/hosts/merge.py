@@ -20,7 +20,7 @@ from pic.core.remedies import Adopt
 from pic.model import serialise
 from pic.model.access import NO_ACCESS, Access
 from pic.model.backends import Backend, HealthCheck
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.model.operators import Schema
 from pic.model.plan import HttpConfig, LiveResource, Resource, Spec, TunnelRef
 from pic.model.policy import AccessLevel, declared
@@ -41,7 +41,6 @@ from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel,
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import OwnerKind
-from pic.planning.problems import Problem
 from pic.planning.sources import deletions, locks
 from pic.planning.sources.foreign import reading
 from pic.settings.parse import ForeignProtection, PathRouting, Settings

@@ -4,11 +4,10 @@ from collections.abc import Iterator, Sequence
 
 from pic.model.access import LOCKS, Access
 from pic.model.backends import Backend
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.model.pass_through import HOST_HEADER
 from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim
-from pic.planning.problems import Problem
 from pic.planning.sources.keys import PASSING, PREFIX, VISIBILITY
 
 _PUBLIC_ONLY = ("emails", "rules", *LOCKS)

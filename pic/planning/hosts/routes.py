@@ -24,11 +24,10 @@ from pic.model.ingress import (
     ServiceBackend,
     ServicePort,
 )
-from pic.model.notices import Reason
+from pic.model.notices import Problem, ProblemError, Reason
 from pic.model.serialise import order
 from pic.planning.hosts.claims import Claim
 from pic.planning.notice_log import NoticeLog
-from pic.planning.problems import Problem, ProblemError
 from pic.planning.sources import paths
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.files import Absences

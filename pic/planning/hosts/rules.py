@@ -6,10 +6,10 @@ from typing import ClassVar
 
 from pic.core.frozen import frozen
 from pic.model.access import Access
+from pic.model.notices import Problem
 from pic.model.operators import Organization
 from pic.model.plan import LiveResource, Snapshot, TunnelRef
 from pic.planning.ownership.memory import OwnerKind
-from pic.planning.problems import Problem
 from pic.planning.sources.files import Absences
 
 

@@ -3,7 +3,7 @@
 The guard judges a host that the other stack has given up: `Memory.entry` returns that entry.
 """
 
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.model.register import HostEntry
 from pic.model.widening import BLOCK, LOGIN, widenings
 from pic.planning.hosts.claims import ClaimedHost
@@ -14,7 +14,6 @@ from pic.planning.ownership.conflicts import Conflict
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import OtherStackEntry
-from pic.planning.problems import Problem
 
 
 def remaining(

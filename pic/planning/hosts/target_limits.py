@@ -6,7 +6,7 @@ from typing import Any
 
 from pic.core.frozen import frozen
 from pic.model.access import ALLOW, DENY, AccessRule
-from pic.model.notices import Notice, Reason, Ref, Verdict
+from pic.model.notices import Notice, Problem, Reason, Ref, Verdict
 from pic.model.operators import Schema
 from pic.model.pass_through import Option
 from pic.model.plan import Plan, Resource
@@ -15,7 +15,6 @@ from pic.planning.desired import Desired
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
-from pic.planning.problems import Problem
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import NAMES, PASSING, PREFIX
 

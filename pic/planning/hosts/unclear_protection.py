@@ -4,11 +4,10 @@ Pangolin protects a host as a whole, so all of its sources wait. Without the one
 protection, the others would expose the host openly.
 """
 
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.problems import Problem
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import MOST_SHOWN, PREFIX
 from pic.planning.sources.foreign import reading

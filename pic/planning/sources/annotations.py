@@ -18,10 +18,9 @@ from pic.model import names
 from pic.model.access import NO_ACCESS, Access, Rewrite
 from pic.model.backends import HealthCheck
 from pic.model.ingress import Ingress
-from pic.model.notices import Misplaced, Reason
+from pic.model.notices import Misplaced, Problem, Reason
 from pic.model.pass_through import BOOLEAN, OPTIONS, Option, OptionValues, Value
 from pic.model.policy import AccessLevel, declared
-from pic.planning.problems import Problem
 from pic.planning.sources import access_values
 from pic.planning.sources.foreign import peers
 from pic.planning.sources.keys import (

@@ -9,8 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from pic.core import wording
 from pic.model.files import FilesRead, ProducerChange, SkippedFile, Unrendered, kustomize_command
-from pic.model.notices import Notice, Reason, Ref
-from pic.planning.problems import Problem
+from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.settings.kinds import INGRESS_CLASS, ORGANIZATION, SERVICE, TUNNEL
 
 # What pic does where it cannot look at an object.

@@ -10,11 +10,10 @@ from pic.core import wording
 from pic.model.access import Access
 from pic.model.ingress import Ingress
 from pic.model.names import STACK_ID_LABEL
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.model.plan import Snapshot
 from pic.model.secrets import Secret, Stamp
 from pic.planning.notice_log import NoticeLog
-from pic.planning.problems import Problem
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import Switch
 from pic.planning.sources.keys import PREFIX, SECRET_REFS

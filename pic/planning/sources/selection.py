@@ -15,9 +15,8 @@ from pic.model import names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.files import FilesRead
 from pic.model.ingress import Ingress, IngressClass, IngressPath, Key, ServiceBackend
-from pic.model.notices import Ignored, Reason, Stop
+from pic.model.notices import Ignored, Problem, Reason, Stop
 from pic.planning.notice_log import NoticeLog
-from pic.planning.problems import Problem
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import IngressOptions, Switch
 from pic.planning.sources.files import DEFAULT_CLASS, Absences

@@ -16,11 +16,10 @@ from pic.core import wording
 from pic.core.remedies import Init
 from pic.core.text import not_filled_in
 from pic.model import names, operators, serialise
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Notice, Problem, ProblemError, Reason, Ref
 from pic.model.operators import Organization, Tunnel
 from pic.model.plan import KIND, LiveResource, Resource, Snapshot, TunnelRef
 from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel, crd_name
-from pic.planning.problems import Problem, ProblemError
 from pic.settings.kinds import ORGANIZATION, TUNNEL, tunnel_search
 from pic.settings.parse import Settings
 from pic.snapshot.operator_object import OperatorObject

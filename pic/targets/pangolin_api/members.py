@@ -4,9 +4,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pic.model.access import Access
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.model.published import Members, Published
-from pic.planning.problems import Problem
 from pic.planning.sources.access_values import ADMIN
 
 _UNKNOWN = "#"

@@ -11,7 +11,7 @@ from pic.core import wording
 from pic.core.remedies import CreateSite
 from pic.model.access import Access
 from pic.model.names import STACK_ID_LABEL
-from pic.model.notices import Notice, Reason
+from pic.model.notices import Notice, Problem, Reason
 from pic.model.operators import Organization
 from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef, listed_sites
 from pic.model.ports import Port
@@ -19,7 +19,6 @@ from pic.model.published import PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
 from pic.planning.hosts.rules import Applicant, DomainPlacement, HostRules, ResolvedTunnel
 from pic.planning.ownership.memory import Memory, OwnerKind
-from pic.planning.problems import Problem
 from pic.targets.pangolin_api import members
 from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.host import renamed

@@ -7,13 +7,12 @@ from types import SimpleNamespace
 import pytest
 
 from pic.core.errors import TargetError
-from pic.model.notices import Notice, Reason, Ref, Verdict
+from pic.model.notices import Notice, Problem, Reason, Ref, Verdict
 from pic.model.operators import Organization, Schema
 from pic.model.plan import TunnelRef, Unanswered
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.plan import desired_hosts
-from pic.planning.problems import Problem
 from pic.report.plans.text import render_review
 from pic.run import readers, stack_config
 from pic.run.comparison import Comparison

@@ -6,7 +6,7 @@ from dataclasses import replace
 from pic.core import wording
 from pic.model import names
 from pic.model.ingress import Ingress
-from pic.model.notices import Notice, Reason, Ref, Stop
+from pic.model.notices import Notice, Problem, Reason, Ref, Stop
 from pic.model.plan import Snapshot
 from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader
 from pic.planning.hosts.controllers.services import ControllerServices
@@ -17,7 +17,6 @@ from pic.planning.hosts.proxies.software import TRAEFIK, Classes
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.problems import Problem
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import Switch
 from pic.planning.sources.foreign.filters import is_applied

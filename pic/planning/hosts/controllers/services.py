@@ -4,11 +4,10 @@ from dataclasses import replace
 
 from pic.core import wording
 from pic.model.ingress import Service, ServicePort
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.model.plan import Snapshot
 from pic.planning.hosts.proxies.proxy_service import HTTPS_PORTS, ProxyService
 from pic.planning.hosts.routes import BackendError, Resolver
-from pic.planning.problems import Problem
 from pic.planning.sources.files import Absences
 from pic.settings.fields import ControllerEntry
 from pic.settings.parse import Settings

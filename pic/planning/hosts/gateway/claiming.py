@@ -15,7 +15,7 @@ from pic.core import wording
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.ingress import HttpRoute, Ingress, Key, Owner, Rule, is_granted
-from pic.model.notices import Ignored, Misplaced, Notice, Reason, Stop
+from pic.model.notices import Ignored, Misplaced, Notice, Problem, Reason, Stop
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.plan import LiveResource, Snapshot
 from pic.model.proxies import FilterKind
@@ -36,7 +36,6 @@ from pic.planning.hosts.proxies import proxy_service
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.problems import Problem
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
 from pic.planning.sources.foreign import reading

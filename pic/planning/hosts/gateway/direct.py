@@ -6,11 +6,10 @@ from dataclasses import replace
 from pic.core import wording
 from pic.model.access import NO_ACCESS
 from pic.model.ingress import UNLISTED, HttpRoute, PathType, ServiceBackend, is_granted
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.model.operators import Schema
 from pic.model.plan import Snapshot
 from pic.planning.hosts.gateway import header_variables
-from pic.planning.problems import Problem
 from pic.planning.sources.annotations import PREFIX, IngressOptions
 from pic.settings import kinds
 from pic.settings.fields import GatewayEntry

@@ -5,8 +5,7 @@ from collections.abc import Iterator
 
 from pic.core import wording
 from pic.model.ingress import HttpRoute
-from pic.model.notices import Reason
-from pic.planning.problems import Problem
+from pic.model.notices import Problem, Reason
 
 _VARIABLE = re.compile(
     r"""%\w+\([^()]*\)(?::\d+)?%  # Envoy: %REQ(x-id)%

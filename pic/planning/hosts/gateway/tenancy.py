@@ -12,14 +12,13 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.remedies import Approve
 from pic.model.ingress import Key, ServiceBackend
-from pic.model.notices import Reason, digest_of
+from pic.model.notices import Problem, Reason, digest_of
 from pic.model.policy import declared
 from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge, protections
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory
-from pic.planning.problems import Problem
 from pic.planning.sources.annotations import IngressOptions
 
 

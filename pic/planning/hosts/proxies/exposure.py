@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pic.core import wording
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.model.plan import Resource
 from pic.model.policy import AccessPolicy
 from pic.model.proxies import ELSEWHERE, FilterKind
@@ -18,7 +18,6 @@ from pic.planning.hosts.proxies import assignment, filters
 from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, VirtualHosts
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.problems import Problem
 
 _TIGHT_RULES = "deny cidr 0.0.0.0/0 and deny cidr ::/0"
 

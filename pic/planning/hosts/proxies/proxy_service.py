@@ -9,10 +9,9 @@ from dataclasses import replace
 from pic.core.frozen import frozen
 from pic.model.backends import HealthCheck
 from pic.model.ingress import IngressPath, PathType, Rule, ServiceBackend
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.model.operators import Schema
 from pic.model.pass_through import HOST_HEADER, TLS_SERVER_NAME
-from pic.planning.problems import Problem
 from pic.planning.sources.annotations import PREFIX, IngressOptions
 from pic.planning.sources.selection import Selected
 

@@ -10,9 +10,8 @@ from typing import NamedTuple
 from pic.core import lists
 from pic.core.text import not_filled_in
 from pic.model import names
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.model.ports import Port
-from pic.planning.problems import Problem
 from pic.planning.sources.annotations import LONGEST_VALUE, PREFIX
 
 _HOLDS = "any open port that the entry may refer to stays as it is"

@@ -14,7 +14,7 @@ from pic.model import names
 from pic.model.access import NO_ACCESS
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
-from pic.model.notices import MOST_HOSTS, Reason, Ref
+from pic.model.notices import MOST_HOSTS, Problem, Reason, Ref
 from pic.model.plan import HttpConfig, Resource, Snapshot
 from pic.model.ports import HostOrPort
 from pic.planning.desired import Refusal
@@ -28,7 +28,6 @@ from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import MOST_PORTS, NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
-from pic.planning.problems import Problem
 from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
 from pic.planning.sources.foreign import reading

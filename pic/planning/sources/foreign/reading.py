@@ -14,9 +14,8 @@ from pic.core.frozen import frozen
 from pic.model.access import DENY
 from pic.model.ingress import Ingress
 from pic.model.names import SERVICE
-from pic.model.notices import Misplaced, Reason
+from pic.model.notices import Misplaced, Problem, Reason
 from pic.model.ports import Port
-from pic.planning.problems import Problem
 from pic.planning.sources.annotations import FALSE, LOOK_ALIKES, PREFIX, IngressOptions
 from pic.planning.sources.foreign import balancers, clouds, nginx, peers, proxies
 from pic.planning.sources.foreign.table import AnnotationEffect, AnnotationRow, Controller, Topic

@@ -4,9 +4,8 @@ import pytest
 
 from pic.model.access import Access, Rewrite
 from pic.model.backends import HealthCheck
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.model.pass_through import OPTIONS
-from pic.planning.problems import Problem
 from pic.planning.sources.annotations import (
     KEYS,
     NAMES,

@@ -2,11 +2,10 @@
 
 import pytest
 
-from pic.model.notices import Reason
+from pic.model.notices import Problem, Reason
 from pic.model.operators import Organization, Schema, Tunnel
 from pic.model.plan import Snapshot, Spec, TunnelRef
 from pic.planning.hosts.rules import ResolvedTunnel
-from pic.planning.problems import Problem
 from pic.settings.parse import Settings
 from pic.snapshot.operator_object import OperatorObject
 from pic.targets.operator.rules import OperatorRules

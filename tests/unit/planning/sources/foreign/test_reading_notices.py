@@ -1,7 +1,6 @@
 """Tests what is said about the annotations of other controllers."""
 
-from pic.model.notices import Misplaced, Reason
-from pic.planning.problems import Problem
+from pic.model.notices import Misplaced, Problem, Reason
 from pic.planning.sources.annotations import NO_OPTIONS, IngressOptions
 from pic.planning.sources.foreign.reading import (
     MOST_KEYS,
