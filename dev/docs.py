@@ -10,11 +10,12 @@ from pathlib import Path
 from string import Template
 
 from dev import chart, keywords
+from dev.watch_permissions import watch_permissions
 from pic.model.pass_through import OPTIONS
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations
 from pic.settings.parse import parse, settings_table
-from pic.settings.permissions import Permission, read_permissions, watch_permissions
+from pic.settings.permissions import Permission, read_permissions
 from pic.targets.registry import write_permissions
 
 DOCS = Path(__file__).resolve().parent.parent / "docs"

@@ -3,28 +3,14 @@
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 
-from pic.cluster import listing, status
-from pic.cluster.listing import Transport
+from pic.cluster import status
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core.clock import Clock
 from pic.core.errors import ClusterError, PicError, TargetError
-from pic.planning.ownership.memory import Ownership
-from pic.settings.parse import Settings
 
 # The seconds between two listings grow, because a few objects are ready soon and many take longer.
 FIRST_PAUSE, LONGEST_PAUSE, GROWTH = 1.0, 10.0, 1.5
-
-
-def read_report(
-    transport: Transport, ownership: Ownership, settings: Settings | None = None
-) -> StatusReport:
-    """Return the present state of our objects; with settings, those of neighbours are not read.
-
-    Raises:
-        ClusterError: The objects could not be listed completely.
-    """
-    return status.build_report(listing.read_resources(transport, settings or Settings()), ownership)
 
 
 def wait_for(

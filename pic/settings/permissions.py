@@ -21,7 +21,6 @@ from pic.settings.kinds import (
 )
 from pic.settings.parse import ResourceSchema, Settings
 
-LEASES = "coordination.k8s.io"
 # Why a stack with proxies reads the kinds that other stacks need for another reason.
 _OF_PROXIES = {
     **dict.fromkeys((INGRESS, HTTP_ROUTE), "to see what else a proxy serves for a host"),
@@ -136,27 +135,3 @@ def secret_permissions(settings: Settings) -> Iterator[Permission]:
     if settings.reads_secrets:
         for namespace in watched_namespaces(settings):
             yield Permission("", "secrets", "get", "to read passwords and PINs", namespace)
-
-
-def watch_permissions(settings: Settings, namespace: str) -> Iterator[Permission]:
-    """Yield what `pic watch` needs in addition to `pic up`.
-
-    Args:
-        settings: The settings of the stack.
-        namespace: The namespace of the watcher's Lease.
-    """
-    # A watch begins with a list, so pic needs both verbs for the same collections.
-    for permission in read_permissions(settings):
-        # The watcher reads the register whenever it plans, so it does not watch it.
-        followed = not permission.optional and permission.resource != "configmaps"
-        if permission.verb == "list" and followed:
-            yield Permission(
-                permission.group,
-                permission.resource,
-                "watch",
-                "to follow changes",
-                permission.namespace,
-            )
-    # A Lease has to exist before it can be updated, and RBAC cannot limit a create to one name.
-    for verb in ("get", "create", "update"):
-        yield Permission(LEASES, "leases", verb, "to let only one watcher act", namespace)

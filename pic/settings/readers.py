@@ -133,7 +133,6 @@ def dns_name(pattern: re.Pattern[str]) -> Reader[str]:
 
 
 namespace = matching(_NAMESPACE)
-object_name = matching(_OBJECT_NAME)
 domain = dns_name(_DOMAIN)
 host_pattern = dns_name(_HOST_PATTERN)
 

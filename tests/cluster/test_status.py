@@ -12,8 +12,9 @@ from dev.controlplane import ControlPlane
 from pic.cli import main
 from pic.cluster import listing
 from pic.cluster import wait as waiting
+from pic.cluster.listing import read_resources
 from pic.cluster.readiness import ReadyState
-from pic.cluster.status import StatusReport, StatusRow, counts_line
+from pic.cluster.status import StatusReport, StatusRow, build_report, counts_line
 from pic.cluster.wait import Clock
 from pic.model.names import STACK_LABEL
 from pic.planning.ownership.memory import Ownership
@@ -75,7 +76,10 @@ class Operator:
         ownership = Ownership(f"pic.{self.stack}")
         keys = [(self.namespace, name) for name in names]
         return waiting.wait_for(
-            lambda: waiting.read_report(self.transport, ownership), keys, 60, clock
+            lambda: build_report(read_resources(self.transport, Settings()), ownership),
+            keys,
+            60,
+            clock,
         )
 
 

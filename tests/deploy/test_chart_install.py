@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from dev.watch_permissions import watch_permissions
 from pic.cli import main
 from pic.cli.setup import newt
 from pic.core import pod_wording
@@ -11,7 +12,6 @@ from pic.core.pod_wording import Chart, Pod
 from pic.model.operators import FAILURE
 from pic.settings.chart_values import settings_of
 from pic.settings.parse import parse
-from pic.settings.permissions import watch_permissions
 from pic.targets.registry import permissions_for_up
 from tests.support.helm import (
     CHART,

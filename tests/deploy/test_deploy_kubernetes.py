@@ -10,9 +10,10 @@ import pytest
 import yaml
 
 from dev.toolchain.versions import KUBERNETES_PLUGIN, PULUMI
+from dev.watch_permissions import watch_permissions
 from pic.cli import main
 from pic.settings.parse import Settings, TargetName, parse
-from pic.settings.permissions import Permission, read_permissions, watch_permissions
+from pic.settings.permissions import Permission, read_permissions
 from pic.targets.registry import write_permissions
 from pic.watch.runner.runs import RunLimits
 from tests.support.containerfile import CONTAINERFILE, copied_paths, instructions

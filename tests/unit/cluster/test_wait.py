@@ -7,11 +7,13 @@ from typing import Any
 import pytest
 
 from pic.cluster import wait as waiting
+from pic.cluster.listing import read_resources
 from pic.cluster.readiness import ReadyState
-from pic.cluster.status import StatusReport, StatusRow
+from pic.cluster.status import StatusReport, StatusRow, build_report
 from pic.cluster.wait import Clock
 from pic.core.errors import ClusterError
 from pic.planning.ownership.memory import Ownership
+from pic.settings.parse import Settings
 from tests.support.api import live_object
 from tests.support.wording import says
 
@@ -58,7 +60,10 @@ class Operator:
 
     def wait(self, seconds: float, keys: Sequence[tuple[str, str]] = KEYS) -> StatusReport:
         clock = Clock(self.lines.append, lambda: self.seconds, self.sleep)
-        return waiting.wait_for(lambda: waiting.read_report(self, OURS), keys, seconds, clock)
+        return waiting.wait_for(self.report, keys, seconds, clock)
+
+    def report(self) -> StatusReport:
+        return build_report(read_resources(self, Settings()), OURS)
 
 
 def readiness(report: StatusReport) -> list[tuple[str, str]]:

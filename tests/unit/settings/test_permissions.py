@@ -2,9 +2,10 @@
 
 from collections.abc import Sequence
 
+from dev.watch_permissions import watch_permissions
 from pic.cluster import listing
 from pic.settings.parse import ResourceSchema, Settings, TargetName
-from pic.settings.permissions import Permission, watch_permissions
+from pic.settings.permissions import Permission
 from pic.targets.registry import permissions_for_up
 from tests.support.wording import says
 

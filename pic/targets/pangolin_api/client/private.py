@@ -17,7 +17,6 @@ from pic.targets.pangolin_api.client.reading import Reader, ResourceReader
 
 LIST, CREATE = "listSiteResources", "createSiteResource"
 UPDATE, DELETE = "updateSiteResource", "deleteSiteResource"
-ACTIONS = (LIST, CREATE, UPDATE, DELETE)
 # The site answers as a proxy on port 80. The other modes open addresses and their ports.
 MODE = "http"
 BLOCKED, BLOCKED_AND_DISABLED = " (blocked)", " (blocked, disabled)"

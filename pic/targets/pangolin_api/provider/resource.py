@@ -26,7 +26,6 @@ UNREAD = "unread"
 # No output, so that it causes no update by itself.
 KEEPS_LOCKS = "keepsLocks"
 _PLACE = ("domainId", "subdomain")
-_FLAGS = ("sso", "blockAccess", "enabled")
 _REQUIRED = (HOST, "niceId", TARGETS)
 _NICE_ID = re.compile(r"[A-Za-z0-9-]{1,255}")
 _TEXT, _FLAG, _NUMBER = {"type": "string"}, {"type": "boolean"}, {"type": "integer"}

@@ -263,7 +263,7 @@ def test_what_the_key_lacks_fails_only_if_the_stack_uses_it(
             *("listRoles", "listUsers", "getResourceWhitelist", "listResourceRules"),
             *("setResourcePassword", "setResourcePincode", "setResourceHeaderAuth"),
             "getResourcePolicy",
-            *private.ACTIONS,
+            *(private.LIST, private.CREATE, private.UPDATE, private.DELETE),
         )
         publisher.ingresses(ingress("web", HOST, **annotations))
 
