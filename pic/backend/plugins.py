@@ -81,20 +81,11 @@ def _add(package: str, script: str, environment: Mapping[str, str]) -> None:
     words = ["plugin", "install", "resource", package, VERSION, "--exact", "--non-interactive"]
     try:
         with tempfile.TemporaryDirectory() as folder:
-            answer = subprocess.run(  # noqa: S603 - the user's CLI, without a shell
-                [cli, *words, "--file", _written(Path(folder), script)],
-                env={**environment, "PULUMI_SKIP_UPDATE_CHECK": "true"},
-                stdin=subprocess.DEVNULL,
-                capture_output=True,
-                text=True,
-                errors="replace",
-                check=False,
-                timeout=120,
-            )
+            command = [cli, *words, "--file", _written(Path(folder), script)]
+            reason = installation.failure_of(command, environment, timeout=120)
     except (OSError, subprocess.TimeoutExpired) as error:
         raise EngineError(f"{failure}: {error}") from error
-    if answer.returncode != 0:
-        reason = answer.stderr.strip().rpartition("\n")[2].removeprefix("error: ")
+    if reason is not None:
         raise EngineError(f"{failure}: {reason or 'Pulumi gave no reason'}")
 
 

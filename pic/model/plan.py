@@ -523,6 +523,14 @@ class Snapshot:
     ingress_routes: tuple[IngressRoute, ...] = ()
     traefik_services: Mapping[tuple[str, str], ProxyRule] = field(default_factory=dict)
 
+    def sources_by_key(self) -> dict[tuple[str, str], Ingress]:
+        """Return a new index of `ingresses`."""
+        return {source.key: source for source in self.ingresses}
+
+    def services_by_key(self) -> dict[tuple[str, str], Service]:
+        """Return a new index of the Services, by namespace and name; empty if none were read."""
+        return {(it.namespace, it.name): it for it in self.services or ()}
+
     @property
     def shows_what_is_new(self) -> bool:
         """Whether it says what is deployed, which the files of a single commit do not."""

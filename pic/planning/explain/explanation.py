@@ -100,7 +100,7 @@ class HostIndex:
     """
 
     def __init__(self, snapshot: Snapshot, plan: Plan, changes: Changes) -> None:
-        self.ingresses: Mapping[Key, Ingress] = {it.key: it for it in snapshot.ingresses}
+        self.ingresses: Mapping[Key, Ingress] = snapshot.sources_by_key()
         self.sources: Mapping[Key, SourceAccount] = {it.about.key: it for it in plan.sources}
         self.rules: Mapping[Key, Mapping[str, str]] = {
             it.key: _rules(it) for it in snapshot.ingresses

@@ -20,7 +20,7 @@ class Services:
 
     def __init__(self, snapshot: Snapshot, settings: Settings, endpoints: Endpoints) -> None:
         self._snapshot, self._settings, self._endpoints = snapshot, settings, endpoints
-        self._services = {(it.namespace, it.name): it for it in snapshot.services or ()}
+        self._services = snapshot.services_by_key()
         self._unreadable = {
             (it.namespace, it.name): it.problem for it in snapshot.unreadable if it.kind == SERVICE
         }

@@ -47,7 +47,7 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
         gateways=desired.gateways,
     )
     register = builder.register(resources, records, {})
-    ingresses = {it.key: it for it in request.snapshot.ingresses}
+    ingresses = request.snapshot.sources_by_key()
     obstacles, refused = dict(desired.obstacles), list(desired.refused_records)
     for entries in register.by_bucket().values() if register else ():
         for entry, old in _left_out(*_fixed_and_optional(request, inventory, entries, resources)):

@@ -57,7 +57,7 @@ def changes(
             old and the new login, block and visibility, so it covers their loss, but no other
             widening.
     """
-    ingresses = {ingress.key: ingress for ingress in request.snapshot.ingresses}
+    ingresses = request.snapshot.sources_by_key()
     for name, resource in hosts.planned.items():
         if (host := hosts.with_history(resource)) is None:
             continue
@@ -82,7 +82,7 @@ def default_logins(
     if not (is_on or earlier):
         return set()
     found = set()
-    ingresses = {ingress.key: ingress for ingress in request.snapshot.ingresses}
+    ingresses = request.snapshot.sources_by_key()
     for host in declared:
         resource = planned.get(host)
         if resource is None or resource.held or not resource.spec.http.sso:

@@ -46,7 +46,7 @@ def of_protection(
         if (http.sso or http.block_access) and (resource := hosts.get(live.host)):
             for name in _lost(http, resource.spec.http):
                 lost[live.host].add(name)
-    by_key = {ingress.key: ingress for ingress in request.snapshot.ingresses} if lost else {}
+    by_key = request.snapshot.sources_by_key() if lost else {}
     return {host: unasked(hosts[host], by_key, lost_names) for host, lost_names in lost.items()}
 
 
@@ -96,7 +96,7 @@ class _RemovalReasons:
         self._namespaces: Collection[str] = request.settings.namespaces
         self._snapshot = request.snapshot
         self._ignored, self._refusals, self._reads = ignored, refusals, request.settings.reads
-        self._ingresses = {ingress.key: ingress for ingress in request.snapshot.ingresses}
+        self._ingresses = request.snapshot.sources_by_key()
 
     def reason(self, live: LiveResource) -> Cause:
         """Return why a live object is not planned."""

@@ -23,7 +23,7 @@ class Backends:
 
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
         self._snapshot, self._settings = snapshot, settings
-        self._services = {(it.namespace, it.name): it for it in snapshot.services or ()}
+        self._services = snapshot.services_by_key()
         self._unreadable = {
             (it.namespace, it.name) for it in snapshot.all_unreadable if it.kind == names.SERVICE
         }

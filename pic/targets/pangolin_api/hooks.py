@@ -8,7 +8,7 @@ from pic.targets.base.hooks import Owners, TargetHooks, saying
 
 
 def _owners(snapshot: Snapshot, plan: Plan) -> Owners:
-    ingresses = {it.key: it for it in snapshot.ingresses}
+    ingresses = snapshot.sources_by_key()
     owners: dict[str, Sequence[Owner]] = {}
     for live in (it for it in snapshot.live if it.pangolin_id):
         keys = (source.about.key for source in live.sources)

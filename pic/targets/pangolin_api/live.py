@@ -169,7 +169,7 @@ class _Conversion:
     sources: owners.Owners
 
     def live(self) -> Iterator[LiveResource]:
-        ingresses = {ingress.key: ingress for ingress in self.snapshot.ingresses}
+        ingresses = self.snapshot.sources_by_key()
         taken: set[tuple[str, str]] = set()
         rows = list(self._relevant())
         twins = _twins(rows)

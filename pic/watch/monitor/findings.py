@@ -102,7 +102,7 @@ class _Sources:
     """Finds the objects of the cluster that ask for a host."""
 
     def __init__(self, context: RunContext, lives: list[LiveResource]) -> None:
-        self._existing = {it.key: it for it in context.snapshot.ingresses}
+        self._existing = context.snapshot.sources_by_key()
         self._behind_proxy = context.log.desired.behind_proxy
         self._owners = {it.host: it.sources for it in lives}
         self._owners |= {it.host: it.owners for it in context.plan.resources if it.owners}

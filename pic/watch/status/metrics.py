@@ -115,9 +115,19 @@ def families(values: MetricValues) -> Iterable[Metric]:
         ),
         _last_success(values),
         _hosts(values),
-        _notices(values),
-        _held(values),
-        _sites(values),
+        _gauge("pic_notices", "Notices of the last plan, by reason.", "reason", values.notices),
+        _gauge(
+            "pic_held",
+            "Changes that wait for an acknowledgement, by verdict.",
+            "verdict",
+            values.held,
+        ),
+        _gauge(
+            "pic_site_online",
+            "1 if a site that hosts use is connected to Pangolin, 0 if it is not.",
+            "site",
+            values.sites,
+        ),
         *_live(values.live),
         GaugeMetricFamily(
             "pic_removals_refused",
@@ -167,46 +177,23 @@ def _hosts(values: MetricValues) -> Metric:
     return family
 
 
-def _notices(values: MetricValues) -> Metric:
-    family = GaugeMetricFamily(
-        "pic_notices", "Notices of the last plan, by reason.", labels=["reason"]
-    )
-    for reason, count in sorted(values.notices.items()):
-        family.add_metric([reason], count)
-    return family
-
-
-def _held(values: MetricValues) -> Metric:
-    family = GaugeMetricFamily(
-        "pic_held", "Changes that wait for an acknowledgement, by verdict.", labels=["verdict"]
-    )
-    for verdict, count in sorted(values.held.items()):
-        family.add_metric([verdict], count)
-    return family
-
-
-def _sites(values: MetricValues) -> Metric:
-    family = GaugeMetricFamily(
-        "pic_site_online",
-        "1 if a site that hosts use is connected to Pangolin, 0 if it is not.",
-        labels=["site"],
-    )
-    for site, is_online in sorted(values.sites.items()):
-        family.add_metric([site], is_online)
+def _gauge(name: str, description: str, label: str, samples: Mapping[str, float]) -> Metric:
+    """Return a gauge with one sample for each value of its label."""
+    family = GaugeMetricFamily(name, description, labels=[label])
+    for value, number in sorted(samples.items()):
+        family.add_metric([value], number)
     return family
 
 
 def _live(values: HostValues) -> Iterable[Metric]:
-    alarms = GaugeMetricFamily(
-        "pic_protection_alarms",
-        "Hosts whose protection is not in force or cannot be verified, by risk.",
-        labels=["risk"],
-    )
-    for risk, count in sorted(values.alarms.items()):
-        alarms.add_metric([risk], count)
     # A gauge with the value None has no sample.
     return (
-        alarms,
+        _gauge(
+            "pic_protection_alarms",
+            "Hosts whose protection is not in force or cannot be verified, by risk.",
+            "risk",
+            values.alarms,
+        ),
         GaugeMetricFamily("pic_hosts_in_error", "Live hosts that are in error.", values.errors),
         GaugeMetricFamily(
             "pic_audit_oldest_reading_timestamp_seconds",

@@ -27,7 +27,7 @@ class Filters:
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
         self.middlewares = Middlewares(snapshot.middlewares)
         self._traefik_services = snapshot.traefik_services
-        self._services = {(it.namespace, it.name): it for it in snapshot.services or ()}
+        self._services = snapshot.services_by_key()
         self._is_strict = settings.foreign_protection is ForeignProtection.HOLD
 
     def of(self, route: ProxyRoute, proxy: Proxy) -> tuple[Filter, ...]:
