@@ -9,7 +9,7 @@ part of the changes, so that an acknowledgement covers exactly that.
 
 import hashlib
 import json
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, fields, replace
 from operator import attrgetter
 from typing import NamedTuple, TypeGuard
@@ -327,6 +327,11 @@ class Changes:
     record_versions: Mapping[str, str] = field(default_factory=dict, compare=False)
 
     @property
+    def rewritten(self) -> tuple[Update | Move, ...]:
+        """The updates and the moves, which are the changes of hosts that are live and stay."""
+        return (*self.updated, *self.moved)
+
+    @property
     def replaced(self) -> set[str]:
         """The hosts that move by getting a new object in another namespace."""
         return {it.resource.host for it in self.moved if not it.live.kind.moves_in_place}
@@ -335,8 +340,7 @@ class Changes:
     def names(self) -> frozenset[str]:
         """The hosts and the ids of the records that would change."""
         names = {it.host for it in self.created}
-        names.update(it.resource.host for it in self.updated)
-        names.update(it.live.host for it in self.moved)
+        names.update(it.resource.host for it in self.rewritten)
         names.update(it.host for it in self.removed)
         names.update(map(record_id, self.records.written))
         names.update(map(record_id, self.records.removed))
@@ -345,8 +349,18 @@ class Changes:
     @property
     def written(self) -> tuple[Resource, ...]:
         """The resources that a run creates or changes."""
-        changed: list[Update | Move | Waiting] = [*self.updated, *self.moved, *self.waiting]
+        changed: list[Update | Move | Waiting] = [*self.rewritten, *self.waiting]
         return (*self.created, *(it.resource for it in changed))
+
+    def filter_writes(self, keeps: Callable[[str], bool]) -> "Changes":
+        """Return a copy that creates, updates, moves and weakens only hosts that pass `keeps`."""
+        return replace(
+            self,
+            created=tuple(it for it in self.created if keeps(it.host)),
+            updated=tuple(it for it in self.updated if keeps(it.resource.host)),
+            moved=tuple(it for it in self.moved if keeps(it.resource.host)),
+            weakened=tuple(it for it in self.weakened if keeps(it.host)),
+        )
 
     @property
     def digest(self) -> str:

@@ -53,8 +53,7 @@ def begin(context: RunContext, warn: Warn, *, keeps_reasons: bool = False) -> Ru
     begun = {it.host: _access_to_clear(it, memory) for it in changes.written}
     writes = memory.writes
     # A write can give a lock a new id, so the known ids of these resources are dropped.
-    rewritten = {it.live.pangolin_id for it in changes.updated}
-    rewritten |= {it.live.pangolin_id for it in changes.moved}
+    rewritten = {it.live.pangolin_id for it in changes.rewritten}
     writes = replace(
         writes,
         unconfirmed={**writes.unconfirmed, **begun},

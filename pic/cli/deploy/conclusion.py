@@ -211,15 +211,9 @@ def _without(changes: Changes, failed: Collection[str]) -> Changes:
         updated=tuple(it for it in changes.records.updated if record_id(it.record) not in failed),
         removed=tuple(it for it in changes.records.removed if record_id(it) not in failed),
     )
-    return replace(
-        changes,
-        created=tuple(it for it in changes.created if it.host not in failed),
-        updated=tuple(it for it in changes.updated if it.resource.host not in failed),
-        removed=tuple(it for it in changes.removed if it.host not in failed),
-        moved=tuple(it for it in changes.moved if it.resource.host not in failed),
-        weakened=tuple(it for it in changes.weakened if it.host not in failed),
-        records=records,
-    )
+    removed = tuple(it for it in changes.removed if it.host not in failed)
+    changes = changes.filter_writes(lambda host: host not in failed)
+    return replace(changes, removed=removed, records=records)
 
 
 def _unpublished(

@@ -55,8 +55,7 @@ def start_lines(context: LogContext) -> tuple[LogLine, ...]:
     changes = context.changes
     owners: list[Sequence[Owner]] = [
         *(resource.owners for resource in changes.created),
-        *(update.resource.owners for update in changes.updated),
-        *(move.resource.owners for move in changes.moved),
+        *(change.resource.owners for change in changes.rewritten),
         *(live.sources for live in changes.removed),
         *(record.owners for record in changes.records.written),
     ]

@@ -77,14 +77,8 @@ def _of_changes(context: RunContext, final: FinalPlan, view: PlanView) -> Messag
 
 def _without_waiting(context: RunContext) -> Changes:
     """Return the changes without the hosts that this run leaves out of its plan."""
-    changes, planned = context.changes, {it.host for it in context.plan.resources}
-    return replace(
-        changes,
-        created=tuple(it for it in changes.created if it.host in planned),
-        updated=tuple(it for it in changes.updated if it.resource.host in planned),
-        moved=tuple(it for it in changes.moved if it.resource.host in planned),
-        weakened=tuple(it for it in changes.weakened if it.host in planned),
-    )
+    planned = {it.host for it in context.plan.resources}
+    return context.changes.filter_writes(lambda host: host in planned)
 
 
 def _without_strays(final: FinalPlan, changes: Changes) -> Changes:

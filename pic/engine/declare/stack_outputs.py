@@ -64,7 +64,7 @@ def hosts(context: RunContext, failed: Collection[str] | None) -> Mapping[str, o
         last = context.last_hosts
         return {} if last is None else {hosts_output.NAME: last}
     changes, entries = context.changes, hosts_output.of(context.plan.resources)
-    lives = [*(it.live for it in changes.updated), *(it.live for it in changes.moved)]
+    lives = [it.live for it in changes.rewritten]
     before = hosts_output.of(it for it in lives if not it.is_bare)
     is_as_before = failed is not None and not context.settings.capabilities.partial_writes
     for host in written(changes) if failed is None else written(changes).intersection(failed):

@@ -36,7 +36,7 @@ _NO_RECORDS = Stop(Ignored.NO_RECORDS, f"it has no annotation {DNS_REGISTER} tha
 
 
 def sources(request: PlanRequest, plan: Plan, log: FullDecisionLog) -> tuple[SourceAccount, ...]:
-    """Return a row for each Ingress, sorted by namespace and name."""
+    """Return what became of each source (exposed, held, refused or ignored), sorted by name."""
     snapshot = request.snapshot
     if snapshot.silent:
         return ()  # Pangolin has not answered, so planning has looked at no source.
@@ -67,7 +67,7 @@ class Accountant:
             self._records[record.host].append(record)
 
     def row(self, ingress: Ingress) -> SourceAccount:
-        """Return the row of an Ingress: its public hosts, else its DNS records."""
+        """Return what became of an Ingress: of its public hosts, or else of its DNS records."""
         about, key = ingress.about, ingress.key
         if self._log.last(Selected, key):
             fates = tuple(self.fates(key)) or (HostFate("", Ending.REFUSED, _NOTHING),)
@@ -80,7 +80,7 @@ class Accountant:
         return SourceAccount(about, Ending.IGNORED, stop or _NO_RECORDS, origin=ingress.origin)
 
     def unreadable(self, ingress: Unreadable) -> SourceAccount:
-        """Return the row of an Ingress that cannot be read: what it has live is held."""
+        """Return what became of an Ingress that cannot be parsed. Its live hosts stay unchanged."""
         about = Ref(ingress.kind, ingress.namespace, ingress.name)
         stop = Stop(Reason.INVALID_OBJECT, ingress.problem)
         fates = tuple(self.fates(about.key)) or (HostFate("", Ending.REFUSED, stop),)
@@ -113,6 +113,7 @@ class Accountant:
             yield HostFate(host, Ending.HELD if is_held else Ending.REFUSED, stop, is_kept)
 
     def _fate(self, host: str, ingress: Ingress) -> HostFate:
+        """Return whether a host that an Ingress has claimed is exposed, held or refused."""
         stop = self._desired.obstacles.get(host, NO_STOP)
         resource = self._resources.get(host)
         if held := self._held.get(host):
@@ -128,7 +129,10 @@ class Accountant:
 
 
 def _of_hosts(about: Ref, fates: tuple[HostFate, ...], origin: str) -> SourceAccount:
-    """Return the row of an Ingress; it ends as its best host does, and says why others do not."""
+    """Return the outcome of a source from the outcomes of its hosts.
+
+    The source gets the best outcome, and the stop of the first host that is not exposed.
+    """
     ending = best(fate.ending for fate in fates)
     stop = next((fate.stop for fate in fates if fate.ending is not Ending.EXPOSED), NO_STOP)
     return SourceAccount(about, ending, stop, fates, origin=origin)

@@ -144,7 +144,7 @@ class Chains:
         # The row has a problem for any other status.
         return Step(Link.SITE, State.OK, f"the operator reports {title} as ready")
 
-    def _backends(self, explained: Explanation, live: LiveResource) -> Iterator[Step]:
+    def _backends(self, explained: Explanation, live: LiveResource) -> Iterator[LinkResult]:
         """Yield the steps from the site on: the proxy if there is one, Services and endpoints."""
         if explained.virtual_host:
             from pic.planning.explain import proxy_steps  # noqa: PLC0415 - few need it
@@ -242,7 +242,7 @@ def _of_notices(explained: Explanation, chain: Sequence[LinkResult]) -> Iterator
         if link is Link.PROXY and not explained.virtual_host:
             continue  # no request passes that Gateway
         if notice.level is Level.WARNING or notice.reason is Reason.SCHEME_GUESS:
-            yield replace(suspect(link, notice.message, repeats=notice.stop), reason=notice.reason)
+            yield replace(suspect(link, notice.message), reason=notice.reason, repeats=notice.stop)
 
 
 def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:

@@ -15,7 +15,7 @@ from pic.core.frozen import frozen
 from pic.core.remedies import Approve
 from pic.model.backends import Backend
 from pic.model.host_kinds import OF_OPERATOR, HostKind
-from pic.model.ingress import Ingress
+from pic.model.ingress import Ingress, Key
 from pic.model.names import DNS_PREFIX, DNS_REGISTER, SERVICE, normalised
 from pic.model.notices import Ending, Held, HostFate, Notice, Ref, SourceAccount, Stop
 from pic.model.plan import Family, LiveResource, Plan, Resource, Snapshot
@@ -37,7 +37,6 @@ from pic.settings.parse import Settings
 if TYPE_CHECKING:
     from pic.planning.hosts.proxies.virtual_hosts import VirtualHost, VirtualHosts
 
-Key = tuple[str, str]
 T = TypeVar("T")
 
 
@@ -68,9 +67,9 @@ class RecordFact:
     """One DNS record of a host.
 
     Attributes:
-        held: Whether it stays as it is, because pic cannot tell what its Ingress wants.
-        change: What a deployment does to it.
-        error: Why Pi-hole does not answer with it; empty if pic knows no reason.
+        held: Whether the record stays unchanged, because pic cannot tell what its Ingress wants.
+        change: What the next deployment does to the record.
+        error: Why Pi-hole does not answer with this address; empty if pic knows no reason.
     """
 
     family: Family
@@ -194,14 +193,14 @@ class PathFact:
     """One path of a host.
 
     Attributes:
-        backend: Where it leads; empty if it leads nowhere.
-        problem: Why it leads nowhere; empty if it does not.
-        target: What the plan makes of it; None if it leads nowhere.
+        written: The path as the Ingress has it.
+        scheme_origin: The annotation or setting that decided between HTTP and HTTPS.
+        problem: Why the path cannot be used; empty if it can.
+        target: The planned backend; None if the path cannot be used.
     """
 
     written: str
     ingress: Ref
-    backend: str = ""
     scheme_origin: str = ""
     problem: str = ""
     target: Backend | None = None
@@ -223,17 +222,17 @@ class Explanation(HostOrPort):
 
     Attributes:
         ending: What became of the host; None if no Ingress asks for it.
-        stop: The first rule that stopped it; empty if it is exposed.
-        claimants: The Ingresses with a rule for it, the one that has it first.
-        resource: What the plan has for it; None for nothing.
-        live: Our live object; None without one.
-        change: What a deployment does to the object.
-        entry: What the register remembers of it; None for nothing.
-        records: Its DNS records.
-        failure: Why its last change failed; empty if it did not.
+        stop: The first rule that kept the host from being exposed; empty if it is exposed.
+        claimants: The Ingresses with a rule for the host, beginning with the one that gets it.
+        resource: The planned resource, if there is one.
+        live: Our live object, if there is one.
+        change: What the next deployment does to the live object.
+        entry: The host's entry in the register, if there is one.
+        records: The DNS records of the host.
+        failure: Why the last change of the host failed; empty if it did not.
         observed: Whether pic has looked at a cluster, and not only at files.
         now: When pic read the cluster, in RFC 3339; empty if it has not.
-        namespaces: Those in which pic has looked for its Ingresses; empty for all.
+        namespaces: The namespaces in which pic has looked for Ingresses; empty for all.
         kind: What the stack makes of a host.
         virtual_host: What its visitors reach at a proxy now; None if it leads to none.
         is_pangolin_unread: Whether Pangolin has not answered, so that no host was planned.
@@ -344,8 +343,8 @@ class Explainer:
 
     def hosts_of(self, source: SourceAccount) -> list[str]:
         """Return the hosts that an Ingress asks for, even if pic ignores the Ingress."""
-        fated = [fate.host for fate in source.hosts if fate.host]
-        hosts = fated or list(self._index.rules.get(source.about.key, ()))
+        accounted = [fate.host for fate in source.hosts if fate.host]
+        hosts = accounted or list(self._index.rules.get(source.about.key, ()))
         if self._unserved_dns_sources and (ingress := self._index.ingresses.get(source.about.key)):
             hosts += [it for it in self._record_names(ingress) if it not in hosts]
         return hosts
@@ -371,6 +370,9 @@ class Explainer:
         if resource and resource.held:
             # The guard keeps the host, although perhaps no source asks for it any more.
             live, ending = live or index.lives.get(resource.key), Ending.HELD
+        virtual_host = None
+        if live and self.settings.has_proxies:
+            virtual_host = self._virtual_hosts.at(live)
         return Explanation(
             host,
             ending,
@@ -390,9 +392,7 @@ class Explainer:
             self.snapshot.now,
             self.settings.namespaces,
             self.settings.capabilities.host_kind,
-            virtual_host=self._virtual_hosts.at(live)
-            if live and self.settings.has_proxies
-            else None,
+            virtual_host,
             is_pangolin_unread=self.snapshot.silent is not None,
             unserved_dns_sources=tuple(self._unserved_dns_sources.get(host, ())),
             unoffered=self.unoffered,
@@ -484,32 +484,38 @@ class Explainer:
         by_default = self.settings.default_login and resource and not resource.held
         logins = [claim for claim in claims if claim.options.sso]
         blocks = [claim for claim in claims if claim.options.block_access]
-        for name, asked, is_on in (
-            ("sso", logins, http and http.sso),
-            ("block-access", blocks, http and http.block_access),
+        # A protection that no source asks for comes from a setting, or from the live object.
+        login_origin = wording.setting("defaultLogin") if by_default else LIVE
+        for name, asking, is_on, fallback in (
+            ("sso", logins, http and http.sso, login_origin),
+            ("block-access", blocks, http and http.block_access, LIVE),
         ):
-            key = f"{annotations.PREFIX}{name}"
-            given = [it.ingress for it in asked or claims if key in it.ingress.annotations]
-            origin, members = DEFAULT, _members_annotation(asked)
-            if name == "sso" and members:
-                origin = members
-            elif default := self._gateway_annotation(asked, key):
-                origin = default
-            elif given:
-                origin = f"annotation {key} of {given[0].about.short}"
-            elif asked:
-                origin = _misspelling(name, asked[0])
-            elif is_on:
-                origin = wording.setting("defaultLogin") if name == "sso" and by_default else LIVE
-            yield Fact(name, _true_or_false(bool(is_on or asked)), origin)
+            origin = self._annotation_origin(name, asking, claims)
+            if not origin:
+                origin = fallback if is_on else DEFAULT
+            yield Fact(name, _true_or_false(bool(is_on or asking)), origin)
 
-    def _gateway_annotation(self, claims: Sequence[Claim], key: str) -> str:
-        """Name the Gateway from which a claiming route inherits an annotation; empty for none."""
-        for claim in claims:
+    def _annotation_origin(
+        self, name: str, asking: Sequence[Claim], claims: Sequence[Claim]
+    ) -> str:
+        """Name the annotation that sets `sso` or `block-access` for a host; empty if none does.
+
+        Args:
+            name: `sso` or `block-access`.
+            asking: The claims that turn this protection on.
+            claims: All claims on the host.
+        """
+        key = f"{annotations.PREFIX}{name}"
+        if name == "sso" and (members := _members_annotation(asking)):
+            return members
+        for claim in asking:
             selected = self.log.last(Selected, claim.ingress.key)
             if selected and key in selected.inherited:
                 return f"annotation {key} of Gateway {selected.class_name}"
-        return ""
+        for claim in asking or claims:
+            if key in claim.ingress.annotations:
+                return f"annotation {key} of {claim.ingress.about.short}"
+        return _misspelling(name, asking[0]) if asking else ""
 
     def _paths(self, host: str) -> Iterator[PathFact]:
         """Yield each path of a host with its backend, and then the paths that cannot be used."""
@@ -518,15 +524,12 @@ class Explainer:
             return
         for route in routing.routes:
             target, origin = route.target, route.scheme_origin
-            if (
-                origin == wording.setting("backendScheme")
-                and self.settings.backend_scheme == _DEFAULTS.backend_scheme
-            ):
+            is_default = self.settings.backend_scheme == _DEFAULTS.backend_scheme
+            if not target.method:
+                origin = ""
+            elif is_default and origin == wording.setting("backendScheme"):
                 origin = DEFAULT
-            address = f"{target.ip}:{target.port}"
-            backend = f"{target.method}://{address}" if target.method else address
-            origin = origin if target.method else ""
-            yield PathFact(route.written, route.ingress.about, backend, origin, target=target)
+            yield PathFact(route.written, route.ingress.about, origin, target=target)
         for ingress, problem in routing.broken:
             yield PathFact("", ingress.about, problem=problem.message)
 

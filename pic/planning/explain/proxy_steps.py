@@ -11,14 +11,14 @@ from pic.model.problems import Link, State
 from pic.model.proxies import FilterKind
 from pic.planning.explain.explanation import Explanation
 from pic.planning.explain.services import Services
-from pic.planning.explain.steps import Step, suspect
+from pic.planning.explain.steps import LinkResult, Step, suspect
 from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 
 
 def through(
     explained: Explanation, live: LiveResource, virtual_host: VirtualHost, services: Services
-) -> Iterator[Step]:
+) -> Iterator[LinkResult]:
     """Yield the steps of a host that leads to a proxy, from the proxy's own Service on."""
     noun = virtual_host.proxy.noun
     for target in live.spec.targets:
@@ -26,13 +26,7 @@ def through(
         *_, last = services.at(target)
         yield replace(last, link=Link.PROXY, message=f"at the {noun}, {last.message}")
     own = {it.source.about for it in explained.claimants if it.fate.ending is not Ending.IGNORED}
-    for about in sorted(own & virtual_host.outages.keys()):
-        yield suspect(
-            Link.PROXY,
-            virtual_host.why_unserved(about),
-            virtual_host.remedy(about),
-            virtual_host.outage(about),
-        )
+    yield from map(virtual_host.outage, sorted(own & virtual_host.outages.keys()))
     routes = [it for served in virtual_host.served for it in served.routes if not it.is_bare]
     # Another object's default backend gets only what this host does not ask for.
     routes = [it for it in routes if it.about in own or not it.is_default]
@@ -46,12 +40,10 @@ def through(
             yield Step(Link.PROXY, State.OK, message)
         elif route.about not in own:
             message += f", but the {noun} {virtual_host.outages[route.about]}"
-            fix = (
-                virtual_host.remedy(route.about)
-                if route.about in virtual_host.missing_middlewares
-                else ""
+            is_missing = route.about in virtual_host.missing_middlewares
+            yield suspect(
+                Link.PROXY, message, virtual_host.remedy(route.about) if is_missing else ""
             )
-            yield suspect(Link.PROXY, message, fix)
     yield from _unknown_filters(explained, virtual_host)
     yield from behind(routes, services)
 
@@ -74,7 +66,7 @@ def _unknown_filters(explained: Explanation, virtual_host: VirtualHost) -> Itera
 
 
 def behind(routes: Iterable[ProxyRoute], services: Services) -> Iterator[Step]:
-    """Yield the steps of the backends that some routes name."""
+    """Yield the steps to the Service and the endpoints of each backend of the given routes."""
     for route in routes:
         for backend in route.rule.backends:
             if backend.kind != SERVICE:

@@ -32,9 +32,9 @@ class Step:
 LinkResult = Step | HostProblem
 
 
-def suspect(link: Link, message: str, advice: str = "", repeats: Stop | None = None) -> Step:
+def suspect(link: Link, message: str, advice: str = "") -> Step:
     """Return a remark that can be why requests fail."""
-    return Step(link, State.REMARK, message, advice, may_stop=True, repeats=repeats)
+    return Step(link, State.REMARK, message, advice, may_stop=True)
 
 
 def as_recorded(step: LinkResult) -> LinkResult:

@@ -27,11 +27,12 @@ _WORDS = {**WORDS, Part.BLOCKED: "block"}
 
 @frozen
 class AccessMethods:
-    """The ways into a live host.
+    """Says who gets into a live host, and by which login method.
 
     Attributes:
-        own: What pic has set there.
-        now: As in `Explanation`, like `virtual_host`.
+        own: The access policy that pic has set. Anything else is marked as not set by pic.
+        now: When pic read the cluster, in RFC 3339.
+        virtual_host: The routes behind the host, if it leads to an ingress controller or a Gateway.
     """
 
     live: LiveResource
@@ -41,12 +42,17 @@ class AccessMethods:
 
     @classmethod
     def of(cls, explained: "Explanation") -> "AccessMethods | None":
-        """Return those of a host; None unless it is in Pangolin itself."""
+        """Return the summary of a host; None unless pic has read the host from Pangolin."""
         live, entry, resource = explained.live, explained.entry, explained.resource
         if live is None or not live.is_observed:
             return None
-        own = entry.declared if entry else resource.spec.policy if resource else OPEN
-        return cls(live, OPEN if live.offered else own, explained.now, explained.virtual_host)
+        if live.offered:
+            own = OPEN  # pic has not taken the host over yet, so it has set nothing.
+        elif entry:
+            own = entry.declared
+        else:
+            own = resource.spec.policy if resource else OPEN
+        return cls(live, own, explained.now, explained.virtual_host)
 
     @property
     def policy(self) -> AccessPolicy:

@@ -69,8 +69,8 @@ def visible_lines(lines: Sequence[str]) -> str:
 def entries(explained: Explanation, steps: Sequence[LinkResult] = ()) -> Iterator[Entry]:
     """Yield the explanation of a host: what each entry is about, and what it says."""
     yield from chain.lead(steps)
-    if ways := AccessMethods.of(explained):
-        yield WHO, ways.sentence
+    if summary := AccessMethods.of(explained):
+        yield WHO, summary.sentence
     yield from _plan(explained, steps)
     yield from chain.links(steps)
     yield from _paths(explained, steps)
@@ -329,7 +329,7 @@ def as_json(
     """Return the explanation of a host as JSON."""
     live, resource, entry = explained.live, explained.resource, explained.entry
     planned = resource.policy.label if resource else None
-    ways = AccessMethods.of(explained)
+    summary = AccessMethods.of(explained)
     return {
         "host": explained.host,
         "ending": explained.ending,
@@ -337,7 +337,7 @@ def as_json(
         **chain.as_json(steps),
         "access": (_live_access(explained) or None) if explained.observed else planned,
         "plannedAccess": planned,
-        **({"whoGetsIn": ways.as_json()} if ways else {}),
+        **({"whoGetsIn": summary.as_json()} if summary else {}),
         "failure": explained.failure or None,
         "sources": [
             {
@@ -392,7 +392,7 @@ def _json_path(path: PathFact) -> Json:
     return {
         "path": path.written or None,
         "ingress": path.ingress.short,
-        "backend": path.backend or None,
+        "backend": _url(path.target) if path.target else None,
         "schemeOrigin": path.scheme_origin or None,
         "problem": path.problem or None,
     }

@@ -215,8 +215,8 @@ def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
         any(notice.level is Level.WARNING for notice in explained.notices),
         tuple(_story(explained, steps)),
         explained.change == CREATED,
-        who=_clipped(ways.sentence, LONGEST_SENTENCE)
-        if (ways := AccessMethods.of(explained))
+        who=_clipped(access.sentence, LONGEST_SENTENCE)
+        if (access := AccessMethods.of(explained))
         else "",
         concerns=tuple(_concerns(explained, errors)),
     )

@@ -4,6 +4,7 @@ A cause that pic has observed fails the status. One that pic infers is a remark.
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pic.model.notices import Reason, Ref
@@ -73,19 +74,11 @@ def _unreached_routes(host: HostUnderCheck, virtual_host: "VirtualHost") -> Iter
     for about in sorted(virtual_host.outages):
         is_source = about in sources or f"{about.kind}/{about.name}" == host.entry.source
         if is_source and about.namespace in host.owners:
-            # pic cannot read a proxy's entry points. It infers them from the names of ports.
-            state = (
-                ReadyState.ERROR if about in virtual_host.missing_middlewares else ReadyState.READY
-            )
-            message, advice = virtual_host.why_unserved(about), virtual_host.remedy(about)
-            yield HostProblem(
-                Link.PROXY,
-                state,
-                message,
-                advice=advice,
-                may_stop=True,
-                repeats=virtual_host.outage(about),
-            )
+            problem = virtual_host.outage(about)
+            # Other causes stay remarks, because pic infers entry points from the names of ports.
+            if about in virtual_host.missing_middlewares:
+                problem = replace(problem, readiness=ReadyState.ERROR)
+            yield problem
 
 
 def _unattached_routes(

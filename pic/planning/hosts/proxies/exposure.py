@@ -127,7 +127,7 @@ def _of_routes(
         )
         yield Notice(Reason.TARGET_CANNOT, sources[0], message, host)
     for source in own & virtual_host.outages.keys():
-        message = virtual_host.outage(source).message
+        message = virtual_host.outage(source).text
         yield Notice(Reason.TARGET_CANNOT, source, message, host)
 
 

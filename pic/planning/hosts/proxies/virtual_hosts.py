@@ -11,6 +11,7 @@ from pic.model.names import INGRESS
 from pic.model.notices import Reason, Ref, Stop, digest_of
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.model.policy import AccessPolicy
+from pic.model.problems import HostProblem, Link, ReadyState
 from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch
 from pic.planning.hosts.proxies import assignment, strangers
 from pic.planning.hosts.proxies.assignment import RouteAssignment, ServedBy
@@ -120,13 +121,12 @@ class VirtualHost:
     logins: Sequence[tuple[ServedObject, Sequence[str]]]
     missing_middlewares: Mapping[Ref, str]
 
-    def why_unserved(self, source: Ref) -> str:
-        """Return a sentence on why the proxy may not serve an object in `outages`."""
-        return f"the tunnel leads to {self.proxy.address}, which {self.outages[source]}"
-
-    def outage(self, source: Ref) -> Stop:
-        """Return why the proxy may not serve an object in `outages`, together with the advice."""
-        return Stop(Reason.TARGET_CANNOT, f"{self.why_unserved(source)}. {self.remedy(source)}")
+    def outage(self, source: Ref) -> HostProblem:
+        """Return the remark on why the proxy may not serve an object in `outages`."""
+        message = f"the tunnel leads to {self.proxy.address}, which {self.outages[source]}"
+        advice = self.remedy(source)
+        problem = HostProblem(Link.PROXY, ReadyState.READY, message, advice=advice, may_stop=True)
+        return replace(problem, repeats=Stop(Reason.TARGET_CANNOT, problem.text))
 
     def remedy(self, source: Ref) -> str:
         """Return advice on how to end the outage of an object in `outages`."""
