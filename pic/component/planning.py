@@ -107,9 +107,9 @@ class ComponentReader:
         _refuse_unread(context.unread_targets)
         for message in unused(request.objects, final.requested):
             self.warn(message)
-        if strays := repair.Strays.of(context.changes, final.state, context.settings):
+        if untracked := repair.Untracked.of(context.changes, final.state, context.settings):
             self.warn(
-                f"the state does not have {', '.join(strays.hosts)}, which nothing asks for."
+                f"the state does not have {', '.join(untracked.hosts)}, which nothing asks for."
                 " This run imports it, and the next pulumi up deletes it"
             )
         # An acknowledgement is for one run, and would make the verbs hide what is held.

@@ -193,7 +193,7 @@ def _bypassed(declared: Resource, live: LiveResource) -> Iterator[FieldChange]:
     is_intact = not is_bypassed(live.spec.policy, asked) or live.policy.shared
     if (
         is_intact
-        and (live.twin or is_bypassed(live.policy, asked))
+        and (live.ambiguity or is_bypassed(live.policy, asked))
         and asked.level is not AccessLevel.PUBLIC
     ):
         yield FieldChange(IN_FORCE, live.policy.label, asked.label)

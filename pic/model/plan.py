@@ -285,7 +285,7 @@ class LiveResource(HostOrPort):
         routing: How pic knows the paths and the other settings of its backends. Unless it has read
             them, `spec` has only the address of each backend.
         access: Whether pic knows who gets in at all. If not, `spec` has what pic remembers.
-        twin: Why another resource of its host may decide who gets in; empty without one.
+        ambiguity: Why a second resource with its host may decide who gets in; empty without one.
         pangolin_id: The id that Pangolin knows it by; `NO_ID` if only an operator knows that.
         lock_ids: The id of its password, PIN code and basic authentication, by lock.
         offered: Whether others made it, and `pic:takeOver` names its host.
@@ -304,7 +304,7 @@ class LiveResource(HostOrPort):
     going: Deletion | None = None
     routing: Knowledge = Knowledge()
     access: Knowledge = Knowledge()
-    twin: str = ""
+    ambiguity: str = ""
     pangolin_id: ResourceId = NO_ID
     lock_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
     offered: bool = False

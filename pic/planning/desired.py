@@ -11,7 +11,7 @@ from pic.model.plan import Record, Resource
 from pic.model.policy import AccessPolicy
 
 
-class Refusal(NamedTuple):
+class RefusedClaim(NamedTuple):
     """Why a source does not get a host, or the DNS record of a host."""
 
     ingress: Ingress
@@ -19,7 +19,7 @@ class Refusal(NamedTuple):
     problem: Problem
 
 
-def by_source(refusals: Iterable[Refusal]) -> dict[Key, dict[str, Stop]]:
+def by_source(refusals: Iterable[RefusedClaim]) -> dict[Key, dict[str, Stop]]:
     """Return the first reason against each host, by the key of the source and then by host."""
     stops: dict[Key, dict[str, Stop]] = {}
     for ingress, host, problem in refusals:
@@ -85,8 +85,8 @@ class Desired:
     records: tuple[Record, ...] = ()
 
     ignored: Mapping[Key, Stop] = field(default_factory=dict)
-    refused_hosts: tuple[Refusal, ...] = ()
-    refused_records: tuple[Refusal, ...] = ()
+    refused_hosts: tuple[RefusedClaim, ...] = ()
+    refused_records: tuple[RefusedClaim, ...] = ()
     obstacles: Mapping[str, Stop] = field(default_factory=dict)
     conflicts: frozenset[str] = frozenset()
     foreign_records: frozenset[str] = frozenset()

@@ -110,9 +110,9 @@ def _say_if_agreed(
 
 def _in_a_second_pass(context: RunContext, state: StackState) -> set[str]:
     """Return what a deployment changes only after it has imported it, or changed its provider."""
-    strays = repair.Strays.of(context.changes, state, context.settings)
-    names = {live.host for live in strays.resources}
-    names.update(map(record_id, strays.records))
+    untracked = repair.Untracked.of(context.changes, state, context.settings)
+    names = {live.host for live in untracked.resources}
+    names.update(map(record_id, untracked.records))
     if repair.pihole_moved(context, state.outputs):
         names.update(state.records)
     return names

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from pic.core.frozen import frozen
 from pic.engine.prepare.final_plan import FinalPlan
-from pic.engine.prepare.repair import Strays
+from pic.engine.prepare.repair import Untracked
 from pic.model.notices import Level, Notice
 from pic.model.plan import record_id
 from pic.planning.changes import Changes
@@ -64,7 +64,7 @@ def _of_notices(notices: Iterable[Notice]) -> Iterator[Message]:
 
 def _of_changes(context: RunContext, final: FinalPlan, view: PlanView) -> Message:
     plan = stack_config.with_remarks(context.plan, context.config.remarks)
-    changes = _without_strays(final, _without_waiting(context))
+    changes = _without_untracked(final, _without_waiting(context))
     review = reviews.build(reviews.StackRef(PROJECT, changes.stack), plan, changes)
     text = engine_plan.render(
         reviews.of_stack(review, context.settings),
@@ -81,12 +81,15 @@ def _without_waiting(context: RunContext) -> Changes:
     return context.changes.filter_writes(lambda host: host in planned)
 
 
-def _without_strays(final: FinalPlan, changes: Changes) -> Changes:
+def _without_untracked(final: FinalPlan, changes: Changes) -> Changes:
     """Leave out what the engine cannot delete because the state lacks it. A warning names it."""
     if not final.has_state:
         return changes
-    strays = Strays.of(changes, final.state, final.context.settings)
-    hosts, records = {it.identity for it in strays.resources}, set(map(record_id, strays.records))
+    untracked = Untracked.of(changes, final.state, final.context.settings)
+    hosts, records = (
+        {it.identity for it in untracked.resources},
+        set(map(record_id, untracked.records)),
+    )
     removed_records = tuple(it for it in changes.records.removed if record_id(it) not in records)
     return replace(
         changes,

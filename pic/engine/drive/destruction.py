@@ -151,10 +151,10 @@ class Destruction:
         self, removal: Changes, state: StackState, kept: Register | None
     ) -> Outcome:
         """Import what the state does not have, so that the engine can delete it."""
-        strays = repair.Strays.of(removal, state, self.context.settings)
-        if not strays:
+        untracked = repair.Untracked.of(removal, state, self.context.settings)
+        if not untracked:
             return Outcome()
-        self.tell(f"importing {counted(len(strays))} that the state does not have")
+        self.tell(f"importing {counted(len(untracked))} that the state does not have")
         # The digest has fixed whose hosts go, so the state must not make more of them ours.
         context = kept_resources.withhold(with_own_records(self.context, state), state)
         # Nothing is made here, so no host waits.
@@ -164,13 +164,13 @@ class Destruction:
         # What is deleted already must not come back.
         left = {live.key for live in removal.removed}
         detailed = tuple(live for live in full_removal(context).removed if live.key in left)
-        lacking = {live.key for live in strays.resources}
+        lacking = {live.key for live in untracked.resources}
         if blind := [it for it in detailed if it.key in lacking and it.routing.why]:
             raise PangolinError(f"host {blind[0].host} cannot be imported: {blind[0].access.why}")
         plan = repair.as_live(replace(removal, removed=detailed), state)
         # What the state has stays declared, or this pass would already delete it.
         recorded = (Record(entry.host, entry.ip, ()) for entry in state.records.values())
-        plan = replace(plan, records=(*recorded, *strays.records), register=kept)
+        plan = replace(plan, records=(*recorded, *untracked.records), register=kept)
         # Nothing is written to Ingresses about what is about to go.
         settings = replace(context.settings, pihole_annotate=False, ingress_status="")
         importing = replace(

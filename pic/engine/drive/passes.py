@@ -125,11 +125,13 @@ class Passes:
 
     def _adopt(self, context: RunContext, state: StackState) -> Outcome:
         """Import what the state does not have, so that the engine can delete it."""
-        strays = repair.Strays.of(context.changes, state, context.settings)
-        if not strays:
+        untracked = repair.Untracked.of(context.changes, state, context.settings)
+        if not untracked:
             return Outcome()
-        self.tell(f"importing {counted(len(strays))} that the state does not have")
-        return self._declare(replace(context, plan=strays.imported_by(context.plan, state)), state)
+        self.tell(f"importing {counted(len(untracked))} that the state does not have")
+        return self._declare(
+            replace(context, plan=untracked.imported_by(context.plan, state)), state
+        )
 
     def _refresh(self, stale: tuple[str, ...]) -> Outcome:
         if not stale:
@@ -152,8 +154,8 @@ class Passes:
 
 def _without_unadopted(context: RunContext, state: StackState, adopted: Outcome) -> RunContext:
     """Leave out each host whose old resource was not imported, so that it gets no second one."""
-    strays = {live.host for live in repair.strays(context.changes, state)}
-    waiting = strays.intersection(it.host for it in adopted.failures) - state.resources.keys()
+    untracked = {live.host for live in repair.untracked_hosts(context.changes, state)}
+    waiting = untracked.intersection(it.host for it in adopted.failures) - state.resources.keys()
     others = tuple(it for it in context.plan.resources if it.host not in waiting)
     return replace(context, plan=replace(context.plan, resources=others))
 

@@ -209,7 +209,7 @@ class Outcome:
     def taken(self) -> frozenset[str]:
         """The hosts and the ids of the records for which the engine has taken a step."""
         urns = (urn for op in self.steps if op not in UNCHANGED for urn in self.succeeded(op))
-        # The name of a stray has its object after the host.
+        # The name of an untracked host has its object after the host.
         return frozenset(
             host_of(it).partition("/")[0] if is_host(it) else host_of(it) for it in urns
         )

@@ -156,8 +156,8 @@ def _fitted(context: RunContext, state: StackState | None, mode: RunMode) -> Run
         others = {name: it for name, it in state.resources.items() if name not in objects}
         state = replace(state, resources=others)
     # This plans again, so it has to come before the steps that edit the plan.
-    strays = repair.strays(context.changes, state)
-    context = read_settings(context, (*strays, *_may_lose_block(context, state)))
+    untracked = repair.untracked_hosts(context.changes, state)
+    context = read_settings(context, (*untracked, *_may_lose_block(context, state)))
     # This compares again, and would count a host as removed that an edit has left out.
     context = forced_updates.with_locks(context, state)
     if unread_register.is_unread(context):
@@ -166,13 +166,13 @@ def _fitted(context: RunContext, state: StackState | None, mode: RunMode) -> Run
     context = forced_updates.with_repairs(context, state)
     if mode is not RunMode.PULUMI:
         context = replace(context, reported_warnings=last_run.reported_warnings(state.outputs))
-    return _with_strays(context, state, mode)
+    return _with_untracked(context, state, mode)
 
 
-def _with_strays(context: RunContext, state: StackState, mode: RunMode) -> RunContext:
+def _with_untracked(context: RunContext, state: StackState, mode: RunMode) -> RunContext:
     """Provide for what has to go, and which the engine cannot delete since the state lacks it."""
-    strays = repair.Strays.of(context.changes, state, context.settings)
-    if not strays:
+    untracked = repair.Untracked.of(context.changes, state, context.settings)
+    if not untracked:
         return context
     match mode:
         case RunMode.PIC:
@@ -180,12 +180,12 @@ def _with_strays(context: RunContext, state: StackState, mode: RunMode) -> RunCo
             return context
         case RunMode.COMPONENT:
             # This run imports them, and the next one deletes them.
-            return replace(context, plan=strays.imported_by(context.plan, state))
+            return replace(context, plan=untracked.imported_by(context.plan, state))
         case RunMode.PULUMI:
             # They stay until `pic up` runs.
-            remarks = (*context.config.remarks, *strays.notices())
+            remarks = (*context.config.remarks, *untracked.notices())
             stored = context.memory.stored
-            plan = next_register.with_records_left(context.plan, stored, strays.records)
+            plan = next_register.with_records_left(context.plan, stored, untracked.records)
             return replace(context, config=replace(context.config, remarks=remarks), plan=plan)
         case _:
             assert_never(mode)

@@ -177,7 +177,7 @@ def _same(resource: Resource, last: StateResource, declared: Mapping[str, Raw]) 
 
 
 @frozen
-class Strays:
+class Untracked:
     """Our live objects and DNS records that must be deleted, but are not in the state.
 
     A run that was killed before it saved its state leaves them. The engine cannot delete them
@@ -188,12 +188,12 @@ class Strays:
     records: tuple[Record, ...] = ()
 
     @classmethod
-    def of(cls, changes: Changes, state: StackState, settings: Settings) -> "Strays":
-        """Return the strays among the removals of a run."""
+    def of(cls, changes: Changes, state: StackState, settings: Settings) -> "Untracked":
+        """Return the untracked hosts and records among the removals of a run."""
         # With `pic:piholeApi: dns-local` a record has no marker. Only the state says that it is
-        # ours, so no record is a stray.
+        # ours, so no record is untracked.
         records = _unknown_records(changes, state) if is_marked(settings) else ()
-        return cls(strays(changes, state), records)
+        return cls(untracked_hosts(changes, state), records)
 
     def __len__(self) -> int:
         return len(self.resources) + len(self.records)
@@ -204,19 +204,19 @@ class Strays:
         return sorted({*(it.host for it in self.resources), *(it.host for it in self.records)})
 
     def imported_by(self, plan: Plan, state: StackState) -> Plan:
-        """Return a plan that also imports the strays, so that the next pass can delete them."""
+        """Return a plan that also imports them, so that the next pass can delete them."""
         plan = adopting(plan, self.resources, state)
         return replace(plan, records=(*plan.records, *self.records))
 
     def notices(self) -> Iterator[Notice]:
-        """Yield a notice for each stray, for a plain `pulumi up`, which does not import them."""
+        """Yield a notice for each of them, for a plain `pulumi up`, which does not import them."""
         for live in self.resources:
             yield _orphan(Ref(KIND, live.namespace, live.name), live.host)
         for record in self.records:
             yield _orphan(Ref("DNS record", "", record_id(record)), record.host)
 
 
-def strays(changes: Changes, state: StackState) -> tuple[LiveResource, ...]:
+def untracked_hosts(changes: Changes, state: StackState) -> tuple[LiveResource, ...]:
     """Return the live objects among the removals that are not in the state."""
     known = state.identities
     return tuple(live for live in changes.removed if live.identity not in known)
@@ -244,15 +244,15 @@ def _orphan(about: Ref, host: str) -> Notice:
     return Notice(Reason.UNTRACKED_ORPHAN, about, message, host or None)
 
 
-def adopting(plan: Plan, strays: Sequence[LiveResource], state: StackState) -> Plan:
-    """Return a plan that imports strays, so that the engine can delete them afterwards.
+def adopting(plan: Plan, untracked: Sequence[LiveResource], state: StackState) -> Plan:
+    """Return a plan that imports untracked hosts, so that the engine can delete them afterwards.
 
-    A stray gets the Pulumi name of its host if that is free. Then the resource that replaces it
+    Each gets the Pulumi name of its host if that is free. Then the resource that replaces it
     waits for the next pass.
     """
     taken = set(state.resources)
     declared = {resource.host: resource for resource in plan.resources}
-    for live in strays:
+    for live in untracked:
         name = live.host
         if not name or name in taken:
             name = "/".join([live.host, *live.key])
@@ -273,7 +273,7 @@ def as_live(removal: Changes, state: StackState) -> Plan:
     names = {resource.identity: name for name, resource in state.resources.items()}
     known = (it for it in removal.removed if it.identity in names)
     plan = Plan(tuple(replace(live_form(it), host=names[it.identity]) for it in known))
-    return adopting(plan, strays(removal, state), state)
+    return adopting(plan, untracked_hosts(removal, state), state)
 
 
 def changed_conditions(before: Raw, after: Mapping[str, object]) -> Iterator[str]:

@@ -15,7 +15,7 @@ from pic.model.names import SOURCE_KINDS
 from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.model.plan import Family, LiveRecord, Maker, Record, Snapshot, record_id
 from pic.model.register import RegisterStatus
-from pic.planning.desired import Desired, Refusal
+from pic.planning.desired import Desired, RefusedClaim
 from pic.planning.dns import stack_conflicts
 from pic.planning.dns.addresses import Statuses
 from pic.planning.dns.requests import (
@@ -213,7 +213,7 @@ class _RecordPlanner:
         self._snapshot, self._settings = snapshot, settings
         self._notices, self._memory = notices, memory
         self._live, self._is_read = _Live(snapshot.records or ()), snapshot.records is not None
-        self._refused: list[Refusal] = []
+        self._refused: list[RefusedClaim] = []
         self._foreign: set[str] = set()
 
     def desired(self, requests: DnsRequests) -> Desired:
@@ -243,7 +243,9 @@ class _RecordPlanner:
         ours = self._live.ours(host)
         if self._is_read and not ours:
             requests = list(self._without_deleted(requests))
-        self._refused += (Refusal(it.ingress, host, it.problem) for it in requests if it.problem)
+        self._refused += (
+            RefusedClaim(it.ingress, host, it.problem) for it in requests if it.problem
+        )
         first = next((it for it in requests if it.addresses is not None or ours), None)
         if first is None:
             return
@@ -267,7 +269,7 @@ class _RecordPlanner:
                 yield record
 
     def _refuse(self, ingress: Ingress, host: str, problem: Problem) -> None:
-        self._refused.append(Refusal(ingress, host, problem))
+        self._refused.append(RefusedClaim(ingress, host, problem))
         self._notices.add(ingress, problem)
 
     def _current_addresses(self, host: str) -> list[str]:
@@ -286,7 +288,9 @@ class _RecordPlanner:
                 effect = f"pic creates no DNS record for {host}"
                 notice = deletions.source_notice(ingress, ingress.going, host, effect, "")
                 self._notices.put(notice)
-                self._refused.append(Refusal(ingress, host, Problem(notice.reason, notice.message)))
+                self._refused.append(
+                    RefusedClaim(ingress, host, Problem(notice.reason, notice.message))
+                )
             else:
                 yield request
 
@@ -317,7 +321,7 @@ class _RecordPlanner:
             return True
         self._foreign.add(record.host)
         if not ours:
-            self._refused.append(Refusal(ingress, record.host, problem))
+            self._refused.append(RefusedClaim(ingress, record.host, problem))
         return ours
 
 

@@ -20,7 +20,7 @@ from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise
 from pic.model.notices import Problem, Reason
 from pic.model.plan import Family, LiveRecord, Snapshot
 from pic.model.servers import name_in
-from pic.planning.desired import Refusal
+from pic.planning.desired import RefusedClaim
 from pic.planning.dns.addresses import NoAddressError, ProxyAddresses, Statuses
 from pic.planning.notice_log import DnsName, NoticeLog
 from pic.planning.sources import annotations, selection
@@ -254,7 +254,7 @@ class DnsRequests(NamedTuple):
     """
 
     requests: Sequence[DnsRequest]
-    refused: Sequence[Refusal]
+    refused: Sequence[RefusedClaim]
 
 
 def requests_of_all(snapshot: Snapshot, settings: Settings, notices: NoticeLog) -> DnsRequests:
@@ -264,7 +264,7 @@ def requests_of_all(snapshot: Snapshot, settings: Settings, notices: NoticeLog) 
     requests, refused = [], []
     for ingress in sorted(sources, key=lambda ingress: ingress.age):
         for found in _requests_of(ingress, statuses, settings, notices):
-            if isinstance(found, Refusal):
+            if isinstance(found, RefusedClaim):
                 notices.add(ingress, found.problem)
                 refused.append(found)
             else:
@@ -275,7 +275,7 @@ def requests_of_all(snapshot: Snapshot, settings: Settings, notices: NoticeLog) 
 
 def _requests_of(
     ingress: Ingress, statuses: Statuses, settings: Settings, notices: NoticeLog
-) -> Iterator[DnsRequest | Refusal]:
+) -> Iterator[DnsRequest | RefusedClaim]:
     """Yield a request or a refusal for each host for which a source wants DNS records."""
     register = annotations.switch(ingress.annotations, REGISTER)
     unreadable = _report_unreadable(ingress, notices) if register is Switch.UNREADABLE else _HIDDEN
@@ -293,7 +293,7 @@ def _requests_of(
         yield from refused
     for host in hosts:
         if forbidden := selection.policy_refusal(host, ingress.namespace, settings):
-            yield Refusal(ingress, host, forbidden)
+            yield RefusedClaim(ingress, host, forbidden)
         elif isinstance(wanted, Problem):
             yield DnsRequest(host, None, ingress, wanted)
         elif wanted:
@@ -340,7 +340,7 @@ def _names(ingress: Ingress, statuses: Statuses) -> Sequence[str]:
 
 def _hosts(
     ingress: Ingress, statuses: Statuses, settings: Settings
-) -> tuple[Collection[str], list[Refusal]]:
+) -> tuple[Collection[str], list[RefusedClaim]]:
     """Return the hosts of a source that may have a DNS record, and why the others may not."""
     try:
         written = _names(ingress, statuses)
@@ -349,7 +349,7 @@ def _hosts(
             f"the route has no hostname of its own, and {error}, so {HELD}. Set spec.hostnames, or"
             f" {HOSTS}"
         )
-        return (), [Refusal(ingress, "", Problem(Reason.NO_HOSTS, message))]
+        return (), [RefusedClaim(ingress, "", Problem(Reason.NO_HOSTS, message))]
     hosts, refused = [], []
     for name in map(str.strip, written):
         if name in ("", "_"):
@@ -365,7 +365,9 @@ def _hosts(
         if problem:
             shown = name[:253]
             message = f"{shown} gets no DNS record: {problem}"
-            refused.append(Refusal(ingress, shown, Problem(Reason.INVALID_HOST, message, shown)))
+            refused.append(
+                RefusedClaim(ingress, shown, Problem(Reason.INVALID_HOST, message, shown))
+            )
         else:
             hosts.append(host)
     if not hosts:
@@ -373,7 +375,7 @@ def _hosts(
             "DNS records are requested, but there is no usable host. Set the host of a rule, or"
             f" {HOSTS}"
         )
-        refused.append(Refusal(ingress, "", Problem(Reason.NO_HOSTS, message)))
+        refused.append(RefusedClaim(ingress, "", Problem(Reason.NO_HOSTS, message)))
     return dict.fromkeys(hosts), refused
 
 

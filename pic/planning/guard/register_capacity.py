@@ -14,7 +14,7 @@ from pic.model.notices import Problem, Reason
 from pic.model.plan import Record, Resource, record_id
 from pic.model.policy import OPEN
 from pic.model.register import Bucket, HostEntry, RecordEntry, bucket_of
-from pic.planning.desired import Desired, Refusal
+from pic.planning.desired import Desired, RefusedClaim
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
@@ -60,7 +60,7 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
             for ingress in filter(None, (ingresses.get(it.about.key) for it in owners)):
                 notices.add(ingress, problem)
                 if isinstance(entry, RecordEntry):
-                    refused.append(Refusal(ingress, entry.host, problem))
+                    refused.append(RefusedClaim(ingress, entry.host, problem))
     return replace(
         desired,
         resources=tuple(resources.values()),

@@ -19,7 +19,7 @@ from pic.model.notices import Problem, Reason, Stop
 from pic.model.operators import Organization
 from pic.model.plan import LiveResource, TunnelRef, Unreadable
 from pic.model.ports import HostOrPort
-from pic.planning.desired import Refusal
+from pic.planning.desired import RefusedClaim
 from pic.planning.hosts import api_host
 from pic.planning.hosts.rules import Applicant, HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
@@ -156,7 +156,7 @@ class Claims:
     of_hosts: Sequence[Claim]
     of_ports: Sequence[Claim]
     ignored: Mapping[Key, Stop]
-    refused: tuple[Refusal, ...]
+    refused: tuple[RefusedClaim, ...]
     gateways: Mapping[Key, set[str]]
     closed_ports: frozenset[Key]
 
@@ -183,7 +183,7 @@ class ClaimedHost(HostOrPort):
     claims: tuple[Claim, ...]
     live: LiveResource | None = None
     tenants: tuple[str, ...] = ()
-    refused: tuple[Refusal, ...] = ()
+    refused: tuple[RefusedClaim, ...] = ()
     move_digest: str = ""
     moved_from: str = ""
     approved_owners: tuple[tuple[str, str], ...] = ()
@@ -205,7 +205,7 @@ class ClaimedHost(HostOrPort):
     ) -> "ClaimedHost":
         """Return the host without some claims, which are refused because it has another owner."""
         problem = Problem(Reason.HOST_CONFLICT, message, self.host, remedy=remedy)
-        refused = {id(it): Refusal(it.ingress, self.host, problem) for it in losers}
+        refused = {id(it): RefusedClaim(it.ingress, self.host, problem) for it in losers}
         claims = tuple(it for it in self.claims if id(it) not in refused)
         return replace(self, claims=claims, refused=(*self.refused, *refused.values()))
 
@@ -240,7 +240,7 @@ class ClaimReader:
         self._notices = notices
         self.claimants: dict[tuple[str, str], Ingress] = {}
         self.ignored: dict[Key, Stop] = {}
-        self.refused: list[Refusal] = []
+        self.refused: list[RefusedClaim] = []
         self.gateways: dict[Key, set[str]] = defaultdict(set)
         self.closed_ports: set[Key] = set()
 
@@ -251,7 +251,7 @@ class ClaimReader:
 
     def _refuse(self, ingress: Ingress, host: str, problem: Problem) -> None:
         """Note that a source does not get a host, and warn the source."""
-        self.refused.append(Refusal(ingress, host, problem))
+        self.refused.append(RefusedClaim(ingress, host, problem))
         self._notices.add(ingress, problem)
 
     def of(self, selected: Selected) -> Iterator[Claim]:
@@ -310,7 +310,7 @@ class ClaimReader:
             return
         # Without live hosts there is nothing that could stay as it is.
         if not self._live_objects(selected.ingress):
-            self.refused += (Refusal(selected.ingress, host, problem) for host in by_host)
+            self.refused += (RefusedClaim(selected.ingress, host, problem) for host in by_host)
         yield from self._held(selected.ingress, selected.options, problem)
 
     def _hosts_problem(self, selected: Selected, count: int) -> Problem | None:

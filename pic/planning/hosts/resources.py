@@ -9,7 +9,7 @@ from dataclasses import fields, replace
 
 from pic.model import names
 from pic.model.notices import Reason, Stop
-from pic.planning.desired import Desired, Refusal, by_source
+from pic.planning.desired import Desired, RefusedClaim, by_source
 from pic.planning.hosts.claiming import optional_planners
 from pic.planning.hosts.claims import ClaimedHost, Claims
 from pic.planning.hosts.merge import MergedHost, Merger
@@ -49,7 +49,7 @@ def desired(
         *rules.absences.notices(),
     )
     stopped = (
-        Refusal(claim.ingress, claim.host, it.obstacles[0])
+        RefusedClaim(claim.ingress, claim.host, it.obstacles[0])
         for it in hosts
         if it.obstacles
         for claim in it.claimed.claims

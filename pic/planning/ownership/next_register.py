@@ -319,7 +319,7 @@ class RegisterBuilder:
             # The old form tells the next run why the host is held.
             return old.form
         lives = self.inventory.ours_for(resource.host)
-        if any(live.policy.shared or live.access.why or live.twin for live in lives):
+        if any(live.policy.shared or live.access.why or live.ambiguity for live in lives):
             return serialise.UNSETTLED
         return serialise.form(resource.spec)
 

@@ -71,7 +71,7 @@ class AccessMethods:
     @property
     def sentence(self) -> str:
         """Who gets in, and what pic has not read."""
-        if why := self.live.twin or self.live.access.why:
+        if why := self.live.ambiguity or self.live.access.why:
             return f"pic does not know who gets in: {why}."
         closed = self._closed()
         sentences = [closed] if closed else [self._open(), *self._at_proxy(), *self._gaps()]

@@ -67,7 +67,7 @@ def _unverified(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield a problem if pic could not read who gets into a host, its block or its rules."""
     live, asked = host.live, host.requested.policy
     rules, block = live.knowledge(Part.RULES), live.knowledge(Part.BLOCKED)
-    if why := live.access.why or live.twin:
+    if why := live.access.why or live.ambiguity:
         yield unverified(f"pic does not know who gets in: {why}")
     elif block.basis is Basis.UNKNOWN and asked.blocked:
         yield unverified(f"pic cannot read whether it is blocked: {block.why}")

@@ -161,7 +161,7 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     base = http.domain_name or ""
     host = f"{http.subdomain}.{base}" if http.subdomain else base
     domain = http.domain_id or getattr(published.domain_named(base), "id", "")
-    # The name of a stray has its object after the host.
+    # The name of an untracked host has its object after the host.
     port = Port.named(resource.host.partition("/")[0])
     host = port.name if port else host
     number = live.pangolin_id if live else NO_ID

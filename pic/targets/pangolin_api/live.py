@@ -172,7 +172,7 @@ class _Conversion:
         ingresses = self.snapshot.sources_by_key()
         taken: set[tuple[str, str]] = set()
         rows = list(self._relevant())
-        twins = _twins(rows)
+        duplicates = _duplicates(rows)
         hosts = {row.id: row.host for row in rows}
         for row in sorted(map(self._as_made, rows), key=self._order):
             stack = self._stack(row)
@@ -182,8 +182,10 @@ class _Conversion:
             live = self._ours(row, self._entry(row), stack, ingresses)
             if hosts[row.id] != row.host:
                 live = replace(live, renamed=hosts[row.id])
-            elif twin := next((it for it in twins.get(row.host, ()) if it.id != row.id), None):
-                live = _with_twin(live, twin)
+            elif duplicate := next(
+                (it for it in duplicates.get(row.host, ()) if it.id != row.id), None
+            ):
+                live = _with_duplicate(live, duplicate)
             if live.key in taken:
                 # A second resource of a host is no object that anything asks for.
                 live = replace(live, name=f"{live.name}-{row.id}")
@@ -229,8 +231,8 @@ class _Conversion:
     def _order(self, row: PublicResource) -> tuple[bool, bool, int]:
         """Of two resources of a host, the one of the visibility that pic remembers comes first."""
         entry = self.memory.register.hosts.get(row.host)
-        is_twin = row.private != bool(entry and entry.access.private)
-        return not row.nice_id.startswith(self.markers.own), is_twin, row.id
+        is_other_kind = row.private != bool(entry and entry.access.private)
+        return not row.nice_id.startswith(self.markers.own), is_other_kind, row.id
 
     def _stack(self, row: PublicResource) -> str:
         """Return the label of the stack that made a resource; empty if this is unknown."""
@@ -307,19 +309,24 @@ class _Conversion:
         )
 
 
-def _twins(rows: Sequence[PublicResource]) -> Mapping[str, list[PublicResource]]:
+def _duplicates(rows: Sequence[PublicResource]) -> Mapping[str, list[PublicResource]]:
     """Return the public resources of each host that has several resources."""
     counts = Counter(row.host for row in rows)
-    twins: dict[str, list[PublicResource]] = {}
+    duplicates: dict[str, list[PublicResource]] = {}
     for row in (it for it in rows if counts[it.host] > 1 and not it.private):
-        twins.setdefault(row.host, []).append(row)
-    return twins
+        duplicates.setdefault(row.host, []).append(row)
+    return duplicates
 
 
-def _with_twin(live: PangolinHost, twin: PublicResource) -> PangolinHost:
+def _with_duplicate(live: PangolinHost, duplicate: PublicResource) -> PangolinHost:
     """Note that the proxy looks access up by the host, and may find that of another resource."""
-    why = f"the resource {twin.name!r} ({twin.nice_id}) has the same host, and may decide instead"
-    return replace(live, twin=why, found=live.policy.failing({Part.RULES: why, Part.BLOCKED: why}))
+    why = (
+        f"the resource {duplicate.name!r} ({duplicate.nice_id}) has the same host,"
+        " and may decide instead"
+    )
+    return replace(
+        live, ambiguity=why, found=live.policy.failing({Part.RULES: why, Part.BLOCKED: why})
+    )
 
 
 def _may_rename(source: Ingress) -> bool:

@@ -279,8 +279,10 @@ def taking_over(host: str, row: PublicResource) -> str:
 
 def unmanaged(resource: Resource, live: LiveResource) -> Notice:
     """Return that a shared policy decides who passes at a host, or that pic cannot tell."""
-    message = f"pic does not know who has access to {resource.host}: {live.access.why or live.twin}"
-    if not (live.access.why or live.twin):
+    message = (
+        f"pic does not know who has access to {resource.host}: {live.access.why or live.ambiguity}"
+    )
+    if not (live.access.why or live.ambiguity):
         message = (
             f"{shared_policy(live)}, so pic can only block the host. To let the"
             " annotations decide, detach the policy in the dashboard of Pangolin"

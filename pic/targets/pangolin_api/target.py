@@ -163,7 +163,9 @@ class PangolinApi(Target):
         )
         moving = publishing.taken_over(request.snapshot, planned)
         lives = request.snapshot.live
-        unmanaged = {it.key: it for it in lives if it.policy.shared or it.access.why or it.twin}
+        unmanaged = {
+            it.key: it for it in lives if it.policy.shared or it.access.why or it.ambiguity
+        }
         for resource in planned:
             if live := unmanaged.get(resource.key):
                 notices.put(rules.unmanaged(resource, live))

@@ -21,7 +21,7 @@ from pic.watch.runner import faults
 from pic.watch.status import http_server, metrics, probes
 from pic.watch.status.http_server import HttpPage, Pages
 from pic.watch.status.metrics import HostValues, MetricValues
-from pic.watch.status.probes import HealthCheck, HealthState, MaxAges
+from pic.watch.status.probes import HealthState, MaxAges, ProbeLine
 
 NO_PAGES: Pages = {}
 EXPOSITION = "text/plain; version=0.0.4; charset=utf-8"
@@ -196,14 +196,14 @@ class Health:
         with self._lock:
             return {it.cause for it in self._state.faults.values() if self._state.leading}
 
-    def alive(self) -> list[HealthCheck]:
+    def alive(self) -> list[ProbeLine]:
         """Return the checks of liveness; if one fails, the process needs a restart."""
         # A restart helps only if this process hangs. It would not help an API server that is down.
         now = self._clock()
         with self._lock:
             return [probes.check_age("loop", self._state.beat_at, now, self._max_ages.beat)]
 
-    def ready(self) -> list[HealthCheck]:
+    def ready(self) -> list[ProbeLine]:
         """Return the checks of readiness; if one fails, the stack may be out of date."""
         now = self._clock()
         with self._lock:
@@ -244,7 +244,7 @@ def serve(address: tuple[str, int], health: Health, more: Pages = NO_PAGES) -> I
         yield port
 
 
-def _page(checks: Sequence[HealthCheck]) -> HttpPage:
+def _page(checks: Sequence[ProbeLine]) -> HttpPage:
     ok = all(check.ok for check in checks)
     body = "".join(f"{check}\n" for check in checks).encode()
     return HttpPage(HTTPStatus.OK if ok else HTTPStatus.SERVICE_UNAVAILABLE, body)

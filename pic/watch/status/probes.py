@@ -41,7 +41,7 @@ DEFAULT_MAX_AGES = MaxAges()
 
 
 @frozen
-class HealthCheck:
+class ProbeLine:
     """One line of an answer."""
 
     name: str
@@ -98,57 +98,55 @@ class HealthState:
 
 def ready(
     state: HealthState, now: float, max_ages: MaxAges, targets: Sequence[str]
-) -> Iterator[HealthCheck]:
+) -> Iterator[ProbeLine]:
     """Yield the checks of readiness."""
     if state.obstacle:
         reason = f"cannot get the Lease: {state.obstacle}; see the log"
-        yield HealthCheck("leader", ok=False, reason=reason)
+        yield ProbeLine("leader", ok=False, reason=reason)
         return
     if not state.leading:
         yield _standby(state)
         return
-    yield HealthCheck("leader", ok=True)
+    yield ProbeLine("leader", ok=True)
     yield check_age("api", state.contact_at, now, max_ages.contact)
     if not state.synced:
-        yield HealthCheck("caches", ok=False, reason="none yet")
+        yield ProbeLine("caches", ok=False, reason="none yet")
     for kind, ok in sorted(state.synced.items()):
-        yield HealthCheck(f"cache {kind}", ok, "" if ok else "not synced")
+        yield ProbeLine(f"cache {kind}", ok, "" if ok else "not synced")
     faults = state.faults
     if RUN in faults:
-        yield HealthCheck("run", ok=False, reason=faults[RUN].reason)
+        yield ProbeLine("run", ok=False, reason=faults[RUN].reason)
     elif state.failing is None:
-        yield HealthCheck("run", ok=False, reason="none has ended yet")
+        yield ProbeLine("run", ok=False, reason="none has ended yet")
     else:
         yield check_age("run", state.checked_at, now, max_ages.run)
     for target in targets:
         yield _target(target, faults.get(target), is_tried=state.failing is not None)
 
 
-def _standby(state: HealthState) -> HealthCheck:
+def _standby(state: HealthState) -> ProbeLine:
     if state.leading is None:
-        return HealthCheck("leader", ok=False, reason="not known yet")
+        return ProbeLine("leader", ok=False, reason="not known yet")
     # A standby does nothing that could be checked, so it is ready only behind a watcher that lives.
     if state.has_live_leader:
-        return HealthCheck("leader", ok=True, reason="standby")
-    return HealthCheck(
-        "leader", ok=False, reason="waiting for the Lease to be renewed or to expire"
-    )
+        return ProbeLine("leader", ok=True, reason="standby")
+    return ProbeLine("leader", ok=False, reason="waiting for the Lease to be renewed or to expire")
 
 
-def _target(name: str, fault: Fault | None, *, is_tried: bool) -> HealthCheck:
+def _target(name: str, fault: Fault | None, *, is_tried: bool) -> ProbeLine:
     if fault:
-        return HealthCheck(f"target {name}", ok=False, reason=fault.reason)
-    return HealthCheck(f"target {name}", is_tried, "" if is_tried else "not tried yet")
+        return ProbeLine(f"target {name}", ok=False, reason=fault.reason)
+    return ProbeLine(f"target {name}", is_tried, "" if is_tried else "not tried yet")
 
 
-def check_age(name: str, last: float | None, now: float, max_age: float) -> HealthCheck:
+def check_age(name: str, last: float | None, now: float, max_age: float) -> ProbeLine:
     """Check that something happened, and not too long ago."""
     if last is None:
-        return HealthCheck(name, ok=False, reason="none yet")
+        return ProbeLine(name, ok=False, reason="none yet")
     age = max(0.0, now - last)
     if age <= max_age:
-        return HealthCheck(name, ok=True)
-    return HealthCheck(
+        return ProbeLine(name, ok=True)
+    return ProbeLine(
         name, ok=False, reason=f"the last one was {age:.0f} s ago, and the limit is {max_age:.0f} s"
     )
 

@@ -19,7 +19,7 @@ from pic.model.notices import Ignored, Misplaced, Notice, Problem, Reason, Stop
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.plan import LiveResource, Snapshot
 from pic.model.proxies import FilterKind
-from pic.planning.desired import Refusal
+from pic.planning.desired import RefusedClaim
 from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader
 from pic.planning.hosts.gateway import direct
@@ -392,7 +392,7 @@ class RouteClaims:
         )
         for name in lost:
             if not any(covers(name, host) for host in held):
-                self._reader.refused.append(Refusal(source, name, problem))
+                self._reader.refused.append(RefusedClaim(source, name, problem))
         for host, holder in held.items():
             yield from self._reader.holding(replace(selected, ingress=holder), host, problem)
 

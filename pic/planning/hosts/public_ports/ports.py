@@ -17,7 +17,7 @@ from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
 from pic.model.notices import MOST_HOSTS, Problem, Reason, Ref
 from pic.model.plan import HttpConfig, Resource, Snapshot
 from pic.model.ports import HostOrPort
-from pic.planning.desired import Refusal
+from pic.planning.desired import RefusedClaim
 from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader
 from pic.planning.hosts.merge import MergedHost, Merger
 from pic.planning.hosts.precedence import settle
@@ -77,7 +77,7 @@ class PortClaims:
             self.notices.add(service, refusal)
             ports = list(dict.fromkeys((*service.hosts, *self._owned(service))))
             for host in self._accounted(ports, service) or [""]:
-                self.reader.refused.append(Refusal(service, host, refusal))
+                self.reader.refused.append(RefusedClaim(service, host, refusal))
                 self.reader.closed_ports.add((service.namespace, host))
             return
         entries = port_lists.read(service.annotations)
@@ -111,7 +111,7 @@ class PortClaims:
         held = {it.host: problems.get(_protocol(it)) for it in unlisted}
         yield from (Claim(host, service, blocked=why) for host, why in held.items() if why)
         if not any(held.values()):
-            self.reader.refused.extend(Refusal(service, "", it) for it in problems.values())
+            self.reader.refused.extend(RefusedClaim(service, "", it) for it in problems.values())
 
     def _of_unreadable(self) -> Iterator[Claim]:
         """Yield a holding claim for each live port of a Service that pic cannot parse."""
@@ -143,7 +143,7 @@ class PortClaims:
             for host in self._accounted(ports, service):
                 self.notices.keep(service.key, by_port[host])
                 problem = self._not_allowed([host], service.namespace)
-                self.reader.refused.append(Refusal(service, host, problem))
+                self.reader.refused.append(RefusedClaim(service, host, problem))
 
     def _not_allowed(self, ports: Sequence[str], namespace: str) -> Problem:
         """Return the problem of ports that `pic:portPolicy` does not allow in a namespace."""

@@ -225,7 +225,7 @@ def test_24_a_destroy_lists_the_records_of_an_earlier_version_and_imports_none()
     removal = driver.full_removal(situation)
 
     assert [live.host for live in removal.records.removed] == [A, B]
-    assert repair.Strays.of(removal, StackState(), SETTINGS).records == ()
+    assert repair.Untracked.of(removal, StackState(), SETTINGS).records == ()
 
 
 def test_a_record_that_others_deleted_is_refreshed(tmp_path: Path) -> None:

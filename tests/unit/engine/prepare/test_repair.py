@@ -95,8 +95,8 @@ def test_strays_must_be_deleted_and_are_not_in_the_state() -> None:
     move = Move(wanted(C, "team"), c)
     changes = Changes("pic.prod", "cluster-1", removed=(a, b), moved=(move,))
 
-    assert repair.strays(changes, make_state(wanted(A))) == (b,)
-    assert repair.strays(changes, make_state(wanted(A), wanted(B))) == ()
+    assert repair.untracked_hosts(changes, make_state(wanted(A))) == (b,)
+    assert repair.untracked_hosts(changes, make_state(wanted(A), wanted(B))) == ()
 
 
 def adopted(resource: Resource, name: str) -> Resource:

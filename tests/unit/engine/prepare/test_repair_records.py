@@ -56,6 +56,6 @@ def test_records_that_must_go_and_are_not_in_the_state_are_strays() -> None:
     removed = (own_record("a"), own_record("a", OTHER), own_record("b"), own_record("known"))
     changes = Changes("pic.prod", "c1", records=RecordChanges(removed=removed))
 
-    strays = repair.Strays.of(changes, StackState(records=entry("known")), Settings())
+    strays = repair.Untracked.of(changes, StackState(records=entry("known")), Settings())
 
     assert strays.records == (Record("a", OTHER, ()), Record("b", IP, ()))

@@ -135,7 +135,7 @@ def test_what_the_state_does_not_have_is_imported_before_it_is_deleted(
     listed = publisher.situation()
     situation = read_settings(listed, listed.changes.removed)
 
-    [stray] = repair.strays(situation.changes, StackState())
+    [stray] = repair.untracked_hosts(situation.changes, StackState())
     plan = repair.adopting(situation.plan, [stray], StackState())
 
     assert [it.host for it in plan.resources] == [OTHER, HOST]
@@ -152,7 +152,7 @@ def test_a_host_that_moves_keeps_its_resource(publisher: Publisher) -> None:
     situation = publisher.situation(max_moves=1)
 
     assert [it.live.namespace for it in situation.changes.moved] == ["prod"]
-    assert repair.strays(situation.changes, StackState()) == ()
+    assert repair.untracked_hosts(situation.changes, StackState()) == ()
 
 
 def found(publisher: Publisher, state: StackState) -> str:
@@ -255,7 +255,7 @@ def test_a_destruction_imports_what_the_state_lacks(publisher: Publisher) -> Non
     lacking = replace(state, resources={HOST: state.resources[HOST]})
     removal = driver.full_removal(publisher.situation())
 
-    assert [it.host for it in repair.strays(removal, lacking)] == [OTHER]
+    assert [it.host for it in repair.untracked_hosts(removal, lacking)] == [OTHER]
     assert removal.no_host_survives
 
 
