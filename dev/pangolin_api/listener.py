@@ -6,6 +6,7 @@ import socket
 import ssl
 from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from socketserver import TCPServer
 from threading import Event, Lock, Thread
 
 from dev.pangolin_api.messages import Answer, Request
@@ -14,6 +15,14 @@ IDLE = 5  # seconds until an unused connection is closed
 
 Handle = Callable[[Request], Answer | None]
 """Answers a request; None closes the connection without an answer."""
+
+
+def stop_serving(server: TCPServer) -> None:
+    """End `serve_forever` of a server without waiting for its next poll."""
+    # Linux wakes the server's thread when its socket shuts down. macOS refuses the call.
+    with contextlib.suppress(OSError):
+        server.socket.shutdown(socket.SHUT_RDWR)
+    server.shutdown()
 
 
 class Listener(ThreadingHTTPServer):
@@ -40,7 +49,7 @@ class Listener(ThreadingHTTPServer):
     def kill(self) -> None:
         """Refuse new connections and cut the open ones."""
         self.dead.set()
-        self.shutdown()
+        stop_serving(self)
         self.socket.close()
         with self._lock:
             for connection in self._open:

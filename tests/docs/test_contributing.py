@@ -3,6 +3,7 @@
 import ast
 import re
 import subprocess
+from functools import cache
 
 import pytest
 
@@ -30,6 +31,7 @@ def paths(text):
     return [name for name in quoted if "/" in name or name.endswith((".py", ".md"))]
 
 
+@cache
 def defined(path):
     """Return the classes, functions and variables that a module or a package defines."""
     files = sorted(path.rglob("*.py")) if path.is_dir() else [path]

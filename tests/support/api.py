@@ -13,6 +13,7 @@ from typing import Any, cast
 
 import yaml
 
+from dev.pangolin_api.listener import stop_serving
 from pic.cluster import listing
 from pic.cluster.listing import CORE, CRD, IDENTITY, NETWORKING, PANGOLIN
 from pic.model.names import (
@@ -210,7 +211,7 @@ def serving() -> Iterator[Api]:
     try:
         yield api
     finally:
-        server.shutdown()
+        stop_serving(server)
         thread.join()
         server.server_close()
 
