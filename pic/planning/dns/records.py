@@ -123,7 +123,9 @@ def plan(
     While a request cannot be read, the live record of ours is held: declared again as it is.
     """
     if snapshot.unanswered:
-        notices.put(_unanswered(snapshot.unanswered.url, str(snapshot.unanswered.error)))
+        url, error = snapshot.unanswered.url, snapshot.unanswered.error
+        message = f"pic could not read the records of Pi-hole, so it changes none of them: {error}"
+        notices.put(Notice(Reason.PIHOLE_UNREADABLE, Ref("Pi-hole", "", url), message))
     for gateway in snapshot.gateways:
         report_misplaced(gateway.head, notices)
     requests = requests_of_all(snapshot, settings, notices)
@@ -157,51 +159,18 @@ def _without_listeners(snapshot: Snapshot, memory: Memory) -> set[tuple[str, str
     return {(it.namespace, it.owner.entry) for it in routes}
 
 
-def _owners_first(requests: Sequence[DnsRequest], memory: Memory | None) -> list[DnsRequest]:
+def _owners_first(requests: list[DnsRequest], memory: Memory | None) -> list[DnsRequest]:
     """Return the requests for a host: first those of the namespace that owns it, then by age."""
-    entries = (
-        [memory.last_record(f"{requests[0].host}/{family}") for family in Family] if memory else []
-    )
+    if memory is None:
+        return requests
+    entries = (memory.last_record(f"{requests[0].host}/{family}") for family in Family)
     owners = {entry.namespace for entry in entries if entry}
     # The sort is stable, so within each group the requests stay in the order of their age.
     return sorted(requests, key=lambda request: request.ingress.namespace not in owners)
 
 
-def _unanswered(url: str, problem: str) -> Notice:
-    """Return the notice that Pi-hole's records could not be read."""
-    message = f"pic could not read the records of Pi-hole, so it changes none of them: {problem}"
-    return Notice(Reason.PIHOLE_UNREADABLE, Ref("Pi-hole", "", url), message)
-
-
-class _Live:
-    """Looks up the live records by host and family."""
-
-    def __init__(self, records: Sequence[LiveRecord]) -> None:
-        self._ours: dict[str, dict[HostFamily, LiveRecord]] = {}
-        self._others: dict[HostFamily, list[LiveRecord]] = {}
-        for record in sorted(records, key=lambda record: (*record.key, record.ip)):
-            if record.ours:
-                # An interrupted update leaves two records of one family. Only one can be declared.
-                self._ours.setdefault(record.host, {}).setdefault(record.key, record)
-            else:
-                self._others.setdefault(record.key, []).append(record)
-
-    def ours(self, host: str) -> tuple[LiveRecord, ...]:
-        """Return our records of a host, one for each family."""
-        return tuple(self._ours.get(host, {}).values())
-
-    def all_of_ours(self) -> Iterator[LiveRecord]:
-        """Yield our records, one for each host and family."""
-        for by_family in self._ours.values():
-            yield from by_family.values()
-
-    def is_ours(self, key: HostFamily) -> bool:
-        """Say whether we have a record of that host and family."""
-        return key in self._ours.get(key[0], {})
-
-    def others(self, key: HostFamily) -> list[LiveRecord]:
-        """Return the records of other clients for a host and family, sorted by address."""
-        return self._others.get(key, [])
+def _order(record: Record | LiveRecord) -> tuple[HostFamily, str]:
+    return record.key, record.ip
 
 
 class _RecordPlanner:
@@ -212,7 +181,15 @@ class _RecordPlanner:
     ) -> None:
         self._snapshot, self._settings = snapshot, settings
         self._notices, self._memory = notices, memory
-        self._live, self._is_read = _Live(snapshot.records or ()), snapshot.records is not None
+        self._is_read = snapshot.records is not None
+        self._ours: dict[str, dict[HostFamily, LiveRecord]] = {}
+        self._others: dict[HostFamily, list[LiveRecord]] = {}
+        for record in sorted(snapshot.records or (), key=_order):
+            if record.ours:
+                # An interrupted update leaves two records of one family. Only one can be declared.
+                self._ours.setdefault(record.host, {}).setdefault(record.key, record)
+            else:
+                self._others.setdefault(record.key, []).append(record)
         self._refused: list[RefusedClaim] = []
         self._foreign: set[str] = set()
 
@@ -225,12 +202,13 @@ class _RecordPlanner:
         for of_host in by_host.values():
             records += self._records(_owners_first(of_host, self._memory))
         wanted = set(map(record_id, perhaps_wanted(self._snapshot, self._memory)))
-        for live in self._live.all_of_ours():
-            if record_id(live) in wanted and live.host not in by_host and not live.doubt:
-                records.append(Record(live.host, live.ip, (), held=True))
+        for host in self._ours.keys() - by_host.keys():
+            for live in self._ours[host].values():
+                if record_id(live) in wanted and not live.doubt:
+                    records.append(Record(host, live.ip, (), held=True))
         lost = (it.host for it in self._refused if it.problem.reason is Reason.HOST_CONFLICT)
         return Desired(
-            records=tuple(sorted(records, key=lambda record: (*record.key, record.ip))),
+            records=tuple(sorted(records, key=_order)),
             refused_records=(*requests.refused, *self._refused),
             conflicts=frozenset(lost),
             foreign_records=frozenset(self._foreign),
@@ -240,7 +218,7 @@ class _RecordPlanner:
     def _records(self, requests: Sequence[DnsRequest]) -> Iterator[Record]:
         """Yield the records of a host. The first request with usable addresses decides."""
         host = requests[0].host
-        ours = self._live.ours(host)
+        ours = [it.ip for it in self._ours.get(host, {}).values()]
         if self._is_read and not ours:
             requests = list(self._without_deleted(requests))
         self._refused += (
@@ -250,9 +228,9 @@ class _RecordPlanner:
         if first is None:
             return
         # A record keeps its address while the proxy has it, so a node that returns changes nothing.
-        first = first.preferring(self._current_addresses(host))
+        first = first.preferring(ours or self._remembered_addresses(host))
         held = first.addresses is None
-        addresses = tuple(it.ip for it in ours) if first.addresses is None else first.addresses
+        addresses = tuple(ours) if first.addresses is None else first.addresses
         requests = [request.preferring(addresses) for request in requests]
         # Several Ingresses own a record together if they request the same addresses.
         agreeing = [it for it in requests if it.addresses in (first.addresses, addresses)]
@@ -272,11 +250,10 @@ class _RecordPlanner:
         self._refused.append(RefusedClaim(ingress, host, problem))
         self._notices.add(ingress, problem)
 
-    def _current_addresses(self, host: str) -> list[str]:
-        """Return the addresses of our records of a host: the live ones, else the remembered."""
-        ours = self._live.ours(host)
-        if ours or self._memory is None:
-            return [record.ip for record in ours]
+    def _remembered_addresses(self, host: str) -> list[str]:
+        """Return the addresses that the register has for the DNS records of a host."""
+        if self._memory is None:
+            return []
         entries = (self._memory.record(f"{host}/{family}") for family in Family)
         return [entry.ip for entry in entries if entry]
 
@@ -296,8 +273,8 @@ class _RecordPlanner:
 
     def _may_declare(self, record: Record, ingress: Ingress) -> bool:
         """Say whether a record can be declared, and report the records that other clients made."""
-        others = self._live.others(record.key)
-        ours, memory = self._live.is_ours(record.key), self._memory
+        others = self._others.get(record.key, [])
+        ours, memory = record.key in self._ours.get(record.host, {}), self._memory
         if memory and memory.other_stacks and self._is_read:
             of_stack = stack_conflicts.problem(record, others, memory, is_live=ours)
             if of_stack and of_stack.reason is Reason.HOST_CONFLICT:

@@ -162,6 +162,14 @@ class Claims:
 
 
 @frozen
+class ConflictAdvice:
+    """What a namespace that loses a host can do: a sentence without full stop, and its remedy."""
+
+    text: str
+    remedy: Remedy | None = None
+
+
+@frozen
 class ClaimedHost(HostOrPort):
     """A public host with the claims of the namespace that gets it, the oldest first.
 
@@ -201,11 +209,21 @@ class ClaimedHost(HostOrPort):
         return True
 
     def refusing(
-        self, losers: Iterable[Claim], message: str, remedy: Remedy | None = None
+        self, losers: Iterable[Claim], message: str, advice: Mapping[str, ConflictAdvice] = {}
     ) -> "ClaimedHost":
-        """Return the host without some claims, which are refused because it has another owner."""
-        problem = Problem(Reason.HOST_CONFLICT, message, self.host, remedy=remedy)
-        refused = {id(it): RefusedClaim(it.ingress, self.host, problem) for it in losers}
+        """Return the host without some claims, which are refused because it has another owner.
+
+        Args:
+            losers: The claims to refuse.
+            message: Says who owns the host.
+            advice: What the losers can do, by the namespace in which their object would be.
+        """
+        refused = {}
+        for claim in losers:
+            problem = Problem(Reason.HOST_CONFLICT, message, self.host)
+            if it := advice.get(claim.ingress.home):
+                problem = replace(problem, message=f"{message}. {it.text}", remedy=it.remedy)
+            refused[id(claim)] = RefusedClaim(claim.ingress, self.host, problem)
         claims = tuple(it for it in self.claims if id(it) not in refused)
         return replace(self, claims=claims, refused=(*self.refused, *refused.values()))
 
@@ -238,7 +256,7 @@ class ClaimReader:
         self._inventory = inventory
         self._settings, self._api_host = settings, api_host.of(settings)
         self._notices = notices
-        self.claimants: dict[tuple[str, str], Ingress] = {}
+        self.claimants: dict[Key, Ingress] = {}
         self.ignored: dict[Key, Stop] = {}
         self.refused: list[RefusedClaim] = []
         self.gateways: dict[Key, set[str]] = defaultdict(set)
@@ -262,17 +280,14 @@ class ClaimReader:
 
     def of_unreadable(self, unreadable: Unreadable) -> Iterator[Claim]:
         """Yield claims that keep the live hosts of an unparsable source as they are."""
-        if unreadable.kind not in names.SOURCE_KINDS:
-            return iter(())
-        ingress = Ingress(
-            unreadable.namespace,
-            unreadable.name,
-            unreadable.uid,
-            unreadable.created,
-            kind=unreadable.kind,
-        )
-        problem = Problem(Reason.INVALID_OBJECT, unreadable.problem)
-        return filter(self._is_allowed, self._held(ingress, IngressOptions(), problem))
+        if unreadable.kind in names.SOURCE_KINDS:
+            yield from filter(self._is_allowed, self.on_live_hosts(unreadable))
+
+    def on_live_hosts(self, it: Unreadable) -> Iterator[Claim]:
+        """Yield a blocked claim on each live host or port of an unparsable source, unchecked."""
+        ingress = Ingress(it.namespace, it.name, it.uid, it.created, kind=it.kind)
+        problem = Problem(Reason.INVALID_OBJECT, it.problem)
+        return self._held(ingress, annotations.NO_OPTIONS, problem)
 
     def holding(self, selected: Selected, host: str, problem: Problem) -> Iterator[Claim]:
         """Yield a claim that keeps a live host as it is, if `pic:hostPolicy` allows it."""

@@ -20,7 +20,7 @@ from pic.core.remedies import Adopt
 from pic.model import serialise
 from pic.model.access import NO_ACCESS, Access
 from pic.model.backends import Backend, HealthCheck
-from pic.model.notices import Problem, Reason
+from pic.model.notices import Problem, Reason, Stop
 from pic.model.operators import Schema
 from pic.model.plan import HttpConfig, LiveResource, Resource, Spec, TunnelRef
 from pic.model.policy import AccessLevel, declared
@@ -165,7 +165,7 @@ class Merger:
         obstacles += [it.unusable.stop for it in options if it.unclear and it.unusable]
         if access is not NO_ACCESS:
             for _, message in target_limits.unsupported(claimed.claims, self.schema):
-                obstacles.append(Problem(Reason.PROTECTION_UNSUPPORTED, message).stop)
+                obstacles.append(Stop(Reason.PROTECTION_UNSUPPORTED, message))
         # Whitelists without an address in common fall back on the login for administrators.
         sso = access_merge.has_sso(options) or (access.emails == () and not access.locks)
         # An annotation that seems to be gone may be the one that cannot be read.

@@ -3,7 +3,7 @@
 Several Ingresses of one namespace may share a host. Of several namespaces only one gets it: the one
 that has it by the register and the live objects, else the one with the oldest Ingress. So
 neither the order of a listing nor a newcomer can take a host away from its owner. Only an
-approval can (`offers_of`). Behind a Gateway, several namespaces share one object, and
+approval can (`MoveOffer`). Behind a Gateway, several namespaces share one object, and
 `gateway.tenancy` says which of them own it.
 """
 
@@ -21,7 +21,7 @@ from pic.model.plan import LiveResource
 from pic.model.policy import OPEN, AccessPolicy, declared
 from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge, effective_access, protections, stack_conflicts
-from pic.planning.hosts.claims import Claim, ClaimedHost
+from pic.planning.hosts.claims import Claim, ClaimedHost, ConflictAdvice
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
@@ -34,14 +34,6 @@ FINISH = "The host has moved there from this namespace. Remove the host here to 
 _OWNS = "its namespace already owns the host"
 # Digests are made of it.
 _MOVE = "from {} ({}) to {} ({})"
-
-
-@frozen
-class ConflictAdvice:
-    """What a namespace that loses a host can do: a sentence without full stop, and its remedy."""
-
-    text: str
-    remedy: Approve | None = None
 
 
 @frozen
@@ -66,17 +58,6 @@ class MoveOffer:
         remedy = Approve(self.digest)
         text = f"To move it {self.change}, the platform team can {wording.step(remedy)}"
         return ConflictAdvice(text, remedy)
-
-
-def offers_of(
-    entry: HostEntry, claims: Sequence[Claim], memory: Memory, live: LiveResource | None = None
-) -> Iterator[MoveOffer]:
-    """Yield a possible move to each namespace that competes with the host's owner."""
-    by_home = _by_home(claims)
-    if by_home.pop(entry.namespace, None) is None:
-        # Its namespace has given the host up, so the guard holds the move.
-        return
-    yield from filter(None, (_offer(entry, own, memory, live) for own in by_home.values()))
 
 
 def _offer(
@@ -231,11 +212,15 @@ def _with_one_namespace(
         if entry.owners and entry.namespace not in homes:
             # The owners have left the place of the object, so a claim there has no precedence.
             return _by_precedence(claimed, (), homes[0] if homes else "", {})
-    offers = list(offers_of(entry, claims, memory, live_by_namespace.get(entry.namespace)))
+    by_home, live = _by_home(claims), live_by_namespace.get(entry.namespace)
+    offers: list[MoveOffer] = []
+    # If the owner has given the host up, the guard holds the move, and no offer is needed.
+    if by_home.pop(entry.namespace, None):
+        offers += filter(None, (_offer(entry, own, memory, live) for own in by_home.values()))
     advice = {it.namespace: it.advice for it in offers}
     for offer in (*offers, *(replace(it, digest=it.earlier) for it in offers)):
         if _is_approved(offer, memory):
-            winners = [it for it in claims if it.ingress.home == offer.namespace]
+            winners = by_home[offer.namespace]
             return replace(_handed_over(claimed, winners, offer), moved_from=entry.namespace)
     if advice and any(claim.ingress.home == entry.moved_from for claim in claims):
         claimed = replace(claimed, moved_from=entry.moved_from)
@@ -264,7 +249,8 @@ def _without_gateway_namespace(
     offer = _offer(entry, direct, memory, next(iter(inventory.ours_for(host)), None))
     if offer and _is_approved(offer, memory):
         return _handed_over(claimed, direct, offer)
-    return _refusing(claimed, direct, owner, _OWNS, offer.advice if offer else None)
+    advice = {offer.namespace: offer.advice} if offer else {}
+    return claimed.refusing(direct, _belongs(host, owner, _OWNS), advice)
 
 
 def _without_foreign_routes(claimed: ClaimedHost) -> ClaimedHost:
@@ -273,8 +259,8 @@ def _without_foreign_routes(claimed: ClaimedHost) -> ClaimedHost:
     for home, claims in _by_home(claimed.claims).items():
         intruders = [it for it in claims if it.ingress.namespace != home]
         if intruders and home in direct:
-            why = "the Gateway is in that namespace"
-            claimed = _refusing(claimed, intruders, direct[home], why)
+            message = _belongs(claimed.host, direct[home], "the Gateway is in that namespace")
+            claimed = claimed.refusing(intruders, message)
     return claimed
 
 
@@ -289,8 +275,10 @@ def _by_home(claims: Iterable[Claim]) -> dict[str, list[Claim]]:
 def _handed_over(claimed: ClaimedHost, winners: Sequence[Claim], offer: MoveOffer) -> ClaimedHost:
     """Return a host with only the claims to which an approved offer moves it."""
     losers = [it for it in claimed.claims if it not in winners]
-    why = f"the move was approved with {offer.digest}"
-    return replace(_refusing(claimed, losers, winners[0].ingress, why), move_digest=offer.digest)
+    message = _belongs(
+        claimed.host, winners[0].ingress, f"the move was approved with {offer.digest}"
+    )
+    return replace(claimed.refusing(losers, message), move_digest=offer.digest)
 
 
 def _by_precedence(
@@ -310,20 +298,15 @@ def _by_precedence(
         advice: What the claims of a namespace that loses can do, by namespace.
     """
     claims = claimed.claims
+    owners = {first, *live_by_namespace}
 
-    def owns(claim: Claim) -> bool:
-        namespace = claim.ingress.home
-        return namespace == first or namespace in live_by_namespace
-
-    def rank(claim: Claim) -> tuple[bool, bool, bool]:
+    def rank(ingress: Ingress) -> tuple[bool, bool, bool]:
         # Nothing is made for an Ingress that is going, so it must not keep a new host from others.
-        ingress = claim.ingress
-        return ingress.home != first, not owns(claim), ingress.going is not None
+        return ingress.home != first, ingress.home not in owners, ingress.going is not None
 
-    # The sort is stable, so within each group the claims stay in the order of their age.
-    ranked = sorted(claims, key=rank)
-    winner = ranked[0].ingress
-    if owns(ranked[0]):
+    # Of several claims with the best rank, `min` returns the first, which is the oldest.
+    winner = min((it.ingress for it in claims), key=rank)
+    if winner.home in owners:
         why = _OWNS
     elif winner.age > min(claim.ingress.age for claim in claims):
         why = "the older Ingress is being deleted"
@@ -331,21 +314,10 @@ def _by_precedence(
         why = f"that {winner.kind} is older"
     else:
         why = "its name sorts first"  # Ingresses in files have no age.
-    for home, losers in _by_home(claims).items():
-        if home != winner.home:
-            claimed = _refusing(claimed, losers, winner, why, advice.get(home))
-    return claimed
+    losers = [it for it in claims if it.ingress.home != winner.home]
+    return claimed.refusing(losers, _belongs(claimed.host, winner, why), advice)
 
 
-def _refusing(
-    claimed: ClaimedHost,
-    losers: Iterable[Claim],
-    owner: Ingress,
-    why: str,
-    advice: ConflictAdvice | None = None,
-) -> ClaimedHost:
-    """Return a host without some claims, which are told who owns the host and why."""
-    message = f"{claimed.host} belongs to {owner.about.title}, because {why}"
-    if advice is None:
-        return claimed.refusing(losers, message)
-    return claimed.refusing(losers, f"{message}. {advice.text}", advice.remedy)
+def _belongs(host: str, owner: Ingress, why: str) -> str:
+    """Return the message for the claims that lose a host."""
+    return f"{host} belongs to {owner.about.title}, because {why}"

@@ -108,14 +108,16 @@ def _ports(claims: Claims, request: PlanRequest, merger: Merger) -> Iterable[Mer
 def _collected(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
     """Return the results of all hosts as one desired state."""
     claimed_hosts = [it.claimed for it in hosts]
-    stopped = {it.claimed.host: it.obstacles for it in hosts if it.obstacles}
     conflicts = {it.host for it in claimed_hosts if it.refused or it.has_guests}
+    obstacles: dict[str, Stop] = {}
     unread = []
     for it in hosts:
         for problem in it.obstacles:
+            obstacles.setdefault(it.claimed.host, Stop(problem.reason, problem.message))
             if problem.reason is Reason.HOST_CONFLICT:
                 conflicts.add(it.claimed.host)
             if problem.unread:
+                # They are sorted like their notices, so a report names the cause of the first.
                 source = it.claimed.claims[0].ingress.about
                 unread.append((source, problem.host, problem.message, problem.unread))
     refused_gateways = {it.host: it.refused_gateways for it in claimed_hosts if it.refused_gateways}
@@ -126,7 +128,7 @@ def _collected(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
         ignored=claims.ignored,
         refused_hosts=claims.refused
         + tuple(refusal for it in claimed_hosts for refusal in it.refused),
-        obstacles={host: Stop(it[0].reason, it[0].message) for host, it in stopped.items()},
+        obstacles=obstacles,
         conflicts=frozenset(conflicts),
         unread_lists=tuple(why for *_, why in sorted(unread)),
         approved_moves={it.host: it.move_digest for it in claimed_hosts if it.move_digest},

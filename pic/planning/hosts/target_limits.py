@@ -124,7 +124,7 @@ class TargetLimits:
         left_out += (it for it in _PATHS if getattr(claim.options, it) is not None)
         who = "the Pangolin operator"
         if self.schema.access and is_private:
-            # What a filter or a Gateway needs cannot be left out: `private.beyond` refuses it.
+            # What a filter or a Gateway needs cannot be left out. The module `private` refuses it.
             who = "a private host"
             left_out = [it for it in left_out if _annotations_of(claim, it)]
         elif self.schema.access:

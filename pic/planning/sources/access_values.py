@@ -118,6 +118,7 @@ def _check_size(text: str) -> None:
 
 
 def _rule(at: int, item: object) -> AccessRule:
+    """Return the rule that item number `at` of the list stands for, or raise an error."""
     if isinstance(item, dict):
         raise UnusableError(
             f"a list of rules. Rule {at} is a map. Write its action, match and value as three"
@@ -138,6 +139,7 @@ def _rule(at: int, item: object) -> AccessRule:
 
 
 def _checked(at: int, action: str, match: str, value: str) -> AccessRule:
+    """Return rule number `at` with its value in normal form, or raise an error."""
     where = f"a list of valid rules. In rule {at}"
     if action not in _ACTIONS:
         raise UnusableError(f"{where}, {action[:_MOST_SHOWN]!r} is not {_either(_ACTIONS)}")
@@ -152,10 +154,12 @@ def _checked(at: int, action: str, match: str, value: str) -> AccessRule:
 
 
 def _either(words: tuple[str, ...]) -> str:
+    """Return words as a choice, such as "a, b or c"."""
     return f"{', '.join(words[:-1])} or {words[-1]}"
 
 
 def _cidr(value: str) -> str:
+    """Return an address range in normal form, or raise a ValueError that says what is wrong."""
     if "/" not in value:
         raise ValueError("not an address range. Use ip, or add a prefix length such as /32")
     try:
@@ -177,6 +181,7 @@ def _ip(value: str) -> str:
 
 
 def _glob(value: str) -> str:
+    """Return the path of a rule, or raise a ValueError that says what a path may contain."""
     if not _GLOB.fullmatch(value):
         raise ValueError(
             "not a valid path. A path begins with /, may have * as a wildcard, and contains"
@@ -192,6 +197,7 @@ def _country(value: str) -> str:
 
 
 def _asn(value: str) -> str:
+    """Return an autonomous system number such as AS64500, or raise a ValueError."""
     if value.upper() == "ALL":
         return "ALL"
     found = _ASN.fullmatch(value.upper())
@@ -210,7 +216,7 @@ _VALUES: Mapping[str, Callable[[str], str]] = {
 
 
 def is_possible(rule: AccessRule) -> bool:
-    """Say whether a rule can concern a visitor; an earlier pic let through some that cannot."""
+    """Say whether a rule can match any visitor. Earlier releases accepted some that cannot."""
     if rule.match == "path":
         return not re.search(r"\?|//|%(?![0-9A-Fa-f]{2})", rule.value)
     return rule.value in COUNTRIES if rule.match == "country" else "%" not in rule.value
@@ -296,6 +302,7 @@ def port(text: str) -> int:
 
 
 def _number(text: str, most: int, what: str) -> int:
+    """Return a whole number from 1 to `most`, or raise an error that asks for `what`."""
     is_number = len(text) <= _LONGEST_NUMBER and text.isascii() and text.isdecimal()
     if not (is_number and 0 < int(text) <= most):
         raise UnusableError(f"{what} from 1 to {most}")

@@ -5,7 +5,7 @@ stop its deletion. So nothing new is made for an Ingress that is going, and an o
 is going does not count as live: its host gets a new object once the old one is gone.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 
 from pic.model import operators
@@ -63,10 +63,9 @@ def source_notice(ingress: Ingress, going: Deletion, host: str, effect: str, now
 
 def object_notices(
     going: Sequence[LiveResource], planned: Sequence[Resource], now: str
-) -> list[Notice]:
-    """Return a notice for each PangolinResource of ours whose deletion waits for a finalizer."""
+) -> Iterator[Notice]:
+    """Yield a notice for each PangolinResource of ours whose deletion waits for a finalizer."""
     wanted = {resource.host for resource in planned}
-    notices = []
     for live in going:
         # Without a finalizer, Kubernetes is about to remove the object.
         if live.going and live.going.finalizers:
@@ -81,7 +80,4 @@ def object_notices(
             )
             about = Ref(KIND, live.namespace, live.name)
             urgent = is_overdue(live.going, now)
-            notices.append(
-                Notice(Reason.HELD_BY_FINALIZER, about, message, live.host or None, urgent=urgent)
-            )
-    return notices
+            yield Notice(Reason.HELD_BY_FINALIZER, about, message, live.host or None, urgent=urgent)

@@ -377,7 +377,6 @@ def _as_expression(target: Backend) -> Backend:
     return replace(target, path=f"^{quote(target.path or '')}$", match="regex", rewrite_type=kind)
 
 
-_ROOT_PATH, _OR_BELOW = "/", "(/|$)"
 _ESCAPED = re.compile(r"\\(\W)")
 _PLAIN = re.compile(r"/[\w/.~%-]*")
 
@@ -388,14 +387,14 @@ def served_path(targets: Iterable[Backend]) -> str:
     A regular expression counts only where it is what `paths` makes of a plain path.
     """
     paths = [_plain_path(target) for target in targets]
-    return _ROOT_PATH if _ROOT_PATH in paths else next(filter(None, paths), "")
+    return "/" if "/" in paths else next(filter(None, paths), "")
 
 
 def _plain_path(target: Backend) -> str:
     """Return the literal path that a target serves; "" if its path is a real pattern."""
-    path = target.path or _ROOT_PATH
+    path = target.path or "/"
     if target.match == "regex":
-        end = next((it for it in (_OR_BELOW, "$") if path.endswith(it)), None)
+        end = next((it for it in (_SLASH_OR_END, "$") if path.endswith(it)), None)
         if end is None:
             return ""
         path = _ESCAPED.sub(r"\1", unmarked(path).removeprefix("^").removesuffix(end))

@@ -26,6 +26,8 @@ from pic.settings.fields import ControllerEntry
 from pic.settings.kinds import INGRESS_CLASS
 from pic.settings.parse import ForeignProtection, Settings
 
+# The IngressClasses of the cluster; None if they were not read.
+Classes = tuple[IngressClass, ...] | None
 OWN_CLASS = "pangolin"
 _ANY = "*"
 # A shorter class is one edit from too many words.
@@ -56,36 +58,26 @@ def opts_in(ingress: Ingress) -> bool:
     return annotations.switch(ingress.annotations, _ENABLED) in (Switch.ON, Switch.UNREADABLE)
 
 
-class ForeignClasses:
-    """Explains why pic ignores an ingress class. The explanation of each class is cached."""
+def why_other_class(name: str, classes: Classes, settings: Settings) -> Stop:
+    """Return why pic ignores the Ingresses of a class. An empty name stands for no class."""
+    ours = ", ".join(filter(None, settings.ingress_classes)) or "none"
+    if not name:
+        message = f"the Ingress has no class, and pic exposes only the classes {ours}"
+        return Stop(Ignored.NO_CLASS, message)
+    if may_be_ours(name, settings):
+        return Stop(Ignored.LOCAL, f"its class is {name}, and {_ENABLED} is not true")
+    if near := intended_class(name, classes, settings):
+        return Stop(Ignored.MISSPELT_CLASS, f"class {name}: did you mean {near}?")
+    message = f"its class is {name}, and pic exposes only the classes {ours}"
+    return Stop(Ignored.OTHER_CLASS, message)
 
-    def __init__(self, classes: tuple[IngressClass, ...] | None, settings: Settings) -> None:
-        self._settings = settings
-        self._existing = frozenset(it.name for it in classes or ())
-        self.stop = cache(self._stop)
 
-    def _stop(self, name: str) -> Stop:
-        """Return why Ingresses of a class do not count; an empty name stands for no class."""
-        ours = ", ".join(filter(None, self._settings.ingress_classes)) or "none"
-        if not name:
-            message = f"the Ingress has no class, and pic exposes only the classes {ours}"
-            return Stop(Ignored.NO_CLASS, message)
-        if may_be_ours(name, self._settings):
-            return Stop(Ignored.LOCAL, f"its class is {name}, and {_ENABLED} is not true")
-        if near := self.near(name):
-            return Stop(Ignored.MISSPELT_CLASS, f"class {name}: did you mean {near}?")
-        return Stop(
-            Ignored.OTHER_CLASS,
-            f"its class is {name}, and pic exposes only the classes {ours}",
-        )
-
-    def near(self, name: str) -> str:
-        """Return the class of pic that a misspelt class seems to mean; "" for none."""
-        # The cluster has this class, so it is not misspelt.
-        if name in self._existing:
-            return ""
-        patterns = filter(None, self._settings.ingress_classes)
-        return next(filter(None, (_corrected(name, pattern) for pattern in patterns)), "")
+def intended_class(name: str, classes: Classes, settings: Settings) -> str:
+    """Return the class of pic that a misspelt class seems to mean; "" for none."""
+    if any(it.name == name for it in classes or ()):
+        return ""  # The cluster has this class, so it is not misspelt.
+    corrected = (_corrected(name, pattern) for pattern in settings.ingress_classes)
+    return next(filter(None, corrected), "")
 
 
 def _corrected(name: str, pattern: str) -> str:
@@ -149,7 +141,7 @@ class Selected:
 
 def select(
     ingresses: Iterable[Ingress],
-    classes: tuple[IngressClass, ...] | None,
+    classes: Classes,
     settings: Settings,
     notices: NoticeLog,
     absences: Absences | None = None,
@@ -165,7 +157,7 @@ def select(
     """
     # Only an Ingress without a class needs the default class, so only that one misses it.
     default = cache(partial(_default_class, classes, settings, absences or Absences()))
-    foreign_classes = ForeignClasses(classes, settings)
+    why_ignored = cache(partial(why_other_class, classes=classes, settings=settings))
     exposed, left_out = [], {}
     our_class = cache(partial(_our_class, default=default, settings=settings))
     known: dict[object, IngressOptions] = {}
@@ -174,7 +166,7 @@ def select(
         if not name:
             # `pic.planning.hosts.controllers` selects those that opt in.
             if not (settings.controllers and opts_in(ingress) and controller_of(ingress, settings)):
-                left_out[ingress.key] = foreign_classes.stop(class_of(ingress))
+                left_out[ingress.key] = why_ignored(class_of(ingress))
             continue
         inputs = _cache_key(ingress)
         options = known.get(inputs) or known.setdefault(inputs, options_of(ingress, settings))
@@ -264,9 +256,7 @@ def class_origin(ingress: Ingress) -> str:
     return f"annotation {annotations.LEGACY_CLASS}" if annotated else "default class"
 
 
-def any_ours(
-    ingresses: Iterable[Ingress], classes: tuple[IngressClass, ...] | None, settings: Settings
-) -> bool:
+def any_ours(ingresses: Iterable[Ingress], classes: Classes, settings: Settings) -> bool:
     """Say whether any source in manifest files is a Service or has a class that pic exposes."""
     default = cache(partial(_default_class, classes, settings, Absences(FilesRead(partial=True))))
     return any(
@@ -284,9 +274,7 @@ def _our_class(name: str, default: Callable[[], str], settings: Settings) -> str
     return name if is_ours(name, settings) else ""
 
 
-def _default_class(
-    classes: tuple[IngressClass, ...] | None, settings: Settings, absences: Absences
-) -> str:
+def _default_class(classes: Classes, settings: Settings, absences: Absences) -> str:
     """Return the class of pic that Ingresses without a class get; "" if they are not pic's."""
     if "" not in settings.ingress_classes:
         return ""

@@ -58,7 +58,10 @@ class PortClaims:
         """Return the claims that `pic:portPolicy` allows."""
         services = (it for it in self.snapshot.ingresses if it.kind == names.SERVICE)
         allowed = [it for service in services for it in self._allowed(self._claims(service))]
-        return [*allowed, *self._allowed(self._of_unreadable())]
+        for unreadable in self.snapshot.unreadable:
+            if unreadable.kind == names.SERVICE:
+                allowed += self._allowed(self.reader.on_live_hosts(unreadable))
+        return allowed
 
     def _claims(self, service: Ingress) -> Iterator[Claim]:
         """Yield a claim for each port that a Service lists, unless it is disabled or refused."""
@@ -112,14 +115,6 @@ class PortClaims:
         yield from (Claim(host, service, blocked=why) for host, why in held.items() if why)
         if not any(held.values()):
             self.reader.refused.extend(RefusedClaim(service, "", it) for it in problems.values())
-
-    def _of_unreadable(self) -> Iterator[Claim]:
-        """Yield a holding claim for each live port of a Service that pic cannot parse."""
-        for it in self.snapshot.unreadable:
-            if it.kind == names.SERVICE:
-                service = Ingress(it.namespace, it.name, it.uid, it.created, kind=it.kind)
-                problem = Problem(Reason.INVALID_OBJECT, it.problem)
-                yield from (Claim(host, service, blocked=problem) for host in self._owned(service))
 
     def _owned(self, service: Ingress) -> list[str]:
         """Return the names of the live ports of a Service, such as `tcp:15432`."""

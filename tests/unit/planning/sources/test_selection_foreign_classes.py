@@ -4,7 +4,7 @@ import pytest
 
 from pic.model.ingress import IngressClass
 from pic.model.notices import Ignored
-from pic.planning.sources.selection import ForeignClasses
+from pic.planning.sources.selection import intended_class, why_other_class
 from pic.settings.parse import Settings
 from tests.support.wording import says
 
@@ -24,25 +24,25 @@ from tests.support.wording import says
     ],
 )
 def test_a_class_that_is_almost_ours_is_named(name: str, meant: str) -> None:
-    assert ForeignClasses((), Settings()).near(name) == meant
+    assert intended_class(name, (), Settings()) == meant
 
 
 def test_a_class_that_the_cluster_has_is_not_misspelt() -> None:
     classes = (IngressClass("pangolim", default=False),)
 
-    assert ForeignClasses(classes, Settings()).near("pangolim") == ""
+    assert intended_class("pangolim", classes, Settings()) == ""
 
 
 def test_a_pattern_that_begins_with_few_characters_means_no_class() -> None:
     settings = Settings(ingress_classes=("ng*", "*"))
 
-    assert ForeignClasses(None, settings).near("nh-x") == ""
+    assert intended_class("nh-x", None, settings) == ""
 
 
 def test_the_reason_names_our_classes() -> None:
-    classes = ForeignClasses((), Settings())
-
-    other, none, misspelt = map(classes.stop, ("nginx", "", "pangolim"))
+    other, none, misspelt = (
+        why_other_class(it, (), Settings()) for it in ("nginx", "", "pangolim")
+    )
 
     assert [other.reason, none.reason, misspelt.reason] == [
         Ignored.OTHER_CLASS,
