@@ -200,7 +200,7 @@ class _Mover:
         alone = _Asked(source, selection.options_of(source, self._settings))
         return min(
             self._at_gateways(source),
-            key=lambda it: (not it.options.unguarded, it.options.restricts),
+            key=lambda it: (not it.options.foreign_protection, it.options.restricts),
             default=alone,
         )
 
@@ -265,7 +265,7 @@ class _Mover:
 
 def _beyond(options: IngressOptions, found: Iterable[ForeignAnnotation]) -> list[str]:
     known = {it.key for it in found}
-    return [key for key in map(str, options.unguarded) if key not in known]
+    return [key for key in map(str, options.foreign_protection) if key not in known]
 
 
 def _of_gateway(key: str) -> ForeignAnnotation:

@@ -98,7 +98,7 @@ def _requested_protection(
     if (
         falls_back
         and not requested.has_login
-        and (options.unclear or access_merge.has_other_login(options))
+        and (options.protection_unreadable or access_merge.has_other_login(options))
     ):
         return replace(requested, sso=True)
     return requested

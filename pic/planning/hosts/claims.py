@@ -204,7 +204,13 @@ class ClaimedHost(HostOrPort):
         """Whether no claim asks for more than paths, `sso` and a block, as is usual."""
         for claim in self.claims:
             it = claim.options
-            if it.access is not NO_ACCESS or it.health or it.rewrite or it.unmet or it.unguarded:
+            if (
+                it.access is not NO_ACCESS
+                or it.health
+                or it.rewrite
+                or it.lock_unreadable
+                or it.foreign_protection
+            ):
                 return False
         return True
 

@@ -30,7 +30,8 @@ def with_default(claimed: ClaimedHost, inventory: Inventory) -> ClaimedHost:
     claims, live = claimed.claims, claimed.live
     options = [claim.options for claim in claims]
     is_decided = any(
-        it.sso or it.no_sso or it.unmet or access_merge.has_other_login(it) for it in options
+        it.sso or it.no_sso or it.lock_unreadable or access_merge.has_other_login(it)
+        for it in options
     )
     # A blocked claim may say something else, and its live host keeps what it has.
     if is_decided or claimed.port or (live and any(it.blocked for it in claims)):
@@ -94,7 +95,9 @@ class Logins:
 def _wants_lock_or_privacy(claim: Claim) -> bool:
     """Say whether a claim asks for a lock or for a private host, even in an unreadable way."""
     options = claim.options
-    return options.unmet or bool(options.access.private) or access_merge.names_lock(options)
+    return (
+        options.lock_unreadable or bool(options.access.private) or access_merge.names_lock(options)
+    )
 
 
 def _conflicts(claimed: ClaimedHost) -> Iterator[Flaw]:

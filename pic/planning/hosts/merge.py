@@ -162,7 +162,9 @@ class Merger:
             return None
         options = [claim.options for claim in claimed.claims]
         obstacles = [problem.stop for _, problem in flaws]
-        obstacles += [it.unusable.stop for it in options if it.unclear and it.unusable]
+        obstacles += [
+            it.unusable.stop for it in options if it.protection_unreadable and it.unusable
+        ]
         if access is not NO_ACCESS:
             for _, message in target_limits.unsupported(claimed.claims, self.schema):
                 obstacles.append(Stop(Reason.PROTECTION_UNSUPPORTED, message))
@@ -177,7 +179,7 @@ class Merger:
     def _check_foreign_protection(self, merged: MergedHost) -> MergedHost:
         """Warn if only another controller protects a public host, and hold the host if set so."""
         claimed, resource = merged.claimed, merged.resource
-        claims = [claim for claim in claimed.claims if claim.options.unguarded]
+        claims = [claim for claim in claimed.claims if claim.options.foreign_protection]
         if resource is None or not claims or resource.spec.policy.level is not _PUBLIC:
             return merged
         waiting = {claim.ingress.key for claim in self._claims_to_hold(claimed, claims, resource)}
@@ -301,7 +303,9 @@ class Merger:
                 # The users of a private host come through their clients, not through a login page.
                 http = replace(http, sso=bool(spec.http.sso))
         is_open = not has_login and declared(spec.access, sso=False, blocked=False).level is _PUBLIC
-        wants_login = any(it.options.unclear or it.options.sso for it in claimed.claims)
+        wants_login = any(
+            it.options.protection_unreadable or it.options.sso for it in claimed.claims
+        )
         if is_open and self.schema.protection and wants_login:
             # pic cannot tell who is meant to pass, only that it is not everyone.
             http = replace(http, sso=True)

@@ -23,7 +23,7 @@ def checked(
     lives = [claimed.live] if claimed.live else inventory.ours_for(claimed.host)
     is_new = all(live.is_bare for live in lives)
     for claim in claimed.claims:
-        if claim.blocked and claim.options.unclear:
+        if claim.blocked and claim.options.protection_unreadable:
             message = f"the host waits for the protection of {claim.ingress.about.title}"
             return claimed.blocked_by(Problem(claim.blocked.reason, message), notices)
         # A bare or unknown key is too weak a sign to stop the changes of a live host.

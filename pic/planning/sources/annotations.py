@@ -97,13 +97,13 @@ class IngressOptions:
         tunnel: With or without a namespace, and several with commas; None if none is named.
         holds: A value is unreadable, so the hosts of the Ingress stay as they are.
         hosts_unknown: The unreadable value is one that decides the public hosts.
-        unguarded: Annotations of another controller that protect the hosts, unless one of pic's
-            annotations decides who gets in.
+        foreign_protection: Annotations of another controller that protect the hosts, unless one
+            of pic's annotations decides who gets in.
         unusable: The first value for which the hosts stay as they are; None if `holds` is false.
         access: Who gets in. A lock (password, PIN or basic auth) names its Secret.
         no_sso: The annotation `sso` is false.
-        unmet: An annotation for a lock or for a private host is unreadable.
-        unclear: An annotation for any protection is unreadable, so a live host must not stay open.
+        lock_unreadable: An annotation for a lock or for a private host is unreadable.
+        protection_unreadable: The same for any protection, so a live host must not stay open.
     """
 
     enabled: Switch = Switch.ABSENT
@@ -116,13 +116,13 @@ class IngressOptions:
     scheme: str | None = None
     holds: bool = False
     hosts_unknown: bool = False
-    unguarded: tuple[Misplaced, ...] = ()
+    foreign_protection: tuple[Misplaced, ...] = ()
     access: Access = NO_ACCESS
     health: HealthCheck | None = None
     rewrite: Rewrite | None = None
     no_sso: bool = field(default=False, compare=False)
-    unmet: bool = field(default=False, compare=False)
-    unclear: bool = field(default=False, compare=False)
+    lock_unreadable: bool = field(default=False, compare=False)
+    protection_unreadable: bool = field(default=False, compare=False)
     problems: tuple[Problem, ...] = field(default=(), compare=False)
     unusable: Problem | None = field(default=None, compare=False)
 
@@ -224,8 +224,8 @@ def with_misplaced(
         holds=True,
         unusable=options.unusable or problem,
         problems=problems,
-        unmet=options.unmet or not _CLOSING.isdisjoint(meant),
-        unclear=options.unclear or not RESTRICTING.isdisjoint(meant),
+        lock_unreadable=options.lock_unreadable or not _CLOSING.isdisjoint(meant),
+        protection_unreadable=options.protection_unreadable or not RESTRICTING.isdisjoint(meant),
     )
 
 
@@ -282,8 +282,8 @@ class _Reader:
             options,
             holds=bool(self.unreadable),
             hosts_unknown=bool(moving),
-            unmet=not _CLOSING.isdisjoint(self.unreadable),
-            unclear=not RESTRICTING.isdisjoint(self.unreadable),
+            lock_unreadable=not _CLOSING.isdisjoint(self.unreadable),
+            protection_unreadable=not RESTRICTING.isdisjoint(self.unreadable),
             unusable=next(iter([*moving, *self.unreadable.values()]), None),
             problems=tuple(self.problems),
         )

@@ -232,7 +232,7 @@ def options_of(
     unguarded = () if ignoring else reading.unguarded(ingress, options, others)
     problem = reading.without_effect(others, [it.key for it in unguarded if not it.on])
     problems = (*options.problems, *([problem] if problem else []), *_stray_ports(ingress))
-    return replace(options, unguarded=unguarded, problems=problems)
+    return replace(options, foreign_protection=unguarded, problems=problems)
 
 
 def _stray_ports(source: Ingress) -> Iterator[Problem]:

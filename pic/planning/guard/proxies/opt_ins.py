@@ -90,7 +90,11 @@ class OptIns:
         """
         route = next((it for it in served.routes if _is_listed(it, proxy)), served.routes[0])
         options = self._options(route)
-        if options.holds or options.unclear or options.enabled in (Switch.OFF, Switch.UNREADABLE):
+        if (
+            options.holds
+            or options.protection_unreadable
+            or options.enabled in (Switch.OFF, Switch.UNREADABLE)
+        ):
             return False
         # Another class or Gateway says that the route is meant for other visitors.
         is_meant = _is_listed(route, proxy) and (is_owner or route.listener is not None)

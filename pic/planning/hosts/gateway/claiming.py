@@ -73,8 +73,8 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
         block_access=own.block_access or inherited.block_access,
         access=access_merge.merged([Claim("", route, it) for it in (own, inherited)]),
         unusable=own.unusable or inherited.unusable,
-        unmet=own.unmet or inherited.unmet,
-        unclear=own.unclear or inherited.unclear,
+        lock_unreadable=own.lock_unreadable or inherited.lock_unreadable,
+        protection_unreadable=own.protection_unreadable or inherited.protection_unreadable,
     )
     message = (
         "the route's annotations would let in more visitors than those of its Gateway, so the"
@@ -101,7 +101,11 @@ def with_gateway_protections(
             keys = reading.protecting(reading.read(head.annotations), own, {})
             lost |= {replace(it, on=head.about) for it in keys if not it.key.startswith(PREFIX)}
     lost |= {Misplaced(it.name) for it in filters if it.kind is not FilterKind.HARMLESS}
-    return replace(own, unguarded=(*own.unguarded, *sorted(lost, key=str))) if lost else own
+    return (
+        replace(own, foreign_protection=(*own.foreign_protection, *sorted(lost, key=str)))
+        if lost
+        else own
+    )
 
 
 _REDIRECTS = Stop(
@@ -437,7 +441,9 @@ class RouteClaims:
 def _protects(source: Ingress) -> bool:
     """Say whether the annotations of a route or a Gateway ask for any protection."""
     options = annotations.read(source.annotations, source.labels)
-    return bool(options.sso or options.block_access or options.access.protects or options.unmet)
+    return bool(
+        options.sso or options.block_access or options.access.protects or options.lock_unreadable
+    )
 
 
 def _may_name(exclusion: Exclusion, owner: Owner) -> bool:

@@ -78,7 +78,7 @@ def closed_by_owners(claimed: ClaimedHost, claims: Sequence[Claim]) -> ClaimedHo
 
 def _has_login(options: IngressOptions) -> bool:
     """Say whether options ask for any kind of login, or may be meant to."""
-    return options.sso or options.unclear or access_merge.has_other_login(options)
+    return options.sso or options.protection_unreadable or access_merge.has_other_login(options)
 
 
 def _at_one_proxy(claimed: ClaimedHost, owners: Collection[str]) -> ClaimedHost:

@@ -225,7 +225,7 @@ def options_of(service: Ingress, settings: Settings) -> IngressOptions:
         options = annotations.with_misplaced(options, service.misplaced, "on the Service")
     if settings.foreign_protection is not ForeignProtection.IGNORE:
         others = reading.read(service.annotations)
-        options = replace(options, unguarded=reading.unguarded(service, options, others))
+        options = replace(options, foreign_protection=reading.unguarded(service, options, others))
     if not unsupported:
         return options
     cannot = Problem(

@@ -408,7 +408,7 @@ def unprotected(
         hold: Whether pic refuses to expose the host for this reason.
         is_live: Whether the host exists already, so that `hold` keeps only new paths out.
     """
-    keys = list(map(str, options.unguarded))
+    keys = list(map(str, options.foreign_protection))
     lost = f"{_listed(keys)} {'has' if len(keys) == 1 else 'have'} no effect here"
     shared = [key for key in keys if key.startswith(PREFIX)]
     if Port.named(host):
@@ -424,7 +424,7 @@ def unprotected(
         f"{lost}, so the host {effect}. Set {_SSO} to true to"
         f" require a login, or {public} if it should be public"
     )
-    words = filter(None, (find(it.key) for it in options.unguarded))
+    words = filter(None, (find(it.key) for it in options.foreign_protection))
     for closest in filter(None, dict.fromkeys(row.closest for _, row in words)):
         message += f". Alternatively, {closest}"
     if options.access.rules:

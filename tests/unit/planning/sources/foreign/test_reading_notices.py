@@ -21,14 +21,16 @@ def test_a_warning_names_the_annotations_and_the_ways_out() -> None:
     keys = protecting(others, NO_OPTIONS, {})
 
     assert keys == (Misplaced(f"{NGINX}auth-type"), Misplaced(f"{NGINX}auth-url"))
-    problem = unprotected("a.example.com", IngressOptions(unguarded=keys), hold=False)
+    problem = unprotected("a.example.com", IngressOptions(foreign_protection=keys), hold=False)
     assert problem == Problem(Reason.FOREIGN_PROTECTION, problem.message, "a.example.com")
     assert says(problem.message, *keys, SSO, "pangolin.ingress.k8s.io/basic-auth-secret-ref")
 
 
 def test_a_held_host_is_said_not_to_be_exposed() -> None:
     problem = unprotected(
-        "a.example.com", IngressOptions(unguarded=[Misplaced(f"{NGINX}auth-url")]), hold=True
+        "a.example.com",
+        IngressOptions(foreign_protection=[Misplaced(f"{NGINX}auth-url")]),
+        hold=True,
     )
 
     assert says(problem.message, f"{NGINX}auth-url", SSO)
@@ -38,7 +40,7 @@ def test_a_warning_names_a_bounded_number_of_annotations() -> None:
     keys = [f"a/{number:02}" for number in range(MOST_KEYS + 3)]
 
     problem = unprotected(
-        "a.org", IngressOptions(unguarded=tuple(map(Misplaced, keys))), hold=False
+        "a.org", IngressOptions(foreign_protection=tuple(map(Misplaced, keys))), hold=False
     )
 
     assert says(problem.message, "a/09", 3)
