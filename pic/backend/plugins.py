@@ -81,7 +81,7 @@ def _add(package: str, script: str, environment: Mapping[str, str]) -> None:
     words = ["plugin", "install", "resource", package, VERSION, "--exact", "--non-interactive"]
     try:
         with tempfile.TemporaryDirectory() as folder:
-            command = [cli, *words, "--file", _written(Path(folder), script)]
+            command = [cli, *words, "--file", str(_written(Path(folder), script))]
             reason = installation.failure_of(command, environment, timeout=120)
     except (OSError, subprocess.TimeoutExpired) as error:
         raise EngineError(f"{failure}: {error}") from error

@@ -268,6 +268,10 @@ class FieldChange:
     new: object
 
 
+# The change of a host whose access pic could not read: a run writes all that is asked for.
+UNKNOWN_ACCESS = FieldChange("spec.access", "unknown", "as asked")
+
+
 @frozen
 class LiveResource(HostOrPort):
     """A host as its target has it, ours or not. This is all that other code may know of it.

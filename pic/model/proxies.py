@@ -73,6 +73,7 @@ class Filter:
         ranges: What a list admits, from `coarse_ranges`; empty if pic cannot tell.
         section: The listener or the rule that a policy names; empty for the whole object.
         whole_host: Whether it also applies to the other routes of the host.
+        is_unread: Whether pic cannot find or read the object that defines it.
     """
 
     kind: FilterKind
@@ -82,6 +83,12 @@ class Filter:
     ranges: tuple[str, ...] = ()
     section: str = ""
     whole_host: bool = False
+    is_unread: bool = False
+
+    @classmethod
+    def unread(cls, name: str) -> "Filter":
+        """Return a filter that a route names, and that pic has not seen."""
+        return cls(FilterKind.UNKNOWN, name, "pic cannot find or cannot read", is_unread=True)
 
 
 class MatchKind(StrEnum):

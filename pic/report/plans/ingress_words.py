@@ -8,7 +8,7 @@ from pic.model.access import LOCKS, NAMES
 from pic.model.backends import UNKNOWN_PORT, Backend
 from pic.model.ingress import Owner, services_at
 from pic.model.pass_through import OPTIONS
-from pic.model.plan import FieldChange, LiveResource, Resource
+from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
 from pic.model.policy import AccessLevel
 from pic.planning.changes import Update
 from pic.report.layout import groups
@@ -211,7 +211,7 @@ def _rerouted(host: Resource, old: Backend, new: Backend) -> Iterator[str]:
 
 def field(field: FieldChange, title: str = "") -> str:
     """Return a field that changed with both of its values. A title stands for its path."""
-    if field == tables.UNREAD:
+    if field == UNKNOWN_ACCESS:
         return "pic could not read who may open this host, so it cannot tell whether that changes"
     name, old, new = tables.worded(field)
     if title and name == field.path:

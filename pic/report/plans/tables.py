@@ -11,6 +11,7 @@ from pic.model.access import LOCKS, NAMES
 from pic.model.backends import Backend
 from pic.model.notices import Notice
 from pic.model.plan import (
+    UNKNOWN_ACCESS,
     FieldChange,
     LiveResource,
     Plan,
@@ -26,7 +27,6 @@ from pic.report.layout import groups
 from pic.report.layout.sections import Column, Row, Section
 
 BY_HAND = "(not set by pic)"
-UNREAD = FieldChange("spec.access", "unknown", "as asked")
 _LOCK_FIELDS = {f"spec.access.{NAMES[lock]}": word for lock, word in LOCKS.items()}
 
 
@@ -223,7 +223,7 @@ def place(resource: Resource | LiveResource) -> str:
 
 def worded(field: FieldChange) -> tuple[str, str | None, str | None]:
     """Return the name of a field and both of its values; a lock is shown by its Secret."""
-    if field == UNREAD:
+    if field == UNKNOWN_ACCESS:
         return field.path, "(not read)", "as asked; no difference is known"
     if (word := _LOCK_FIELDS.get(field.path)) is None:
         return field.path, value(field.old), value(field.new)

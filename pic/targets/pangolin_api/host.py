@@ -7,7 +7,7 @@ from pic.core.frozen import frozen
 from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import Ref
-from pic.model.plan import KIND, FieldChange, LiveResource, Resource
+from pic.model.plan import KIND, UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
 from pic.model.policy import SWITCHES, AccessPolicy, Part
 from pic.targets.pangolin_api import spec_changes
 
@@ -46,7 +46,7 @@ class PangolinHost(LiveResource):
             yield FieldChange("madeBy", "others", "pic")
         # A private host that pic cannot list is held without being declared.
         if self.access.why and (resource.adopts or not resource.held):
-            yield FieldChange("spec.access", "unknown", "as asked")
+            yield UNKNOWN_ACCESS
 
     def knowledge(self, part: Part) -> Knowledge:
         """Return how pic knows a part of `policy`."""

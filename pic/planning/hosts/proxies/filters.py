@@ -8,7 +8,7 @@ from pic.model.plan import Snapshot
 from pic.model.proxies import Filter, FilterKind, ProxyRule, Reference
 from pic.planning.hosts.proxies import middlewares
 from pic.planning.hosts.proxies.index import Proxy
-from pic.planning.hosts.proxies.middlewares import UNREAD, Middlewares
+from pic.planning.hosts.proxies.middlewares import Middlewares
 from pic.planning.hosts.proxies.routes import ProxyRoute, of_traefik
 from pic.planning.hosts.proxies.software import ENVOY, NGINX, TABLES, TRAEFIK, Software
 from pic.planning.sources.foreign import filters as keys
@@ -96,7 +96,7 @@ class Filters:
                 if it.kind != "TraefikService" or it in seen or it.name.endswith("@internal"):
                     continue
                 seen.add(it)
-                unread = ProxyRule(filters=(Filter(FilterKind.UNKNOWN, _title(it), UNREAD),))
+                unread = ProxyRule(filters=(Filter.unread(_title(it)),))
                 waiting.append(self._traefik_services.get((it.namespace, it.name), unread))
 
     def _extension(self, reference: Reference, software: Software) -> Iterator[Filter]:
@@ -105,7 +105,7 @@ class Filters:
             for it in self.middlewares.filters([middlewares.full_name(reference)]):
                 yield it if software.name == TRAEFIK else _without_sure_login(it)
         elif (reference.group, reference.kind) != _HARMLESS_EXTENSION:
-            yield Filter(FilterKind.UNKNOWN, _title(reference), UNREAD)
+            yield Filter.unread(_title(reference))
 
     def _backend(self, reference: Reference, software: Software) -> Iterator[Filter]:
         """Yield the filters that the annotations of a backend Service add."""

@@ -8,7 +8,6 @@ from pic.model.ingress import Middleware
 from pic.model.proxies import Filter, FilterKind, Reference
 
 PROVIDER = "@kubernetescrd"
-UNREAD = "pic cannot find or cannot read"
 _LISTS = frozenset({"ipAllowList", "ipWhiteList"})
 _LOGINS = frozenset({"basicAuth", "digestAuth", "forwardAuth"})
 _HARMLESS = frozenset(
@@ -48,7 +47,7 @@ class Middlewares:
         """Yield the logins, address lists and unknown filters of named Middlewares and chains."""
         for name, matches in self._with_chains(listed).items():
             if not matches:
-                yield Filter(FilterKind.UNKNOWN, name, UNREAD)
+                yield Filter.unread(name)
             elif all(_LOGINS.intersection(it.types) for it in matches):
                 yield Filter(FilterKind.LOGIN, name)
             for middleware in matches:

@@ -6,7 +6,7 @@ from pic.model.plan import Snapshot
 from pic.planning.hosts.proxies import assignment
 from pic.planning.hosts.proxies.filters import Filters
 from pic.planning.hosts.proxies.index import Proxy
-from pic.planning.hosts.proxies.middlewares import PROVIDER, UNREAD, normalised
+from pic.planning.hosts.proxies.middlewares import PROVIDER, normalised
 from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.software import TRAEFIK
 from pic.settings.kinds import MIDDLEWARE
@@ -75,7 +75,7 @@ class Outages:
             return ""
         for found in self._middlewares.filters(self._filters.middlewares_of(route)):
             is_certain = self._has_all_middlewares or found.name in self._absent_middlewares
-            if is_certain and found.detail == UNREAD and PROVIDER in found.name:
+            if is_certain and found.is_unread and PROVIDER in found.name:
                 return found.name
         return ""
 

@@ -17,7 +17,6 @@ from pic.planning.hosts.proxies import assignment, strangers
 from pic.planning.hosts.proxies.assignment import RouteAssignment, ServedBy
 from pic.planning.hosts.proxies.filters import Filters, asked_lists, is_trusted
 from pic.planning.hosts.proxies.index import Proxy, ProxyIndex
-from pic.planning.hosts.proxies.middlewares import UNREAD
 from pic.planning.hosts.proxies.outages import Outages
 from pic.planning.hosts.proxies.routes import EVERY_PATH, ProxyRoute, ProxyRoutes, of_traefik
 from pic.planning.hosts.proxies.software import NGINX, TRAEFIK
@@ -253,7 +252,7 @@ class VirtualHosts:
         ):
             return False
         # Traefik drops the route if a Middleware that pic cannot read does not exist.
-        has_unread = any(it.detail == UNREAD for it in self._filters_of(route, proxy))
+        has_unread = any(it.is_unread for it in self._filters_of(route, proxy))
         if has_unread or self._is_down(route, proxy):
             return False
         if route.source and selection.ignored(route.source):
