@@ -9,7 +9,7 @@ from dataclasses import replace
 from pic.core.remedies import Deploy
 from pic.model.access import ALLOW, DENY, LOCKS, NAMES, AccessRule
 from pic.model.knowledge import Basis
-from pic.model.notices import Reason
+from pic.model.notices import Reason, Stop
 from pic.model.policy import (
     LOGINS,
     MEMBERS,
@@ -115,7 +115,9 @@ def _login_skipped(host: HostUnderCheck, rules: list[AccessRule]) -> HostProblem
     """Return the problem that rules which pic did not set skip the login, with advice."""
     message = f"a rule that pic did not set skips the login ({_first_few(list(map(str, rules)))})"
     if not host.live.policy.shared:
-        return not_in_force(message, advice_on_skipping(rules))
+        advice = advice_on_skipping(rules)
+        warning = Stop(Reason.LOGIN_SKIPPED, f"{message}. {advice}")
+        return replace(not_in_force(message, advice), repeats=warning)
     way_to_keep = "remove the annotations for access, so that the shared policy alone decides"
     return not_in_force(message, f"Delete the rule in Pangolin's dashboard, or {way_to_keep}")
 
