@@ -170,6 +170,7 @@ def _owners_first(requests: list[DnsRequest], memory: Memory | None) -> list[Dns
 
 
 def _order(record: Record | LiveRecord) -> tuple[HostFamily, str]:
+    """Return the key that sorts DNS records by host, family and address."""
     return record.key, record.ip
 
 
@@ -247,6 +248,7 @@ class _RecordPlanner:
                 yield record
 
     def _refuse(self, ingress: Ingress, host: str, problem: Problem) -> None:
+        """Note that a source does not get the DNS record of a host, and warn the source."""
         self._refused.append(RefusedClaim(ingress, host, problem))
         self._notices.add(ingress, problem)
 

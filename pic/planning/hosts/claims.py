@@ -487,6 +487,7 @@ class ClaimReader:
 
 
 def _not_exposed(host: str, error: names.UnusableHostError) -> Problem:
+    """Return the problem of a host whose name is not valid."""
     return Problem(Reason.INVALID_HOST, f"{host} is not exposed: {error}", host)
 
 

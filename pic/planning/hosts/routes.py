@@ -190,6 +190,7 @@ class Resolver:
         return self._resolved(address, number, service.name, port, scheme)
 
     def _address(self, service: str, namespace: str) -> str:
+        """Return the DNS name of a Service inside the cluster."""
         return f"{service}.{namespace}.svc.{self.settings.cluster_domain}"
 
     def _resolved(

@@ -130,7 +130,7 @@ def test_a_deletion_is_described_as_far_as_it_is_known() -> None:
 def test_only_an_object_that_finalizers_keep_is_reported() -> None:
     kept, passing = replace(live(A), host=""), live(B, going=Deletion(SINCE))
 
-    notices = deletions.object_notices([kept, passing], [], "")
+    notices = list(deletions.object_notices([kept, passing], [], ""))
 
     assert unworded(notices) == (
         Notice(Reason.HELD_BY_FINALIZER, Ref("PangolinResource", "prod", f"pic-{A}"), ""),
