@@ -42,6 +42,7 @@ def test_another_profile_does_not_pass_for_it() -> None:
     } <= told
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("file", RECORDINGS, ids=lambda file: file.stem)
 def test_a_recording_is_of_the_present_script_and_keeps_no_secret(file: Path) -> None:
     with Pangolin(version=profile_of(file)) as server:

@@ -20,6 +20,7 @@ def test_a_take_over_leaves_the_password_of_a_resource_that_has_the_name_of_ours
         assert not world.violations, account(world)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("asked", "by_hand"),
     [

@@ -206,6 +206,7 @@ def test_a_name_is_taken_once_whatever_the_parent(stack):
     assert says(stack.pulumi("preview", program).error, "public")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("arguments", "facts"),
     [
@@ -241,6 +242,7 @@ def test_a_failed_ingress_stops_the_run_before_the_provider(deployed):
     assert says(refusal(deployed.pulumi("up --continue-on-error", one_host)), "web")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "export",
     [EngineError("access denied"), None, {"deployment": {}}, {"deployment": "x"}],
@@ -376,6 +378,7 @@ def unnamed():
     return resource(INGRESS, "web", {**body, "metadata": {**body["metadata"], "name": UNKNOWN}})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "program",
     [

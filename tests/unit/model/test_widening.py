@@ -80,6 +80,7 @@ def test_whoever_gets_in_anew_has_a_widening(universe):
     assert silent[:1] == []
 
 
+@pytest.mark.slow
 @every_universe
 def test_a_restricted_change_opens_nothing_and_is_the_same_in_the_next_run(universe):
     for before, wanted in pairs(universe):
@@ -90,6 +91,7 @@ def test_a_restricted_change_opens_nothing_and_is_the_same_in_the_next_run(unive
         assert tokens(restrict(kept, wanted), wanted) == tokens(kept, wanted), (before, wanted)
 
 
+@pytest.mark.slow
 def test_a_restricted_login_lets_in_those_who_pass_before_and_after_or_else_stays():
     for before, wanted in pairs("logins"):
         kept = who("logins", restrict(before, wanted))
@@ -122,6 +124,7 @@ def test_a_block_and_a_first_login_arrive_whatever_else_waits():
         assert kept.has_login == (before.has_login or wanted.has_login)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("sso", [False, True])
 def test_whoever_gets_further_by_longer_lists_of_rules_has_a_widening(sso):
     short = [AccessPolicy(rules=it, sso=sso) for it in LISTS]

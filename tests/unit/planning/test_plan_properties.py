@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+import pytest
 import re2
 from hypothesis import given
 from hypothesis import strategies as st
@@ -204,6 +205,7 @@ def element_wise(path: str, request: str) -> bool:
     return request.split("/")[1 : len(wanted) + 1] == wanted
 
 
+@pytest.mark.slow
 @FEW
 @given(damaged_worlds(), all_settings, all_schemas)
 def test_a_malformed_object_does_not_prevent_a_plan(

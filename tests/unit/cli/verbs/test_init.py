@@ -153,6 +153,7 @@ def test_init_asks_a_user_at_a_terminal(
     assert asks_nothing(init_at_terminal(monkeypatch, Keyboard()), 0)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("root")
 @pytest.mark.parametrize(
     ("typed", "flags", "limit"),

@@ -114,6 +114,7 @@ def test_an_unread_target_is_never_an_empty_one(target, url, tmp_path, monkeypat
     assert says(shown, varying={**OS_ERRORS, **TIME_AND_BUILD})
 
 
+@pytest.mark.slow
 def test_only_a_report_at_the_terminal_replaces_the_reason(url, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr("urllib3.Retry.sleep", lambda *_, **__: None)

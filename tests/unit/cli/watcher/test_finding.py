@@ -22,6 +22,8 @@ from tests.support.publishing import HOST
 from tests.support.stored import Stored
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 SHOP = "shop.example.com"
 
 

@@ -137,6 +137,7 @@ BREAKS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("damage", "cause", "fact"), BREAKS.values(), ids=BREAKS)
 def test_the_cause_comes_first(stack, damage, cause, fact):
     deploy(stack)
@@ -194,6 +195,7 @@ AT_PROXY = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("damage", "cause", "fact"), AT_PROXY.values(), ids=AT_PROXY)
 def test_a_request_is_followed_through_a_controller(stack, damage, cause, fact):
     stack.exposed()

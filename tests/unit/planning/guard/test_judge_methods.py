@@ -133,6 +133,7 @@ def stamp(situation):
     return situation.plan.register.hosts[HOST].access.password
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("first", "second", "stays"),
     [
@@ -202,6 +203,7 @@ def test_a_rotation_that_has_failed_is_tried_again(world, noted):
     assert world.publisher.situation().changes.names == {HOST}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("before", "methods"),
     [(None, None), ({}, set()), (LOCK, {"password"}), (METHODS["sso"], {"sso"})],
@@ -237,6 +239,7 @@ def test_a_public_host_whose_protection_cannot_be_read_is_not_said_to_be_open(wo
     assert not said(situation, Reason.PROTECTION_UNSUPPORTED)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "other",
     [{"password_secret_ref": "gate"}, *(METHODS[it] for it in ("sso", "whitelist", "pincode"))],
@@ -282,6 +285,7 @@ def test_a_resource_that_is_taken_over_keeps_who_passes(world, asked, waits):
     assert (world.row().id, world.methods()) == (made.id, {"sso"})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("asked", "level", "methods"),
     [
@@ -339,6 +343,7 @@ def test_a_host_that_would_be_private_for_others_stays_as_it_is(world):
     assert world.methods() == {"private"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("before", "methods"), [({}, {"sso"}), (LOCK, {"password"})])
 @pytest.mark.parametrize("flaw", [{"tunnel_name": "none"}, {"rules": "- deny ip 192.0.2.1"}])
 def test_a_host_that_cannot_become_private_has_a_login_and_says_so(world, before, methods, flaw):
@@ -350,6 +355,7 @@ def test_a_host_that_cannot_become_private_has_a_login_and_says_so(world, before
     assert says(said(situation, Reason.PROTECTION_UNSUPPORTED), HOST)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("asked", [{"tunnel_name": "none", **LOCK}, MISSING, {"visibility": "x"}])
 def test_a_held_private_host_stays_private(world, asked):
     world.ask(PRIVATE)
@@ -367,6 +373,7 @@ def test_the_move_of_a_private_host_names_its_visibility_and_needs_one_acknowled
     assert world.methods() == set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("before", "asked", "methods"),
     [

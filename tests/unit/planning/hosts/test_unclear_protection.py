@@ -67,6 +67,7 @@ def test_the_warnings_name_a_full_key(written):
     assert says([it.message for it in planned.notices], f"{PREFIX}sso")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("written", WEAK, ids=str)
 def test_a_live_host_takes_its_changes_and_keeps_its_access(written, tmp_path):
     changed = body(written, OLD, NEW)

@@ -9,6 +9,8 @@ from pic.settings.parse import Settings, TargetName
 from tests.support.facts import mentions
 from tests.support.rebuilding import IP, NEW_CLUSTER, WAYS, digest, host, new_lab
 
+pytestmark = pytest.mark.slow
+
 A, B, C = map(host, "abc")
 ONE_TEAM = {"tenants": "one", "hostPolicy": None}
 

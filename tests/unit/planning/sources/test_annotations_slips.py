@@ -105,6 +105,7 @@ def test_enabled_on_a_namespace_holds_unless_it_is_true(value, held):
     assert bool(assemble.snapshot(raw).ingresses[0].misplaced) is held
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "options",
     [

@@ -148,6 +148,7 @@ def test_a_text_that_fits_is_not_trimmed() -> None:
     assert "--output" not in text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [400, 1000, 5000])
 def test_a_text_that_does_not_fit_loses_its_least_important_rows_and_says_so(count: int) -> None:
     text = markdown.render_review(large(count))
@@ -178,6 +179,7 @@ def test_characters_that_count_twice_in_utf_16_fit_as_well() -> None:
     assert len(text.encode("utf-16-le")) // 2 < markdown.LIMIT
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("word", ["x", "`", "@`", "😀|"])
 def test_the_longest_refusals_fit(word: str) -> None:
     long = word * 100_000

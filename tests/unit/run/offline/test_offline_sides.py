@@ -62,6 +62,7 @@ def test_a_shallow_clone_is_named(repo, monkeypatch, base):
     assert "shallow" in repo.error(base=base)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("depth", ["--depth=1", "--single-branch"])
 @pytest.mark.parametrize("base", ["origin/main", "origin/main~1", "main", "its hash"])
 def test_the_advised_fetch_works_in_a_clone_of_one_branch(repo, monkeypatch, depth, base):

@@ -13,6 +13,7 @@ def change(repo, before, after):
     repo.write("deploy/web.yaml", after)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("before", "after", "opens"),
     [

@@ -19,6 +19,7 @@ def broken(stack, host="a"):
     return code, [it["link"] for it in row["problems"] if it["state"] == "error"]
 
 
+@pytest.mark.slow
 @TARGETS
 @pytest.mark.parametrize("way", WAYS)
 def test_a_missing_port_or_service_is_an_error(stack, target, way):

@@ -17,6 +17,7 @@ def freeze(stack, way, annotations):
         stack.do(Apply("red/a2", annotations | mistake))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", ["site", "annotation", "held"])
 def test_an_edited_path_is_an_error_until_a_usual_run_can_repair_it(stack, way):
     stack.do(Apply("red/a2"), Apply("red/b"), Up())
@@ -66,6 +67,7 @@ def test_a_host_that_has_lost_one_of_its_sites_is_pending(stack):
     assert says(row["message"], "spare")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", ["site", "annotation", "held"])
 def test_edited_roles_are_noticed_until_a_run_removes_a_further_one(stack, way):
     stack.do(Apply("red/a2", ROLES), Apply("red/b"), Up())

@@ -71,6 +71,7 @@ IN_FORCE = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", NOT_IN_FORCE)
 def test_a_protection_that_is_not_in_force_is_an_error(stack, case):
     stack.do(*NOT_IN_FORCE[case])
@@ -90,6 +91,7 @@ def test_a_password_whose_secret_was_deleted_is_unverified(stack):
     assert (code, [it["protection"] for it in row["problems"]]) == (6, ["unverified"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", IN_FORCE)
 def test_a_host_that_is_as_closed_as_asked_is_ready(stack, case):
     stack.do(*IN_FORCE[case])

@@ -105,6 +105,7 @@ def held(situation: RunContext) -> list[tuple[Verdict, str]]:
     return [(it.verdict, it.new) for it in situation.plan.held]
 
 
+@pytest.mark.slow
 @on_each_profile
 @pytest.mark.parametrize("name", ["sso-roles", "sso-users", "whitelist-emails", "rules"])
 def test_the_access_of_a_new_host_is_as_asked_on_each_version(
@@ -126,6 +127,7 @@ def test_each_annotation_is_on_the_server_as_asked(name: str, publisher: Publish
     assert publisher.situation(everything=True).changes.updated == ()
 
 
+@pytest.mark.slow
 @on_each_profile
 @pytest.mark.parametrize("name", sorted(ON_THE_SERVER))
 def test_each_annotation_is_added_to_a_live_host_and_taken_away(
@@ -182,6 +184,7 @@ def test_every_annotation_of_access_as_code_is_in_these_tests() -> None:
     assert {key.name for key in annotations.KEYS} - older == ON_THE_SERVER.keys()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("before", "after", "phrases"),
     [

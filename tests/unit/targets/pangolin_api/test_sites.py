@@ -95,6 +95,7 @@ def test_doctor_and_init_refuse_a_wireguard_site_as_the_default(publisher, tmp_p
     assert failures(publisher, tmp_path, default_tunnel="router") == {doctor.SITES: problem}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("nice_id", ["a,b", "home,vps", "#1", "#x", "a/b", " a ", "büro", ","])
 @pytest.mark.parametrize("sites", ["Office", "Office, home"])
 def test_a_site_may_have_any_text_as_its_nice_id(publisher, nice_id, sites):

@@ -145,6 +145,7 @@ def test_the_provider_refuses_a_secret_that_changed_after_the_plan(publisher):
         read("password", "prod/door uid-door 1")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("action", "before", "after", "facts"),
     [

@@ -99,6 +99,7 @@ def test_a_role_that_it_did_not_have_waits(publisher):
     assert ("role Ops added" in held.reason, made.entrance().roles) == (True, ("Devs",))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("asked", "waits"),
     [

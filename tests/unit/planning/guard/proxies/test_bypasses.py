@@ -19,6 +19,7 @@ def stack():
         yield stack
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("settings", [{}, {"controllers": None}, {"maxWeakened": 5}])
 @pytest.mark.parametrize("theirs", [DOOR, {}])
 def test_a_host_stays_behind_the_login_of_its_proxy(stack, settings, theirs):

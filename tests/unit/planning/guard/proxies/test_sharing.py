@@ -23,6 +23,7 @@ def level_of_host_shared(stack):
     return {it["reason"]: it["level"] for it in stack.diff()["notices"]}["HostShared"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("key", "host", "others"),
     [

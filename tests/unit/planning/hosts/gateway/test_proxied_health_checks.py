@@ -12,6 +12,7 @@ from tests.support.routes import THROUGH, annotated
 PATH = {"health_check_path": "/up"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("on_route", "on_gateway", "expected", "warns"),
     [

@@ -58,6 +58,7 @@ def test_a_live_port_is_remembered_and_needs_no_change(live: Publisher) -> None:
     assert (situation.changes.updated, situation.changes.removed) == ((), ())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "body",
     [
@@ -244,6 +245,7 @@ def peak_of_a_plan(services: int, **options: str) -> int:
         tracemalloc.stop()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("ports", "others"),
     [

@@ -262,6 +262,7 @@ class Table:
         return set(product(ways, backends))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("target", [TARGET, OTHER], ids=["stays", "moves"])
 @pytest.mark.parametrize("sent", [0, 1, 2, 3])
 def test_no_change_of_logins_lets_anyone_else_pass_even_if_pic_is_killed(target, sent):

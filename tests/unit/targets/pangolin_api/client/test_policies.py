@@ -200,6 +200,7 @@ def test_block_and_rules_take_two_requests():
         assert (found.blocked, found.rules, len(server.log)) == (True, whole.rules, 2)
 
 
+@pytest.mark.slow
 @on_each_profile
 @pytest.mark.parametrize(
     "forbidden", [(), ("getResourcePolicy",), LIST_ACTIONS, ("getResourcePolicy", *LIST_ACTIONS)]

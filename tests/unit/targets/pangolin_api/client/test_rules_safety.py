@@ -22,6 +22,7 @@ def numbered(kinds: tuple[tuple[str, str, str], ...]) -> tuple[PangolinRule, ...
     return tuple(PangolinRule(at, *kind) for at, kind in enumerate(kinds, 1))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("before", [True, False])
 @pytest.mark.parametrize("after", [True, False])
 def test_no_change_of_rules_lets_anyone_else_pass(before: bool, after: bool) -> None:  # noqa: FBT001

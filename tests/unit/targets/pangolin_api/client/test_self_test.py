@@ -25,6 +25,8 @@ from tests.support.pangolin_server import on_each_profile, serve
 from tests.support.publishing import HOST, publishing, settings_for
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 PORTS = ["TCP port", "UDP port"]
 FEATURES = [
     *("public host", "login", "block", "disabled host", "roles", "users", "whitelist", "rules"),

@@ -30,6 +30,7 @@ NEVER_SET = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("part", [it for it in Part if it not in NEVER_SET])
 def test_the_self_test_notices_a_part_that_pangolin_does_not_apply(part: Part) -> None:
     assert part in TRIED, f"try {part} in the self-test, or say in NEVER_SET why pic cannot set it"

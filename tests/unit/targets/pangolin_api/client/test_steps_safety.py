@@ -35,6 +35,7 @@ def states(
     return [wanted(**choice) for choice in chosen]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("sso", [True, False])
 @pytest.mark.parametrize("emails", EMAILS)
 def test_no_change_of_login_and_rules_lets_anyone_else_pass(
@@ -46,6 +47,7 @@ def test_no_change_of_login_and_rules_lets_anyone_else_pass(
         check(table, wanted(sso=sso, emails=emails, rules=rules), after)
 
 
+@pytest.mark.slow
 def test_no_change_of_block_and_state_lets_anyone_else_pass() -> None:
     table = bench()
     flags: dict[str, tuple[object, ...]] = {"block": (True, False), "enabled": (True, False)}
