@@ -8,7 +8,16 @@ from pic.model.backends import Backend
 from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import FieldChange, LiveResource, Plan, Record, Resource, Spec, TunnelRef
+from pic.model.plan import (
+    UNKNOWN_ACCESS,
+    FieldChange,
+    LiveResource,
+    Plan,
+    Record,
+    Resource,
+    Spec,
+    TunnelRef,
+)
 from pic.model.policy import AccessPolicy
 from pic.planning.changes import Changes, Move, Update, Weakening
 from pic.report.layout.sections import Section
@@ -128,7 +137,7 @@ def test_the_access_of_a_host_has_the_numbers_of_what_limits_and_widens_it() -> 
 
 def test_a_lock_of_others_is_not_absent_and_unread_access_is_no_change() -> None:
     live = PangolinHost("apps", "web", "7", "web.example.com", found=AccessPolicy(password=""))
-    fields = (FieldChange("spec.access.passwordSecret", None, "apps/door 1 1"), tables.UNREAD)
+    fields = (FieldChange("spec.access.passwordSecret", None, "apps/door 1 1"), UNKNOWN_ACCESS)
 
     lock, unread = map(text.field, tables.all_fields(Update(None, live, fields)))
 
