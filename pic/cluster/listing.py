@@ -440,10 +440,8 @@ def read_namespaces(transport: Transport, settings: Settings) -> list[Raw] | Non
 def _all_namespaces(transport: Transport) -> list[Raw] | None:
     try:
         return list_objects(transport, Listing(NAMESPACE_KIND))
-    except ClusterError as error:
-        if isinstance(error.__cause__, StatusError) and error.__cause__.status == 403:
-            return None
-        raise
+    except ForbiddenError:
+        return None
 
 
 def _namespace(transport: Transport, name: str) -> Raw | None:

@@ -34,11 +34,12 @@ def of_environment(server: str, environment: Mapping[str, str]) -> str:
 def is_local(server: str) -> bool:
     """Say whether a URL names this machine."""
     host = urlsplit(server).hostname or ""
-    address = _address(host)
+    address = parse_ip(host)
     return address.is_loopback if address else host == "localhost"
 
 
-def _address(host: str) -> IPv4Address | IPv6Address | None:
+def parse_ip(host: str) -> IPv4Address | IPv6Address | None:
+    """Return the IP address that a host is written as; None if the host is a name."""
     try:
         return ip_address(host)
     except ValueError:
@@ -49,8 +50,8 @@ def _covers(pattern: str, host: str, port: int) -> bool:
     """Say whether an entry of NO_PROXY covers a server: `*`, a network, or a domain."""
     if pattern == "*":
         return True
-    name = pattern if _address(pattern) else pattern.removesuffix(f":{port}").strip("[]")
-    if address := _address(host):
+    name = pattern if parse_ip(pattern) else pattern.removesuffix(f":{port}").strip("[]")
+    if address := parse_ip(host):
         try:
             return address in ip_network(name, strict=False)
         except ValueError:
@@ -68,7 +69,7 @@ def socks_tunnel(link: socket.socket, proxy: SplitResult, host: str, port: int) 
         OSError: The proxy refuses, or is none.
     """
     user, password = unquote_to_bytes(proxy.username or ""), unquote_to_bytes(proxy.password or "")
-    address, name = _address(host), host.encode()
+    address, name = parse_ip(host), host.encode()
     if max(map(len, (user, password, name))) > 255:
         raise OSError("a name or the password is too long for a SOCKS proxy")
     link.sendall(b"\5\2\0\2" if user else b"\5\1\0")

@@ -1,6 +1,5 @@
 """Holds the rows of a status, makes those of an operator's objects, and renders them. No I/O."""
 
-import json
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import field, replace
@@ -8,7 +7,7 @@ from dataclasses import field, replace
 from pic.cluster import readiness
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, string_map, text
-from pic.core.text import blanked, duration, shortened, table
+from pic.core.text import blanked, duration, json_text, shortened, table
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource
 from pic.model.ports import HostOrPort
@@ -221,15 +220,15 @@ def as_text(
     """
     if not report.rows:
         return none
-    has_probes = any(row.probe for row in report.rows)
-    has_sites = any(row.sites for row in report.rows)
     is_direct = any(row.is_direct for row in report.rows)
     absent = ["OBJECT", "BINDING"] if is_direct else []
     if not is_direct and all(row.owners in ((), (row.namespace,)) for row in report.rows):
         absent.append("NAMESPACE")
-    every = (
-        _cells(row, has_probes=has_probes, has_sites=has_sites, whole=whole) for row in report.rows
-    )
+    if not any(row.probe for row in report.rows):
+        absent.append("PROBE")
+    if not any(row.sites for row in report.rows):
+        absent.append("SITES")
+    every = (_cells(row, whole=whole) for row in report.rows)
     cells = [{title: it for title, it in row.items() if title not in absent} for row in every]
     for row, line in zip(report.rows, cells, strict=True):
         if notes := ", ".join(filter(None, ("kept" if row.host in kept else "", row.caveat))):
@@ -248,15 +247,13 @@ def as_text(
     return "\n\n".join(filter(None, (table(cells, width), urls, caveat, counts_line(report))))
 
 
-def _cells(row: StatusRow, *, has_probes: bool, has_sites: bool, whole: bool) -> dict[str, str]:
-    sites = short_line(", ".join(map(" ".join, row.sites))) or "-"
-    probe = {"PROBE": short_line(row.probe) or "-"} if has_probes else {}
+def _cells(row: StatusRow, *, whole: bool) -> dict[str, str]:
     return {
         "STATE": row.readiness.value,
         "HOST": row.host or "-",
         "ACCESS": row.access or "-",
-        **probe,
-        **({"SITES": sites} if has_sites else {}),
+        "PROBE": short_line(row.probe) or "-",
+        "SITES": short_line(", ".join(map(" ".join, row.sites))) or "-",
         "NAMESPACE": ", ".join(row.owners) or row.namespace,
         "OBJECT": "/".join(row.key),
         "PHASE": row.phase or "-",
@@ -356,4 +353,4 @@ def as_json(
     counts = {readiness.value: count for readiness, count in report.counts.items()}
     document = {"version": VERSION, "counts": counts, "resources": rows, "held": list(held)}
     document |= extra or {}
-    return json.dumps(document, indent=2, ensure_ascii=False)
+    return json_text(document)

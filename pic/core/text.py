@@ -6,6 +6,7 @@ could make one host look like another. The rule is `str.isprintable`: it exclude
 unassigned and private characters, and every space but the ordinary one.
 """
 
+import json
 import re
 from collections.abc import Callable, Mapping, Sequence
 
@@ -62,6 +63,11 @@ def duration(seconds: int) -> str:
         if seconds >= 2 * size:
             return f"{seconds // size} {unit}"
     return f"{seconds} s"
+
+
+def json_text(document: object) -> str:
+    """Return a document as the indented JSON that the verbs print."""
+    return json.dumps(document, indent=2, ensure_ascii=False)
 
 
 def variable_in(text: str) -> str:

@@ -127,6 +127,11 @@ def source(value: Owner | Ref) -> Json:
     return named if value.kind == names.INGRESS else {"kind": value.kind, **named}
 
 
+def place_json(key: tuple[str, str]) -> Json:
+    """Return the namespace and the name of an object."""
+    return dict(zip(("namespace", "name"), key, strict=True))
+
+
 def notice(value: Notice) -> Json:
     """Return one notice."""
     return {

@@ -1,6 +1,5 @@
 """Holds what the checks of `pic doctor` find, and shows it as text or JSON. No I/O."""
 
-import json
 import textwrap
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
@@ -9,6 +8,7 @@ from enum import StrEnum
 from pic.core import wording
 from pic.core.errors import EngineError, PicError, SettingsError
 from pic.core.frozen import frozen
+from pic.core.text import json_text
 
 # Of the JSON: it changes when readers have to change.
 VERSION = 1
@@ -108,7 +108,7 @@ def run_check(name: str, check: Callable[[], Iterable[Finding]]) -> list[Finding
 
 def exit_code(findings: Sequence[Finding]) -> int:
     """Return 0 if nothing failed, 2 if settings have to change, and 5 for any other failure."""
-    codes = {finding.exit_code for finding in findings if finding.verdict is CheckStatus.FAIL}
+    codes = {finding.exit_code for finding in findings if finding.is_failure}
     # Wrong settings often cause the other failures, so the user should fix them first.
     return USAGE if USAGE in codes else UNREACHABLE if codes else 0
 
@@ -160,6 +160,4 @@ def as_json(findings: Sequence[Finding]) -> str:
         for finding in findings
     ]
     totals = {verdict.value: counts[verdict] for verdict in CheckStatus}
-    return json.dumps(
-        {"version": VERSION, "counts": totals, "checks": checks}, indent=2, ensure_ascii=False
-    )
+    return json_text({"version": VERSION, "counts": totals, "checks": checks})

@@ -182,7 +182,7 @@ def _held(review: Review) -> list[Block]:
 def _sections(shown: ExposureReport, review: Review | None) -> Sequence[Section]:
     """Return the tables besides that of the hosts."""
     if review is None:
-        return tables.notice_sections("Other notices", shown.notices)
+        return list(tables.notice_sections("Other notices", shown.notices))
     is_wanted = review.all_sources and review.sources
     return [tables.folding(accounts.section(review.sources))] if is_wanted else []
 

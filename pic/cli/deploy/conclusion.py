@@ -9,6 +9,7 @@ from typing import TextIO
 
 from pic.cli import screen
 from pic.cli.deploy import counting, deploying, run_log
+from pic.cli.deploy.progress import listed
 from pic.cli.deploy.run_log import LogContext
 from pic.cli.exits import LoggedError
 from pic.core import logs, wording
@@ -25,15 +26,11 @@ from pic.planning.decision_log import FullDecisionLog
 from pic.report.layout import blocks, groups
 from pic.report.plans import accounts
 from pic.report.plans import text as text_report
-from pic.report.plans.text import View
+from pic.report.plans.text import STILL_SERVED, View
 from pic.run import plan_log, plan_steps, published_status, watched_run, write_record
 from pic.run.plan_log import LogLine
 from pic.run.run_context import RunContext
 from pic.settings.targets import CAPABILITIES
-
-STILL_SERVED = text_report.STILL_SERVED
-
-_MOST_NAMES = 5  # of what failed for one cause
 
 
 @dataclass
@@ -92,7 +89,7 @@ def log_start(context: RunContext) -> None:
 def conclude(
     output: Output, context: RunContext, result: DeployResult, *, is_destroy: bool = False
 ) -> None:
-    """Log and print what the run did.
+    """Log and print what the run did. For a destroy, the context has an empty plan.
 
     Raises:
         PicError: A later pass of the engine could not do its work.
@@ -108,7 +105,7 @@ def conclude(
         _print_held(output, result.changes.held)
         _raise_unread(result)
         _log_idle(output, context)
-        warnings = 0 if is_destroy else len(_warnings(plan, plan.notices))
+        warnings = len(_warnings(plan, plan.notices))
         output.line(deploying.idle_line(warnings, len(result.changes.held)), logs.INFO)
         _print_going(output, context)
         return
@@ -121,7 +118,7 @@ def conclude(
         names = listed(result.unexpected)
         step = f"set {wording.setting('fullHours')} to 0, and report this as a defect of pic"
         logs.log(logs.ERROR, f"only a full pass found that {names} differed: {step}")
-    left = _print_changes(output, context, result)
+    left = _print_changes(output, context, result, result.outcome)
     _end(output, context, result, left, is_destroy=is_destroy)
 
 
@@ -161,7 +158,7 @@ def _end(
         )
     done = counts_as_text(changed) or "nothing changed"
     plan, verdict = context.plan, "Done"
-    warnings = 0 if is_destroy else len(_warnings(plan, plan.notices))
+    warnings = len(_warnings(plan, plan.notices))
     remaining = deploying.left_open(warnings, len(result.changes.held))
     if context.unread_targets and not is_destroy:
         verdict = f"Incomplete without {' and '.join(context.unread_targets)}"
@@ -179,15 +176,16 @@ def say_if_none_exposed(context: RunContext) -> None:
         logs.log(logs.WARN, f"{line}: {wording.command('status')} says why")
 
 
-def _print_changes(output: Output, context: RunContext, result: DeployResult) -> Sequence[str]:
+def _print_changes(
+    output: Output, context: RunContext, result: DeployResult, outcome: Outcome
+) -> Sequence[str]:
     """Print the changes that the engine has made, and return the removed hosts that are left."""
     failed = {failure.host for failure in result.failures}
-    taken = result.outcome.taken if result.outcome else frozenset[str]()
-    changes = _without(result.changes, failed | (result.changes.names - taken))
+    changes = _without(result.changes, failed | (result.changes.names - outcome.taken))
     # Without a register, only the engine knows what Kubernetes has deleted.
-    deleted = set(result.outcome.hosts("delete") if result.outcome else ()) & taken
+    deleted = set(outcome.hosts("delete")) & outcome.taken
     deleted -= {*result.changes.names, *(it.host for it in changes.collected)}
-    deleted -= {it.host for it in result.failures} | {it.host for it in context.plan.resources}
+    deleted -= failed | {it.host for it in context.plan.resources}
     kind = context.settings.capabilities.host_kind
     is_left = not kind.unpublishes and bool(deleted or changes.collected or changes.removed)
     is_known = output.is_on_screen and changes.names == context.changes.names and not deleted
@@ -355,10 +353,3 @@ def _failure(result: DeployResult) -> FailedError:
     message = "\n".join([f"{summary}:", *causes(failures)])
     # The engine never got a host that was withheld, so no line of the log names it.
     return FailedError(message) if result.withheld else LoggedError(message, summary)
-
-
-def listed(names: Sequence[str]) -> str:
-    """Return the names of what failed for one cause, which may be hundreds."""
-    if len(names) <= _MOST_NAMES:
-        return ", ".join(names)
-    return f"{', '.join(names[:_MOST_NAMES])} and {len(names) - _MOST_NAMES} more"

@@ -2,7 +2,6 @@
 
 import argparse
 import contextlib
-import json
 import signal
 import sys
 import threading
@@ -22,6 +21,7 @@ from pic.core.errors import (
     SettingsError,
 )
 from pic.core.remedies import offered
+from pic.core.text import json_text
 from pic.engine.outcome.events import DeployResult, Failure
 from pic.model.notices import Level, Notice
 from pic.model.serialise import held_json, present
@@ -235,7 +235,7 @@ def write_report(
         body["log"] = [asdict(line) for line in record.for_watcher]
     if context and not error:
         body["deployed"] = fingerprint.deployment(context)
-    Path(path).write_text(json.dumps(body, indent=2, ensure_ascii=False) + "\n")
+    Path(path).write_text(json_text(body) + "\n")
 
 
 def _exit_code(failures: tuple[Failure, ...], error: PicError | None) -> int:

@@ -2,7 +2,7 @@
 
 import argparse
 import time
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from pic.cli import common
@@ -100,7 +100,7 @@ def _waits(running: Mapping[str, str], most: int = MOST_NAMED) -> list[str]:
             names[f"the cluster to {verb}"] = ["the register"]
         elif is_host(urn) or RECORD_TYPE in urn:
             names.setdefault(f"{_system(urn)} to {verb.partition('-')[0]}", []).append(host_of(urn))
-    return [f"waiting for {what} {_listed(hosts, most)}" for what, hosts in names.items()]
+    return [f"waiting for {what} {listed(hosts, most)}" for what, hosts in names.items()]
 
 
 def _system(urn: str) -> str:
@@ -109,6 +109,7 @@ def _system(urn: str) -> str:
     return f"the {system}" if system.islower() else system
 
 
-def _listed(names: list[str], most: int) -> str:
+def listed(names: Sequence[str], most: int = MOST_NAMED) -> str:
+    """Return the first names, and how many more there are. There may be hundreds."""
     rest = f" and {len(names) - most} more" if len(names) > most else ""
     return ", ".join(names[:most]) + rest

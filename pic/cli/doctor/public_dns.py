@@ -4,12 +4,12 @@ The resolver of this machine may answer differently from that of a visitor, and 
 depend on it. So this check never fails.
 """
 
-import ipaddress
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from urllib.parse import urlsplit
 
+from pic.cluster.proxies import parse_ip
 from pic.core.resolver import Resolver
 from pic.model.names import is_under
 from pic.model.plan import Family, Plan
@@ -38,7 +38,7 @@ def examine(plan: Plan, settings: Settings, resolve: Resolver) -> Iterator[Findi
         message = f"{pangolin} is not where visitors reach Pangolin. Set {SETTING} to that address"
         yield skipped(NAME, message)
         return
-    asked, address = _sample(hosts), _address(pangolin)
+    asked, address = _sample(hosts), parse_ip(pangolin)
     answers = resolve({*asked, *([] if address else [pangolin])}, SECONDS)
     expected = frozenset([str(address)]) if address else answers.get(pangolin)
     if expected is None:
@@ -124,16 +124,9 @@ def _with_addresses(name: str, addresses: frozenset[str]) -> str:
     return f"{name} ({', '.join(sorted(addresses)) or 'no address'})"
 
 
-def _address(name: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
-    try:
-        return ipaddress.ip_address(name)
-    except ValueError:
-        return None
-
-
 def _is_internal(name: str) -> bool:
     """Say whether a name or an address means something only on this machine or in a cluster."""
-    if address := _address(name):
+    if address := parse_ip(name):
         return address.is_loopback
     return "." not in name or _is_within(name, _INTERNAL)
 

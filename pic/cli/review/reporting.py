@@ -1,7 +1,6 @@
 """Holds what the verbs for a pull request share: their flags, the comparison, and the report."""
 
 import argparse
-import json
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
@@ -11,7 +10,7 @@ from pic.cli import common, exits, screen
 from pic.cli.review import file_flags, file_summary
 from pic.core import logs, wording
 from pic.core.errors import RefusedError, SettingsError, TargetError
-from pic.core.text import visible
+from pic.core.text import json_text, visible
 from pic.model.plan import ReadFailure, require_read
 from pic.model.serialise import Json
 from pic.report.plans import accounts, change_rows, markdown
@@ -31,7 +30,7 @@ DIFFERENT = 7
 
 FORMATS: Mapping[str, Callable[[Review, View], str]] = {
     "text": lambda review, view: f"{text_report.render_review(review, view)}\n",
-    "json": lambda review, _: json.dumps(_json(review), indent=2, ensure_ascii=False) + "\n",
+    "json": lambda review, _: json_text(_json(review)) + "\n",
     "markdown": lambda review, _: markdown.render_review(review),
     "html": lambda review, _: _html(review),
 }

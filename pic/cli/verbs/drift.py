@@ -1,12 +1,12 @@
 """Implements `pic drift`: shows how the cluster and Pi-hole differ from the last deployment."""
 
 import argparse
-import json
 from collections.abc import Mapping
 
 from pic.cli import common
 from pic.cli.deploy import deploying
 from pic.core import wording
+from pic.core.text import json_text
 from pic.engine import drift
 from pic.planning.detail_levels import ReadMode, ReadOptions
 
@@ -42,7 +42,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     )
     drifted = drift.find(engine.state(), context)
     if options.output == "json":
-        print(json.dumps(drift.as_json(drifted), indent=2, ensure_ascii=False))
+        print(json_text(drift.as_json(drifted)))
     elif drifted or drifted.unread_targets or not context.partly_unread:
         print(drift.as_text(drifted, context.settings.capabilities.host_kind))
     for error in (*context.unread_targets.values(), *context.partly_unread.values()):

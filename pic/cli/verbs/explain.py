@@ -1,9 +1,8 @@
 """Implements `pic explain`: says why a host is exposed or not, the whole way."""
 
 import argparse
-import json
 import sys
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from difflib import get_close_matches
 
 from pic.cli import common
@@ -11,7 +10,7 @@ from pic.cli.review import file_flags, file_summary, reporting
 from pic.cli.watcher import finding
 from pic.core import wording
 from pic.core.errors import SettingsError
-from pic.core.text import visible
+from pic.core.text import json_text, visible
 from pic.model.names import (
     ASKING_KINDS,
     INGRESS,
@@ -119,7 +118,7 @@ def _of_watcher(options: argparse.Namespace, about: Ref | None, found: finding.F
     if as_json:
         document = report.document([it.json for it in explained], source)
         document = {**document, **read_failures_json(shown.unread), **found.as_json}
-        print(json.dumps(document, indent=2, ensure_ascii=False))
+        print(json_text(document))
     else:
         parts = [found.heading, text_report.unread(shown.unread)]
         parts += [report.render_source(source, shown.absent)] if source else []
@@ -131,14 +130,18 @@ def _of_watcher(options: argparse.Namespace, about: Ref | None, found: finding.F
     return 0
 
 
+def _did_you_mean(wanted: Ref, known: Iterable[Ref]) -> str:
+    """Return a hint that names similar objects of the same kind; empty if there are none."""
+    names = [str(it) for it in known if it.kind == wanted.kind]
+    near = get_close_matches(str(wanted), names, n=MOST_NEAR)
+    return f" (did you mean {' or '.join(near)}?)" if near else ""
+
+
 def _not_given(about: Ref, given: frozenset[Ref], component: str) -> SettingsError:
-    wanted = str(about)
-    names = [str(it) for it in given if it.kind == about.kind]
-    near = get_close_matches(wanted, names, n=MOST_NEAR)
-    hint = f" (did you mean {' or '.join(near)}?)" if near else ""
+    hint = _did_you_mean(about, given)
     return SettingsError(
         [
-            f"{about.kind} {visible(wanted[:LONGEST_SHOWN])} is not among the ingresses of"
+            f"{about.kind} {visible(str(about)[:LONGEST_SHOWN])} is not among the ingresses of"
             f" pic.Exposure {component}{hint}. To expose it, add it to ingresses=[…] and run"
             " pulumi up"
         ]
@@ -242,14 +245,11 @@ def _source(explainer: Explainer, about: Ref) -> SourceAccount:
 def _listed(sources: Sequence[SourceAccount], about: Ref) -> SourceAccount:
     if source := next((it for it in sources if it.about == about), None):
         return source
-    names = [str(it.about) for it in sources if it.about.kind == about.kind]
-    wanted = str(about)
-    near = get_close_matches(wanted, names, n=MOST_NEAR)
-    hint = f" (did you mean {' or '.join(near)}?)" if near else ""
+    hint = _did_you_mean(about, (it.about for it in sources))
     which = " with tcp-ports or udp-ports" if about.kind == SERVICE else ""
     raise SettingsError(
         [
-            f"there is no {about.kind} {visible(wanted[:LONGEST_SHOWN])}{which}{hint}. Run"
+            f"there is no {about.kind} {visible(str(about)[:LONGEST_SHOWN])}{which}{hint}. Run"
             f" {wording.current().overview()} to see every {about.kind}"
         ]
     )
@@ -270,7 +270,7 @@ def _text(
             for it in explanations
         ]
         document = {**report.document(hosts, source), **read_failures_json(plan.unread)}
-        return json.dumps(document, indent=2, ensure_ascii=False) + "\n"
+        return json_text(document) + "\n"
     absent = accounts.absent_hosts(plan, explainer.changes)
     parts = [report.render_source(source, absent)] if source else []
     parts += [report.render(it, stack_status.chain(it)) for it in explanations]

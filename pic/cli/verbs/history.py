@@ -1,7 +1,6 @@
 """Implements `pic history`: says who exposed, changed and removed a host, and when."""
 
 import argparse
-import json
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
@@ -14,7 +13,7 @@ from pic.cli import common, screen
 from pic.cluster import listing
 from pic.core import windows, wording
 from pic.core.errors import ClusterError, SettingsError
-from pic.core.text import visible
+from pic.core.text import json_text, visible
 from pic.model.register import Register
 from pic.planning.explain import past
 from pic.planning.explain.past import HostHistory
@@ -26,7 +25,7 @@ from pic.snapshot.register import read as read_registers
 
 FORMATS: Mapping[str, Callable[[HostHistory], str]] = {
     "text": lambda known: f"{report.render(known, screen.width(sys.stdout))}\n",
-    "json": lambda known: json.dumps(report.as_json(known), indent=2, ensure_ascii=False) + "\n",
+    "json": lambda known: json_text(report.as_json(known)) + "\n",
     "csv": report.as_csv,
 }
 MOST, USUAL = 1000, 50

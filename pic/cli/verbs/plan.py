@@ -4,7 +4,6 @@ With `--from`, it prints what changes for Ingresses that come from another contr
 """
 
 import argparse
-import json
 import sys
 from collections.abc import Callable, Mapping
 from dataclasses import replace
@@ -13,6 +12,7 @@ from pic.cli import common, screen
 from pic.cli.review import file_flags, file_summary, reporting
 from pic.core import wording
 from pic.core.errors import SettingsError
+from pic.core.text import json_text
 from pic.model import serialise
 from pic.model.plan import Plan, read_failures_json, require_read
 from pic.planning import read_failures
@@ -28,7 +28,7 @@ from pic.settings.parse import Settings
 
 FORMATS: Mapping[str, Callable[[Plan, View], str]] = {
     "text": lambda plan, view: f"{text_report.render_plan(plan, view)}\n",
-    "json": lambda plan, view: json.dumps(_json(plan, view), indent=2, ensure_ascii=False) + "\n",
+    "json": lambda plan, view: json_text(_json(plan, view)) + "\n",
     "markdown": lambda plan, view: markdown.render_plan(plan, everything=view.sources),
 }
 
@@ -132,7 +132,7 @@ def _print_moves(
     snapshot = _read(options, environment, settings).snapshot
     moves = moving.moves(snapshot, origin, settings)
     if options.output == "json":
-        print(json.dumps(moving.as_json(moves), indent=2, ensure_ascii=False))
+        print(json_text(moving.as_json(moves)))
     elif options.output == "markdown":
         sys.stdout.write(move_report.render_markdown(moves))
     else:

@@ -7,7 +7,7 @@ from dataclasses import replace
 from pic.backend.state import StackState
 from pic.cli import common
 from pic.cli.deploy import conclusion, counting, deploying
-from pic.cli.deploy.progress import Progress
+from pic.cli.deploy.progress import Progress, listed
 from pic.cli.review import reporting
 from pic.cluster import listing
 from pic.core import logs, wording
@@ -102,7 +102,7 @@ def _say_if_agreed(
     }
     for text, names in differences.items():
         if names:
-            logs.log(logs.WARN, f"{text}: {conclusion.listed(sorted(names))}")
+            logs.log(logs.WARN, f"{text}: {listed(sorted(names))}")
     if not any(differences.values()) and not answer.outcome.failures:
         changed, _ = counting.split(answer.outcome, context.changes.names)
         common.say(options, f"the engine agrees: {counts_as_text(changed) or 'nothing to do'}")

@@ -118,15 +118,19 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         )
         return rows
 
-    read: https_probe.Read = read_rows
+    report = _read_and_wait(options, read_rows)
+    return _show(options, context, report)
+
+
+def _read_and_wait(options: argparse.Namespace, read: https_probe.Read) -> StatusReport:
+    """Return the state of the hosts, after the probes and the wait that the flags ask for."""
     if options.probe:
         read = partial(https_probe.read_and_probe, read, https_probe.prober(), options.namespace)
     report = read()
     if options.wait and not report.is_ready:
         keys = [row.key for row in report.rows]
-        clock = Clock(lambda line: common.say(options, line))
-        report = wait.wait_for(read, keys, options.wait, clock)
-    return _show(options, context, report)
+        report = wait.wait_for(read, keys, options.wait, Clock(partial(common.say, options)))
+    return report
 
 
 def _show(options: argparse.Namespace, context: RunContext, report: StatusReport) -> int:
@@ -147,15 +151,7 @@ def _of_watcher(options: argparse.Namespace, found: finding.FoundStatus) -> int:
         found = found.again() if options.wait else found
         return found.status.shown.report
 
-    ask = (
-        partial(https_probe.read_and_probe, read, https_probe.prober(), options.namespace)
-        if options.probe
-        else read
-    )
-    report = ask()
-    if options.wait and not report.is_ready:
-        keys = [row.key for row in report.rows]
-        report = wait.wait_for(ask, keys, options.wait, Clock(partial(common.say, options)))
+    report = _read_and_wait(options, read)
     shown = replace(found.status.shown, report=report).later(found.age)
     shown = shown.only(options.namespace, options.access)
     if options.output != "json":

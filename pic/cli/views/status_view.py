@@ -230,8 +230,7 @@ def _unexposed(context: RunContext) -> list[Json]:
 def _dns_only(context: RunContext) -> list[str]:
     if context.lacks_hosts:
         return []
-    plan = context.plan
-    return sorted({it.host for it in plan.records} - {it.host for it in plan.resources})
+    return sorted(accounts.dns_only(context.plan))
 
 
 def _doubts(context: RunContext) -> list[str]:

@@ -15,7 +15,7 @@ from pic.model.policy import UNKNOWN
 from pic.model.problems import HostProblem, Link, State
 from pic.model.proxies import FilterKind
 from pic.model.register import HostEntry
-from pic.model.serialise import Json, held_json, notice, spec
+from pic.model.serialise import Json, held_json, notice, place_json, spec
 from pic.planning.explain import readings
 from pic.planning.explain.explanation import (
     CREATED,
@@ -35,7 +35,7 @@ from pic.report.explain import chain
 from pic.report.explain.access_summary import AccessMethods
 from pic.report.explain.chain import Entry
 from pic.report.layout import groups
-from pic.report.plans import accounts, ingress_words
+from pic.report.plans import accounts, ingress_words, tables
 from pic.report.plans.text import notice_line
 
 VERSION = 1
@@ -291,8 +291,7 @@ def _route(target: Backend, explained: Explanation) -> str:
 
 
 def _url(target: Backend) -> str:
-    address = f"{target.ip}:{target.port}"
-    return f"{target.method}://{address}" if target.method else address
+    return f"{tables.scheme(target)}{target.ip}:{target.port}"
 
 
 def _change(change: PlannedAction, run: str) -> str:
@@ -344,9 +343,7 @@ def as_json(
                 **serialise.source(claimant.source.about),
                 "file": claimant.source.origin or None,
                 "rule": claimant.rule,
-                "ending": claimant.fate.ending,
-                "reason": claimant.fate.stop.reason or None,
-                "message": claimant.fate.stop.message or None,
+                **accounts.ending_json(claimant.fate),
                 "settings": list(map(_json_fact, claimant.facts)),
             }
             for claimant in explained.claimants
@@ -358,8 +355,8 @@ def as_json(
         "records": list(map(_json_record, explained.records)),
         "recordProblem": _unmanaged_record(explained) if explained.unserved_dns_sources else None,
         "held": [held_json(held) for held in explained.held],
-        "planned": {**_key(resource.key), "spec": spec(resource.spec)} if resource else None,
-        "live": {**_key(live.key), "change": explained.change.text or None} if live else None,
+        "planned": {**place_json(resource.key), "spec": spec(resource.spec)} if resource else None,
+        "live": {**place_json(live.key), "change": explained.change.text or None} if live else None,
         "operator": operator,
         "register": {
             "namespace": entry.namespace,
@@ -430,10 +427,6 @@ def _json_record(record: RecordFact) -> Json:
         "error": record.error or None,
         "change": record.change.text or None,
     }
-
-
-def _key(key: tuple[str, str]) -> Json:
-    return dict(zip(("namespace", "name"), key, strict=True))
 
 
 def document(hosts: Sequence[Json], source: SourceAccount | None) -> Json:

@@ -179,7 +179,7 @@ def _cells(happening: Happening) -> Sequence[str]:
     cells = (
         *(happening.time, happening.host, "true" if happening.is_record else "false"),
         *(happening.what.value, happening.place, happening.access),
-        "; ".join(map(text.field, happening.fields)),
+        "; ".join(map(ingress_words.field, happening.fields)),
         *(made.actor, made.commit, made.pipeline, made.acknowledged, made.result),
         happening.remark,
         "true" if made.inferred else "false",

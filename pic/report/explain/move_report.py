@@ -10,7 +10,7 @@ from pic.planning.explain.moving import Migration, Moves, is_pattern
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.foreign.reading import ForeignAnnotation
 from pic.planning.sources.foreign.table import AnnotationEffect
-from pic.report.plans.markdown import code
+from pic.report.layout.markup import code
 
 _PLURALS = {INGRESS: "Ingresses", HTTP_ROUTE: "HTTPRoutes", SERVICE: "Services"}
 _UNCHANGED = {INGRESS: "nothing but its class changes"}

@@ -200,7 +200,7 @@ def absent_hosts(plan: Plan, changes: Changes) -> dict[str, str]:
     """Return the hosts that a plan exposes and that pic has not seen live, each with a word."""
     new = {it.key for it in changes.records.created}
     # A host with an object is exposed by that, and one record is enough for a name to resolve.
-    named = {it.host for it in plan.records} - {it.host for it in plan.resources}
+    named = set(dns_only(plan))
     missing = named - {it.host for it in plan.records if it.key not in new}
     missing |= {it.host for it in changes.created}
     missing |= {it.resource.host for it in changes.updated if it.live.is_bare}
@@ -232,18 +232,17 @@ def _json_row(source: SourceAccount) -> Json:
     return {
         **serialise.source(source.about),
         "file": source.origin or None,
-        "ending": source.ending.value,
-        "reason": source.stop.reason or None,
-        "message": source.stop.message or None,
-        "hosts": [
-            {
-                "host": fate.host or None,
-                "ending": fate.ending.value,
-                "reason": fate.stop.reason or None,
-                "message": fate.stop.message or None,
-            }
-            for fate in source.hosts
-        ],
+        **ending_json(source),
+        "hosts": [{"host": fate.host or None, **ending_json(fate)} for fate in source.hosts],
+    }
+
+
+def ending_json(account: SourceAccount | HostFate) -> Json:
+    """Return what became of an Ingress or of one of its hosts, and why, as JSON."""
+    return {
+        "ending": account.ending.value,
+        "reason": account.stop.reason or None,
+        "message": account.stop.message or None,
     }
 
 

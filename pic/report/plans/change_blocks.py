@@ -157,7 +157,7 @@ def _losses(change: HostChange) -> Iterator[str]:
 
 def _outside(exposure: OutsideExposure) -> Block:
     """Return the block of a PangolinResource that the branch itself writes."""
-    label, before = _level(exposure.resource), _level(exposure.before)
+    label, before = tables.level_of(exposure.resource), tables.level_of(exposure.before)
     opens = opens_outside(exposure)
     stays_public = label == AccessLevel.PUBLIC and not opens
     details = [f"This PangolinResource is {exposure.change} outside pic."]
@@ -170,7 +170,3 @@ def _outside(exposure: OutsideExposure) -> Block:
     sign = "-" if exposure.change is OutsideChange.REMOVED else "!"
     source = f"PangolinResource {exposure.namespace}/{exposure.name}"
     return Block(sign, exposure.host or "(no host)", label, source, tuple(details))
-
-
-def _level(resource: LiveResource | None) -> str:
-    return resource.policy.level if resource else "unknown"

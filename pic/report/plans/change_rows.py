@@ -236,7 +236,8 @@ def _moved(host: Resource, live: LiveResource) -> Row:
 
 def _past_pic(exposure: OutsideExposure) -> Row:
     """Return the row of a PangolinResource that the branch itself writes."""
-    before, after, effect = _level(exposure.before), _level(exposure.resource), Effect.PAST_PIC
+    before, after = tables.level_of(exposure.before), tables.level_of(exposure.resource)
+    effect = Effect.PAST_PIC
     if exposure.change is OutsideChange.ADDED:
         before = ""
     if exposure.change is OutsideChange.REMOVED:
@@ -246,10 +247,6 @@ def _past_pic(exposure: OutsideExposure) -> Row:
     place = f"{exposure.namespace}/{exposure.name}"
     why = (f"PangolinResource {place} is {exposure.change} outside pic", exposure.remark)
     return Row(exposure.host or place, exposure.namespace, effect, before, after, why)
-
-
-def _level(resource: LiveResource | None) -> str:
-    return resource.policy.level if resource else "unknown"
 
 
 def _records(review: Review) -> Iterator[Row]:

@@ -9,12 +9,11 @@ from operator import attrgetter, itemgetter
 
 from pic.core import wording
 from pic.core.frozen import frozen
-from pic.model.notices import Level, SourceAccount
-from pic.model.plan import Plan, ReadFailure
+from pic.model.notices import Level
+from pic.model.plan import Plan
 from pic.report.layout import markup, shares
 from pic.report.layout.blocks import Block, counted, sentence
-from pic.report.layout.markup import ABSENT, MAX_TEXT, prose
-from pic.report.layout.markup import code as code  # noqa: PLC0414 - part of the Markdown form
+from pic.report.layout.markup import ABSENT, MAX_TEXT, code, prose
 from pic.report.layout.sections import Section
 from pic.report.plans import accounts, change_rows, comment_lists, summary, tables
 from pic.report.plans import text as text_report
@@ -35,6 +34,7 @@ MOST_ROWS = 50
 HEADER = markup.header(("Host", "Change", "Before", "After", "Why"))
 # The box that says how to approve held changes. `pic.forge.offer` puts its own in its place.
 APPROVAL = "> [!WARNING]"
+_INCOMPLETE = "This report is incomplete:"
 
 
 def render_review(review: Review) -> str:
@@ -48,8 +48,8 @@ def render_review(review: Review) -> str:
         f"### {prose(change_rows.verdict(review))}",
         "",
         f"{about}.",
-        *_unread(review.changes.unread),
-        *_refusals(review),
+        *_caution(_INCOMPLETE, review.changes.unread),
+        *_caution("A deployment would be refused:", (it.message for it in review.refusals)),
     ]
     shown, further = _divided(rows)
     parts = [_changes(review, shown, len(further)), *_lists(review, shown, further)]
@@ -63,27 +63,19 @@ def render_plan(plan: Plan, *, everything: bool = False) -> str:
         plan: The plan.
         everything: Whether to show what became of each Ingress.
     """
-    head = ["### Plan", "", f"**{text_report.counts(plan)}**", *_unread(plan.unread)]
+    head = ["### Plan", "", f"**{text_report.counts(plan)}**", *_caution(_INCOMPLETE, plan.unread)]
     if plan.sources:
         head += ["", prose(accounts.line(plan.sources, accounts.dns_only(plan)))]
-    sections = [*tables.plan_sections(plan), *_sources(plan.sources, everything)]
+    sections = tables.plan_sections(plan)
+    if everything and plan.sources:
+        sections.append(tables.folding(accounts.section(plan.sources)))
     return _document(head, list(map(_table, sections)))
 
 
-def _unread(read_failures: Sequence[ReadFailure]) -> list[str]:
-    lines = [f"> - {prose(str(read_failure), MAX_REFUSAL)}" for read_failure in read_failures]
-    return (
-        ["", "> [!CAUTION]", "> This report is incomplete:", ">", *lines] if read_failures else []
-    )
-
-
-def _sources(sources: Sequence[SourceAccount], everything: bool) -> list[Section]:  # noqa: FBT001 - one use
-    return [tables.folding(accounts.section(sources))] if everything and sources else []
-
-
-def _refusals(review: Review) -> list[str]:
-    lines = [f"> - {prose(it.message, MAX_REFUSAL)}" for it in review.refusals]
-    return ["", "> [!CAUTION]", "> A deployment would be refused:", ">", *lines] if lines else []
+def _caution(title: str, reasons: Iterable[object]) -> list[str]:
+    """Return a box that lists reasons below a title; empty without reasons."""
+    lines = [f"> - {prose(str(it), MAX_REFUSAL)}" for it in reasons]
+    return ["", "> [!CAUTION]", f"> {title}", ">", *lines] if lines else []
 
 
 def _approval(review: Review) -> list[str]:

@@ -26,7 +26,7 @@ from pic.model.plan import (
     record_id,
 )
 from pic.model.policy import AccessLevel
-from pic.model.serialise import Json, held_json
+from pic.model.serialise import Json, held_json, place_json
 from pic.planning.changes import Changes, RecordChanges, Update
 from pic.planning.classification import HostChange, classify
 from pic.planning.guard.refusals import Refusal
@@ -264,7 +264,7 @@ def as_json(review: Review) -> Json:
       of the resource in `takenOver`.
     """
     changes = review.changes
-    gone = [{"host": entry.host, **_json_place(entry.key)} for entry in changes.collected]
+    gone = [{"host": entry.host, **place_json(entry.key)} for entry in changes.collected]
     unrendered = list(map(_json_unrendered, review.unrendered))
     return {
         "version": VERSION,
@@ -304,8 +304,8 @@ def as_json(review: Review) -> Json:
         "moved": [
             {
                 "host": move.resource.host,
-                "from": _json_place(move.live.key),
-                "to": _json_place(move.resource.key),
+                "from": place_json(move.live.key),
+                "to": place_json(move.resource.key),
             }
             for move in changes.moved
         ],
@@ -334,7 +334,7 @@ def _json_outside(exposure: OutsideExposure) -> Json:
 
 
 def _json_unrendered(it: Unrendered) -> Json:
-    place = _json_place((it.about.namespace, it.about.name))
+    place = place_json((it.about.namespace, it.about.name))
     return {"change": it.change, "kind": it.about.kind, **place, "inputs": list(it.through)}
 
 
@@ -394,7 +394,7 @@ def _json_refusal(review: Review) -> Json | None:
 def _json_removal(live: LiveResource, changes: Changes) -> Json:
     """Return a host that is removed."""
     why = changes.removal_reasons.get(live.key)
-    return {"host": live.host or None, **_json_place(live.key), **({"why": why} if why else {})}
+    return {"host": live.host or None, **place_json(live.key), **({"why": why} if why else {})}
 
 
 def _json_removed_record(record: LiveRecord, changes: Changes) -> Json:
@@ -412,18 +412,13 @@ def _json_update(update: Update) -> Json:
     """Return the fields of a host that change."""
     return {
         "host": update.resource.host,
-        **_json_place(update.resource.key),
+        **place_json(update.resource.key),
         **({"sourceMoves": update.source_move} if update.source_move else {}),
         **({"takenOver": update.live.pangolin_id} if update.live.offered else {}),
         "fields": [
             {"path": field.path, "old": field.old, "new": field.new} for field in update.fields
         ],
     }
-
-
-def _json_place(key: tuple[str, str]) -> Json:
-    """Return namespace and name."""
-    return dict(zip(("namespace", "name"), key, strict=True))
 
 
 def _unknown_counts(changes: Changes) -> dict[str, int | None]:

@@ -48,6 +48,11 @@ def access_of(resource: Resource, waits: Collection[str] = ()) -> str:
     return f"{shown} ({stays(resource, waits)})" if resource.held else shown
 
 
+def level_of(resource: LiveResource | None) -> str:
+    """Return the access level of a resource outside pic; `unknown` if pic cannot read it."""
+    return resource.policy.level if resource else "unknown"
+
+
 def _limits(resource: Resource) -> Iterator[str]:
     """Yield how many values of access as code a host has, as what it needs few words."""
     parts = resource.spec.access
@@ -105,9 +110,7 @@ def _section(title: str, columns: tuple[Column, ...], rows: Iterable[tuple[str, 
     )
 
 
-_HOST, _ADDRESS, _ACCESS = Column("Host"), Column("Address"), Column("Access", literal=False)
 _LEVEL_AND_REASON = (Column("Level", literal=False), Column("Reason", literal=False))
-_OBJECT, _TUNNEL, _BACKENDS = Column("Object"), Column("Tunnel"), Column("Backends")
 
 
 def collected(entry: HostEntry) -> str:
@@ -121,9 +124,9 @@ def plan_sections(plan: Plan) -> list[Section]:
     """Return the tables of a plan that have rows."""
     waits = waiting(plan)
     sections = (
-        folding(_resources("Hosts", plan.resources, waits)),
-        folding(_addresses("DNS records", [(it, address(it, waits)) for it in plan.records])),
-        *_notices("Notices", plan.notices),
+        folding(_resources(plan.resources, waits)),
+        folding(_records(plan.records, waits)),
+        *notice_sections("Notices", plan.notices),
     )
     return [section for section in sections if section.rows]
 
@@ -131,11 +134,6 @@ def plan_sections(plan: Plan) -> list[Section]:
 def folding(section: Section) -> Section:
     """Return a section that is folded if it is long. What takes something away never is."""
     return replace(section, folded=len(section.rows) > groups.FEW)
-
-
-def notice_sections(title: str, notices: Sequence[Notice]) -> list[Section]:
-    """Return the tables of notices that have rows."""
-    return [section for section in _notices(title, notices) if section.rows]
 
 
 def all_fields(update: Update) -> Sequence[FieldChange]:
@@ -146,12 +144,9 @@ def all_fields(update: Update) -> Sequence[FieldChange]:
     ]
 
 
-def _addresses(title: str, rows: Sequence[tuple[Record, str]]) -> Section:
-    return _section(
-        title,
-        (_HOST, _ADDRESS),
-        ((_record_namespace(record), (record.host, address)) for record, address in rows),
-    )
+def _records(records: Sequence[Record], waits: Collection[str]) -> Section:
+    rows = ((_record_namespace(it), (it.host, address(it, waits))) for it in records)
+    return _section("DNS records", (Column("Host"), Column("Address")), rows)
 
 
 def _record_namespace(record: Record) -> str:
@@ -164,10 +159,16 @@ def address(record: Record, waits: Collection[str] = ()) -> str:
     return f"{record.ip} ({stays(record, waits)})" if record.held else record.ip
 
 
-def _resources(title: str, resources: Sequence[Resource], waits: Collection[str] = ()) -> Section:
+def _resources(resources: Sequence[Resource], waits: Collection[str]) -> Section:
     return _section(
-        title,
-        (_HOST, Column("Source"), _TUNNEL, _ACCESS, _BACKENDS),
+        "Hosts",
+        (
+            Column("Host"),
+            Column("Source"),
+            Column("Tunnel"),
+            Column("Access", literal=False),
+            Column("Backends"),
+        ),
         (
             (
                 resource.namespace,
@@ -184,8 +185,8 @@ def _resources(title: str, resources: Sequence[Resource], waits: Collection[str]
     )
 
 
-def _notices(title: str, notices: Sequence[Notice]) -> Iterator[Section]:
-    """Yield the notices; of many, first how many each reason has."""
+def notice_sections(title: str, notices: Sequence[Notice]) -> Iterator[Section]:
+    """Yield the table of notices, if there are any; of many, first how many each reason has."""
     if len(notices) > groups.FEW:
         columns = (*_LEVEL_AND_REASON, Column("Notices", literal=False), Column("Objects"))
         rows = (
@@ -193,11 +194,12 @@ def _notices(title: str, notices: Sequence[Notice]) -> Iterator[Section]:
             for it in groups.grouped(notices)
         )
         yield _section(f"{title} by reason", columns, (("", row) for row in rows))
-    yield folding(_each_notice(title, notices))
+    if notices:
+        yield folding(_each_notice(title, notices))
 
 
 def _each_notice(title: str, notices: Sequence[Notice]) -> Section:
-    columns = (*_LEVEL_AND_REASON, _OBJECT, Column("Message"))
+    columns = (*_LEVEL_AND_REASON, Column("Object"), Column("Message"))
     return _section(
         title,
         columns,

@@ -16,8 +16,6 @@ from pic.report.advice import pages
 from pic.report.layout import blocks, groups
 from pic.report.layout.blocks import Block
 from pic.report.plans import accounts, change_blocks, ingress_words, notice_blocks, summary, tables
-from pic.report.plans.ingress_words import field as field  # noqa: PLC0414 - part of the text form
-from pic.report.plans.ingress_words import shown_value as shown_value  # noqa: PLC0414 - as `field`
 from pic.report.plans.review import Review
 
 # How many fields of an update fit into one line of the history.
@@ -67,7 +65,7 @@ USUAL = View()
 def render_plan(plan: Plan, view: View = USUAL) -> str:
     """Return a plan as tables, then its notices, then its counts."""
     # A terminal shows the end of a long text, so what needs attention comes last.
-    parts = [
+    return _joined(
         _hosts(plan, view),
         table(list(_records(plan)), view.width),
         sources(plan.sources, view),
@@ -76,8 +74,7 @@ def render_plan(plan: Plan, view: View = USUAL) -> str:
         "\n".join(
             filter(None, (accounts.line(plan.sources, accounts.dns_only(plan)), counts(plan)))
         ),
-    ]
-    return "\n\n".join(filter(None, parts))
+    )
 
 
 def unread(read_failures: Sequence[ReadFailure]) -> str:

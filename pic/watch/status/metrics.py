@@ -113,7 +113,12 @@ def families(values: MetricValues) -> Iterable[Metric]:
             buckets=values.durations.cumulative,
             sum_value=values.durations.total,
         ),
-        _last_success(values),
+        # None gives no sample before the first success: a 0 would be a success in 1970.
+        GaugeMetricFamily(
+            "pic_last_success_timestamp_seconds",
+            "When the cluster last matched its Ingresses, as Unix time.",
+            values.last_success,
+        ),
         _hosts(values),
         _gauge("pic_notices", "Notices of the last plan, by reason.", "reason", values.notices),
         _gauge(
@@ -152,17 +157,6 @@ def _runs(values: MetricValues) -> Metric:
     family = CounterMetricFamily("pic_runs", "Runs that ended, by outcome.", labels=["outcome"])
     for name in OUTCOMES:
         family.add_metric([name], values.runs.get(name, 0))
-    return family
-
-
-def _last_success(values: MetricValues) -> Metric:
-    family = GaugeMetricFamily(
-        "pic_last_success_timestamp_seconds",
-        "When the cluster last matched its Ingresses, as Unix time.",
-    )
-    # Absent before the first success: a 0 would be a success in 1970.
-    if values.last_success is not None:
-        family.add_metric([], values.last_success)
     return family
 
 

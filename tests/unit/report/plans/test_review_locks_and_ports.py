@@ -12,7 +12,7 @@ from pic.model.policy import AccessPolicy
 from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes, Update, Weakening
 from pic.report import hosts_output
-from pic.report.plans import markdown, review, summary, tables, text
+from pic.report.plans import ingress_words, markdown, review, summary, tables, text
 from pic.targets.pangolin_api.host import PangolinHost
 from tests.support.wording import says
 
@@ -77,7 +77,9 @@ def test_a_new_port_is_public_and_comes_before_public_hosts() -> None:
     ids=["added", "removed", "new version", "other secret"],
 )
 def test_a_lock_is_shown_by_its_secret(name, old, new, facts) -> None:
-    assert says(text.field(FieldChange(f"spec.access.{name}Secret", old, new)), "apps/door", *facts)
+    assert says(
+        ingress_words.field(FieldChange(f"spec.access.{name}Secret", old, new)), "apps/door", *facts
+    )
 
 
 @pytest.mark.parametrize(("password", "after"), [(None, "login"), ("", "public")])

@@ -21,7 +21,7 @@ from pic.model.plan import (
 from pic.model.policy import AccessPolicy
 from pic.planning.changes import Changes, Move, Update, Weakening
 from pic.report.layout.sections import Section
-from pic.report.plans import comment_lists, summary, tables, text
+from pic.report.plans import comment_lists, ingress_words, summary, tables
 from pic.report.plans.review import Review, StackRef, build, hide_notices
 from pic.snapshot.operator_object import OperatorObject
 from pic.targets.pangolin_api.host import PangolinHost
@@ -139,7 +139,7 @@ def test_a_lock_of_others_is_not_absent_and_unread_access_is_no_change() -> None
     live = PangolinHost("apps", "web", "7", "web.example.com", found=AccessPolicy(password=""))
     fields = (FieldChange("spec.access.passwordSecret", None, "apps/door 1 1"), UNKNOWN_ACCESS)
 
-    lock, unread = map(text.field, tables.all_fields(Update(None, live, fields)))
+    lock, unread = map(ingress_words.field, tables.all_fields(Update(None, live, fields)))
 
     assert says(lock, tables.BY_HAND, "apps/door", 1)
     assert says(unread)
