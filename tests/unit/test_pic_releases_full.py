@@ -90,6 +90,7 @@ def test_there_is_nothing_to_do_and_nothing_new_is_held(world, pic, source):
     assert set(keys(old)) <= set(keys(new))
 
 
+@pytest.mark.slow
 @SOURCES
 def test_each_waiting_digest_acknowledges_its_change_and_no_other(world, pic, source):
     old = world.json("diff.json")
@@ -109,6 +110,7 @@ def test_each_waiting_digest_acknowledges_its_change_and_no_other(world, pic, so
         assert len(strangers(new)) == sum(digest not in it for it in strangers(old)), digest
 
 
+@pytest.mark.slow
 def test_the_state_agrees_with_all_that_is_live(world, pic, monkeypatch, tmp_path):
     state = world.state
     use_engine(monkeypatch, FakeEngine(tmp_path, state.outputs, state))
@@ -118,6 +120,7 @@ def test_the_state_agrees_with_all_that_is_live(world, pic, monkeypatch, tmp_pat
     assert len(state.resources) > 10
 
 
+@pytest.mark.slow
 def test_a_run_changes_no_host_and_its_register_keeps_the_digests(
     world, pic, monkeypatch, tmp_path, capsys
 ):
@@ -169,6 +172,7 @@ def test_an_unfinished_move_needs_no_second_approval(world, pic):
     assert (effect(new), waiting(new)) == ({"updated": [host]}, waiting(world.json("diff.json")))
 
 
+@pytest.mark.slow
 def test_a_departed_host_stays_reserved_with_its_login(world, pic):
     ingresses = world.json("world.json")["objects"]["Ingress"]
     host = f"departed.{world.stack}.example"

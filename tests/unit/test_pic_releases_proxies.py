@@ -79,6 +79,7 @@ def test_only_hosts_with_a_missed_address_list_get_blocked(world, diff):
     assert blocked(diff()) == missed_lists(world)
 
 
+@pytest.mark.slow
 @since_0_3
 def test_an_approved_filter_stays_approved_and_each_digest_has_its_effect(world, diff):
     old, new = world.json("diff.json"), diff()
@@ -112,6 +113,7 @@ def test_a_snapshot_of_the_release_blocks_no_other_host(world, diff, tmp_path):
     assert blocked(diff("--snapshot", "old.json")) <= missed_lists(world)
 
 
+@pytest.mark.slow
 @before_0_3
 def test_approvals_and_waiting_digests_keep_their_meaning(world, diff):
     digests = ",".join(world.json("acknowledged.json"))
@@ -123,6 +125,7 @@ def test_approvals_and_waiting_digests_keep_their_meaning(world, diff):
     assert effect(after) == {**effect(before), "created": [f"waiting.{world.stack}.example"]}
 
 
+@pytest.mark.slow
 @each_release
 def test_a_run_replaces_nothing_and_its_register_asks_for_no_more(
     world, diff, monkeypatch, tmp_path, capsys

@@ -78,6 +78,7 @@ def test_a_published_status_opens_whole_and_no_metric_is_gone(world, pic):
     assert set(old["metrics"]) <= set(served.split())
 
 
+@pytest.mark.slow
 @each_with("watcher.json")
 def test_the_next_watcher_takes_a_waiting_approval_once(world, pic):
     old = world.json("watcher.json")
@@ -92,6 +93,7 @@ def test_the_next_watcher_takes_a_waiting_approval_once(world, pic):
     assert (approvals.spend(), stored.named("approval")) == (True, {})
 
 
+@pytest.mark.slow
 @each_with("failed.json")
 def test_a_block_that_has_failed_is_still_due_and_keeps_its_reason(world, pic):
     old, before = world.json("failed.json"), world.json("world.json")["objects"]

@@ -59,6 +59,7 @@ def skip_login(stack, host=HOST):
     assert stack.server.reach(host) == "open"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lacking", [(), ("getResourcePolicy", "listAccessTokens")])
 def test_an_idle_resync_sends_no_request_twice_and_starts_no_run(stack, lacking):
     stack.server.forbid(*lacking)
@@ -72,6 +73,7 @@ def test_an_idle_resync_sends_no_request_twice_and_starts_no_run(stack, lacking)
     assert (watcher.runs.count, len(watcher.publications.handed)) == (runs, published + 1)
 
 
+@pytest.mark.slow
 def test_hosts_with_a_login_come_first_and_the_others_follow_within_the_budget(stack):
     watcher = watching(stack, *many(24, KINDS[:2]), budget=SMALL_BUDGET)
     first = watcher.read_whole()
@@ -89,6 +91,7 @@ def test_the_first_status_waits_for_the_first_audit(stack):
     assert [it.question.level for it in first.readings.values()] == [DetailLevel.WHOLE] * 10
 
 
+@pytest.mark.slow
 def test_a_status_is_published_although_each_turn_outlasts_its_resync(stack):
     watcher = watching(stack, *many(10))
     watcher.loop.intervals = replace(watcher.loop.intervals, resync=0.015)
@@ -126,6 +129,7 @@ def test_a_rule_that_skips_a_login_is_an_alarm_until_it_is_gone(stack):
     assert watcher.alarms == 0
 
 
+@pytest.mark.slow
 def test_many_hosts_with_a_fault_do_not_keep_the_others_from_their_turn(stack):
     watcher = watching(stack, *many(14, KINDS[1:2]), budget=SMALL_BUDGET)
     for number in range(14):
@@ -225,6 +229,7 @@ def move_path(stack, path="/old", host=HOST):
         target.update(path=path, pathMatchType="prefix")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("version", sorted({V1_17, *PROFILES}))
 def test_each_version_of_pangolin_is_repaired_and_then_left_alone(tmp_path, version):
     with publishing(tmp_path, version) as stack:
@@ -264,6 +269,7 @@ def test_a_host_that_never_answers_does_not_keep_the_others_from_their_turn(stac
     assert sum(it.endswith(f"resource/{stack.id_of()}") for it in requests) == 2
 
 
+@pytest.mark.slow
 def test_the_errors_of_one_bad_turn_end_with_the_next(stack):
     watcher = watching(stack, *many(45, KINDS[:1]))
     watcher.audit.budget = SMALL_BUDGET
