@@ -154,20 +154,20 @@ class Access:
         return self is not NO_ACCESS and any(getattr(self, it) is not None for it in _PROTECTING)
 
     @property
-    def kept(self) -> "Access":
+    def in_force(self) -> "Access":
         """The parts that are in force: a copy without the empty ones."""
         if self is NO_ACCESS:
             return self
         return _with(self, {part: None for part, value in _parts(self).items() if not value})
 
-    def ending(self, before: "Access") -> "Access":
+    def clearing(self, before: "Access") -> "Access":
         """Return a copy with an empty value for each part that only `before` sets."""
         if before is NO_ACCESS:
             return self
         own, earlier = _parts(self), _parts(before).items()
         return _with(self, {part: type(it)() for part, it in earlier if it and part not in own})
 
-    def over(self, before: "Access") -> "Access":
+    def filled_from(self, before: "Access") -> "Access":
         """Return a copy whose unset parts are filled from `before`."""
         return _with(before, _parts(self))
 

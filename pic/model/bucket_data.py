@@ -116,7 +116,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         login=entry.sso,
         loginByDefault=entry.login_by_default,
         block=entry.block_access,
-        form=entry.form,
+        form=entry.spec_hash,
         tenants=" ".join(entry.tenants),
         shared=" ".join(entry.shared),
         gateways=" ".join(entry.gateways),

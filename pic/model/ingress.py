@@ -170,18 +170,19 @@ class PortRules:
 
 
 @frozen
-class Slips:
+class AnnotationMistakes:
     """What is wrong with the way in which a file writes the annotations of an Ingress.
 
     Attributes:
         not_text: The keys whose value YAML does not read as text, in the order of the file.
         repeated: The keys that occur more than once; `annotations` if the whole map does.
-        stray: Protecting keys of ours outside of its annotations and labels, each with its place.
+        outside_annotations: Protecting keys of pic that stand elsewhere in the object than in its
+            annotations and labels, each with its place.
     """
 
     not_text: tuple[str, ...] = ()
     repeated: tuple[str, ...] = ()
-    stray: tuple[Misplaced, ...] = ()
+    outside_annotations: tuple[Misplaced, ...] = ()
 
 
 @frozen
@@ -197,7 +198,7 @@ class Ingress:
         annotations: A value is None if a manifest file has a null.
         addresses: The names and addresses in `status.loadBalancer`. They decide nothing.
         going: The deletion of the Ingress or of its namespace; None if neither is being deleted.
-        slips: What is wrong with its annotations in a file; nothing for a live Ingress.
+        mistakes: What is wrong with its annotations in a file; nothing for a live Ingress.
         origin: The file and the line that it comes from; empty for a live Ingress. It decides
             nothing, so it does not make two Ingresses differ.
         route: What only an HTTPRoute has. Its rules have only its hostnames.
@@ -205,8 +206,8 @@ class Ingress:
         misplaced: Protecting annotations of ours on its Services, class, namespace or ListenerSets.
         filters: What policies, and the fields of a Gateway, put in front of a route or a listener.
             Of the harmless ones it has only a SecurityPolicy that replaces that of the Gateway.
-        guards: What limits its visitors under other tools, besides its own annotations: a field,
-            or an annotation of a backend.
+        foreign_protections: What limits its visitors under other tools, besides its own
+            annotations: a field, or an annotation of a backend.
         has_tls: Whether it has `spec.tls`.
         controller: The class of the ingress controller that its hosts lead to; empty for none.
         has_own_address: Whether pic has written `addresses`, and no other controller has.
@@ -223,14 +224,14 @@ class Ingress:
     default_backend: IngressBackend | None = None
     addresses: tuple[str, ...] = ()
     going: Deletion | None = None
-    slips: Slips = Slips()
+    mistakes: AnnotationMistakes = AnnotationMistakes()
     origin: str = field(default="", compare=False)
     kind: str = names.INGRESS
     route: "HttpRoute | None" = None
     gateway: Owner | None = None
     misplaced: tuple[Misplaced, ...] = ()
     filters: tuple[Filter, ...] = ()
-    guards: tuple[Misplaced, ...] = ()
+    foreign_protections: tuple[Misplaced, ...] = ()
     has_tls: bool = False
     controller: str = ""
     has_own_address: bool = False
@@ -463,14 +464,14 @@ class Gateway(NamedTuple):
     """A Gateway, or a ListenerSet.
 
     Attributes:
-        head: Its metadata.
+        source: Its metadata and annotations, in the form of a source.
         parent: The Gateway of a ListenerSet; None for a Gateway.
         allowed: Whose ListenerSets a Gateway admits.
         has_status: Whether a controller has written conditions.
         trouble: As in `Listener`.
     """
 
-    head: Ingress
+    source: Ingress
     listeners: tuple[Listener, ...]
     parent: ParentRef | None
     allowed: Allowed

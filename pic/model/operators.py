@@ -136,7 +136,7 @@ class Schema:
         routes_by_path: It is known to route by path, which an operator may ignore.
         namespaced: Its hosts and tunnels are objects in namespaces, and can have owner references.
         partial_list: Its list of hosts leaves out their paths and some of their protection. So pic
-            reads hosts one by one, and the register keeps the form of their targets.
+            reads hosts one by one, and the register keeps a hash of their backends.
     """
 
     # The defaults are those of the current CRD.

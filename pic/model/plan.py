@@ -600,7 +600,7 @@ class Resource(HostOrPort):
         own = self.spec.policy
         if self.unmanaged.shared:
             return self.unmanaged.taking(own, (Part.ENABLED, Part.BLOCKED))
-        return own.over(self.unmanaged)
+        return own.filled_from(self.unmanaged)
 
     @property
     def key(self) -> tuple[str, str]:

@@ -174,7 +174,7 @@ class AccessPolicy:
         values: dict[str, Any] = {part.value: value}
         return self.taking(AccessPolicy(**values, managed=frozenset({part})), [part])
 
-    def over(self, found: "AccessPolicy") -> "AccessPolicy":
+    def filled_from(self, found: "AccessPolicy") -> "AccessPolicy":
         """Return what is in force once this is written to a resource that has `found`."""
         return (
             self if found is OPEN else replace(found, managed=_NO_PARTS).taking(self, self.managed)

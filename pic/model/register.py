@@ -89,7 +89,8 @@ class HostEntry(HostOrPort):
         serial: Rises whenever this entry changes.
         gone: When pic noticed that the host is gone; empty while it is exposed.
         gone_by: Who removed it; None while it is exposed.
-        form: Names its targets, where the list of Pangolin does not show all of them; else empty.
+        spec_hash: A hash of the deployed backends and access, which Pangolin's list does not show.
+            It is empty for an object of an operator.
         access: What pic has set of access as code.
         tenants: The namespaces that own it, if it leads through a Gateway.
         moved_from: The namespace that it has moved from, as long as that one still asks for it.
@@ -119,7 +120,7 @@ class HostEntry(HostOrPort):
     serial: int = 0
     gone: str = ""
     gone_by: GoneBy | None = None
-    form: str = ""
+    spec_hash: str = ""
     access: Access = NO_ACCESS
     tenants: tuple[str, ...] = ()
     moved_from: str = ""
@@ -144,7 +145,9 @@ class HostEntry(HostOrPort):
         """Who got in, also by what others had set."""
         others = self.unmanaged
         sso, blocked = self.sso or others.sso, self.block_access or others.blocked
-        return declared(self.access, sso=sso, blocked=blocked, enabled=others.enabled).over(others)
+        return declared(self.access, sso=sso, blocked=blocked, enabled=others.enabled).filled_from(
+            others
+        )
 
     @property
     def key(self) -> tuple[str, str]:

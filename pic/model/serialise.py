@@ -43,7 +43,7 @@ def spec(value: Spec) -> Json:
                 }
             ),
             "target" if value.single else "targets": single if value.single else targets,
-            "access": access.as_json(value.access.kept),
+            "access": access.as_json(value.access.in_force),
         }
     )
 
@@ -171,23 +171,23 @@ UNSETTLED = f"{_PREFIX}unsettled"
 EDITED = "-edited"
 
 
-def form(spec: Spec) -> str:
+def spec_hash(spec: Spec) -> str:
     """Return a text that is the same only for the same targets and the same access."""
     content = list(map(target, sorted(spec.targets, key=order)))
-    if kept := access.as_json(spec.access.kept):
+    if kept := access.as_json(spec.access.in_force):
         content.append(kept)
     digest = hashlib.sha256(canonical(content).encode()).hexdigest()
     return f"{_PREFIX}{digest[:_LENGTH]}"
 
 
-def deployed_form(text: str) -> str:
-    """Return the form of what pic has deployed, given that of an entry; empty if it is unknown."""
+def deployed_hash(text: str) -> str:
+    """Return the hash of what pic has deployed, from an entry's `spec_hash`; else empty."""
     text = text.removesuffix(EDITED)
     return text if re.fullmatch(f"{_PREFIX}[0-9a-f]{{{_LENGTH}}}", text) else ""
 
 
 def is_unconfirmed(text: str) -> bool:
-    """Say whether a release wrote a form that left Pangolin's own login on at a new host."""
+    """Say whether a release wrote a hash and left Pangolin's own login on at a new host."""
     return bool(text) and not text.startswith(_PREFIX)
 
 

@@ -48,7 +48,7 @@ class Writes:
 NO_WRITES = Writes()
 
 
-def unnoted_form(ended: Access) -> str:
+def hash_marking_unconfirmed(ended: Access) -> str:
     """Return the form by which an entry itself says that it is unconfirmed, and what it ends."""
     parts = access.as_json(ended)
     return _UNNOTED + (json.dumps(parts, separators=(",", ":")) if parts else "")

@@ -16,7 +16,7 @@ from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.policy import Part
 from pic.model.published import DetailLevel, Question
 from pic.model.resource_id import ResourceId
-from pic.model.serialise import form
+from pic.model.serialise import spec_hash
 from pic.planning.ownership.memory import USABLE, Memory
 
 
@@ -122,7 +122,11 @@ class _PlannedHosts:
         if entry := self._memory.register.hosts.get(live.host):
             parts = entry.access
         if planned := self._resources.get(live.host):
-            parts = self._plan.asked.get(live.host, NO_ACCESS).over(planned.spec.access).over(parts)
+            parts = (
+                self._plan.asked.get(live.host, NO_ACCESS)
+                .filled_from(planned.spec.access)
+                .filled_from(parts)
+            )
         # The audit keeps a question for each host, and most of them ask for the same parts.
         return self._parts.setdefault(parts, parts)
 
@@ -133,7 +137,7 @@ class _PlannedHosts:
         held nor contested.
         """
         entry = self._memory.register.hosts.get(planned.host)
-        if entry is None or entry.form != form(planned.spec) or live.key != planned.key:
+        if entry is None or entry.spec_hash != spec_hash(planned.spec) or live.key != planned.key:
             return False
         if planned.held:
             return False  # a held host is declared in its live form, so pic must know all of it

@@ -48,7 +48,7 @@ def desired_hosts(request: PlanRequest, rules: HostRules, log: NoticeLog) -> Des
     """Return the hosts and ports that the sources ask for."""
     if request.snapshot.silent:
         return Desired()  # Pangolin has not answered, so its hosts stay as they are.
-    request = replace(request, snapshot=backends.guarded(request.snapshot))
+    request = replace(request, snapshot=backends.with_protections(request.snapshot))
     inventory = Inventory(request.snapshot.live, request.memory)
     claims = claiming.claims_of(request, rules, inventory, log)
     return resources.desired(claims, request, rules, inventory, log)

@@ -22,7 +22,7 @@ from pic.model.access import NO_ACCESS, Access
 from pic.model.notices import Notice, Reason
 from pic.model.plan import FIELD_MANAGER, LiveResource, Resource, record_id
 from pic.model.resource_id import ResourceId
-from pic.model.writes import BEGUN, NO_WRITES, Writes, only_empty, unnoted_form
+from pic.model.writes import BEGUN, NO_WRITES, Writes, hash_marking_unconfirmed, only_empty
 from pic.planning.ownership import unconfirmed_writes
 from pic.planning.ownership.memory import USABLE, Memory
 from pic.report import event_texts
@@ -94,8 +94,8 @@ def _marked_in_register(context: RunContext, to_clear: Mapping[str, Access]) -> 
     hosts = dict(register.hosts)
     for host, entry in register.hosts.items():
         # An entry without a form needs no mark, because its live object shows all of the host.
-        if entry.form and host in to_clear:
-            hosts[host] = replace(entry, form=unnoted_form(to_clear[host]))
+        if entry.spec_hash and host in to_clear:
+            hosts[host] = replace(entry, spec_hash=hash_marking_unconfirmed(to_clear[host]))
     return replace(context, plan=replace(context.plan, register=replace(register, hosts=hosts)))
 
 

@@ -45,7 +45,11 @@ def keys(body: object) -> dict[str, str]:
 def with_stray(source: Ingress, body: Raw) -> Ingress:
     """Return a source with the protecting keys that its file has beside its annotations."""
     stray = tuple(_stray(body))
-    return replace(source, slips=replace(source.slips, stray=stray)) if stray else source
+    return (
+        replace(source, mistakes=replace(source.mistakes, outside_annotations=stray))
+        if stray
+        else source
+    )
 
 
 def _stray(body: Raw) -> Iterator[Misplaced]:

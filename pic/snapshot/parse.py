@@ -22,6 +22,7 @@ from pic.core.json_values import (
 from pic.core.text import not_filled_in
 from pic.model import names
 from pic.model.ingress import (
+    AnnotationMistakes,
     Deletion,
     Ingress,
     IngressBackend,
@@ -35,11 +36,10 @@ from pic.model.ingress import (
     Service,
     ServiceBackend,
     ServicePort,
-    Slips,
 )
 from pic.model.notices import Misplaced
 from pic.model.operators import Organization, Tunnel
-from pic.planning.sources.foreign import reading as foreign
+from pic.planning.sources.foreign import foreign_annotations as foreign
 from pic.planning.sources.foreign.balancers import SOURCE_RANGES
 from pic.snapshot.loose import maps_at, part, word
 
@@ -63,7 +63,7 @@ PROPOSED = "proposed by a branch"
 NOT_FOUND = "NotFound"
 _NOT_IN_V1 = "which networking.k8s.io/v1 does not have"
 _PATH_TYPES = {kind.value: kind for kind in PathType}
-_NO_SLIPS = Slips()
+_NO_SLIPS = AnnotationMistakes()
 _OLD_BACKEND = ("serviceName", "servicePort")
 
 
@@ -155,7 +155,7 @@ def source(body: Raw, kind: str) -> partial[Ingress]:
         labels=string_map(metadata.get("labels"), "metadata.labels"),
         annotations={} if written is None else _annotations(written),
         going=deletion(metadata),
-        slips=_NO_SLIPS if written is None else _slips(written),
+        mistakes=_NO_SLIPS if written is None else _slips(written),
     )
 
 
@@ -188,10 +188,10 @@ def _annotations(value: object) -> dict[str, str | None]:
     return {text(key): None if item is None else text(item) for key, item in annotations.items()}
 
 
-def _slips(value: object) -> Slips:
+def _slips(value: object) -> AnnotationMistakes:
     """Return what is wrong with the annotations of a file, which are a map by now."""
     annotations = mapping(value, "metadata.annotations")
-    return Slips(
+    return AnnotationMistakes(
         tuple(text(key) for key, item in annotations.items() if _is_no_text(item)),
         value.repeated if isinstance(value, RepeatedKeys) else (),
     )
@@ -329,7 +329,9 @@ def port_source(body: Raw) -> Ingress:
     allowed = ",".join(map(text, sequence(ranges, SOURCE_RANGES)))
     return head(
         rules=PortRules(" ".join(entry.host for entry in entries if entry.host)),
-        guards=(Misplaced(SOURCE_RANGES),) if foreign.kept(SOURCE_RANGES, allowed) else (),
+        foreign_protections=(Misplaced(SOURCE_RANGES),)
+        if foreign.kept(SOURCE_RANGES, allowed)
+        else (),
     )
 
 

@@ -19,7 +19,7 @@ from pic.model.proxies import coarse_ranges
 from pic.planning.dns import requests
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations, selection
-from pic.planning.sources.foreign import reading as foreign
+from pic.planning.sources.foreign import foreign_annotations as foreign
 from pic.settings import kinds
 from pic.snapshot import misplaced, parse, unused
 from pic.snapshot.loose import part

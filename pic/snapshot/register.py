@@ -239,7 +239,7 @@ def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
         serial=integer(value.get("serial")) or 0,
         gone=text(value.get("gone")),
         gone_by=_gone_by(value),
-        form=text(value.get("form")),
+        spec_hash=text(value.get("form")),
         access=access.from_json(
             {**mapping(value.get("access"), "access"), **mapping(packed, "access")}
         ),

@@ -84,7 +84,7 @@ def _ingresses(plan: Plan) -> Finding:
 
 
 def _gateways(snapshot: Snapshot, plan: Plan, settings: Settings) -> Iterator[Finding]:
-    names = [str(it.head.about) for it in snapshot.gateways if it.parent is None]
+    names = [str(it.source.about) for it in snapshot.gateways if it.parent is None]
     entries = settings.gateways
     if not entries and settings.capabilities.records:
         yield passed(

@@ -38,7 +38,7 @@ def offer(
     chosen, lines = [], []
     warning: Sequence[str] = WARNING
     for gateway in gateways:
-        name, found = str(gateway.head.about), services.of(gateway)
+        name, found = str(gateway.source.about), services.of(gateway)
         if not found and not gateway.has_status:
             lines.append(
                 f"The Gateway {name} has no controller. Read {wording.command('help')} gateway-api."
@@ -77,7 +77,7 @@ def _entry(name: str) -> dict[str, str]:
 
 
 def _is_usable(gateway: Gateway, settings: Settings) -> bool:
-    if settings.namespaces and gateway.head.namespace not in settings.namespaces:
+    if settings.namespaces and gateway.source.namespace not in settings.namespaces:
         return False
     return any(it.protocol in ("HTTP", "HTTPS") for it in gateway.listeners)
 

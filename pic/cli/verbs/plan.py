@@ -17,7 +17,7 @@ from pic.model import serialise
 from pic.model.plan import Plan, read_failures_json, require_read
 from pic.planning import read_failures
 from pic.planning.decision_log import FullDecisionLog
-from pic.planning.sources.foreign.reading import ORIGINS
+from pic.planning.sources.foreign.foreign_annotations import ORIGINS
 from pic.report.plans import accounts, markdown
 from pic.report.plans import text as text_report
 from pic.report.plans.text import View

@@ -42,7 +42,7 @@ def _of_backends(old: Side, new: Side) -> tuple[FieldChange, ...]:
 
 def _readable(side: Side) -> Spec:
     """Return a spec with the names of its roles. An empty list only ends a part, so it is none."""
-    access = side.spec.access.kept
+    access = side.spec.access.in_force
     if access.roles:
         names = _role_names(side)
         roles = (names.get(it) or _by_id(it) for it in access.roles)

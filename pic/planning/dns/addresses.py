@@ -118,18 +118,18 @@ class Statuses:
         serving = serving or [it.listener.gateway for it in attachments]
         # A Gateway that only the tunnel leads to needs no address.
         local = [it for it in serving if it.addresses or not self._is_listed(it)]
-        return {it.head.about.title: it for it in local or serving}
+        return {it.source.about.title: it for it in local or serving}
 
     def _is_of_platform(self, gateway: Gateway, route: Ingress) -> bool:
         """Say whether a Gateway belongs to the platform. A tenant's own could claim any address."""
         if self._settings.tenants is Tenants.ONE or self._is_listed(gateway):
             return True
-        return gateway.head.namespace != route.namespace
+        return gateway.source.namespace != route.namespace
 
     def _is_listed(self, gateway: Gateway) -> bool:
         """Say whether `pic:gateways` names a Gateway exactly."""
         # A pattern may also match the Gateways of tenants.
-        return any(it.gateway == str(gateway.head.about) for it in self._settings.gateways)
+        return any(it.gateway == str(gateway.source.about) for it in self._settings.gateways)
 
     def _attachments(self, source: Ingress) -> Sequence["Attachment"]:
         """Return the listeners to which a route is attached, or raise a `NoAddressError`."""
@@ -152,8 +152,8 @@ class Statuses:
     @cached_property
     def _read(self) -> frozenset[tuple[str, str, str]]:
         """Kind, namespace and name of each Gateway and ListenerSet that pic has read."""
-        heads = (it.head for it in self._snapshot.gateways)
-        return frozenset((it.kind, it.namespace, it.name) for it in heads)
+        gateways = (it.source for it in self._snapshot.gateways)
+        return frozenset((it.kind, it.namespace, it.name) for it in gateways)
 
     @cached_property
     def _parents(self) -> "Parents":

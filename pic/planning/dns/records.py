@@ -127,7 +127,7 @@ def plan(
         message = f"pic could not read the records of Pi-hole, so it changes none of them: {error}"
         notices.put(Notice(Reason.PIHOLE_UNREADABLE, Ref("Pi-hole", "", url), message))
     for gateway in snapshot.gateways:
-        report_misplaced(gateway.head, notices)
+        report_misplaced(gateway.source, notices)
     requests = requests_of_all(snapshot, settings, notices)
     return _RecordPlanner(snapshot, settings, notices, memory).desired(requests)
 

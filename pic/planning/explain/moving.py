@@ -19,8 +19,8 @@ from pic.planning.hosts.gateway.attachment import Parents
 from pic.planning.hosts.public_ports import ports
 from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.annotations import IngressOptions, Switch
-from pic.planning.sources.foreign import backends, peers, reading
-from pic.planning.sources.foreign.reading import ORIGINS, ForeignAnnotation
+from pic.planning.sources.foreign import backends, foreign_annotations, peers
+from pic.planning.sources.foreign.foreign_annotations import ORIGINS, ForeignAnnotation
 from pic.planning.sources.foreign.table import AnnotationEffect, AnnotationRow, Controller, Topic
 from pic.planning.sources.paths import PathSyntax
 from pic.settings.fields import GatewayEntry, GatewayTarget, SourceName
@@ -67,7 +67,7 @@ class Migration:
         """Return what to do about an annotation. A port has no login to replace its protection."""
         is_port = self.kind == names.SERVICE and bool(self.hosts)
         if is_port and found.effect is AnnotationEffect.PROTECTS:
-            return reading.FOR_PORTS
+            return foreign_annotations.FOR_PORTS
         return found.row.here_in_text
 
 
@@ -107,7 +107,7 @@ def moves(snapshot: Snapshot, controller: Controller, settings: Settings) -> Mov
     without a class, that annotation may be on a backend.
     """
     mover = _Mover(snapshot, controller, settings)
-    every = backends.guarded(snapshot).ingresses
+    every = backends.with_protections(snapshot).ingresses
     asking = [mover.asked(it) for it in every if mover.takes(it)]
     # One source with a login closes a host for all sources of its namespace.
     closed = {
@@ -141,14 +141,15 @@ def _belongs(source: Ingress, controller: Controller) -> bool:
         return False
     name = selection.class_of(source)
     has_class = any(fnmatchcase(name, pattern) for pattern in controller.classes)
-    keys = (*source.annotations, *(it.key for it in source.guards))
+    keys = (*source.annotations, *(it.key for it in source.foreign_protections))
     return (has_class and source.kind in controller.kinds) or _has_words(keys, controller)
 
 
 def _has_words(keys: Iterable[str], controller: Controller) -> bool:
     # The prefix ingress.kubernetes.io belongs to several controllers.
     return any(
-        key.startswith(controller.prefixes) or ((it := reading.find(key)) and it[0] is controller)
+        key.startswith(controller.prefixes)
+        or ((it := foreign_annotations.find(key)) and it[0] is controller)
         for key in keys
     )
 
@@ -173,7 +174,7 @@ class _Mover:
         self._at_services = {
             (service.namespace, service.name): {
                 it.key: it
-                for it in reading.read(dict(service.foreign))
+                for it in foreign_annotations.read(dict(service.foreign))
                 if it.effect is not AnnotationEffect.PROTECTS and _has_words([it.key], controller)
             }
             for service in snapshot.services or ()
@@ -210,7 +211,7 @@ class _Mover:
         hostnames = [names.normalised(host) for host in route.hosts] or [""]
         attached, _ = self._parents.attach(route.route, route.namespace, hostnames)
         for listener in (it.listener for it in attached):
-            head = listener.gateway.head
+            head = listener.gateway.source
             inherited = annotations.read(head.annotations, head.labels, head.namespace)
             written = {**claiming.gateway_defaults(head), **route.annotations}
             source = replace(route, annotations=written)
@@ -224,8 +225,8 @@ class _Mover:
     def move(self, asked: _Asked, closed: Collection[tuple[str, str]]) -> Migration:
         """Return what changes for a source, given the hosts that get a login anyway."""
         source, options = asked
-        others = reading.read(source.annotations)
-        found = (*others, *reading.implied(source, others, self._controller))
+        others = foreign_annotations.read(source.annotations)
+        found = (*others, *foreign_annotations.implied(source, others, self._controller))
         found += tuple(_of_gateway(key) for key in _beyond(options, found))
         problems = (*options.problems, *annotations.yaml_problems(source))
         said = [it.message for it in problems if it.reason is not Reason.FOREIGN_ANNOTATION]
@@ -249,7 +250,7 @@ class _Mover:
         self, asked: _Asked, found: Sequence[ForeignAnnotation], closed: Collection[tuple[str, str]]
     ) -> str:
         source, options = asked
-        if not reading.unguarded(source, options, found):
+        if not foreign_annotations.unguarded(source, options, found):
             return "an annotation of pic decides who may open the hosts"
         if options.enabled is Switch.OFF or options.holds:
             return "one of pic's annotations keeps the hosts from being exposed"
@@ -279,7 +280,7 @@ def _of_services(snapshot: Snapshot, controller: Controller) -> Iterator[Migrati
     for it in () if names.INGRESS in controller.kinds else snapshot.services or ():
         written = dict(it.foreign)
         if (it.namespace, it.name) not in listing and _has_words(written, controller):
-            found = _ordered(reading.read(written))
+            found = _ordered(foreign_annotations.read(written))
             why = (
                 "set the protection again on the Ingress or the port that exposes this Service"
                 " with pic"
@@ -333,7 +334,7 @@ def as_json(all_moves: Moves) -> dict[str, object]:
                     {
                         "key": found.key,
                         "effect": found.effect.value,
-                        "there": found.row.there or None,
+                        "there": found.row.purpose or None,
                         "here": move.advice(found),
                     }
                     for found in move.found

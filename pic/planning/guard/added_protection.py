@@ -67,7 +67,7 @@ def with_protection(kept: Resource, live: LiveResource, requested: AccessPolicy)
         policy = policy.taking(requested, LOGINS & requested.managed)
         # A rule that skips the login would need an approval if it came after the login.
         with_rules = policy.taking(requested, [Part.RULES])
-        if requested.rules and not widenings(in_force, with_rules.over(in_force)):
+        if requested.rules and not widenings(in_force, with_rules.filled_from(in_force)):
             policy = with_rules
     if policy == kept.spec.policy:
         return kept
@@ -110,8 +110,8 @@ class _Protectors:
     def __init__(self, request: PlanRequest, desired: Desired) -> None:
         self._snapshot, self._settings, self._desired = request.snapshot, request.settings, desired
         self._memory = request.memory
-        heads = (it.head for it in request.snapshot.gateways if not it.parent)
-        self._gateways = {str(it.about): it for it in heads}
+        gateways = (it.source for it in request.snapshot.gateways if not it.parent)
+        self._gateways = {str(it.about): it for it in gateways}
 
     def sources(self, host: HostSubject) -> list[Ingress]:
         """Return the sources that a host came from, and its owners' sources that name the host."""

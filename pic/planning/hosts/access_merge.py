@@ -207,4 +207,4 @@ def with_checks(
         access = replace(access, checked=True)
     if before.checked:
         targets = [it if it.health else replace(it, health=CHECK_OFF) for it in targets]
-    return access.ending(before), tuple(targets)
+    return access.clearing(before), tuple(targets)

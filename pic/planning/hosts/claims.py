@@ -103,7 +103,8 @@ class Claim(HostOrPort):
         domain: The base domain of the public host.
         subdomain: What precedes the base domain; None at the apex.
         unverified: The tunnel's organisation has no verified domain that covers the host.
-        blocked: Why pic cannot tell what this Ingress wants for the host; None if it can.
+        error: Why pic cannot tell what this Ingress wants for the host; None if it can. A claim
+            with an error can only keep a live host as it is.
         rule_host: The host of the rule, before annotations move it.
         basis: What decided the base domain; None for a blocked claim.
         by_wildcard: The source is a wildcard route. It only protects the host of another route.
@@ -117,7 +118,7 @@ class Claim(HostOrPort):
     unverified: bool = False
     tunnel: ResolvedTunnel | Problem | None = None
     paths: tuple[IngressPath, ...] = ()
-    blocked: Problem | None = None
+    error: Problem | None = None
     rule_host: str = ""
     basis: DomainBasis | None = None
     by_wildcard: bool = False
@@ -233,13 +234,13 @@ class ClaimedHost(HostOrPort):
         claims = tuple(it for it in self.claims if id(it) not in refused)
         return replace(self, claims=claims, refused=(*self.refused, *refused.values()))
 
-    def blocked_by(self, problem: Problem, notices: NoticeLog) -> "ClaimedHost":
+    def with_error(self, problem: Problem, notices: NoticeLog) -> "ClaimedHost":
         """Return the host with all claims blocked by a problem, and warn their sources."""
         problem = replace(problem, host=self.host)
         for claim in self.claims:
-            if not claim.blocked:
+            if not claim.error:
                 notices.add(claim.ingress, problem)
-        claims = (replace(it, blocked=it.blocked or problem) for it in self.claims)
+        claims = (replace(it, error=it.error or problem) for it in self.claims)
         return replace(self, claims=tuple(claims))
 
 
@@ -297,7 +298,7 @@ class ClaimReader:
 
     def holding(self, selected: Selected, host: str, problem: Problem) -> Iterator[Claim]:
         """Yield a claim that keeps a live host as it is, if `pic:hostPolicy` allows it."""
-        claim = Claim(host, selected.ingress, selected.options, blocked=problem, rule_host=host)
+        claim = Claim(host, selected.ingress, selected.options, error=problem, rule_host=host)
         return filter(self._is_allowed, [claim])
 
     def _is_allowed(self, claim: Claim) -> bool:
@@ -344,10 +345,10 @@ class ClaimReader:
             return problem
         return options.unusable if options.hosts_unknown else None
 
-    def _held(self, ingress: Ingress, options: IngressOptions, blocked: Problem) -> Iterator[Claim]:
+    def _held(self, ingress: Ingress, options: IngressOptions, error: Problem) -> Iterator[Claim]:
         """Yield a blocked claim on each live host of an Ingress, so that it stays as it is."""
         for live in self._live_objects(ingress):
-            yield Claim(live.host, ingress, options, blocked=blocked)
+            yield Claim(live.host, ingress, options, error=error)
 
     def _live_objects(self, ingress: Ingress) -> Sequence[LiveResource]:
         """Return the live objects that belong to a source, or to its Gateway."""
@@ -426,7 +427,7 @@ class ClaimReader:
             unverified,
             tunnel,
             paths,
-            options.unusable or selected.blocked.get(host),
+            options.unusable or selected.errors.get(host),
             host,
             basis,
         )

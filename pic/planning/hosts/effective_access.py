@@ -44,7 +44,7 @@ def is_replaced(resource: Resource, live: LiveResource) -> bool:
 
 def after(resource: Resource, live: LiveResource | None) -> AccessPolicy:
     """Return the policy once a resource is written: what pic declares, and what it leaves alone."""
-    return resource.spec.policy.over(surviving(resource, live))
+    return resource.spec.policy.filled_from(surviving(resource, live))
 
 
 def approved(
@@ -65,7 +65,7 @@ def approved(
     # While pic withholds a host, its live block and login may only replace another protection.
     others = [] if entry.withheld else [live.spec.policy for live in objects]
     before = replace(
-        own.over(has),
+        own.filled_from(has),
         enabled=has.enabled,
         private=own.private or has.private,
         sso=own.sso or any(it.sso for it in others),

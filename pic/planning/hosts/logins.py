@@ -34,7 +34,7 @@ def with_default(claimed: ClaimedHost, inventory: Inventory) -> ClaimedHost:
         for it in options
     )
     # A blocked claim may say something else, and its live host keeps what it has.
-    if is_decided or claimed.port or (live and any(it.blocked for it in claims)):
+    if is_decided or claimed.port or (live and any(it.error for it in claims)):
         return claimed
     entry = inventory.remembered(claimed.host, claims[0].ingress.home)
     if entry and entry.passes_to(claimed.tenants or (entry.namespace,)):
@@ -70,13 +70,13 @@ class Logins:
             cause, problem = flaws[0]
             message = f"the host waits for the protection of {cause.ingress.about.title}"
             for at, claim in enumerate(claims):
-                if claim.blocked:
+                if claim.error:
                     continue
                 own = next((why for it, why in flaws if it.ingress == claim.ingress), None)
                 if own is None:
                     own = Problem(problem.reason, message)
                     flaws.append((claim, own))
-                claims[at] = replace(claim, blocked=own)
+                claims[at] = replace(claim, error=own)
         return replace(claimed, claims=tuple(claims)), flaws
 
     def _stamped(self, claim: Claim, flaws: list[Flaw]) -> Claim:

@@ -42,7 +42,7 @@ from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import OwnerKind
 from pic.planning.sources import deletions, locks
-from pic.planning.sources.foreign import reading
+from pic.planning.sources.foreign import foreign_annotations
 from pic.settings.parse import ForeignProtection, PathRouting, Settings
 
 if TYPE_CHECKING:
@@ -171,8 +171,8 @@ class Merger:
         # Whitelists without an address in common fall back on the login for administrators.
         sso = access_merge.has_sso(options) or (access.emails == () and not access.locks)
         # An annotation that seems to be gone may be the one that cannot be read.
-        if not any(claim.blocked for claim in claimed.claims):
-            access = access.ending(self._previous_access(claimed, access))
+        if not any(claim.error for claim in claimed.claims):
+            access = access.clearing(self._previous_access(claimed, access))
         policy = declared(access, sso=sso, blocked=any(map(_BLOCKS, options)))
         return RequestedAccess(policy, tuple(obstacles))
 
@@ -185,7 +185,9 @@ class Merger:
         waiting = {claim.ingress.key for claim in self._claims_to_hold(claimed, claims, resource)}
         for claim in claims:
             hold, is_live = claim.ingress.key in waiting, claimed.live is not None
-            problem = reading.unprotected(claimed.host, claim.options, hold=hold, is_live=is_live)
+            problem = foreign_annotations.unprotected(
+                claimed.host, claim.options, hold=hold, is_live=is_live
+            )
             self.notices.add(claim.ingress, problem)
             if hold:
                 merged = merged.stopped_by(problem, self._held(claimed))
@@ -204,7 +206,7 @@ class Merger:
         if claimed.live is None:
             return claims
         entry = self.inventory.remembered(claimed.host, claimed.live.namespace)
-        if entry and entry.form == serialise.form(resource.spec):
+        if entry and entry.spec_hash == serialise.spec_hash(resource.spec):
             return ()
         serving = [claim for claim in claimed.claims if not _must_wait(claim, claimed.live)]
         routing = self._routes(claimed.host, serving)
@@ -220,7 +222,7 @@ class Merger:
             unsupported += self._unsupported_protection(claimed)
         obstacles = [*unsupported, *self._deletions(claimed)]
         claims = [claim for claim in claimed.claims if not _must_wait(claim, claimed.live)]
-        blocked = [claim.blocked for claim in claimed.claims if claim.blocked]
+        blocked = [claim.error for claim in claimed.claims if claim.error]
         # One blocked claim holds a live host, even if other Ingresses of the host can be read. A
         # resource without that claim would lose its paths.
         if not claims or (blocked and claimed.live):
@@ -290,7 +292,7 @@ class Merger:
             # The guard adds them again.
             own = replace(spec.http, sso=entry.sso, block_access=entry.block_access)
             spec = replace(spec, http=own)
-            has_login = spec.policy.over(live.policy).has_login
+            has_login = spec.policy.filled_from(live.policy).has_login
         http = spec.http
         sso, block = self._sso_and_block(claimed, self._access(claimed))
         if self.schema.protection:
@@ -298,7 +300,7 @@ class Merger:
         http = replace(http, sso=sso, block_access=block)
         if self.schema.access:
             access = self._held_access(claimed, spec, has_login=has_login)
-            spec = replace(spec, access=access.over(spec.access))
+            spec = replace(spec, access=access.filled_from(spec.access))
             if has_login and any(claim.options.access.private for claim in claimed.claims):
                 # The users of a private host come through their clients, not through a login page.
                 http = replace(http, sso=bool(spec.http.sso))
@@ -320,14 +322,14 @@ class Merger:
             return kept
         sso = bool(spec.http.sso)
         # An annotation that seems to be gone may be the one that cannot be read.
-        if not any(claim.blocked for claim in claimed.claims):
+        if not any(claim.error for claim in claimed.claims):
             sso = bool(self._sso_and_block(claimed, asked)[0])
-            asked = asked.ending(self._previous_access(claimed, asked))
-            asked = asked.over(self.inventory.access_to_clear(claimed.host))
-        access = self.rules.known(asked).over(spec.access)
+            asked = asked.clearing(self._previous_access(claimed, asked))
+            asked = asked.filled_from(self.inventory.access_to_clear(claimed.host))
+        access = self.rules.known(asked).filled_from(spec.access)
         before = effective_access.after(kept, claimed.live)
         wanted = declared(access, sso=sso, blocked=before.blocked, enabled=before.enabled)
-        policy = restrict(before, wanted.over(before))
+        policy = restrict(before, wanted.filled_from(before))
         narrowed = replace(kept, spec=spec.with_policy(policy))
         return (
             kept if widenings(before, effective_access.after(narrowed, claimed.live)) else narrowed
@@ -336,7 +338,7 @@ class Merger:
     def _held_access(self, claimed: ClaimedHost, live: Spec, *, has_login: bool) -> Access:
         """Return the part of the requested access that is safe to apply to a held host."""
         asked, options = self._access(claimed), [claim.options for claim in claimed.claims]
-        if any(claim.blocked for claim in claimed.claims):
+        if any(claim.error for claim in claimed.claims):
             if has_login:
                 return NO_ACCESS
             # Any login closes a public host, whatever else is wrong.
@@ -625,4 +627,4 @@ def _must_wait(claim: Claim, live: LiveResource | None) -> bool:
     # owns. A new object would only delay that.
     if claim.ingress.going and (claim.ingress.foreground or live is None):
         return True
-    return claim.blocked is not None
+    return claim.error is not None

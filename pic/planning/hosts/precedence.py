@@ -64,16 +64,16 @@ def _offer(
     entry: HostEntry, claims: Sequence[Claim], memory: Memory, live: LiveResource | None
 ) -> MoveOffer | None:
     """Return the move of a host to the namespace of `claims`; None if no claim is usable."""
-    usable = [it for it in claims if not it.blocked and it.ingress.going is None]
+    usable = [it for it in claims if not it.error and it.ingress.going is None]
     if not usable:
         return None
     settings, ownership, home = memory.limits.settings, memory.ownership, usable[0].ingress.home
     before = effective_access.approved(entry, [live] if live else [])
     asked = _requested_policy(usable, by_default=settings.default_login and not entry.port)
     # What someone has set in Pangolin's dashboard stays, unless the move replaces the resource.
-    after = asked.over(OPEN)
+    after = asked.filled_from(OPEN)
     if live and live.is_observed and before.private == asked.private:
-        after = asked.over(unmanaged.of(before, entry.declared))
+        after = asked.filled_from(unmanaged.of(before, entry.declared))
 
     old, new = entry.namespace, home
     asking = sorted({it.ingress.namespace for it in usable if not it.by_wildcard})

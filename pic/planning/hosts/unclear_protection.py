@@ -10,7 +10,7 @@ from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import MOST_SHOWN, PREFIX
-from pic.planning.sources.foreign import reading
+from pic.planning.sources.foreign import foreign_annotations
 from pic.planning.sources.foreign.table import AnnotationEffect
 from pic.settings.parse import ForeignProtection, Settings
 
@@ -23,13 +23,13 @@ def checked(
     lives = [claimed.live] if claimed.live else inventory.ours_for(claimed.host)
     is_new = all(live.is_bare for live in lives)
     for claim in claimed.claims:
-        if claim.blocked and claim.options.protection_unreadable:
+        if claim.error and claim.options.protection_unreadable:
             message = f"the host waits for the protection of {claim.ingress.about.title}"
-            return claimed.blocked_by(Problem(claim.blocked.reason, message), notices)
+            return claimed.with_error(Problem(claim.error.reason, message), notices)
         # A bare or unknown key is too weak a sign to stop the changes of a live host.
         if is_new and (why := _why_waiting(claim, settings)):
             message = f"{claimed.host} is not exposed, because {why}"
-            return claimed.blocked_by(Problem(Reason.UNKNOWN_ANNOTATION, message), notices)
+            return claimed.with_error(Problem(Reason.UNKNOWN_ANNOTATION, message), notices)
     return claimed
 
 
@@ -59,5 +59,7 @@ def _is_doubtful(key: str, value: str | None, settings: Settings) -> bool:
         return False
     if settings.foreign_protection is ForeignProtection.HOLD:
         return True
-    is_guessed = any(it.effect is AnnotationEffect.PROTECTS for it in reading.read({key: value}))
+    is_guessed = any(
+        it.effect is AnnotationEffect.PROTECTS for it in foreign_annotations.read({key: value})
+    )
     return is_guessed or annotations.resembles_protection(key, value)

@@ -76,7 +76,7 @@ def collected(plan: Plan, before: Register, live: Sequence[LiveResource]) -> tup
     existing = {it.host for it in live} if gone else set()
     entries = (before.hosts.get(host) for host in gone if host not in existing)
     # Only a host of the Integration API has a form. It never had an object.
-    return tuple(entry for entry in entries if entry and not entry.gone and not entry.form)
+    return tuple(entry for entry in entries if entry and not entry.gone and not entry.spec_hash)
 
 
 def _lost(live: HttpConfig, planned: HttpConfig) -> Iterator[str]:
@@ -208,7 +208,7 @@ def dropped(
     owner, *others = resource.owners or (None,)
     if owner is None or others or (owner.namespace, owner.entry) != (entry.namespace, entry.source):
         return ""
-    if serialise.is_unconfirmed(entry.form):
+    if serialise.is_unconfirmed(entry.spec_hash):
         # The login may be Pangolin's own (`of_login`).
         return ""
     ingress, access = ingresses.get(owner.about.key), entry.access
@@ -225,7 +225,7 @@ def dropped(
 
 def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
     """Return the reason for a lost login, with a hint if the login may be Pangolin's default."""
-    if live is None or not live.is_observed or not serialise.is_unconfirmed(entry.form):
+    if live is None or not live.is_observed or not serialise.is_unconfirmed(entry.spec_hash):
         return reason
     return (
         f"{reason}. If no Ingress ever asked for a login, this is Pangolin's default login for new"

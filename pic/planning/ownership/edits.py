@@ -23,10 +23,10 @@ _DEFAULT_PRIORITY = 100
 def has_edited_targets(live: LiveResource, entry: HostEntry) -> bool:
     """Say whether a host's live targets differ from what pic last deployed; False if unknown.
 
-    The register has only a hash of the deployed resource, `HostEntry.form`, and Pangolin fills in
+    The register has only a hash of the deployed resource, and Pangolin fills in
     defaults. So this tries each declaration that could have led to the live targets.
     """
-    deployed = serialise.deployed_form(entry.form)
+    deployed = serialise.deployed_hash(entry.spec_hash)
     if not (deployed and live.is_observed and live.routing.is_read):
         return False
     checks = list({it.health for it in live.spec.targets if it.health})
@@ -42,7 +42,7 @@ def has_edited_targets(live: LiveResource, entry: HostEntry) -> bool:
         asked = dict(zip(checks, declared_checks, strict=True))
         targets = [replace(it, health=it.health and asked[it.health]) for it in variant]
         spec = replace(live.spec, targets=tuple(targets), access=entry.access)
-        if serialise.form(spec) == deployed:
+        if serialise.spec_hash(spec) == deployed:
             return False
     return True
 

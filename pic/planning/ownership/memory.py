@@ -159,7 +159,7 @@ class Memory:
             that stack has no register.
         now: The time of the API server; empty if it is unknown.
         other_stacks: The other stacks, except that in `pic:adoptFrom`; None if there are none.
-        keeps_forms: Whether entries have a hash of the deployed resource, `HostEntry.form`, as they
+        keeps_hashes: Whether entries have a `HostEntry.spec_hash`, as they
             do with the Integration API.
         writes: Which writes to Pangolin have begun, and are not known to be complete.
         carried: As in `StateMemory`.
@@ -174,7 +174,7 @@ class Memory:
     earlier_keys: frozenset[tuple[str, str]] | None = None
     now: str = ""
     other_stacks: OtherStacks | None = None
-    keeps_forms: bool = False
+    keeps_hashes: bool = False
     writes: Writes = NO_WRITES
     carried: Register = NO_REGISTER
 
@@ -212,7 +212,7 @@ class Memory:
             self.writes.unconfirmed.get(host, NO_ACCESS),
             self._cleared_by_entry(host),
         )
-        return by_writes.over(by_entry) if by_entry else by_writes
+        return by_writes.filled_from(by_entry) if by_entry else by_writes
 
     def _cleared_by_entry(self, host: str) -> Access | None:
         """Return the access to clear if a host's entry marks itself as unconfirmed; else None.
@@ -220,7 +220,7 @@ class Memory:
         An entry does so if pic could not store the record of writes.
         """
         entry = self.register.hosts.get(host)
-        return ended_by(entry.form) if entry else None
+        return ended_by(entry.spec_hash) if entry else None
 
     @property
     def other_stack_id(self) -> str:
@@ -241,7 +241,7 @@ class Memory:
             return own
         if other := self.inherited(host):
             # Each stack has its own tunnels.
-            return replace(other.entry, tunnel="", form="", moved_from="")
+            return replace(other.entry, tunnel="", spec_hash="", moved_from="")
         return own if own and self.is_unexpired(own) else None
 
     def last_entry(self, host: str) -> HostEntry | None:
@@ -426,7 +426,7 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
         earlier_keys=frozenset(entry.key for entry in earlier.hosts.values()) if earlier else None,
         now=timestamp(moment(snapshot.now)) if snapshot.now else "",
         other_stacks=other_stacks_of(snapshot, (ownership.stack, ownership.earlier), settings),
-        keeps_forms=snapshot.schema.partial_list,
+        keeps_hashes=snapshot.schema.partial_list,
         carried=snapshot.state.carried if snapshot.state else NO_REGISTER,
         writes=snapshot.writes.get(ownership.stack, NO_WRITES).with_failed(
             snapshot.failures.get(ownership.stack, ())
@@ -482,7 +482,7 @@ def _with_visibility(register: Register, snapshot: Snapshot, ownership: Ownershi
     hosts = dict(register.hosts)
     for live in lives:
         if live.host in not_private and live.is_observed and ownership.of(live) is OwnerKind.OURS:
-            sso, access = bool(live.spec.http.sso), live.spec.access.kept
+            sso, access = bool(live.spec.http.sso), live.spec.access.in_force
             hosts[live.host] = replace(hosts[live.host], sso=sso, access=access)
     return replace(register, hosts=hosts)
 
@@ -518,7 +518,7 @@ def _narrowed(stale: HostEntry, deployed: HostEntry) -> HostEntry:
     policy = deployed.declared
     if counted(stale.declared, policy):
         policy = restrict(stale.declared, policy)
-    access = policy.into(stale.access.over(deployed.access)).kept
+    access = policy.into(stale.access.filled_from(deployed.access)).in_force
     role_ids = stale.role_ids if access.roles == stale.access.roles else ()
     return replace(
         stale, sso=policy.sso, block_access=policy.blocked, access=access, role_ids=role_ids
@@ -531,7 +531,7 @@ def _with_protection_of(entry: HostEntry, other: HostEntry) -> HostEntry:
         entry,
         sso=entry.sso or other.sso,
         block_access=entry.block_access or other.block_access,
-        access=entry.access.over(other.access),
+        access=entry.access.filled_from(other.access),
     )
 
 

@@ -174,19 +174,19 @@ class RegisterBuilder:
         old = self.memory.register.hosts.get(host) if resource.held else None
         sso, block = self._login_and_block(resource)
         others, moved_from = resource.unmanaged, self.moved_from.get(host, "")
-        is_disabled = spec.enabled is False and self.memory.keeps_forms
+        is_disabled = spec.enabled is False and self.memory.keeps_hashes
         entry = HostEntry(
             host,
             resource.namespace,
             resource.name,
             # A resource in Pangolin has no owners, and a held one keeps its source.
-            _source(resource) or (old.source if old and self.memory.keeps_forms else ""),
+            _source(resource) or (old.source if old and self.memory.keeps_hashes else ""),
             # A held host declares only the fields that pic owns, but keeps its tunnel.
             old.tunnel if old else tunnel_of(resource),
             sso,
             block,
-            form=self._form(resource) if self.memory.keeps_forms else "",
-            access=spec.access.kept,
+            spec_hash=self._spec_hash(resource) if self.memory.keeps_hashes else "",
+            access=spec.access.in_force,
             tenants=self._tenants(resource, old),
             # A move may fail, and then the host stays.
             moved_from="" if moved_from == resource.namespace else moved_from,
@@ -199,7 +199,11 @@ class RegisterBuilder:
             gateways=self._gateways(resource),
             last_move=moves.recorded(resource, self.inventory.ours_for(host), self.memory),
         )
-        if old and serialise.deployed_form(old.form) and serialise.deployed_form(entry.form):
+        if (
+            old
+            and serialise.deployed_hash(old.spec_hash)
+            and serialise.deployed_hash(entry.spec_hash)
+        ):
             return self._without_edits(entry, old, resource)
         return entry
 
@@ -208,7 +212,7 @@ class RegisterBuilder:
         sso, block = bool(resource.spec.http.sso), bool(resource.spec.http.block_access)
         # An operator's object that is kept as it is keeps its login and its block. With the
         # Integration API, a host may lose them while only its new backends are held.
-        if resource.held and not self.memory.keeps_forms:
+        if resource.held and not self.memory.keeps_hashes:
             for live in self.inventory.ours_for(resource.host):
                 sso |= bool(live.spec.http.sso)
                 block |= bool(live.spec.http.block_access)
@@ -230,13 +234,15 @@ class RegisterBuilder:
             access = edits.without_added_members(access, old.access)
         lives = [it for it in self.inventory.ours_for(held.host) if it.key == held.key]
         if any(edits.has_edited_targets(it, old) for it in lives):
-            form = serialise.deployed_form(old.form)
+            spec_hash = serialise.deployed_hash(old.spec_hash)
         elif access != entry.access:
-            form = serialise.form(replace(held.spec, access=access))
+            spec_hash = serialise.spec_hash(replace(held.spec, access=access))
         else:
             return entry
         role_ids = self._role_ids(held.host, access.roles or ())
-        return replace(entry, form=form + serialise.EDITED, access=access, role_ids=role_ids)
+        return replace(
+            entry, spec_hash=spec_hash + serialise.EDITED, access=access, role_ids=role_ids
+        )
 
     def _tenants(self, resource: Resource, kept: HostEntry | None) -> tuple[str, ...]:
         """Return the namespaces that own a host behind a Gateway; empty for other hosts.
@@ -274,7 +280,7 @@ class RegisterBuilder:
     def _withheld_entry(self, withheld: Withheld, *, is_live: bool) -> HostEntry:
         """Return the entry of a withheld host, with the approved and not the declared access."""
         entry, policy = self._host_entry(withheld.resource), withheld.approved
-        access = replace(policy.into(entry.access), private=policy.private or None).kept
+        access = replace(policy.into(entry.access), private=policy.private or None).in_force
         # A login or a block that others had set does not become pic's by being remembered.
         last = None if is_live else self.memory.last_entry(entry.host)
         by_others = last.unmanaged if last else OPEN
@@ -294,7 +300,7 @@ class RegisterBuilder:
             sso=own.sso,
             block_access=own.blocked,
             access=access,
-            form=entry.form and serialise.UNSETTLED,
+            spec_hash=entry.spec_hash and serialise.UNSETTLED,
             role_ids=self._role_ids(entry.host, policy.roles if access.roles else ()),
             unmanaged=entry.unmanaged if is_live else others,
             withheld=True,
@@ -309,19 +315,19 @@ class RegisterBuilder:
         ids = tuple(self.role_ids.get(name) or known.get(name, 0) for name in roles)
         return ids if any(ids) else ()
 
-    def _form(self, resource: Resource) -> str:
+    def _spec_hash(self, resource: Resource) -> str:
         """Return the hash of a planned resource, by which a later run can skip reading the host.
 
         If the host has to be read again in any case, it returns a value that matches no resource.
         """
         old = self.memory.register.hosts.get(resource.host)
-        if old and serialise.is_unconfirmed(old.form) and resource.host in self.held:
+        if old and serialise.is_unconfirmed(old.spec_hash) and resource.host in self.held:
             # The old form tells the next run why the host is held.
-            return old.form
+            return old.spec_hash
         lives = self.inventory.ours_for(resource.host)
         if any(live.policy.shared or live.access.why or live.ambiguity for live in lives):
             return serialise.UNSETTLED
-        return serialise.form(resource.spec)
+        return serialise.spec_hash(resource.spec)
 
     def _record_entries(self, records: Mapping[str, Record]) -> Iterator[tuple[str, RecordEntry]]:
         """Yield the id and the entry of each planned DNS record, still without time and serial."""
@@ -516,7 +522,7 @@ def entry_of_live(live: LiveResource) -> HostEntry:
         _tunnel(live.spec.tunnel, live.namespace),
         sso=bool(http.sso),
         block_access=bool(http.block_access),
-        access=live.spec.access.kept,
+        access=live.spec.access.in_force,
     )
 
 

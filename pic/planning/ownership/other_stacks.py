@@ -61,7 +61,7 @@ class OtherStacks:
             if uses_api and known and (known.url, known.org) != own_organisation:
                 continue
             # Only a stack that uses the Integration API stores an organisation or a form.
-            is_same_target = bool(known or entry.form) == uses_api
+            is_same_target = bool(known or entry.spec_hash) == uses_api
             found.append(OtherStackEntry(stack, entry, is_same_target))
         return sorted(found, key=lambda it: it.rank)
 

@@ -45,7 +45,7 @@ def with_access_cleared(
         targets = resource.spec.targets
         if to_clear.checked is not None:
             targets = tuple(it if it.health else replace(it, health=CHECK_OFF) for it in targets)
-        access = resource.spec.access.over(to_clear)
+        access = resource.spec.access.filled_from(to_clear)
         yield replace(resource, spec=replace(resource.spec, access=access, targets=targets))
 
 

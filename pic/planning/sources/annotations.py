@@ -64,7 +64,7 @@ _MOVING = frozenset({"domain-name", "subdomain"})
 _CLOSING = frozenset({*SECRET_REFS.values(), VISIBILITY})
 # Keys that keep visitors out of a host that stays.
 RESTRICTING = PROTECTING.union(WHO_PASSES)
-# The similarity of a name with two slips, such as `blok-acess`, to the right one.
+# The similarity of a name with two mistakes, such as `blok-acess`, to the right one.
 _ALMOST = 0.85
 
 # How much of a key, and how many keys, a message shows.
@@ -231,13 +231,13 @@ def with_misplaced(
 
 def yaml_problems(ingress: Ingress) -> Iterator[Problem]:
     """Yield the YAML mistakes in a source's annotations: unquoted values and repeated keys."""
-    if not_text := ingress.slips.not_text:
+    if not_text := ingress.mistakes.not_text:
         keys = ", ".join(key[:MOST_SHOWN] for key in not_text[:MOST_KEYS])
         message = (
             f"the API server accepts only strings in annotations. Put the value of {keys} in quotes"
         )
         yield Problem(Reason.ANNOTATION_NOT_TEXT, message)
-    for key in ingress.slips.repeated:
+    for key in ingress.mistakes.repeated:
         if key == "annotations":
             message = (
                 "the key annotations occurs twice, so all annotations under the first key are lost"

@@ -157,7 +157,7 @@ WHO_PASSES = tuple(PASSING.values())
 # Those that may take protection away from a host if they are misspelt, or a file has them twice.
 SENSITIVE = ("enabled", "sso", "block-access", *WHO_PASSES)
 _GUARDS = {simplified(name): name for name in SENSITIVE}
-# Pangolin's own words, which are no slips of the key that is one letter away, and short forms.
+# Pangolin's own words, which are no mistakes of the key that is one letter away, and short forms.
 _WORDS = {
     "ssoenabled": "sso",
     "roles": "sso-roles",

@@ -51,7 +51,7 @@ def _sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:
         opts_in = selection.controller_of(source, settings) and selection.opts_in(source)
         if opts_in or ((source.route or source.about in owning) and enabled is not Switch.OFF):
             yield source
-    yield from (it.head for it in snapshot.gateways if not it.parent)
+    yield from (it.source for it in snapshot.gateways if not it.parent)
 
 
 def stamp(lock: str, name: str, secrets: Secrets, before: Access) -> str:

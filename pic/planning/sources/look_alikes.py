@@ -56,7 +56,7 @@ class LookAlikes:
         prefix: str,
         names: Iterable[str],
         neighbours: Iterable[str],
-        slips: Callable[[str], str | None] = lambda _: None,
+        mistakes: Callable[[str], str | None] = lambda _: None,
         foreign: Collection[str] = (),
     ) -> None:
         """Recognise other ways to write some annotations.
@@ -66,7 +66,7 @@ class LookAlikes:
             names: The annotations below it.
             neighbours: Prefixes that people write for it, without a slash. A prefix is also near
                 if a part of it is almost the first part of the right one.
-            slips: Returns the annotation that another name, simplified, is a typo for.
+            mistakes: Returns the annotation that another name, simplified, is a typo for.
             foreign: Keys of other tools, which are no typos however near they are.
         """
         self._prefix = prefix.removesuffix("/")
@@ -74,7 +74,7 @@ class LookAlikes:
         self._right = {f"{prefix}{name}": name for name in self._names.values()}
         self._neighbours = (self._prefix, *neighbours)
         self._word = prefix.partition(".")[0]
-        self._slips, self._foreign = slips, foreign
+        self._slips, self._foreign = mistakes, foreign
         self.meant = lru_cache(maxsize=4096)(self._meant)
 
     def of(

@@ -20,7 +20,7 @@ from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import IngressOptions, Switch
 from pic.planning.sources.files import DEFAULT_CLASS, Absences
-from pic.planning.sources.foreign import reading
+from pic.planning.sources.foreign import foreign_annotations
 from pic.planning.sources.look_alikes import is_one_edit
 from pic.settings.fields import ControllerEntry
 from pic.settings.kinds import INGRESS_CLASS
@@ -116,7 +116,7 @@ class Selected:
         class_name: The class that counts; that of the cluster for an Ingress without one. For a
             route, its Gateway.
         class_origin: What makes this tunnel that of the class.
-        blocked: Why hosts of a route cannot be exposed now, by host.
+        errors: Why hosts of a route cannot be exposed now, by host.
         inherited: The annotations that a route has from its Gateway.
     """
 
@@ -125,7 +125,7 @@ class Selected:
     class_tunnel: str
     class_name: str = ""
     class_origin: str = ""
-    blocked: Mapping[str, Problem] = field(default_factory=dict)
+    errors: Mapping[str, Problem] = field(default_factory=dict)
     inherited: Collection[str] = ()
 
     @property
@@ -206,7 +206,7 @@ def _stale_address(ingress: Ingress, name: str, settings: Settings) -> Iterator[
 def _cache_key(ingress: Ingress) -> object:
     """Return all that `options_of` reads, as a key. Many Ingresses of a namespace are alike."""
     written = tuple(ingress.annotations.items()), tuple(ingress.labels.items())
-    elsewhere = ingress.slips.stray, ingress.misplaced, ingress.guards
+    elsewhere = ingress.mistakes.outside_annotations, ingress.misplaced, ingress.foreign_protections
     return ingress.kind, ingress.namespace, written, elsewhere
 
 
@@ -221,16 +221,16 @@ def options_of(
         inherited: What the Gateway of a route asks for.
     """
     options = annotations.read(ingress.annotations, ingress.labels, ingress.namespace, inherited)
-    if stray := ingress.slips.stray:
+    if stray := ingress.mistakes.outside_annotations:
         options = annotations.with_misplaced(options, stray, "in metadata.annotations")
-    if not (ingress.annotations or ingress.misplaced or ingress.guards):
+    if not (ingress.annotations or ingress.misplaced or ingress.foreign_protections):
         return options
-    if ingress.misplaced and not reading.is_decided(options, ingress.annotations):
+    if ingress.misplaced and not foreign_annotations.is_decided(options, ingress.annotations):
         options = annotations.with_misplaced(options, ingress.misplaced, f"on the {ingress.kind}")
-    others = reading.read(ingress.annotations)
+    others = foreign_annotations.read(ingress.annotations)
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
-    unguarded = () if ignoring else reading.unguarded(ingress, options, others)
-    problem = reading.without_effect(others, [it.key for it in unguarded if not it.on])
+    unguarded = () if ignoring else foreign_annotations.unguarded(ingress, options, others)
+    problem = foreign_annotations.without_effect(others, [it.key for it in unguarded if not it.on])
     problems = (*options.problems, *([problem] if problem else []), *_stray_ports(ingress))
     return replace(options, foreign_protection=unguarded, problems=problems)
 

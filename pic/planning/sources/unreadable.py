@@ -44,7 +44,7 @@ def with_sources_only(snapshot: Snapshot, settings: Settings) -> Snapshot:
         unreadable=tuple(it for it in snapshot.unreadable if not is_apart(it.kind, it.namespace)),
         unchosen_unreadable=(*snapshot.unchosen_unreadable, *broken),
         gateways=tuple(
-            _without_our_keys(it) if is_apart(it.head.kind, it.head.namespace) else it
+            _without_our_keys(it) if is_apart(it.source.kind, it.source.namespace) else it
             for it in snapshot.gateways
         ),
         unused=tuple(
@@ -55,9 +55,9 @@ def with_sources_only(snapshot: Snapshot, settings: Settings) -> Snapshot:
 
 def _without_our_keys(gateway: Gateway) -> Gateway:
     """Return a Gateway without the annotations for pic and for Pi-hole."""
-    written = gateway.head.annotations
+    written = gateway.source.annotations
     others = {key: it for key, it in written.items() if not key.startswith((PREFIX, DNS_PREFIX))}
-    return gateway._replace(head=replace(gateway.head, annotations=others))
+    return gateway._replace(source=replace(gateway.source, annotations=others))
 
 
 def notices(snapshot: Snapshot, settings: Settings, plan: Plan) -> Iterator[Notice]:

@@ -145,12 +145,12 @@ def _misspelt_opt_ins(sources: Sequence[Ingress], ignored: Mapping[Key, Stop]) -
         stop = ignored.get(source.key, NO_STOP)
         if stop.reason is not Ignored.LOCAL or _ENABLED in source.annotations:
             continue
-        slips = [key[:MOST_SHOWN] for key in source.annotations if _reads_like_opt_in(key)]
+        mistakes = [key[:MOST_SHOWN] for key in source.annotations if _reads_like_opt_in(key)]
         labels = (it for it in source.labels if annotations.LOOK_ALIKES.labelled(it) == "enabled")
-        slips += [f"the label {key[:MOST_SHOWN]}" for key in labels]
-        if slips:
+        mistakes += [f"the label {key[:MOST_SHOWN]}" for key in labels]
+        if mistakes:
             message = (
-                f"{min(slips)} has no effect, so the Ingress stays local. To expose it, set the"
+                f"{min(mistakes)} has no effect, so the Ingress stays local. To expose it, set the"
                 f' annotation {_ENABLED} to "true"'
             )
             yield Notice(Reason.UNKNOWN_ANNOTATION, source.about, message)

@@ -8,7 +8,7 @@ from pic.core.text import visible
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.planning.explain.moving import Migration, Moves, is_pattern
 from pic.planning.sources.annotations import PREFIX
-from pic.planning.sources.foreign.reading import ForeignAnnotation
+from pic.planning.sources.foreign.foreign_annotations import ForeignAnnotation
 from pic.planning.sources.foreign.table import AnnotationEffect
 from pic.report.layout.markup import code
 
@@ -60,7 +60,7 @@ def _lines(move: Migration) -> Iterator[str]:
 
 
 def _there(found: ForeignAnnotation) -> str:
-    return f" ({found.row.there})" if found.row.there else ""
+    return f" ({found.row.purpose})" if found.row.purpose else ""
 
 
 def _about_pattern(pattern: str) -> str:

@@ -40,7 +40,9 @@ class HostUnderCheck:
     @property
     def was_deployed(self) -> bool:
         """Whether pic has already deployed the planned form, so that others made any difference."""
-        return self.planned is not None and self.entry.form == serialise.form(self.planned.spec)
+        return self.planned is not None and self.entry.spec_hash == serialise.spec_hash(
+            self.planned.spec
+        )
 
     @property
     def repair(self) -> Deploy:

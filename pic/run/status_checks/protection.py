@@ -106,7 +106,7 @@ def _foreign_allow_rules(host: HostUnderCheck) -> list[AccessRule]:
     own = {*asked.rules, *host.entry.declared.rules}
     staying = actual.rules
     if host.planned and not actual.shared:
-        staying = host.planned.spec.policy.over(actual).rules
+        staying = host.planned.spec.policy.filled_from(actual).rules
     allowing = (it for it in reached(actual.rules) if it.action == ALLOW)
     return [it for it in allowing if it in staying and it not in own]
 
@@ -149,7 +149,7 @@ def _shortfall(actual: AccessPolicy, asked: AccessPolicy) -> str:
     # Rules do not apply to a private host.
     if (asked.has_login or asked.rules) and not actual.private:
         parts.add(Part.RULES)
-    found = widenings(asked.over(actual), actual)
+    found = widenings(asked.filled_from(actual), actual)
     wider = [it.way_in or it.token for it in found if it.part in parts]
     if wider:
         return f"it lets in more visitors than its annotations ask for ({_first_few(wider)})"

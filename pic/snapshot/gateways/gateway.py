@@ -47,7 +47,7 @@ def gateway(body: Raw, kind: str = GATEWAY) -> Gateway:
     lacks_address = any(_is_unprogrammed(it, _WITHOUT_ADDRESS) for it in conditions)
     tolerated = ("Pending", *_WITHOUT_ADDRESS) if lacks_address else ()
     return Gateway(
-        head=parse.source(body, kind)(),
+        source=parse.source(body, kind)(),
         listeners=tuple(
             _listener(it, states.get(text(it.get("name")), {}), tolerated) for it in listeners
         ),
@@ -63,7 +63,7 @@ def listener_set(body: Raw) -> Gateway:
     """Parse a ListenerSet."""
     parsed = gateway(body, LISTENER_SET)
     parent = mapping(mapping(body.get("spec"), "spec").get("parentRef"), "spec.parentRef")
-    return parsed._replace(parent=parent_ref(parent, parsed.head.namespace))
+    return parsed._replace(parent=parent_ref(parent, parsed.source.namespace))
 
 
 def grant(body: Raw) -> Grant:

@@ -30,7 +30,7 @@ def added_to(snapshot: Snapshot, reader: ObjectReader) -> Snapshot:
         snapshot,
         ingresses=(*snapshot.ingresses, *map(tls_policies.marked, routes)),
         gateways=tuple(
-            it._replace(installation=installations.get(it.head.class_name, it.installation))
+            it._replace(installation=installations.get(it.source.class_name, it.installation))
             for it in _parents(reader, policies, classes)
         ),
         gateway_classes=classes,
@@ -55,24 +55,26 @@ def _parents(
     """Yield the Gateways and the ListenerSets, with what stands in front of their listeners."""
     gateways = reader.read(GATEWAY, partial(_with_spec, GATEWAY)) or ()
     sets = reader.read(LISTENER_SET, partial(_with_spec, LISTENER_SET)) or ()
-    by_key = {(GATEWAY, it.head.namespace, it.head.name): (it.head, spec) for it, spec in gateways}
+    by_key = {
+        (GATEWAY, it.source.namespace, it.source.name): (it.source, spec) for it, spec in gateways
+    }
     for parent, spec in (*gateways, *sets):
-        head, gateway_spec = parent.head, spec
+        head, gateway_spec = parent.source, spec
         if parent.parent and parent.parent.key in by_key:
             head, gateway_spec = by_key[parent.parent.key]
         controller = classes.get(head.class_name) or head.class_name
         found = (
             *policies.of_parent(parent, head, controller),
-            *listeners.filters(spec, parent.head.about.title, gateway_spec, head.about.title),
+            *listeners.filters(spec, parent.source.about.title, gateway_spec, head.about.title),
         )
-        yield parent._replace(head=_marked(parent.head, found))
+        yield parent._replace(source=_marked(parent.source, found))
 
 
 def _with_spec(kind: str, body: Raw) -> tuple[Gateway, Raw]:
     parsed = gateway.gateway(body) if kind == GATEWAY else gateway.listener_set(body)
     spec = part(projected(kind, body), "spec")
-    head = replace(parsed.head, class_name=word(spec, "gatewayClassName"))
-    return parsed._replace(head=head), spec
+    head = replace(parsed.source, class_name=word(spec, "gatewayClassName"))
+    return parsed._replace(source=head), spec
 
 
 def _marked(head: Ingress, filters: Iterable[Filter]) -> Ingress:

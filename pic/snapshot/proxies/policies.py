@@ -170,7 +170,7 @@ class Policies:
             gateway: The head of that Gateway, or of the Gateway of that ListenerSet.
             controller: The controller of the Gateway, or else the name of its class.
         """
-        head = parent.head
+        head = parent.source
         found = self.of(head)
         if parent.parent:
             found += (it for it in self.of(gateway) if _needs_tls(it) and not it.section)

@@ -113,7 +113,7 @@ def unmoved(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[s
     """
     if not settings.capabilities.direct or settings.migrates:
         return {}
-    moved = {entry.host for entry in memory.register.hosts.values() if entry.form}
+    moved = {entry.host for entry in memory.register.hosts.values() if entry.spec_hash}
     return {live.host: live for live in snapshot.operated if live.host not in moved}
 
 

@@ -109,7 +109,7 @@ def _access(published: Published, detail: Detail, entry: HostEntry) -> Access:
         access = replace(access, users=tuple(sorted(users)))
     # Without the lists of the organisation, its roles and users are only ids.
     unnamed: dict[str, Any] = dict.fromkeys(unread)
-    return replace(access, **unnamed).over(replace(entry.access, checked=None))
+    return replace(access, **unnamed).filled_from(replace(entry.access, checked=None))
 
 
 def _remembered(row: PublicResource, entry: HostEntry, read: AccessPolicy | None) -> Access:
@@ -152,7 +152,7 @@ def _has_sso(row: PublicResource, detail: Detail | None, entry: HostEntry) -> bo
         return row.sso  # the list has the login that the proxy uses
     if detail and detail.sso is not None:
         return detail.sso
-    if entry.form:
+    if entry.spec_hash:
         return entry.sso
     # The register does not know this host either. In doubt, it has a login to lose.
     return True

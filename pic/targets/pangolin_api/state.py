@@ -40,7 +40,7 @@ def _spec(wanted: Wanted, published: Published) -> Spec:
         http=HttpConfig(sso=wanted.sso, block_access=wanted.block),
         targets=targets,
         # What that deployment ended is no longer pic's, and so is not read.
-        access=access.of_wanted(wanted, published.members).kept,
+        access=access.of_wanted(wanted, published.members).in_force,
     )
 
 

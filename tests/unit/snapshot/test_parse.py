@@ -6,6 +6,7 @@ import pytest
 
 from pic.core.json_values import MalformedError, Raw, RepeatedKeys, Unquoted
 from pic.model.ingress import (
+    AnnotationMistakes,
     Deletion,
     Ingress,
     IngressClass,
@@ -17,7 +18,6 @@ from pic.model.ingress import (
     Service,
     ServiceBackend,
     ServicePort,
-    Slips,
 )
 from pic.model.names import derived_uid
 from pic.model.operators import Organization, Tunnel
@@ -88,7 +88,7 @@ def test_every_field_of_an_ingress_is_parsed() -> None:
         ),
         default_backend=ServiceBackend("rest", "http"),
         going=Deletion("2025-02-01T00:00:00+00:00", ("other", "foregroundDeletion")),
-        slips=Slips(not_text=("c", "d")),
+        mistakes=AnnotationMistakes(not_text=("c", "d")),
     )
 
 
@@ -347,5 +347,5 @@ def test_the_slips_of_a_file_are_remembered() -> None:
 
     ingress = parse.ingress({"metadata": metadata})
 
-    assert ingress.slips == Slips(not_text=("a", "b", "c"), repeated=("e",))
+    assert ingress.mistakes == AnnotationMistakes(not_text=("a", "b", "c"), repeated=("e",))
     assert ingress.annotations == {"a": "010", "b": "true", "c": "7", "d": None, "e": "x"}

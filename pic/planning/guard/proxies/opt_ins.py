@@ -112,15 +112,15 @@ def _only_redirects(served: ServedObject) -> bool:
 def _is_listed(route: ProxyRoute, proxy: Proxy) -> bool:
     """Say whether a route has no class, or a class or Gateway that is listed for this proxy."""
     if route.listener:
-        return route.listener.gateway.head.about in proxy.listed
+        return route.listener.gateway.source.about in proxy.listed
     return route.class_name in ("", *proxy.classes)
 
 
 def _options(route: ProxyRoute) -> IngressOptions:
     """Return what pic's annotations on a route ask for. It inherits `enabled` from its Gateway."""
     written, enabled = dict(route.annotations), f"{PREFIX}enabled"
-    if route.listener and enabled in route.listener.gateway.head.annotations:
-        written.setdefault(enabled, route.listener.gateway.head.annotations[enabled])
+    if route.listener and enabled in route.listener.gateway.source.annotations:
+        written.setdefault(enabled, route.listener.gateway.source.annotations[enabled])
     return annotations.read(written, route.source.labels if route.source else {})
 
 

@@ -348,7 +348,7 @@ def _is_on_new_route(route_filter: RouteFilter, before: ProxyEntry | None) -> bo
     # An earlier release has not noted the routes, and neither has a run that could not list them.
     if route_filter.doubt or before is None or route.about.kind in before.public:
         return False
-    is_of_gateway = route.listener and route_filter.filter in route.listener.gateway.head.filters
+    is_of_gateway = route.listener and route_filter.filter in route.listener.gateway.source.filters
     if is_of_gateway and route_filter.filter.name in before.filters and before.public:
         return False
     return mark_of(route.about) not in before.public

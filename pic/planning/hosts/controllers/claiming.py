@@ -20,7 +20,7 @@ from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import Switch
 from pic.planning.sources.foreign.filters import is_applied
-from pic.planning.sources.foreign.reading import HTTPS_REDIRECTS
+from pic.planning.sources.foreign.foreign_annotations import HTTPS_REDIRECTS
 from pic.planning.sources.selection import Selected
 from pic.settings.field import Tenants
 from pic.settings.fields import ControllerEntry
@@ -84,15 +84,15 @@ class _ControllerIngresses:
             yield selected
         for host in dict.fromkeys(names.normalised(rule.host) for rule in ingress.rules):
             proxied = proxy_service.with_proxy_backend(selected, host, proxy, self._schema)
-            problem = obstacle or proxied.blocked.get(host)
-            blocked = {host: replace(problem, host=host)} if problem else {}
+            problem = obstacle or proxied.errors.get(host)
+            errors = {host: replace(problem, host=host)} if problem else {}
             self._notices.add(
                 ingress,
                 *proxied.options.problems,
                 *annotations.yaml_problems(ingress),
-                *blocked.values(),
+                *errors.values(),
             )
-            yield replace(proxied, blocked=blocked)
+            yield replace(proxied, errors=errors)
 
     def _selected(self, ingress: Ingress, entry: ControllerEntry) -> Selected:
         """Return an Ingress with its options and tunnel, and warn about reserved annotations."""
@@ -109,7 +109,9 @@ class _ControllerIngresses:
         ours = replace(
             source,
             annotations={k: v for k, v in source.annotations.items() if not is_applied(k, tables)},
-            guards=tuple(it for it in source.guards if not is_applied(it.key, tables)),
+            foreign_protections=tuple(
+                it for it in source.foreign_protections if not is_applied(it.key, tables)
+            ),
         )
         options = selection.options_of(ours, self._settings)
         tunnel = entry.tunnel or self._settings.default_tunnel
@@ -167,7 +169,7 @@ def whole_hosts(
             f"{first.about.title} and {second.about.title} lead to {claimed.host} in different"
             " ways, but an ingress controller serves a whole host. Remove the host from one of them"
         )
-        yield claimed.blocked_by(Problem(Reason.SOURCES_DIFFER, message), notices)
+        yield claimed.with_error(Problem(Reason.SOURCES_DIFFER, message), notices)
 
 
 def _all_or_none(claimed: ClaimedHost, notices: NoticeLog) -> ClaimedHost:
@@ -176,12 +178,12 @@ def _all_or_none(claimed: ClaimedHost, notices: NoticeLog) -> ClaimedHost:
     The controller would serve the paths of that Ingress all the same.
     """
     for claim in claimed.claims:
-        if claim.ingress.controller and claim.blocked:
+        if claim.ingress.controller and claim.error:
             message = (
                 f"the ingress controller also serves {claim.ingress.about.title} at {claimed.host},"
                 " and pic cannot expose that one as it is. Follow its warning"
             )
-            return claimed.blocked_by(Problem(claim.blocked.reason, message), notices)
+            return claimed.with_error(Problem(claim.error.reason, message), notices)
     return claimed
 
 

@@ -118,7 +118,9 @@ class Parents:
         # Without its host, a comparison of two commits would miss that a route loses its login.
         self._assumes_labels = bool(files and files.compared and files.partial)
         self.assumed: set[Ref] = set()
-        self._parents = {(it.head.kind, it.head.namespace, it.head.name): it for it in gateways}
+        self._parents = {
+            (it.source.kind, it.source.namespace, it.source.name): it for it in gateways
+        }
         self._labels = {it.name: it.labels for it in namespaces}
         self._entries = entries
         # The routes of a namespace nearly all name the same parent.
@@ -176,7 +178,7 @@ class Parents:
         if gateway is None and self._partial and Ref(*gateway_ref.key) not in self._absent:
             gateway = _assumed(gateway_ref)
             parent = parent or gateway
-            self.assumed.add(gateway.head.about)
+            self.assumed.add(gateway.source.about)
         if parent is None or gateway is None:
             return [], [Exclusion(f"{gateway_ref} does not exist", gateway_ref)]
         if parent is not gateway and (
@@ -275,14 +277,18 @@ def _attached_listener(
     """Return a listener that admits a route, with the first reason why it does not work now."""
     checks_status = entry.status is StatusCheck.REQUIRE if entry.status else gateway.has_status
     parents = gateway, parent
-    troubles = [f"Kubernetes is deleting {it.head.about.title}" for it in parents if it.head.going]
+    troubles = [
+        f"Kubernetes is deleting {it.source.about.title}" for it in parents if it.source.going
+    ]
     if checks_status:
-        troubles += [f"{it.head.about.title} has {it.trouble}" for it in parents if it.trouble]
+        troubles += [f"{it.source.about.title} has {it.trouble}" for it in parents if it.trouble]
         if listener.trouble:
-            title = parent.head.about.title
+            title = parent.source.about.title
             troubles.append(f"listener {listener.name} of {title} has {listener.trouble}")
     hostname, trouble = normalised(listener.hostname), next(iter(troubles), "")
-    return AttachedListener(gateway, entry, listener, hostname, checks_status, trouble, parent.head)
+    return AttachedListener(
+        gateway, entry, listener, hostname, checks_status, trouble, parent.source
+    )
 
 
 def _unaccepted(route: HttpRoute, parent: ParentRef, listener: AttachedListener) -> str:

@@ -38,7 +38,7 @@ from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
-from pic.planning.sources.foreign import reading
+from pic.planning.sources.foreign import foreign_annotations
 from pic.planning.sources.selection import Selected, options_of
 from pic.settings.fields import GatewayTarget
 from pic.settings.kinds import GATEWAY, LISTENER_SET
@@ -92,13 +92,15 @@ def with_gateway_protections(
     With `target: routes`, requests do not pass the Gateway, so these protections would be lost.
     """
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
-    if ignoring or reading.is_decided(own, route.annotations):
+    if ignoring or foreign_annotations.is_decided(own, route.annotations):
         return own
     filters, lost = list(route.filters), set[Misplaced]()
     for listener in listeners:
-        for head in (listener.gateway.head, listener.parent):
+        for head in (listener.gateway.source, listener.parent):
             filters += (it for it in head.filters if it.section in ("", listener.spec.name))
-            keys = reading.protecting(reading.read(head.annotations), own, {})
+            keys = foreign_annotations.protecting(
+                foreign_annotations.read(head.annotations), own, {}
+            )
             lost |= {replace(it, on=head.about) for it in keys if not it.key.startswith(PREFIX)}
     lost |= {Misplaced(it.name) for it in filters if it.kind is not FilterKind.HARMLESS}
     return (
@@ -147,13 +149,13 @@ class RouteClaims:
         )
         self._backends = GatewayBackends(snapshot)
         self._unread = direct.unread_policies(snapshot)
-        heads = (gateway.head for gateway in snapshot.gateways)
+        gateways = (gateway.source for gateway in snapshot.gateways)
         self._defaults = {
             it.key: (
                 gateway_defaults(it),
                 annotations.read(it.annotations, it.labels, it.namespace),
             )
-            for it in heads
+            for it in gateways
         }
         self._by_host: dict[str, list[tuple[Ingress, Attachment]]] = defaultdict(list)
         # Any number of routes may share a host.
@@ -204,7 +206,7 @@ class RouteClaims:
         """Yield a route's claims on the hosts for which it is attached, Gateway by Gateway."""
         by_gateway: dict[Key, dict[str, list[Attachment]]] = {}
         for it in route.attached:
-            by_host = by_gateway.setdefault(it.listener.gateway.head.key, {})
+            by_host = by_gateway.setdefault(it.listener.gateway.source.key, {})
             by_host.setdefault(it.host, []).append(it)
         for _, by_host in sorted(by_gateway.items()):
             listener = next(iter(by_host.values()))[0].listener
@@ -223,13 +225,15 @@ class RouteClaims:
         settings = self._settings
         if self._unread is None or settings.foreign_protection is not ForeignProtection.HOLD:
             return claim
-        if settings.default_login or reading.is_decided(claim.options, claim.ingress.annotations):
+        if settings.default_login or foreign_annotations.is_decided(
+            claim.options, claim.ingress.annotations
+        ):
             return claim
-        if claim.blocked or self._inventory.ours_for(claim.host):
+        if claim.error or self._inventory.ours_for(claim.host):
             return claim
         problem = replace(self._unread, host=claim.host)
         self._notices.add(claim.ingress, problem)
-        return replace(claim, blocked=problem)
+        return replace(claim, error=problem)
 
     def _of_wildcard(self, route: _Route, gateways: Mapping[str, Owner]) -> Iterator[Claim]:
         """Yield a protected wildcard route's claims on the matching hosts of other routes.
@@ -241,7 +245,7 @@ class RouteClaims:
             if is_pattern(pattern) and _protects(route.source):
                 selected = self._as_ingress(route, listener, {})
                 for host, gateway in gateways.items():
-                    if gateway == listener.gateway.head.owner and covers(pattern, host):
+                    if gateway == listener.gateway.source.owner and covers(pattern, host):
                         claims = self._claim(self._through_gateway(selected, host, [listener]))
                         yield from (replace(it, by_wildcard=True) for it in claims)
 
@@ -250,7 +254,7 @@ class RouteClaims:
         source = selected.ingress
         self._notices.keep(selected.ingress.key, selected)
         problems = (*selected.options.problems, *annotations.yaml_problems(source))
-        self._notices.add(source, *problems, *selected.blocked.values())
+        self._notices.add(source, *problems, *selected.errors.values())
         for claim in self._reader.of(selected):
             self._reader.gateways[source.home, claim.host].add(selected.class_name)
             yield claim
@@ -260,7 +264,7 @@ class RouteClaims:
 
         It has a rule for each host in `by_host`, and the Gateway's default annotations and tunnel.
         """
-        head, entry = listener.gateway.head, listener.entry
+        head, entry = listener.gateway.source, listener.entry
         inherited, of_gateway = self._defaults.get(head.key, ({}, annotations.NO_OPTIONS))
         paths = tuple(path for rule in route.spec.rules for path in rule.paths)
         source = replace(
@@ -268,9 +272,9 @@ class RouteClaims:
             annotations={**inherited, **self._annotations(route.source, listener)},
             rules=tuple(Rule(host, paths) for host in by_host),
         )
-        options, blocked = route_options(source, of_gateway, self._settings), {}
+        options, errors = route_options(source, of_gateway, self._settings), {}
         if entry.target is GatewayTarget.ROUTES:
-            blocked = dict(self._blocked(route, by_host))
+            errors = dict(self._blocked(route, by_host))
             options = direct.options(options, route.spec, entry, self._snapshot.schema)
             listeners = (it.listener for attached in by_host.values() for it in attached)
             options = with_gateway_protections(options, source, listeners, self._settings)
@@ -280,7 +284,7 @@ class RouteClaims:
             class_tunnel=entry.tunnel or self._settings.default_tunnel,
             class_name=f"{head.namespace}/{head.name}",
             class_origin=wording.setting("gateways" if entry.tunnel else "defaultTunnel"),
-            blocked=blocked,
+            errors=errors,
             inherited=inherited,
         )
 
@@ -308,7 +312,7 @@ class RouteClaims:
         ports: dict[str, set[str]] = defaultdict(set)
         for source, (_, listener, _) in self._by_host[host]:
             if source.namespace == namespace:
-                ports[f"{listener.gateway.head.about}:{listener.spec.port}"].add(source.name)
+                ports[f"{listener.gateway.source.about}:{listener.spec.port}"].add(source.name)
         if set[str]().union(*ports.values()) in ports.values():
             return None
         what = f"spec.parentRefs: {host} has different routes at {' and '.join(sorted(ports))}"
@@ -322,13 +326,15 @@ class RouteClaims:
         All routes of the host share that backend, so it is enough that the Gateway accepts one.
         """
         proxied = self._backends.with_backend(selected, host, listeners)
-        problem = self._waiting_at(host, listeners[0].gateway.head.key) or proxied.blocked.get(host)
-        return replace(proxied, blocked={host: replace(problem, host=host)} if problem else {})
+        problem = self._waiting_at(host, listeners[0].gateway.source.key) or proxied.errors.get(
+            host
+        )
+        return replace(proxied, errors={host: replace(problem, host=host)} if problem else {})
 
     def _find_waiting_at(self, host: str, gateway: Key) -> Problem | None:
         """Return why a Gateway serves none of a host's routes yet; None if it serves any."""
         attached = (it for _, it in self._by_host[host])
-        return _waiting([it for it in attached if it.listener.gateway.head.key == gateway])
+        return _waiting([it for it in attached if it.listener.gateway.source.key == gateway])
 
     def _of_detached(
         self, route: _Route, claimed: Collection[str], shared: Collection[str]
@@ -352,8 +358,8 @@ class RouteClaims:
             if host not in claimed and (not source.gateway or self._may_hold(source, host, shared))
         }
         named = {(it.gateway.namespace, it.gateway.name) for it in refusals if it.gateway}
-        heads = (it.head for it in self._snapshot.gateways if not it.parent)
-        parents = [it for it in heads if (it.namespace, it.name) in named]
+        gateways = (it.source for it in self._snapshot.gateways if not it.parent)
+        parents = [it for it in gateways if (it.namespace, it.name) in named]
         if any(map(_protects, (route.source, *parents))):
             # Otherwise a new host would be public until the next run, in which the route holds it.
             held = dict(self._claimed_by_others(route.source, lost)) | held
@@ -502,15 +508,15 @@ def whole_hosts(
         snapshot: Has the ReferenceGrants.
         notices: Gets why a source waits for another one.
     """
-    blocked: dict[str, list[Claim]] = defaultdict(list)
+    with_errors: dict[str, list[Claim]] = defaultdict(list)
     for claim in claims:
-        if claim.ingress.route and claim.blocked:
-            blocked[claim.host].append(claim)
+        if claim.ingress.route and claim.error:
+            with_errors[claim.host].append(claim)
     for claimed in claimed_hosts:
         home = claimed.claims[0].ingress.home
-        vetoes = [it for it in blocked.get(claimed.host, ()) if _may_block(it, home, snapshot)]
+        vetoes = [it for it in with_errors.get(claimed.host, ()) if _may_block(it, home, snapshot)]
         problem = _veto(vetoes) if vetoes else _differing_headers(claimed)
-        yield claimed.blocked_by(problem, notices) if problem else claimed
+        yield claimed.with_error(problem, notices) if problem else claimed
 
 
 def _may_block(claim: Claim, home: str, snapshot: Snapshot) -> bool:
@@ -530,11 +536,9 @@ def _may_block(claim: Claim, home: str, snapshot: Snapshot) -> bool:
 def _veto(claims: Sequence[Claim]) -> Problem:
     """Return the problem that makes a host wait for the oldest of these blocked claims."""
     return next(
-        Problem(
-            it.blocked.reason, f"the host waits for {it.ingress.about.title}: {it.blocked.message}"
-        )
+        Problem(it.error.reason, f"the host waits for {it.ingress.about.title}: {it.error.message}")
         for it in sorted(claims, key=lambda it: it.ingress.age)
-        if it.blocked
+        if it.error
     )
 
 

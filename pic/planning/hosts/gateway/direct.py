@@ -90,7 +90,7 @@ def options(
         result = replace(result, scheme=entry.scheme.value)
     # Pangolin sets headers for a whole host. `whole_hosts` checks that all rules set the same ones.
     if schema.access and first.filters and first.for_host != NO_ACCESS:
-        result = replace(result, access=first.for_host.over(result.access))
+        result = replace(result, access=first.for_host.filled_from(result.access))
         if variables := tuple(header_variables.problems(route)):
             result = replace(result, problems=(*result.problems, *variables))
     if fields := [field for rule in route.rules for field in rule.ignored]:

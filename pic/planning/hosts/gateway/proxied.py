@@ -60,7 +60,7 @@ class GatewayBackends:
         The host is blocked if pic cannot tell the Service or its scheme.
         """
         listener = min(listeners, key=self._preference)
-        head, candidates = listener.gateway.head, self._candidates(listener, listeners)
+        head, candidates = listener.gateway.source, self._candidates(listener, listeners)
         backend, scheme = None, ""
         if len(candidates) == 1:
             backend, scheme = candidates[0].backend, _scheme(candidates[0], listener)
@@ -76,9 +76,9 @@ class GatewayBackends:
         proxied = with_proxy_backend(selected, host, service, self._schema)
         proxied = replace(proxied, ingress=replace(proxied.ingress, gateway=head.owner))
         if backend is None:
-            return replace(proxied, blocked={host: _unknown_service(listener, candidates)})
+            return replace(proxied, errors={host: _unknown_service(listener, candidates)})
         if not scheme:
-            return replace(proxied, blocked={host: _unknown_scheme(listener, candidates[0])})
+            return replace(proxied, errors={host: _unknown_scheme(listener, candidates[0])})
         if why := _mismatch(listener, candidates[0], scheme):
             problems = (*proxied.options.problems, Problem(Reason.TARGET_CANNOT, why, host))
             return replace(proxied, options=replace(proxied.options, problems=problems))
@@ -134,7 +134,7 @@ def _named_service(entry: GatewayEntry, gateway: Gateway) -> ServiceBackend:
     place, _, port = entry.service.partition(":")
     namespace, _, name = place.rpartition("/")
     return ServiceBackend(
-        name, int(port) if port.isdigit() else port, namespace or gateway.head.namespace
+        name, int(port) if port.isdigit() else port, namespace or gateway.source.namespace
     )
 
 
@@ -171,7 +171,7 @@ def _unknown_service(listener: AttachedListener, candidates: Sequence[_GatewayPo
     )
     message = (
         f"pic cannot tell which Service leads to port {listener.spec.port} of"
-        f" {listener.gateway.head.about.title}. Set service in {wording.setting('gateways')} to"
+        f" {listener.gateway.source.about.title}. Set service in {wording.setting('gateways')} to"
         f" {choice}"
     )
     return Problem(Reason.BACKEND_NOT_FOUND, message)
@@ -180,7 +180,7 @@ def _unknown_service(listener: AttachedListener, candidates: Sequence[_GatewayPo
 def _unknown_scheme(listener: AttachedListener, gateway_port: _GatewayPort) -> Problem:
     """Return the problem of a Gateway's port that may speak either HTTP or HTTPS."""
     message = (
-        f"pic cannot tell whether {listener.gateway.head.about.title} speaks HTTP or HTTPS at"
+        f"pic cannot tell whether {listener.gateway.source.about.title} speaks HTTP or HTTPS at"
         f" Service {gateway_port}. Set scheme in {wording.setting('gateways')}"
     )
     return Problem(Reason.BACKEND_INVALID, message)
@@ -188,7 +188,7 @@ def _unknown_scheme(listener: AttachedListener, gateway_port: _GatewayPort) -> P
 
 def _mismatch(listener: AttachedListener, gateway_port: _GatewayPort, scheme: str) -> str:
     """Return a warning if the settings' port or scheme misses the route's listeners; else empty."""
-    title, reached = listener.gateway.head.about.title, gateway_port.listener
+    title, reached = listener.gateway.source.about.title, gateway_port.listener
     if gateway_port.misses_route and reached:
         return (
             f"service {listener.entry.service} in {wording.setting('gateways')} leads to listener"

@@ -27,13 +27,13 @@ class GatewayServices:
         self._found: dict[tuple[str, str], Sequence[Service]] = {}
         self._class_ports: dict[str, set[int | None]] = defaultdict(set)
         for gateway in snapshot.gateways:
-            self._class_ports[gateway.head.class_name].update(it.port for it in gateway.listeners)
+            self._class_ports[gateway.source.class_name].update(it.port for it in gateway.listeners)
 
     def of(self, gateway: Gateway) -> Sequence[Service]:
         """Return the Services of a Gateway; empty if pic cannot tell."""
-        if gateway.head.key not in self._found:
-            self._found[gateway.head.key] = self._find(gateway)
-        return self._found[gateway.head.key]
+        if gateway.source.key not in self._found:
+            self._found[gateway.source.key] = self._find(gateway)
+        return self._found[gateway.source.key]
 
     def listener_at(
         self, port: ServicePort, gateway: Gateway, attached: Sequence[Listener] = ()
@@ -55,7 +55,7 @@ class GatewayServices:
                 if listener.port == number:
                     return listener
         # Gateways that share a proxy may use one name for listeners on different ports.
-        if not self._class_ports[gateway.head.class_name].isdisjoint(numbers):
+        if not self._class_ports[gateway.source.class_name].isdisjoint(numbers):
             return None
         return next((it for it in listeners if it.name in (port.name, port.target)), None)
 
@@ -65,7 +65,7 @@ class GatewayServices:
         The signs are, in order: the Gateway API's own label, a controller's labels together
         with the Gateway's address, that address alone, and those labels alone.
         """
-        head, trusted = gateway.head, self._trusted_namespaces(gateway)
+        head, trusted = gateway.source, self._trusted_namespaces(gateway)
         services = [it for it in self._services if not _is_of_another_gateway(it, gateway)]
         if own := [
             it for it in services if (it.namespace, it.gateway) == _namespaced_name(gateway)
@@ -95,7 +95,7 @@ class GatewayServices:
         return any(self.listener_at(port, gateway) for port in service.ports)
 
     def _is_traefik(self, gateway: Gateway) -> bool:
-        name = gateway.head.class_name
+        name = gateway.source.class_name
         return _TRAEFIK in (self._controllers.get(name) or name)
 
     def _trusted_namespaces(self, gateway: Gateway) -> tuple[str, ...]:
@@ -106,7 +106,7 @@ class GatewayServices:
 
     def _is_labelled(self, service: Service, gateway: Gateway) -> bool:
         """Say whether Envoy Gateway, Cilium or Traefik has labelled a Service for a Gateway."""
-        head, labels = gateway.head, service.labels
+        head, labels = gateway.source, service.labels
         if _ENVOY_NAME in labels:
             return not _is_of_another_gateway(service, gateway)
         if _ENVOY_CLASS in labels:  # with mergeGateways
@@ -123,7 +123,7 @@ class GatewayServices:
 
 
 def _namespaced_name(gateway: Gateway) -> tuple[str, str]:
-    return gateway.head.namespace, gateway.head.name
+    return gateway.source.namespace, gateway.source.name
 
 
 def _is_of_another_gateway(service: Service, gateway: Gateway) -> bool:

@@ -42,7 +42,7 @@ class RouteAssignment:
 
     def __init__(self, snapshot: Snapshot, settings: Settings, proxies: ProxyIndex) -> None:
         self._settings, self._proxies, self._classes = settings, proxies, Classes(snapshot)
-        self._gateway_addresses = {it.head.about: it.addresses for it in snapshot.gateways}
+        self._gateway_addresses = {it.source.about: it.addresses for it in snapshot.gateways}
         self._class_addresses: dict[str, set[str]] = defaultdict(set)
         for source in (*snapshot.ingresses, *snapshot.unchosen):
             name = selection.class_of(source)
@@ -75,7 +75,7 @@ class RouteAssignment:
         software = route.software
         if route.listener and software.name != TRAEFIK:
             # Traefik mixes the routes of all its Gateways. Others give each Gateway its Service.
-            has_service = self._proxies.services.get(route.listener.gateway.head.about)
+            has_service = self._proxies.services.get(route.listener.gateway.source.about)
             if has_service and proxy.gateways:
                 return True
         if route.about.kind == names.INGRESS:
@@ -124,7 +124,7 @@ class RouteAssignment:
 def is_own(route: ProxyRoute, proxy: Proxy) -> bool:
     """Say whether a route names one of the ingress classes or Gateways of a proxy."""
     if route.listener:
-        return route.listener.gateway.head.about in proxy.gateways
+        return route.listener.gateway.source.about in proxy.gateways
     return route.about.kind == names.INGRESS and route.class_name in proxy.classes
 
 

@@ -133,7 +133,7 @@ def _policies(route: ProxyRoute) -> Iterator[Filter]:
     own = [it for it in route.source.filters if it.section in ("", route.rule.name)]
     yield from own
     overrides = any(it.name.startswith(POLICY) for it in own)
-    for head in (route.listener.gateway.head, route.listener.parent):
+    for head in (route.listener.gateway.source, route.listener.parent):
         for it in head.filters:
             # The SecurityPolicy of a route replaces that of its Gateway, unless it asks to merge.
             is_replaced = overrides and it.kind is FilterKind.LOGIN and it.name.startswith(POLICY)

@@ -65,7 +65,7 @@ class ProxyIndex:
         self._settings, self._classes = settings, Classes(snapshot)
         self._controllers = ControllerServices(snapshot, settings)
         self._ports = {(it.namespace, it.name): it.ports for it in snapshot.services or ()}
-        self._gateways = {it.head.about: it for it in snapshot.gateways if not it.parent}
+        self._gateways = {it.source.about: it for it in snapshot.gateways if not it.parent}
         backends = GatewayBackends(snapshot)
         self.services: dict[Ref, set[tuple[str, str]]] = {}
         for name, gateway in self._gateways.items():
@@ -113,7 +113,7 @@ class ProxyIndex:
         )
 
     def _software(self, gateway: Gateway | None) -> Software:
-        return self._classes.of_gateway(gateway.head.class_name if gateway else "")
+        return self._classes.of_gateway(gateway.source.class_name if gateway else "")
 
     def _entry(self, gateway: Ref) -> GatewayEntry | None:
         """Return the entry of `pic:gateways` for a Gateway, if it has `target: gateway`."""

@@ -61,7 +61,7 @@ def with_proxy_backend(
 
     The host is blocked if the proxy speaks HTTPS, and the target cannot send a TLS server name.
     """
-    options, blocked = replace(selected.options, scheme=proxy.scheme), {}
+    options, errors = replace(selected.options, scheme=proxy.scheme), {}
     if schema.access:
         name = host if proxy.scheme == "https" else None
         values = options.access.pass_through.updated({HOST_HEADER: host, TLS_SERVER_NAME: name})
@@ -72,10 +72,10 @@ def with_proxy_backend(
             f"the Pangolin operator cannot send the TLS server name that {proxy.title} needs. Use"
             f" the target pangolin-api, or {proxy.to_http}"
         )
-        blocked[host] = Problem(Reason.TARGET_CANNOT, message)
+        errors[host] = Problem(Reason.TARGET_CANNOT, message)
     rule = Rule(host, (IngressPath("/", PathType.PREFIX, proxy.backend, proxy.title),))
     source = replace(selected.ingress, rules=(rule,), default_backend=None)
-    return replace(selected, ingress=source, options=options, blocked=blocked)
+    return replace(selected, ingress=source, options=options, errors=errors)
 
 
 def _without_http_check(options: IngressOptions, host: str, proxy: ProxyService) -> IngressOptions:

@@ -270,7 +270,7 @@ def _of_http_routes(
         hostnames = [_hostname(it) for it in source.hosts] or [EVERY_HOST]
         attached, _ = parents.attach(source.route, source.namespace, hostnames)
         for it in attached:
-            software = classes.of_gateway(it.listener.gateway.head.class_name)
+            software = classes.of_gateway(it.listener.gateway.source.class_name)
             for rule in source.route.proxy_rules:
                 yield ProxyRoute(
                     source.about,

@@ -3,7 +3,7 @@
 from pic.core.frozen import frozen
 from pic.model.names import HTTP_ROUTE, INGRESS
 from pic.model.plan import Snapshot
-from pic.planning.sources.foreign import peers, reading
+from pic.planning.sources.foreign import foreign_annotations, peers
 from pic.planning.sources.foreign.table import Controller
 
 TRAEFIK, NGINX, ENVOY, CILIUM = "traefik", "nginx", "envoy", "cilium"
@@ -23,7 +23,7 @@ _BY_CONTROLLER = {
     "zalando.org/": "skipper",
     "openshift.io/ingress-to-route": "openshift",
 }
-TABLES = tuple(it for it in reading.CONTROLLERS if it not in peers.PEERS)
+TABLES = tuple(it for it in foreign_annotations.CONTROLLERS if it not in peers.PEERS)
 
 
 @frozen

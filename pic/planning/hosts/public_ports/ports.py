@@ -30,7 +30,7 @@ from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
-from pic.planning.sources.foreign import reading
+from pic.planning.sources.foreign import foreign_annotations
 from pic.planning.sources.selection import Selected
 from pic.settings.parse import ForeignProtection, Settings
 from pic.settings.ports import allows
@@ -102,7 +102,7 @@ class PortClaims:
             options,
             tunnel=tunnel,
             paths=(IngressPath("/", PathType.PREFIX, backend),),
-            blocked=entry.problem or options.unusable,
+            error=entry.problem or options.unusable,
             rule_host=entry.host,
         )
 
@@ -112,7 +112,7 @@ class PortClaims:
         listed = set(service.hosts) if problems else set()
         unlisted = (it for it in self.inventory.owned_by(service.key) if it.host not in listed)
         held = {it.host: problems.get(_protocol(it)) for it in unlisted}
-        yield from (Claim(host, service, blocked=why) for host, why in held.items() if why)
+        yield from (Claim(host, service, error=why) for host, why in held.items() if why)
         if not any(held.values()):
             self.reader.refused.extend(RefusedClaim(service, "", it) for it in problems.values())
 
@@ -219,13 +219,15 @@ def options_of(service: Ingress, settings: Settings) -> IngressOptions:
     unsupported = [name for name in known if f"{PREFIX}{name}" in written]
     read = {key: it for key, it in written.items() if key.removeprefix(PREFIX) not in unsupported}
     options = annotations.read(read, service.labels)
-    if stray := service.slips.stray:
+    if stray := service.mistakes.outside_annotations:
         options = annotations.with_misplaced(options, stray, "in metadata.annotations")
     if service.misplaced:
         options = annotations.with_misplaced(options, service.misplaced, "on the Service")
     if settings.foreign_protection is not ForeignProtection.IGNORE:
-        others = reading.read(service.annotations)
-        options = replace(options, foreign_protection=reading.unguarded(service, options, others))
+        others = foreign_annotations.read(service.annotations)
+        options = replace(
+            options, foreign_protection=foreign_annotations.unguarded(service, options, others)
+        )
     if not unsupported:
         return options
     cannot = Problem(

@@ -7,13 +7,13 @@ from pic.model.ingress import Ingress, ServiceBackend
 from pic.model.names import SERVICE
 from pic.model.notices import Misplaced, Ref
 from pic.model.plan import Snapshot
-from pic.planning.sources.foreign import reading
+from pic.planning.sources.foreign import foreign_annotations
 from pic.planning.sources.foreign.table import AnnotationEffect
 
 _Guards = Mapping[tuple[str, str], Collection[str]]
 
 
-def guarded(snapshot: Snapshot) -> Snapshot:
+def with_protections(snapshot: Snapshot) -> Snapshot:
     """Return a snapshot in which each source's `guards` include the protections on its Services."""
     guards = {
         (service.namespace, service.name): keys
@@ -23,7 +23,13 @@ def guarded(snapshot: Snapshot) -> Snapshot:
     if not guards:
         return snapshot
     sources = (
-        replace(it, guards=(*it.guards, *sorted(set(at_backends(it, guards)), key=str)))
+        replace(
+            it,
+            foreign_protections=(
+                *it.foreign_protections,
+                *sorted(set(at_backends(it, guards)), key=str),
+            ),
+        )
         for it in snapshot.ingresses
     )
     return replace(snapshot, ingresses=tuple(sources))
@@ -31,7 +37,11 @@ def guarded(snapshot: Snapshot) -> Snapshot:
 
 def _protecting(annotations: Mapping[str, str]) -> list[str]:
     """Return the keys of the foreign annotations that restrict access."""
-    return [it.key for it in reading.read(annotations) if it.effect is AnnotationEffect.PROTECTS]
+    return [
+        it.key
+        for it in foreign_annotations.read(annotations)
+        if it.effect is AnnotationEffect.PROTECTS
+    ]
 
 
 def at_backends(source: Ingress, guards: _Guards) -> Iterator[Misplaced]:

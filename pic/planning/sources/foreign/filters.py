@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator, Mapping
 from functools import lru_cache
 
 from pic.model.proxies import Filter, FilterKind
-from pic.planning.sources.foreign import nginx, peers, proxies, reading, values
+from pic.planning.sources.foreign import foreign_annotations, nginx, peers, proxies, values
 from pic.planning.sources.foreign.snippets import SnippetCheck
 from pic.planning.sources.foreign.table import AnnotationRow, Controller, Topic
 
@@ -31,9 +31,12 @@ def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[F
     """Return the filters that annotations add, sorted, without harmless ones and Middlewares."""
     found = []
     for owner, row, value in _read(annotations, controllers):
-        if row.harmless or row.key in (reading.MIDDLEWARES, reading.SERVICE_MIDDLEWARES):
+        if row.harmless or row.key in (
+            foreign_annotations.MIDDLEWARES,
+            foreign_annotations.SERVICE_MIDDLEWARES,
+        ):
             continue
-        if row.listed and not reading.asks(row.topic, value):
+        if row.listed and not foreign_annotations.asks(row.topic, value):
             continue
         summary = values.summary(owner, row, value)
         kind = _KINDS.get(summary.check)
@@ -42,7 +45,10 @@ def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[F
         if kind is FilterKind.LOGIN and not _asks_for_login(row, annotations, controllers):
             continue
         # The minions of F5's nginx inherit from their master.
-        is_master = owner is nginx.F5_NGINX and _text(annotations, reading.MERGEABLE) == "master"
+        is_master = (
+            owner is nginx.F5_NGINX
+            and _text(annotations, foreign_annotations.MERGEABLE) == "master"
+        )
         whole_host = is_master or summary.escapes or _name(row).startswith(_FOR_THE_HOST)
         detail, content = _detail(row, kind), values.content(value)
         found.append(Filter(kind, row.key, detail, content, summary.ranges, whole_host=whole_host))
@@ -61,7 +67,7 @@ def aliases(annotations: Annotations, controllers: Collection[Controller]) -> tu
         return ()
     hosts: set[str] = set()
     for _, row, value in _read(annotations, controllers):
-        if row.topic is Topic.HOST and reading.asks(row.topic, value):
+        if row.topic is Topic.HOST and foreign_annotations.asks(row.topic, value):
             hosts.update(values.hosts(row.key, value))
     return tuple(sorted("" if it == values.ANY_HOST else it for it in hosts))
 
@@ -71,9 +77,12 @@ def has_expressions(annotations: Annotations, controllers: Collection[Controller
     for owner, row, value in _read(annotations, controllers):
         text = value.lower()
         if row.topic is Topic.REGEX:
-            differs = reading.asks(row.topic, text) or text in reading.OTHER_MATCHERS
+            differs = (
+                foreign_annotations.asks(row.topic, text)
+                or text in foreign_annotations.OTHER_MATCHERS
+            )
         elif owner is nginx.INGRESS_NGINX and row.topic is Topic.REWRITE:
-            differs = owner in controllers and reading.asks(row.topic, text)
+            differs = owner in controllers and foreign_annotations.asks(row.topic, text)
         else:
             # In that syntax of Traefik, any path may have an expression in braces.
             differs = (_name(row), text) == ("router.rulesyntax", "v2")
@@ -87,9 +96,9 @@ def _read(
 ) -> Iterator[tuple[Controller, AnnotationRow, str]]:
     """Yield controller, row and value of each annotation that one of `controllers` may read."""
     for key in sorted(annotations):
-        match = reading.find(key)
+        match = foreign_annotations.find(key)
         value = (annotations[key] or "").strip()
-        if match is None or not value or not reading.is_of_a_proxy(*match):
+        if match is None or not value or not foreign_annotations.is_of_a_proxy(*match):
             continue
         owner, row = match
         if any(it is owner or key.startswith(it.prefixes) for it in controllers):
@@ -99,17 +108,17 @@ def _read(
 @lru_cache(maxsize=4096)
 def _applies(controller: Controller, key: str) -> bool:
     """Say whether a controller surely applies an annotation to requests from the tunnel."""
-    match = reading.find(key)
+    match = foreign_annotations.find(key)
     if match is None or controller in peers.PEERS or key.startswith(controller.doubtful):
         return False
     owner, row = match
     # A list of denied addresses sees only the tunnel, so it denies nobody.
-    if row.topic is Topic.DENIED or not reading.is_of_a_proxy(owner, row):
+    if row.topic is Topic.DENIED or not foreign_annotations.is_of_a_proxy(owner, row):
         return False
     if not row.listed:
         # A name that suggests a protection may be misspelt, and then nothing protects the host.
         return row.topic is Topic.UNKNOWN and key.startswith(controller.prefixes)
-    return owner is controller or reading.has_row(controller, key)
+    return owner is controller or foreign_annotations.has_row(controller, key)
 
 
 def _asks_for_login(
@@ -123,13 +132,13 @@ def _asks_for_login(
         return _text(annotations, f"{row.key.partition('/')[0]}/{other}")
 
     def has(other: str) -> bool:
-        return reading.asks(Topic.DETAIL, beside(other))
+        return foreign_annotations.asks(Topic.DETAIL, beside(other))
 
     if not applying or has("ssl-passthrough"):
         return False
     if name.startswith("auth-tls-"):
         verifies = beside("auth-tls-verify-client")
-        is_required = not verifies or reading.asks(Topic.CERTIFICATE, verifies)
+        is_required = not verifies or foreign_annotations.asks(Topic.CERTIFICATE, verifies)
         return name == "auth-tls-secret" and is_required
     if name == "client-ca":
         # HAProxy's controller reads it only in its ConfigMap.

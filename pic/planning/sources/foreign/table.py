@@ -251,14 +251,14 @@ class AnnotationRow:
 
     Attributes:
         key: The key with its prefix; a `*` at the end stands for any end.
-        there: What the annotation does under its own controller.
+        purpose: What the annotation does under its own controller.
         listed: Whether the table has the key. Otherwise the topic is guessed from the name.
         retired: Whether only former releases of the controller read the annotation.
     """
 
     key: str
     topic: Topic
-    there: str
+    purpose: str
     listed: bool = True
     retired: bool = False
 
@@ -330,5 +330,5 @@ def _rows(table: str, prefix: str) -> tuple[AnnotationRow, ...]:
     """Parse the lines `name | topic | description` of a table, and give each name a prefix."""
     rows = (re.split(r"\s*\|\s*", line.strip(), maxsplit=2) for line in table.strip().splitlines())
     return tuple(
-        AnnotationRow(f"{prefix}{name}", Topic(topic), there) for name, topic, there in rows
+        AnnotationRow(f"{prefix}{name}", Topic(topic), purpose) for name, topic, purpose in rows
     )

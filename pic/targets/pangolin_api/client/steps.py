@@ -311,7 +311,7 @@ class _Access:
         self._after = _kinds(sso=wanted.sso, whitelist=wants_whitelist)
         change = locks.compare(live, wanted)
         had = replace(live.in_force, sso=SSO in self._before, emails=() if has_whitelist else None)
-        self._had_login, has_login = had.has_login, wanted.declared.over(had).has_login
+        self._had_login, has_login = had.has_login, wanted.declared.filled_from(had).has_login
         is_replaced = not (self._before & self._after or change.staying)
         is_replaced &= self._had_login and has_login
         # In a move, the Secret of one namespace must never stand before the backend of the other.

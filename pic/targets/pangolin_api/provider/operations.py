@@ -223,7 +223,10 @@ def _without_opening(wanted: Wanted, declared: Wanted, live: Live) -> Wanted:
     The guard has judged the declaration, and has counted on all else to stay.
     """
     has = live.in_force
-    opened = {it.part for it in widenings(declared.declared.over(has), wanted.declared.over(has))}
+    opened = {
+        it.part
+        for it in widenings(declared.declared.filled_from(has), wanted.declared.filled_from(has))
+    }
     if Part.RULES in opened:
         wanted = replace(wanted, rules=declared.rules)
     if Part.SSO in opened:

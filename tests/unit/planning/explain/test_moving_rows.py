@@ -9,13 +9,13 @@ import pytest
 from dev.gateway_api.objects import Object, named, route
 from pic.model.names import INGRESS, SERVICE
 from pic.planning.sources.annotations import PREFIX
-from pic.planning.sources.foreign import balancers, reading
+from pic.planning.sources.foreign import balancers, foreign_annotations
 from pic.planning.sources.foreign.table import AnnotationEffect, AnnotationRow, Controller, Topic
 from tests.support.fakes import run_pic
 from tests.support.routes import with_metadata
 
 Printed = Callable[..., str]
-_AT_BACKENDS = [it for it in reading.CONTROLLERS if {INGRESS, SERVICE} <= set(it.kinds)]
+_AT_BACKENDS = [it for it in foreign_annotations.CONTROLLERS if {INGRESS, SERVICE} <= set(it.kinds)]
 
 
 @pytest.fixture
@@ -59,14 +59,14 @@ def lacking(
         row.key
         for row in words
         if not any(
-            f"{key(row)}{place} ({row.there})" in it and (advice or row.here_in_text) in it
+            f"{key(row)}{place} ({row.purpose})" in it and (advice or row.here_in_text) in it
             for it in entries
         )
     ]
 
 
 @pytest.mark.parametrize("output", ["text", "markdown"])
-@pytest.mark.parametrize("controller", reading.CONTROLLERS, ids=lambda it: it.name)
+@pytest.mark.parametrize("controller", foreign_annotations.CONTROLLERS, ids=lambda it: it.name)
 def test_each_row_of_a_controller(printed: Printed, controller: Controller, output: str) -> None:
     body = ingress() if INGRESS in controller.kinds else route()
     objects = [
@@ -80,7 +80,7 @@ def test_each_row_of_a_controller(printed: Printed, controller: Controller, outp
 @pytest.mark.parametrize("controller", _AT_BACKENDS, ids=lambda it: it.name)
 def test_each_loss_at_the_backend_of_an_ingress(printed: Printed, controller: Controller) -> None:
     losing = (it for it in controller.rows if it.effect is not AnnotationEffect.NONE)
-    words = [it for it in losing if reading.kept_at_backend(key(it), "true")]
+    words = [it for it in losing if foreign_annotations.kept_at_backend(key(it), "true")]
     annotations = {name: value for it in words for name, value in written(it).items()}
 
     text = printed(controller.name, [ingress(), service(annotations)])
@@ -105,7 +105,7 @@ def test_each_row_of_the_load_balancers_has_advice_for_a_port(printed: Printed) 
 
     text = printed("load-balancer", [service(annotations, loadBalancerSourceRanges=["10.0.0.0/8"])])
 
-    assert lacking(text, words, advice=reading.FOR_PORTS) == []
+    assert lacking(text, words, advice=foreign_annotations.FOR_PORTS) == []
 
 
 @pytest.mark.parametrize(("path", "is_kongs"), [("/a(/|$)(.*)", False), (r"/~/api/v\d+", True)])
@@ -122,4 +122,4 @@ def test_the_help_names_each_value(capsys: pytest.CaptureFixture[str]) -> None:
         run_pic(capsys, "plan", "--help")
 
     text = "".join(capsys.readouterr().out.split())
-    assert ",".join(it.name for it in reading.ORIGINS) in text
+    assert ",".join(it.name for it in foreign_annotations.ORIGINS) in text

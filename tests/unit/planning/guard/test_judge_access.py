@@ -94,7 +94,7 @@ def test_a_login_that_waits_lets_the_same_visitors_pass(sso: bool, access: Acces
     planned = plan(snapshot)
 
     spec = only(planned).spec
-    assert (bool(spec.http.sso), spec.access.kept) == (sso, access)
+    assert (bool(spec.http.sso), spec.access.in_force) == (sso, access)
     assert verdicts(planned) == [(Verdict.WEAKENED, "public")]
     assert planned.register is not None
     assert planned.register.hosts[HOST] == stays

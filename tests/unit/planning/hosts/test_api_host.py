@@ -202,7 +202,7 @@ def test_without_a_register_the_state_explains_it(publisher, backend):
 
 
 def test_the_register_of_another_stack_explains_it(publisher, backend):
-    other = memories.register([replace(memories.entry(API), form="0")], stack_id="0" * 16)
+    other = memories.register([replace(memories.entry(API), spec_hash="0")], stack_id="0" * 16)
     publisher.remember_earlier("other", other)
     publisher.remember(Register())
 

@@ -59,7 +59,7 @@ def parsed(part, fields):
     body = api.ingress("web", NEW)
     (body[part] if part else body).update(fields)
     [source] = assemble.snapshot(RawSnapshot({"Ingress": [body]})).ingresses
-    return replace(ingress(OLD, NEW, sso="false"), slips=source.slips)
+    return replace(ingress(OLD, NEW, sso="false"), mistakes=source.mistakes)
 
 
 @pytest.mark.parametrize(

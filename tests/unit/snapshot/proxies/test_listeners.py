@@ -14,7 +14,7 @@ def https(port=443, **fields):
 
 
 def filters(*objects):
-    return [(it.kind, it.section) for it in parsed(*objects).gateways[-1].head.filters]
+    return [(it.kind, it.section) for it in parsed(*objects).gateways[-1].source.filters]
 
 
 @pytest.mark.parametrize(

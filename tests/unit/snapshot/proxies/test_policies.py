@@ -27,7 +27,7 @@ def origin(**source):
 
 def at_gateway(kind, spec):
     policy = custom(kind, "edge/guard", targetRefs=[GATEWAY], **spec)
-    return parsed(gateway(listener(), HTTPS), policy).gateways[0].head.filters
+    return parsed(gateway(listener(), HTTPS), policy).gateways[0].source.filters
 
 
 @pytest.mark.parametrize(
@@ -126,7 +126,7 @@ def test_a_patch_of_any_depth_applies_to_the_gateways_of_its_class():
 
     snapshot = parsed(gateway(), gateway(key="edge/b", gatewayClassName="other"), patch)
 
-    assert [len(it.head.filters) for it in snapshot.gateways] == [1, 0]
+    assert [len(it.source.filters) for it in snapshot.gateways] == [1, 0]
 
 
 @pytest.mark.parametrize(
@@ -146,7 +146,7 @@ def test_istio_selects_the_pods_of_its_gateways(namespace, labels, controller, c
     snapshot = parsed(gateway(), custom("GatewayClass", "/any", controllerName=controller), policy)
 
     assert snapshot.gateway_classes == {"any": controller}
-    assert len(snapshot.gateways[0].head.filters) == count
+    assert len(snapshot.gateways[0].source.filters) == count
 
 
 @pytest.mark.parametrize(("granted", "count"), [("edge", 1), ("other", 0)])

@@ -170,7 +170,7 @@ def test_each_annotation_is_refused_or_told_where_an_operator_is_the_target(name
         assert name in reasons[Reason.PROTECTION_UNSUPPORTED]
     else:
         [resource] = planned.resources
-        assert resource.spec.access.kept == type(resource.spec.access)()
+        assert resource.spec.access.in_force == type(resource.spec.access)()
         assert (resource.spec.targets[0].health, resource.spec.targets[0].rewrite) == (None, None)
         assert name in reasons[Reason.TARGET_CANNOT]
 

@@ -53,8 +53,10 @@ def test_the_form_of_targets_does_not_depend_on_their_order() -> None:
     targets = (Backend("a", 80), Backend("b", 80, path="/x", match="exact", priority=7))
     changed = (targets[0], replace(targets[1], path="/y"))
 
-    assert serialise.form(Spec(targets=targets)) == serialise.form(Spec(targets=targets[::-1]))
-    assert serialise.form(Spec(targets=targets)) != serialise.form(Spec(targets=changed))
+    assert serialise.spec_hash(Spec(targets=targets)) == serialise.spec_hash(
+        Spec(targets=targets[::-1])
+    )
+    assert serialise.spec_hash(Spec(targets=targets)) != serialise.spec_hash(Spec(targets=changed))
 
 
 @pytest.mark.parametrize(

@@ -35,7 +35,7 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
         register = publisher.situation().plan.register
         assert register is not None
         entry = register.hosts[HOST]
-        hosts = {HOST: replace(entry, form="", tunnel="prod/default")}
+        hosts = {HOST: replace(entry, spec_hash="", tunnel="prod/default")}
         publisher.remember(replace(register, hosts=hosts, known=None))
         made = live_object(HOST, entry.namespace, entry.name)
         made["metadata"]["labels"][STACK_LABEL] = LABEL

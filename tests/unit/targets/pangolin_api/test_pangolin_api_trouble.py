@@ -50,7 +50,7 @@ def as_released(publisher: Publisher, situation: RunContext, **fields: object) -
     register = situation.plan.register
     assert register is not None
     entry = register.hosts[HOST]
-    entry = replace(entry, form=entry.form.removeprefix("2-"), **fields)  # type: ignore[arg-type]
+    entry = replace(entry, spec_hash=entry.spec_hash.removeprefix("2-"), **fields)  # type: ignore[arg-type]
     publisher.remember(replace(register, hosts={HOST: entry}))
 
 

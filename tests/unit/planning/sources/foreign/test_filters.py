@@ -5,7 +5,7 @@ import random
 import pytest
 
 from pic.model.proxies import FilterKind
-from pic.planning.sources.foreign import filters, peers, reading
+from pic.planning.sources.foreign import filters, foreign_annotations, peers
 from pic.planning.sources.foreign.values import content
 
 N = "nginx.ingress.kubernetes.io/"
@@ -14,16 +14,16 @@ SHARED = "ingress.kubernetes.io/"
 ALB = "alb.ingress.kubernetes.io/"
 LIST, LOGIN = FilterKind.ADDRESS_LIST, FilterKind.LOGIN
 UNKNOWN, UNLISTED = FilterKind.UNKNOWN, FilterKind.UNLISTED
-PROXIES = [it for it in reading.CONTROLLERS if it not in peers.PEERS]
+PROXIES = [it for it in foreign_annotations.CONTROLLERS if it not in peers.PEERS]
 LAN = "10.0.0.0/8"
 
 
 def named(names):
-    return [it for it in reading.CONTROLLERS if it.name in names.split()]
+    return [it for it in foreign_annotations.CONTROLLERS if it.name in names.split()]
 
 
 def kept(annotations):
-    pairs = ((key, reading.kept(key, value)) for key, value in annotations.items())
+    pairs = ((key, foreign_annotations.kept(key, value)) for key, value in annotations.items())
     return {key: value for key, value in pairs if value is not None}
 
 
@@ -109,7 +109,7 @@ def test_a_list_has_ranges_if_all_its_entries_are_addresses(value, ranges):
         ({f"{N}server-snippet": "include a;"}, True),
         ({f"{N}configuration-snippet": "include a;"}, False),
         ({f"{N}configuration-snippet": "} location /other { gzip on;"}, True),
-        ({"nginx.org/policies": "a", reading.MERGEABLE: "master"}, True),
+        ({"nginx.org/policies": "a", foreign_annotations.MERGEABLE: "master"}, True),
     ],
 )
 def test_some_filters_apply_to_the_whole_host(annotations, whole_host):
@@ -178,7 +178,11 @@ def answers(annotations, proxies):
         filters.of(annotations, proxies),
         filters.aliases(annotations, proxies),
         filters.has_expressions(annotations, proxies),
-        [(it.key, it.effect) for it in reading.read(annotations) if it.effect != "none"],
+        [
+            (it.key, it.effect)
+            for it in foreign_annotations.read(annotations)
+            if it.effect != "none"
+        ],
     )
 
 
@@ -187,7 +191,7 @@ def test_what_a_snapshot_keeps_gives_the_same_answers():
     values = [it for _, case, _ in CASES for it in (*case.values(), *kept(case).values())]
     values += [None, "", " ", ",", "false", " true ", "TRUE", "off", "Path", "v2", "\ud800", "[]"]
     for _ in range(1000):
-        controller = chance.choice(reading.CONTROLLERS)
+        controller = chance.choice(foreign_annotations.CONTROLLERS)
         keys = [it.key.replace("*", "x") for it in controller.rows]
         keys += [f"{it}new" for it in controller.prefixes]
         written = {key: chance.choice(values) for key in chance.sample(keys, len(keys) // 2)}
@@ -202,7 +206,7 @@ def test_what_a_snapshot_keeps_gives_the_same_answers():
 @pytest.mark.parametrize("name", ["server-snippet", "auth-url", "whitelist-source-range", "new"])
 @pytest.mark.parametrize("value", ["add_header A hunter2;", "allow hunter2; deny all;"])
 def test_a_snapshot_keeps_no_text_that_may_be_secret(name, value):
-    assert "hunter2" not in reading.kept(f"{N}{name}", value)
+    assert "hunter2" not in foreign_annotations.kept(f"{N}{name}", value)
 
 
 @pytest.mark.parametrize(
@@ -215,7 +219,7 @@ def test_a_snapshot_keeps_no_text_that_may_be_secret(name, value):
     ],
 )
 def test_a_value_that_imitates_a_harmless_summary_hides_nothing(key, rest, kind):
-    forged = reading.kept(f"{N}server-snippet", "gzip on;") + rest
+    forged = foreign_annotations.kept(f"{N}server-snippet", "gzip on;") + rest
 
     assert [it.kind for it in filters.of(kept({key: forged}), PROXIES)] == [kind]
 
@@ -238,4 +242,4 @@ def test_the_values_of_an_older_snapshot_are_not_harmless(key, value):
     ],
 )
 def test_a_service_keeps_what_a_proxy_reads_there(key, stays):
-    assert bool(reading.kept_at_backend(key, "a")) is stays
+    assert bool(foreign_annotations.kept_at_backend(key, "a")) is stays

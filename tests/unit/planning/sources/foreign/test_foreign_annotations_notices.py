@@ -2,7 +2,7 @@
 
 from pic.model.notices import Misplaced, Problem, Reason
 from pic.planning.sources.annotations import NO_OPTIONS, IngressOptions
-from pic.planning.sources.foreign.reading import (
+from pic.planning.sources.foreign.foreign_annotations import (
     MOST_KEYS,
     protecting,
     read,

@@ -8,8 +8,8 @@ from pic.core import wording
 from pic.model.pass_through import OPTIONS
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import NAMES, PREFIX
+from pic.planning.sources.foreign.foreign_annotations import CONTROLLERS, find, kept, read
 from pic.planning.sources.foreign.peers import without_passed_on
-from pic.planning.sources.foreign.reading import CONTROLLERS, find, kept, read
 from pic.planning.sources.foreign.table import REMEDIES, AnnotationEffect, Topic
 
 NGINX = "nginx.ingress.kubernetes.io/"
@@ -133,7 +133,7 @@ def test_the_table_has_the_annotations_of_many_controllers() -> None:
     assert len(CONTROLLERS) >= 7
     assert len(keys) >= 60
     assert len(set(keys)) == len(keys)
-    assert all(row.there and row.here for it in CONTROLLERS for row in it.rows)
+    assert all(row.purpose and row.here for it in CONTROLLERS for row in it.rows)
     assert {controller.name for controller in CONTROLLERS} >= {
         *("nginx", "traefik", "haproxy", "kong", "contour", "alb", "f5-nginx", "gce")
     }

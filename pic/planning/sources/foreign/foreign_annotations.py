@@ -338,9 +338,9 @@ def implied(
         others: The source's annotations of other controllers.
         origin: The controller that the source comes from, if the user has said so.
     """
-    for guard in source.guards:
+    for guard in source.foreign_protections:
         if match := find(guard.key):
-            row = AnnotationRow(str(guard), match[1].topic, match[1].there)
+            row = AnnotationRow(str(guard), match[1].topic, match[1].purpose)
             yield ForeignAnnotation(match[0], row, AnnotationEffect.PROTECTS, guard)
     # A key for health checks may be a misspelt one of pic, so it is no hint of another controller.
     hinted = (
