@@ -81,6 +81,9 @@ class RecordChanges:
 def record_changes(live: Sequence[LiveRecord] | None, planned: Sequence[Record]) -> RecordChanges:
     """Return the DNS records to create, update and remove, so that Pi-hole matches the plan.
 
+    Only the records that this stack manages count as live. A record's `key` is its host and its
+    address family.
+
     Args:
         live: All records in Pi-hole; None if Pi-hole was not read.
         planned: The records that should exist.
@@ -161,7 +164,10 @@ def _target_agrees(planned: Backend, live: Backend) -> bool:
 
 
 def unequal(new: object, old: object, path: str) -> Iterator[tuple[str, tuple[object, object]]]:
-    """Yield the path of each planned field that differs, with its planned and its live value."""
+    """Yield the path of each planned field that differs, with its planned and its live value.
+
+    `new` is planned JSON, `old` is live JSON, and `path` says where both are, such as `spec`.
+    """
     # The keys of the planned map decide. The live map also has the defaults of the CRD.
     if isinstance(new, Mapping):
         values = old if isinstance(old, Mapping) else {}
@@ -193,7 +199,11 @@ class Update:
 
     @property
     def source_move(self) -> str:
-        """A text such as `Ingress a/web → HTTPRoute a/web`; empty unless the kind changes."""
+        """A text such as `Ingress a/web → HTTPRoute a/web` if the host's source changes its kind.
+
+        Otherwise it is empty. It ends with a warning if the live object has none of its planned
+        owners, because Kubernetes deletes an object together with its last owner.
+        """
         old = Owner.of_labels(self.live.namespace, self.live.labels)
         new = Owner.of_labels(self.resource.namespace, self.resource.labels)
         if not old or not new or old[0].kind == new[0].kind:
@@ -333,7 +343,10 @@ class Changes:
 
     @property
     def replaced(self) -> set[str]:
-        """The hosts that move by getting a new object in another namespace."""
+        """The hosts that move by getting a new object in another namespace.
+
+        A host whose namespace is only noted in the register has no such object, and moves in place.
+        """
         return {it.resource.host for it in self.moved if not it.live.kind.moves_in_place}
 
     @property
@@ -348,7 +361,7 @@ class Changes:
 
     @property
     def written(self) -> tuple[Resource, ...]:
-        """The resources that a run creates or changes."""
+        """The planned resources that a run creates, updates or moves, now or after a deletion."""
         changed: list[Update | Move | Waiting] = [*self.rewritten, *self.waiting]
         return (*self.created, *(it.resource for it in changed))
 
@@ -364,11 +377,12 @@ class Changes:
 
     @property
     def digest(self) -> str:
-        """The digest that a user acknowledges to let exactly these removals pass a refusal.
+        """The digest that a user approves to let the guard allow exactly these removals.
 
         It covers the uid of each object and the version of each record, so it does not fit again
-        after they are recreated. If the refusal is about all hosts or about all records, the digest
-        covers only that kind.
+        after they are recreated. If the plan removes all hosts but not all records, it covers only
+        the hosts, and the other way round. Without removals, it is the digest as releases before
+        0.3 computed it.
         """
         hosts = [[live.host, *live.key, live.uid] for live in self.removed]
         records = [
@@ -424,7 +438,7 @@ class Changes:
 
     @property
     def needs_run(self) -> bool:
-        """Whether a run has something to do: changes, or only the register to write."""
+        """Whether a run has work to do: to change hosts or records, or only the register."""
         return bool(self) or bool(self.register)
 
     def __bool__(self) -> bool:
@@ -459,10 +473,12 @@ def between(
         no_record_survives=plan.no_record_survives,
         other_stack_id=memory.other_stack_id,
         held=plan.held,
+        # `memory.stored` is the register as the cluster has it now.
         register=changed_buckets(plan.register, memory.stored),
         removal_reasons={**_held_reasons(changes, plan.held), **plan.removal_reasons},
         widening_reasons=plan.widening_reasons,
         unread=plan.unread,
+        # The hosts that Kubernetes has deleted together with their sources since the last run.
         collected=change_reasons.collected(plan, memory.stored, snapshot.live),
         # A plain `pulumi up` may have made a change since it failed.
         failed={name: failures[name] for name in sorted(changes.names & failures.keys())},
@@ -471,7 +487,10 @@ def between(
 
 
 def _record_versions(records: Sequence[LiveRecord], memory: Memory) -> Iterator[tuple[str, str]]:
-    """Yield the id of each DNS record that the register has, with the version of its entry."""
+    """Yield the id of each given DNS record that the register has, with its entry's version.
+
+    The version is the time at which the entry began, and a number that rises with each change.
+    """
     for name in map(record_id, records):
         if entry := memory.register.records.get(name):
             yield name, f"{entry.since}/{entry.serial}"
@@ -498,6 +517,11 @@ class _Comparison:
         *,
         has_owners: bool,
     ) -> None:
+        """Sort the planned resources into those that are ours, are to be adopted, or are new.
+
+        To adopt is to take over a live object that the stack does not own yet. `has_owners` says
+        whether pic declares objects with ownerReferences.
+        """
         self.has_owners = has_owners
         self.plan = plan
         self.memory = memory
@@ -505,14 +529,14 @@ class _Comparison:
         self.live_records = snapshot.records
         # This leaves out the objects that Kubernetes is deleting.
         self.ours = {live.key: live for live in inventory.ours}
-        others = [it for it in plan.resources if it.key not in self.ours]
+        not_yet_ours = [it for it in plan.resources if it.key not in self.ours]
         # If the object to adopt does not exist, the resource is created.
-        adopting = inventory.owner_kinds.keys() & {it.key for it in others if it.adopts}
+        adopting = inventory.owner_kinds.keys() & {it.key for it in not_yet_ours if it.adopts}
         lives = snapshot.live if adopting else ()
         self.adopted = {live.key: live for live in lives if live.key in adopting}
         self.ours_or_adopted = {**self.ours, **self.adopted}
         self.planned = {resource.key for resource in plan.resources}
-        self.new = [self.declared(it) for it in others if it.key not in adopting]
+        self.new = [self.declared(it) for it in not_yet_ours if it.key not in adopting]
 
     def declared(self, resource: Resource) -> Resource:
         """Return a resource as pic declares it: without owners if ownerReferences are off."""
@@ -541,11 +565,14 @@ class _Comparison:
         )
 
     def is_earlier(self, key: tuple[str, str]) -> bool:
-        """Say whether the live object with this namespace and name belongs to an earlier stack."""
+        """Say whether the live object with this key belongs to the stack in `pic:adoptFrom`."""
         return self.inventory.owner_kinds[key] is OwnerKind.EARLIER
 
     def moves(self) -> Iterator[Move]:
-        """Yield a move for each new resource whose host is served by an unplanned live object."""
+        """Yield a move for each new resource whose host is served by an unplanned live object.
+
+        The run deletes that object of ours, and creates the new resource in its place.
+        """
         for resource in self.new:
             # An object that is planned under its own name stays, even if a user edited its host to
             # this one.
@@ -566,16 +593,17 @@ class _Comparison:
                 yield Update(self.declared(resource), live, fields)
 
     def unverified_secrets(
-        self, resource: Resource, live: LiveResource, others: Sequence[FieldChange]
+        self, resource: Resource, live: LiveResource, known_changes: Sequence[FieldChange]
     ) -> Iterator[FieldChange]:
         """Yield a change for each password, PIN or basic login that pic must write again.
 
         Pangolin never shows these secrets, so pic rewrites a secret that may not be the one that it
-        has set. A field that is in `others` already is not yielded again.
+        has set. A field that is in `known_changes` already is not yielded again.
         """
         for lock, why in unconfirmed_writes.unverified_locks(resource, live, self.memory):
             path = f"spec.access.{NAMES[lock]}"
-            if all(it.path != path for it in others):
+            if all(it.path != path for it in known_changes):
+                # The old value is unknown, so the reason for the doubt stands in its place.
                 yield FieldChange(path, why, resource.spec.access.locks[lock])
 
     def weakened(self) -> Iterator[Weakening]:
@@ -585,16 +613,18 @@ class _Comparison:
             # them protects it.
             objects = [
                 *self.inventory.ours_for(resource.host),
-                # A host that loses its object for a moment must not lose its login with it.
+                # Objects that Kubernetes is deleting count too: a host that loses its object for a
+                # moment must not lose its login with it.
                 *self.inventory.going_for(resource.host),
             ]
             if adopted := self.adopted.get(resource.key):
                 objects.append(adopted)
-            for what in lost(resource, objects):
-                yield Weakening(resource, what)
+            for protection in lost(resource, objects):
+                yield Weakening(resource, protection)
 
     def waiting(self) -> Iterator[Waiting]:
         """Yield each new resource whose name or host is taken by an object being deleted."""
+        # `going` are the objects that Kubernetes is deleting.
         by_key = {live.key: live for live in self.inventory.going}
         for resource in self.new:
             # When the operator cleans up the old object, it removes the host from Pangolin, even if

@@ -67,16 +67,18 @@ class HostChange:
 
 def classify(changes: Changes) -> list[HostChange]:
     """Return the change of each host, in this order: created, updated, moved, kept, removed."""
+    # The protections that each host loses, in the words of reports: `login` for `sso`.
     losses: dict[str, list[str]] = {}
     for it in changes.weakened:
         losses.setdefault(it.host, []).append(_PROTECTION.get(it.field, it.field))
 
-    def planned(
+    def change_of(
         action: Action,
         resource: Resource,
         live: LiveResource | None = None,
         update: Update | None = None,
     ) -> HostChange:
+        """Return the change of a host that is planned, and take its losses out of `losses`."""
         before = live.policy.level if live else None
         after = resource.policy.level
         opens = action is not Action.KEEP and _opens(before, after)
@@ -84,12 +86,12 @@ def classify(changes: Changes) -> list[HostChange]:
         why = changes.widening_reasons.get(resource.host, "") if lost else ""
         return HostChange(action, resource, live, before, after, opens, lost, why, update)
 
-    found = [planned(Action.CREATE, it) for it in changes.created]
-    found += [planned(Action.UPDATE, it.resource, it.live, it) for it in changes.updated]
-    found += [planned(Action.MOVE, it.resource, it.live) for it in changes.moved]
+    found = [change_of(Action.CREATE, it) for it in changes.created]
+    found += [change_of(Action.UPDATE, it.resource, it.live, it) for it in changes.updated]
+    found += [change_of(Action.MOVE, it.resource, it.live) for it in changes.moved]
     for it in changes.weakened:
         if it.host in losses:  # None of the changes above has taken the losses of this host.
-            found.append(planned(Action.KEEP, it.resource))
+            found.append(change_of(Action.KEEP, it.resource))
 
     held_moves = {it.host for it in changes.held if it.verdict is Verdict.MOVED}
     for live in changes.removed:
@@ -111,7 +113,9 @@ def newly_public(hosts: Iterable[HostChange]) -> set[str]:
 def opens_outside(exposure: OutsideExposure) -> bool:
     """Say whether visitors newly get in without a login through a resource that pic does not own.
 
-    A resource that gets another host name counts as a new host.
+    `exposure` is a PangolinResource that a branch's own files add, change or remove. A resource
+    that is removed or unreadable opens nothing. One that gets another host name counts as a new
+    host.
     """
     if exposure.resource is None or exposure.change is OutsideChange.REMOVED:
         return False
@@ -122,7 +126,10 @@ def opens_outside(exposure: OutsideExposure) -> bool:
 
 
 def _opens(before: AccessLevel | None, after: AccessLevel) -> bool:
-    """Say whether a host becomes public, or is protected only by its rules from now on."""
+    """Say whether a host becomes public, or is protected only by its rules from now on.
+
+    `before` is None for a new host. A host that was public, or keeps its level, does not open.
+    """
     if before in (AccessLevel.PUBLIC, after):
         return False
     return after in WITHOUT_LOGIN

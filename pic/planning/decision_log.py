@@ -34,7 +34,11 @@ class DecisionLog(NoticeLog):
         self._of_services: Counter[tuple[Ref, Reason]] = Counter()
 
     def put(self, *notices: Notice) -> None:
-        """Add notices about any objects."""
+        """Add notices about any objects, and note their topics for `put_unless`.
+
+        A Service gets at most `MOST_OF_A_SERVICE` notices with one reason, and then one that says
+        that there are more.
+        """
         for notice in notices:
             topic = notice.about, notice.reason
             if notice.about.kind == names.SERVICE and notice not in self._notices:
@@ -44,10 +48,16 @@ class DecisionLog(NoticeLog):
                     self._notices[Notice(notice.reason, notice.about, _MORE_PORTS)] = None
                     continue
             self._notices[notice] = None
+            # The topics are the object, the object with the reason, and each annotation that the
+            # notice reports as being in the wrong place.
             self._topics.update((notice.about, topic), [(it.on, it.key) for it in notice.misplaced])
 
     def put_unless(self, notice: Notice, topics: Iterable[object]) -> None:
-        """Add a notice, unless an earlier notice has one of the topics."""
+        """Add a notice, unless an earlier notice has one of the topics.
+
+        A topic is an object, a pair of object and reason, or a pair of object and annotation key.
+        This keeps two checks from reporting one mistake twice.
+        """
         if self._topics.isdisjoint(topics):
             self.put(notice)
 

@@ -20,7 +20,10 @@ class RefusedClaim(NamedTuple):
 
 
 def by_source(refusals: Iterable[RefusedClaim]) -> dict[Key, dict[str, Stop]]:
-    """Return the first reason against each host, by the key of the source and then by host."""
+    """Return the first reason against each host, by the key of the source and then by host.
+
+    Each reason is a `Stop`, which says why the source does not get that host.
+    """
     stops: dict[Key, dict[str, Stop]] = {}
     for ingress, host, problem in refusals:
         stops.setdefault(ingress.key, {}).setdefault(host, problem.stop)
@@ -106,7 +109,10 @@ class Desired:
     widening_reasons: Mapping[str, Cause] = field(default_factory=dict)
 
     def __or__(self, other: "Desired") -> "Desired":
-        """Return the desired state of two targets together."""
+        """Return the desired state of two targets together.
+
+        Field by field, tuples are concatenated, and sets and mappings are united.
+        """
         both = []
         for it in fields(self):
             first, second = getattr(self, it.name), getattr(other, it.name)

@@ -63,25 +63,27 @@ def what_to_read(
     A `Question` names a resource and a detail level. An answer may change the plan, so a run calls
     this again until it has all answers.
     """
-    published = snapshot.published
-    if published is None:
+    # What the Integration API has listed; None if it was not read.
+    listed = snapshot.published
+    if listed is None:
         return []
     minimum = _MINIMUM_LEVEL[read_options.mode]
     # `due` says that the periodic detailed read of all hosts is due.
-    if published.due and read_options.mode is not ReadMode.WATCH:
+    if listed.due and read_options.mode is not ReadMode.WATCH:
         minimum = max(minimum, DetailLevel.SETTINGS)
 
-    rows = {row.id: row for row in published.resources}
+    rows = {row.id: row for row in listed.resources}
     hosts = _PlannedHosts(plan, memory)
     questions = []
     for live in snapshot.live:
         if live.pangolin_id not in rows:
             continue
         level = read_options.resources.get(live.pangolin_id, DetailLevel.LIST)
+        # The resource is ours, or this run takes it over.
         if memory.kind_of(live) in USABLE:
             level = max(level, minimum, hosts.level_needed(live))
         if level < DetailLevel.SETTINGS and (live.port or live.policy.private):
-            continue  # the list shows all the protection that these can have
+            continue  # the list shows all the protection of a port or a private host
         if level > DetailLevel.LIST:
             questions.append(Question(rows[live.pangolin_id], level, hosts.managed_parts(live)))
     return questions
@@ -99,10 +101,16 @@ class _PlannedHosts:
         self._contested = {it.host for it in plan.notices if it.reason is Reason.HOST_CONFLICT}
 
     def level_needed(self, live: LiveResource) -> DetailLevel:
-        """Return the detail level at which to read a live resource, so that the plan is right."""
+        """Return the detail level at which to read a live resource, so that the plan is right.
+
+        From least to most, the levels are LIST (only the row in Pangolin's list), RULES (block and
+        rules), PROTECTION (the whitelist too), SETTINGS (all that pic sets) and WHOLE (every way
+        in).
+        """
         planned = self._resources.get(live.host)
         if live.offered:
-            return DetailLevel.WHOLE  # a take-over reports the settings that it keeps
+            # `pic:takeOver` names this resource of others, and pic reports the settings it keeps.
+            return DetailLevel.WHOLE
         if planned and _replaces_whitelist_with_sso(planned, live):
             return DetailLevel.WHOLE  # roles and users that others have set begin to count
         if not self._memory.is_confirmed(live.host):
@@ -111,7 +119,7 @@ class _PlannedHosts:
         if planned and not self._can_trust_register(planned, live):
             return DetailLevel.SETTINGS
         if planned is None:
-            return DetailLevel.PROTECTION  # the last chance to see what others have set
+            return DetailLevel.PROTECTION  # the last look at its protection before it is removed
         # A block or a rule is too important to be taken from memory.
         is_restricted = live.spec.http.block_access or live.spec.access.rules
         return DetailLevel.RULES if is_restricted else DetailLevel.LIST
@@ -123,18 +131,19 @@ class _PlannedHosts:
             parts = entry.access
         if planned := self._resources.get(live.host):
             parts = (
+                # A held change's values come first, then the planned ones, then the deployed ones.
                 self._plan.asked.get(live.host, NO_ACCESS)
                 .filled_from(planned.spec.access)
                 .filled_from(parts)
             )
-        # The audit keeps a question for each host, and most of them ask for the same parts.
+        # Many hosts have equal settings, so they share one object to save memory.
         return self._parts.setdefault(parts, parts)
 
     def _can_trust_register(self, planned: Resource, live: LiveResource) -> bool:
         """Say whether the register's entry for a host can stand in for reading the host in detail.
 
-        That needs the register, Pangolin's list and the plan to agree, and the host to be neither
-        held nor contested.
+        That needs the register, Pangolin's list and the plan to agree. The host must also not be
+        held, wait for the approval of a widening, or be asked for by another owner.
         """
         entry = self._memory.register.hosts.get(planned.host)
         if entry is None or entry.spec_hash != spec_hash(planned.spec) or live.key != planned.key:
@@ -144,6 +153,8 @@ class _PlannedHosts:
         if planned.host in self._weakened or planned.host in self._contested:
             return False
         policy = live.policy
+        # A policy that several resources share in Pangolin, or a part that pic has failed to read,
+        # may differ from the entry.
         if policy.shared or policy.unread(Part.BLOCKED):
             return False
         if planned.spec.access.rules and policy.unread(Part.RULES):

@@ -40,11 +40,16 @@ class NoticeLog:
         """Record what a step has decided about a source or a host."""
 
     def add(self, ingress: Ingress, *problems: Problem) -> None:
-        """Add notices about a source, or about single hosts of it."""
+        """Add notices about a source, or about single hosts of it.
+
+        A notice about the whole source also lists the source's hosts, so that the explanation of
+        each host shows it.
+        """
         for problem in problems:
-            # The hosts of a Service are the entries that could be read, so not a broken one.
-            names_none = ingress.kind == names.SERVICE and (
+            # The hosts of a Service are its ports. They are not listed if there are too many, or if
+            # the problem is in the list of ports, because a broken entry is not among them.
+            omits_hosts = ingress.kind == names.SERVICE and (
                 names.is_port_list(problem.annotation) or len(ingress.rules) > MOST_PORTS
             )
-            hosts = () if problem.host or names_none else ingress.hosts
+            hosts = () if problem.host or omits_hosts else ingress.hosts
             self.put(problem.notice(ingress.about, hosts))

@@ -45,9 +45,10 @@ class Planner(Protocol):
 
 
 def desired_hosts(request: PlanRequest, rules: HostRules, log: NoticeLog) -> Desired:
-    """Return the hosts and ports that the sources ask for."""
+    """Return the hosts and ports that the sources ask for, as the target with `rules` allows."""
     if request.snapshot.silent:
         return Desired()  # Pangolin has not answered, so its hosts stay as they are.
+    # Each source learns of other controllers' protections on its backend Services.
     request = replace(request, snapshot=backends.with_protections(request.snapshot))
     inventory = Inventory(request.snapshot.live, request.memory)
     claims = claiming.claims_of(request, rules, inventory, log)
@@ -59,6 +60,7 @@ def decide(
 ) -> tuple[Desired, Plan]:
     """Return the desired state of all targets, and the plan that the guard makes of it."""
     snapshot, settings = request.snapshot, request.settings
+    # Notices about the input itself: namespaces, manifest files and the host of Pangolin's API.
     log.put(*unused.missing_namespaces(snapshot, settings))
     log.put(*files.notices(snapshot.files), *api_host.notices(request))
 
@@ -66,11 +68,13 @@ def decide(
     for planner in planners:
         desired |= planner.plan(request, log)
     plan = Plan(desired.resources, desired.records)
+    # Notices about annotations that have no effect, unreadable objects and the names of Secrets.
     unused.report(snapshot, settings, desired.ignored, log)
     log.put(*unreadable.notices(snapshot, settings, plan), *secret_names.notices(snapshot, plan))
 
     # Without a stack, the plan is only a translation of files, so no guard judges it.
     if request.memory.ownership.stack:
+        # Changes that the register has no room for are dropped.
         desired = register_capacity.fitted(request, desired, log)
         plan = judge.judge(request, desired, log)
         register_notices.report(request, log)

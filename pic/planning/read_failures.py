@@ -16,6 +16,7 @@ def of(snapshot: Snapshot, unread_lists: Sequence[str] = ()) -> tuple[ReadFailur
             host needs is no failure.
     """
     failures = [ReadFailure(str(name), it.error) for name, it in sorted(snapshot.unread.items())]
+    # Pangolin has answered with its list, but may have refused the details of some hosts.
     if not snapshot.silent and (published := snapshot.published):
         reasons = [it.problem for it in published.readings.values() if it.problem]
         reasons += unread_lists

@@ -34,7 +34,11 @@ class AuditComparison:
 
 
 def compare(planned: RunContext, earlier: Readings) -> AuditComparison:
-    """Compare a plan with the audit's earlier readings, and read each doubted host again."""
+    """Compare a plan with the details that the watcher's audit has read of hosts earlier.
+
+    A host whose earlier reading differs from the plan is *doubted*. It is read again, and the plan
+    is made again from that.
+    """
     observed = with_readings(planned, _best_readings(planned, earlier))
     doubted = _doubted(planned, observed)
     if not doubted:
@@ -50,26 +54,35 @@ def _doubted(planned: RunContext, observed: RunContext) -> frozenset[ResourceId]
     """Return the resources in which the audit has found something that the plan did not expect.
 
     That is a difference from the plan, or a change of the protection that others have set.
+    `planned` is the run's own context, and `observed` is the same with the audit's readings.
     """
     if observed is planned:
         return frozenset()
     differing = {it.live.pangolin_id for it in observed.changes.updated}
-    as_planned = {it.pangolin_id: it for it in planned.snapshot.live if not it.routing.is_read}
+    # Only hosts that the plan has not read in detail can be doubted.
+    unread = {it.pangolin_id: it for it in planned.snapshot.live if not it.routing.is_read}
     entries = planned.memory.register.hosts
     doubted = set()
     for live in observed.snapshot.live:
-        assumed = as_planned.get(live.pangolin_id)
+        assumed = unread.get(live.pangolin_id)
+        # `access.why` is set if the audit could not find out who gets in.
         if assumed is None or live.access.why or live.host not in entries:
             continue
-        own = entries[live.host].declared
-        others_differ = unmanaged.of(live.policy, own) != unmanaged.of(assumed.policy, own)
+        set_by_pic = entries[live.host].declared
+        others_differ = unmanaged.of(live.policy, set_by_pic) != unmanaged.of(
+            assumed.policy, set_by_pic
+        )
         if live.pangolin_id in differing or others_differ:
             doubted.add(live.pangolin_id)
     return frozenset(doubted)
 
 
 def _best_readings(planned: RunContext, earlier: Readings) -> Readings:
-    """Return one reading for each resource: the audit's if it is more detailed and still fits."""
+    """Return one reading for each resource: the run's own, or the audit's from `earlier`.
+
+    The audit's is taken if the resource's row in Pangolin's list is unchanged since, and the run
+    has no reading, or only a less detailed one that agrees with it.
+    """
     published = planned.snapshot.published
     if published is None:
         return {}
@@ -100,12 +113,13 @@ def _agree(detailed: HostReading, brief: HostReading) -> bool:
         return False
     if brief.question.level >= DetailLevel.SETTINGS and _settings(detailed) != _settings(brief):
         return False
-    asked = set(Part) - brief.policy.remembered
-    return detailed.policy.taking(brief.policy, asked) == detailed.policy
+    read_parts = set(Part) - brief.policy.remembered
+    # They agree if copying the parts that the brief reading has read changes nothing.
+    return detailed.policy.taking(brief.policy, read_parts) == detailed.policy
 
 
 def _settings(reading: HostReading) -> object:
-    """Return the parts of a reading that only the detail level SETTINGS shows, for a comparison."""
+    """Return what two readings at the level SETTINGS must share: problem, backends and access."""
     if reading.detail is None:
         return reading.problem
     return reading.problem, reading.detail.targets, reading.detail.access

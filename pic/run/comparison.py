@@ -34,7 +34,10 @@ class Comparison:
     outside: tuple[OutsideExposure, ...] = ()
 
     def replanned(self, context: RunContext) -> "Comparison":
-        """Return the comparison with the context of a final plan, if that has other changes."""
+        """Return the comparison with a context that was planned again, if its changes differ.
+
+        In the review of a branch, deleting the last sources still counts as removing every host.
+        """
         before, changes = self.context.changes, context.changes
         if self.notices_before is not None and _deletes_all_sources(context.snapshot, changes):
             changes = replace(changes, no_host_survives=True)
@@ -54,11 +57,14 @@ class Comparison:
             refusals=guard.refusals_of(changes, settings),
             acknowledgement=settings.acknowledge,
         )
+        # This gives the review the words of the stack's target.
         review = reviews.of_stack(review, settings)
         review = replace(review, explainer=explanation_inputs.explainer(self.context))
+        # Without a branch, all notices are shown.
         if self.notices_before is None:
             return review
         files = self.context.snapshot.files or FilesRead()
+        # The objects that the branch may change, and whose output pic cannot show.
         unrendered = tuple(
             it for it in files.unrendered if it.change is not ProducerChange.UNCHANGED
         )
@@ -69,6 +75,9 @@ class Comparison:
 def compare(stack: str, config: StackConfig, sources: Sources) -> Comparison:
     """Return the plan for the cluster, or its snapshot file, with a branch's files applied.
 
+    The cluster is also planned without the branch, so that the review can hide the notices that the
+    branch has not caused.
+
     Raises:
         SettingsError: Files cannot be read, or do not fit the flags.
         ClusterError: The cluster could not be read completely.
@@ -76,11 +85,13 @@ def compare(stack: str, config: StackConfig, sources: Sources) -> Comparison:
     after, proposal, _ = sources.proposed(config.settings)
     context = gather(config, after, FullDecisionLog)
     context = replace(context, plan=stack_config.with_remarks(context.plan, config.remarks))
+    # There is no branch.
     if not proposal.before:
         return Comparison(stack, context)
     notices = set(config.remarks)
     for raw in proposal.before:
         notices.update(gather(config, replace(after, snapshot=readers.assembled(raw))).plan.notices)
+    # The guard refuses changes that are marked with `no_host_survives`.
     if _deletes_all_sources(context.snapshot, context.changes):
         context = replace(context, changes=replace(context.changes, no_host_survives=True))
     return Comparison(stack, context, frozenset(notices), proposal.outside)

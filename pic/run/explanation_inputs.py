@@ -43,6 +43,7 @@ class StackStatus:
 
     @cached_property
     def _chains(self) -> Chains:
+        """Follows a request to a host through its resource, site, Service and endpoints."""
         return Chains(self.context.snapshot, self.context.settings, self.endpoints)
 
     def row(self, explained: Explanation) -> StatusRow | None:
@@ -50,7 +51,10 @@ class StackStatus:
         return self.rows.get(explained.live.key) if explained.live else None
 
     def chain(self, explained: Explanation) -> list[LinkResult]:
-        """Return the steps that a request takes on its way to a host's backend, with problems."""
+        """Return the steps that a request takes on its way to a host's backend, with problems.
+
+        If the status comes from a snapshot file, a working step is shown as not checked.
+        """
         row = self.row(explained)
         steps = self._chains.of(explained, row.problems if row else None)
         return [as_recorded(it) for it in steps] if self.is_recorded else steps
@@ -66,6 +70,9 @@ class StackStatus:
 
 def read(config: StackConfig, sources: Sources) -> StackStatus:
     """Read the cluster, a snapshot file or manifest files, and return the plan with the status.
+
+    Manifest files alone give no status. Endpoints are read only for a live cluster without a
+    branch.
 
     Raises:
         SettingsError: Files cannot be read, or do not fit the flags.
@@ -92,7 +99,11 @@ def with_endpoints(stack_status: StackStatus, services: Sequence[Raw]) -> StackS
 
 
 def status_of(context: RunContext, objects: Sequence[Raw], *, by_plan: bool = True) -> StackStatus:
-    """Return a context with the status row of each of its live hosts. No I/O."""
+    """Return a context with the status row of each of its live hosts. No I/O.
+
+    `objects` are the live PangolinResources. With `by_plan`, a row also reports what its host lacks
+    of the plan.
+    """
     report = published_status.report(context, objects, by_plan=by_plan)
     return StackStatus(context, {row.key: row for row in report.rows}, objects, by_plan)
 

@@ -22,7 +22,11 @@ DEEP_READ = "deepRead"
 
 
 def deployment(context: RunContext) -> dict[str, object]:
-    """Return the stack outputs that identify a deployment of this context."""
+    """Return the stack outputs that identify a deployment of this context.
+
+    `digest` covers what is declared, `deployed` has the versions and settings, and `told` has a
+    digest of each warning that is reported as an Event.
+    """
     return {
         "digest": digest(context.plan, context.settings, context.changes.going),
         "deployed": conditions(context),
@@ -55,6 +59,7 @@ def deep_read(plan: Plan) -> str | None:
     A run stores this time in the register before it repairs what it has found, and in the output
     `DEEP_READ` afterwards. If the two differ, the run was killed.
     """
+    # `known` is what the register remembers of the organisation in Pangolin.
     return plan.register.known.read if plan.register and plan.register.known else None
 
 

@@ -32,11 +32,11 @@ SENT = {"User-Agent": "pic-probe", "Accept": "*/*", "Connection": "close"}
 _LOGIN_PATH = "/auth/resource/"
 _REFUSED = b"Unauthorized"
 _NO_ROUTE = b"404 page not found"
-_GATEWAY = (502, 503, 504)
-_CHALLENGE = 'Basic realm="pangolin"'
+_GATEWAY_ERRORS = (502, 503, 504)
+_BASIC_LOGIN_CHALLENGE = 'Basic realm="pangolin"'
 # To get a certificate for a private host, the proxy serves a page with this title there
 # (siteResourceAlias.ts of Pangolin).
-_PLACEHOLDER, _PAGE_START = b">Private Placeholder", 256 * 1024
+_PLACEHOLDER, _MOST_PAGE_BYTES = b">Private Placeholder", 256 * 1024
 
 Read = Callable[[], StatusReport]
 Ask = Callable[[str, str], "ProbeResult"]
@@ -111,17 +111,25 @@ def rows_to_probe(report: StatusReport, namespace: str = "") -> list[StatusRow]:
 
 def prober(pool: http.Pool | None = None, timeouts: http.Timeouts = TIMEOUTS) -> Ask:
     """Return a function that requests a path from a host over HTTPS, and classifies the answer."""
+    # The start of a body need only be long enough to recognise Traefik's "404 page not found".
     policy = http.Policy(timeouts, len(_NO_ROUTE), reuse=False)
     return partial(_ask, pool or http.pool(http.tls(common_name=True)), policy)
 
 
 def _ask(pool: http.Pool, policy: http.Policy, host: str, path: str) -> ProbeResult:
-    """Send one GET request to a host, and return what has answered."""
+    """Send one GET request to a host, and return what has answered.
+
+    If the request fails, the outcome is NOTHING. That is inconclusive, because it does not show
+    that Pangolin refuses visitors.
+    """
     try:
         # Without a slash in front, a path could name another host.
         request = http.Request("GET", f"https://{host}/{path.removeprefix('/')}", SENT)
         with closing(http.begin(pool, policy, request)) as answer:
-            if answer.status == 401 and answer.headers.get("WWW-Authenticate") == _CHALLENGE:
+            if (
+                answer.status == 401
+                and answer.headers.get("WWW-Authenticate") == _BASIC_LOGIN_CHALLENGE
+            ):
                 return ProbeResult(ProbeOutcome.LOGIN, "401, basic login")
             start = http.next_bytes(answer, policy.largest)
             if answer.status == 200 and _is_placeholder(answer, start):
@@ -138,12 +146,15 @@ def _ask(pool: http.Pool, policy: http.Policy, host: str, path: str) -> ProbeRes
 
 
 def _is_placeholder(answer: http.OpenAnswer, start: bytes) -> bool:
-    """Say whether a response is the page that Pangolin serves in place of a private host."""
+    """Say whether a response is the page that Pangolin serves in place of a private host.
+
+    `start` is the part of the body that was read already. More is read, up to a limit.
+    """
     if not answer.headers.get("Content-Type", "").startswith("text/html"):
         return False
     # A backend that is slow to finish its page has answered all the same.
     with suppress(http.NoAnswerError):
-        while len(start) < _PAGE_START and (more := http.next_bytes(answer)):
+        while len(start) < _MOST_PAGE_BYTES and (more := http.next_bytes(answer)):
             start += more
     return _PLACEHOLDER in start
 
@@ -159,12 +170,12 @@ def classify_response(code: int, location: str, start: bytes) -> ProbeResult:
     is_redirect = 300 <= code < 400
     if is_redirect and urlsplit(location).path.startswith(_LOGIN_PATH):
         return ProbeResult(ProbeOutcome.LOGIN, str(code))
-    is_badger = code == 401 and start.strip() == _REFUSED
-    if is_badger or code == 403:
+    is_pangolin_refusal = code == 401 and start.strip() == _REFUSED
+    if is_pangolin_refusal or code == 403:
         return ProbeResult(ProbeOutcome.REFUSED, str(code))
     if code == 404 and start == _NO_ROUTE:
         return ProbeResult(ProbeOutcome.NOTHING, f"{code}, no route")
-    if code in _GATEWAY:
+    if code in _GATEWAY_ERRORS:
         return ProbeResult(
             ProbeOutcome.NOTHING, f"{code}, no backend answers", is_inconclusive=True
         )
@@ -175,15 +186,19 @@ def _reason(failure: Exception, error: BaseException, timeouts: http.Timeouts) -
     """Return in words why a request has failed. `error` is the root cause of `failure`."""
     if isinstance(error, ssl.SSLCertVerificationError):
         return f"its certificate is not valid: {error.verify_message}"
+    # `TooLateError` is the limit on the whole request, and not that on one read.
     if isinstance(error, TimeoutError) and not isinstance(failure, http.TooLateError):
         return f"no answer within {timeouts.read:g} s"
     return str(error) or type(error).__name__
 
 
 def _with_result(row: StatusRow, result: ProbeResult) -> StatusRow:
-    """Return a status row with a probe's result, and an error if that contradicts its access."""
+    """Return a status row with a probe's result, and an error if that contradicts its access.
+
+    The row also gets an error if a failed request fits the access, but cannot prove it.
+    """
     row = replace(row, probe=str(result))
-    # A login that has no page, such as a basic one, refuses too.
+    # Rules may refuse this machine. So does a login that has no page, such as a basic one.
     may_refuse = row.ruled or row.access == AccessLevel.LOGIN
     is_expected = result.kind in _EXPECTED.get(row.access, frozenset(ProbeOutcome))
     # A private host need not exist on the internet at all.

@@ -31,6 +31,7 @@ def wait_and_replan(
     Raises:
         ClusterError: The cluster could not be read completely.
     """
+    # `going` is the deletion of a live object; None if it is not being deleted.
     terminating = [
         waiting.live
         for waiting in context.changes.waiting

@@ -74,7 +74,10 @@ def lines(
 
 
 def notice_line(notice: Notice, values: Values) -> LogLine:
-    """Return the log line of a notice. A few reasons have a fixed message and their own fields."""
+    """Return the log line of a notice. A few reasons have a fixed message and their own fields.
+
+    `values` has the values of invalid annotations, by object and key.
+    """
     subject = str(notice.about)
     if notice.reason is Reason.NO_HOSTS:
         return LogLine(logging.WARNING, "ingress skipped (no hosts)", {"ingress": subject})

@@ -29,12 +29,17 @@ def with_ownership(config: StackConfig, snapshot: Snapshot) -> Snapshot:
     snapshot = with_sources_only(snapshot, config.settings)
     if config.sources is not None:
         snapshot = _only_sources(snapshot, config.sources)
+    # If Pangolin's API did not answer, this adds the likely cause to the error.
     snapshot = api_host.explained(snapshot, config.settings)
     return targets.observe(snapshot, memory_of(config, snapshot), config.settings)
 
 
 def _only_sources(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
-    """Return the snapshot with all Ingresses and routes but the given sources set aside."""
+    """Return the snapshot in which only the given Ingresses and HTTPRoutes are sources.
+
+    The others move to the `unchosen` fields, because a proxy still serves them. `is_chosen` records
+    that a program has named the sources.
+    """
     unreadable = tuple(
         it
         for it in snapshot.unreadable
@@ -66,7 +71,11 @@ def plan_for(config: StackConfig, snapshot: Snapshot, log: DecisionLog | None = 
 
 
 def changes_for(config: StackConfig, snapshot: Snapshot, plan: Plan) -> Changes:
-    """Return what has to be created, updated and removed to make the live hosts match a plan."""
+    """Return what has to be created, updated and removed to make the live hosts match a plan.
+
+    The result also names two things that the guard needs to know: another stack with our marker in
+    Pangolin, and the register's namespace if the cluster lacks it.
+    """
     has_owners = config.settings.owner_references and snapshot.schema.namespaced
     memory = memory_of(config, snapshot)
     changes = comparing.between(snapshot, plan, config.label, memory, owner_references=has_owners)

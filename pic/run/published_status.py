@@ -22,7 +22,7 @@ from pic.targets import registry as targets
 from pic.targets.base.interface import StatusRequest, Target
 
 # Pangolin's list of resources does not show when a problem of these kinds has ended.
-_UNLISTED_LINKS = (Link.RESOURCE, Link.PROTECTION)
+_LINKS_NEEDING_DETAILS = (Link.RESOURCE, Link.PROTECTION)
 
 
 class Poller:
@@ -46,11 +46,13 @@ class Poller:
         """
         context = self._context
         target = targets.of_hosts(context.settings)
+        # `direct` means the Integration API. Otherwise an operator deploys the hosts.
         if not context.settings.capabilities.direct:
             return _operator_report(context)
         listed = _listed_again(context, target)
         rows = listed.published.resources if listed.published else ()
         written = {it.host for it in context.changes.written}
+        # The hosts that the run has written are read with all that pic sets.
         read_options = ReadOptions(
             self._mode, {it.id: DetailLevel.SETTINGS for it in rows if it.host in written}
         )
@@ -75,7 +77,7 @@ def reusable_readings(context: RunContext, found: StatusReport) -> dict[Resource
     problems = {row.key: row.problems for row in found.rows}
     for live in context.snapshot.live:
         for problem in problems.get(live.key, ()):
-            if problem.link in _UNLISTED_LINKS and problem.readiness is not ReadyState.READY:
+            if problem.link in _LINKS_NEEDING_DETAILS and problem.readiness is not ReadyState.READY:
                 readings.pop(live.pangolin_id, None)
     return readings
 
@@ -92,6 +94,7 @@ def report(
         by_plan: Whether to report what a host lacks of the plan.
     """
     plan = context.plan if by_plan else Plan()
+    # The ports that are not planned because their Service asks for protection or is turned off.
     closed = context.log.desired.closed_ports if by_plan else frozenset()
     request = StatusRequest(context.snapshot, plan, context.memory, objects, closed)
     rows = targets.of_hosts(context.settings).status(request)
@@ -122,7 +125,10 @@ def _operator_report(context: RunContext) -> StatusReport:
 
 
 def _listed_again(context: RunContext, target: Target) -> Snapshot:
-    """Return the run's snapshot with a new list of Pangolin's resources, and the new register."""
+    """Return the run's snapshot with Pangolin's resources listed again, and the planned register.
+
+    If Pangolin does not answer, its error is raised.
+    """
     snapshot = context.snapshot
     raw = target.read(RawSnapshot(), context.settings, context.detail_reader.environment or {})
     if why := raw.unread.get(target.name):

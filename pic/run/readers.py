@@ -101,7 +101,10 @@ class Reading:
         return replace(snapshot, secrets=relevant)
 
     def _is_relevant(self, key: tuple[str, str], secret: Secret) -> bool:
-        """Say whether planning should see the result of reading a Secret, or assume it is fine."""
+        """Say whether planning should see the result of reading a Secret, or assume it is fine.
+
+        `key` is the Secret's namespace and name.
+        """
         if secret.is_forbidden:
             # A review may lack the permission to read Secrets. A deployment must have it.
             return self.detail_reader.deploys
@@ -154,6 +157,7 @@ def with_classes(raw: RawSnapshot, transport: Transport) -> RawSnapshot:
         return raw
     from pic.snapshot.files import default_class  # noqa: PLC0415 - no deployment needs it
 
+    # pic's annotations are stripped, because a deployment of this stack would not read them.
     bare = list(map(default_class.bare, classes))
     return replace(raw, objects={**raw.objects, INGRESS_CLASS: bare})
 

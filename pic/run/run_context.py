@@ -129,6 +129,8 @@ def gather(
     """
     reading = source.read(config.settings)
     snapshot = reading.snapshot
+    # A new snapshot still lacks the names of the servers that pic itself depends on, the marks on
+    # the stack's own hosts, and the Secrets.
     if not reading.observed:
         reached = servers.of(reading.transport, reading.detail_reader.environment)
         snapshot = replace(snapshot, servers={**snapshot.servers, **reached})
@@ -143,6 +145,7 @@ def gather(
         if detailed is snapshot:
             break
         del plan  # Two plans at once would raise the watcher's peak of memory.
+        # If Pangolin's API did not answer, this adds the likely cause to the error.
         snapshot = api_host.explained(detailed, config.settings)
     changes = plan_steps.changes_for(config, snapshot, plan)
     return RunContext(
@@ -178,7 +181,10 @@ def with_state_memory(context: RunContext, memory: StateMemory) -> RunContext:
 
 
 def only_protection(context: RunContext) -> RunContext:
-    """Return a refused run planned again, so that it only blocks hosts or adds first logins."""
+    """Return a run that the guard has refused, planned again so that it only adds protection.
+
+    The new plan only blocks hosts, or gives a login to hosts that have none.
+    """
     # No approved change is deployed, so no digest may be used up.
     settings = replace(context.settings, acknowledge="")
     config = replace(context.config, settings=settings, protects_only=True)
@@ -190,6 +196,7 @@ def read_settings(context: RunContext, lives: Iterable[LiveResource]) -> RunCont
 
     A run can declare a live host only if it has read more than the host's row in Pangolin's list.
     """
+    # A host whose paths (`routing`) were read has been read at this level already.
     return read_in_detail(
         context, [it.pangolin_id for it in lives if not it.routing.is_read], DetailLevel.SETTINGS
     )
@@ -218,6 +225,8 @@ def as_pic_up_plans(context: RunContext) -> RunContext:
     published = context.snapshot.published
     if published is None:
         return context
+    # The readings are dropped from the snapshot, and those that `pic up` needs are taken from
+    # `recent` without a new request.
     detail_reader = replace(
         context.detail_reader, read_options=ReadOptions(), recent=published.readings
     )
@@ -234,6 +243,7 @@ def with_readings(context: RunContext, readings: Mapping[ResourceId, HostReading
     if snapshot.published is None or snapshot.published.readings == readings:
         return context
     snapshot = replace(snapshot, published=replace(snapshot.published, readings=readings))
+    # The target builds the live hosts again from the new readings.
     snapshot = targets.of_hosts(settings).observe(snapshot, context.memory, settings)
     changes = plan_steps.changes_for(context.config, snapshot, context.plan)
     return replace(context, snapshot=snapshot, changes=changes)
@@ -259,6 +269,7 @@ def list_published(context: RunContext) -> Sequence[PublicResource]:
 
 def _planned_again(context: RunContext, snapshot: Snapshot) -> RunContext:
     """Return the context with a new plan for a snapshot, after reading the details it needs."""
+    # `observed` says that the snapshot already marks the stack's own hosts and records.
     reading = Reading(snapshot, context.transport, context.detail_reader, observed=True)
     new = gather(context.config, reading, type(context.log))
     return replace(context, snapshot=new.snapshot, plan=new.plan, changes=new.changes, log=new.log)

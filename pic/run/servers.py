@@ -15,9 +15,10 @@ _S3_ENDPOINTS = ("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
 
 
 def of(transport: Transport, environment: Mapping[str, str] | None) -> dict[str, Server]:
-    """Return the host names of the API server and the state backend, for `Snapshot.servers`.
+    """Return which host names lead to the Kubernetes API server and to Pulumi's state backend.
 
-    Without an environment, the backend is left out.
+    Each key is the hash of a name, because everyone who sees a review may read a snapshot. Without
+    an environment, the backend is left out.
     """
     addresses = dict.fromkeys(
         () if environment is None else _backend_addresses(environment), Server.BACKEND

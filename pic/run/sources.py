@@ -54,7 +54,8 @@ class Sources:
 
             transport, detail_reader = readers.NO_CLUSTER, readers.NO_DETAIL_READER
             live = snapshot_file.read(self.snapshot, settings, sys.stdin.buffer)
-            # The job that wrote the file needs no backend, and so may not have known it.
+            # Add the address of Pulumi's state backend, which the job that wrote the file may not
+            # have known.
             live = replace(
                 live, servers={**servers.of(transport, self.environment), **live.servers}
             )
@@ -65,5 +66,6 @@ class Sources:
             if self.branch:
                 live = readers.with_classes(live, transport)
         proposal = propose(live, self.branch, settings)
+        # A Secret that the branch adds must not count as missing.
         detail_reader = replace(detail_reader, future_secrets=proposal.new_secrets)
         return Reading(readers.assembled(proposal.after), transport, detail_reader), proposal, live

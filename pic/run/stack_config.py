@@ -60,6 +60,8 @@ def derived_id(cluster_id: str, namespace: str, stack: str) -> str:
 def only_stack(root: Path, environment: Mapping[str, str] = os.environ) -> str:
     """Return the name of the only stack of a project, with the organization that Pulumi would use.
 
+    If one of Pulumi's variables selects the stack, its value is returned, which may be `org/name`.
+
     Raises:
         SettingsError: The project has no stack, or more than one, or Pulumi would take another.
     """
@@ -75,6 +77,7 @@ def only_stack(root: Path, environment: Mapping[str, str] = os.environ) -> str:
         raise SettingsError([f"name the stack with --stack: {', '.join(names)}"])
     if above := other_sources.project_above(root):
         raise SettingsError([f"there is no stack file here: {above}"])
+    # Messages about settings of pic that are in other files than a stack file.
     elsewhere = list(other_sources.in_other_files(root, "*"))
     raise SettingsError(
         elsewhere
@@ -129,6 +132,7 @@ def load(
 def of(stack: str | None, settings: Settings, remarks: tuple[Notice, ...] = ()) -> StackConfig:
     """Return the configuration of a stack; without a name, the objects of every stack are ours."""
     label = stack_label(stack or OFFLINE_STACK)
+    # The label of the stack in `pic:adoptFrom`, whose objects this stack takes over.
     earlier = stack_label(settings.adopt_from) if settings.adopt_from else ""
     ownership = Ownership(
         label if stack else "", adopt=settings.adopt, earlier=earlier, stack_id=settings.stack_id
@@ -138,6 +142,9 @@ def of(stack: str | None, settings: Settings, remarks: tuple[Notice, ...] = ()) 
 
 def of_component(record: "ComponentRecord", pairs: Sequence[str] = ()) -> StackConfig:
     """Return the configuration of a `pic.Exposure`. Environment variables do not add to it.
+
+    `record` is what Pulumi's state has of the component. `pairs` are `KEY=VALUE` flags that
+    override its settings.
 
     Raises:
         SettingsError: The settings are wrong.
@@ -163,15 +170,20 @@ def deployable(
     Raises:
         SettingsError: The settings are wrong, or are enough for a plan but not for a deployment.
     """
-    # A plain `pulumi up` runs in the folder of the project, and passes on only `config`.
+    # A plain `pulumi up` runs in the folder of the project, and passes on only the key `config` of
+    # the stack file. A setting anywhere else in that file would be lost, so it is refused.
     if short_name(stack) in stacks(Path.cwd()):
         StackFile(Path.cwd(), stack).refuse_lost_settings()
-    unbound = [] if values.get("clusterId") else [_no_cluster_id(stack)]
+    cluster_problems = [] if values.get("clusterId") else [_no_cluster_id(stack)]
     try:
         settings, remarks = parse(values, environment)
     except SettingsError as error:
-        raise SettingsError([*error.problems, *unbound]) from error
-    if problems := [*unbound, *find_problems(settings), *target_problems(settings, environment)]:
+        raise SettingsError([*error.problems, *cluster_problems]) from error
+    if problems := [
+        *cluster_problems,
+        *find_problems(settings),
+        *target_problems(settings, environment),
+    ]:
         raise SettingsError(problems)
     return of(stack, settings, remarks)
 

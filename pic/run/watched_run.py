@@ -15,12 +15,18 @@ _FIRST_WORD = "go"
 
 
 def encode(doubted: Iterable[ResourceId] = ()) -> str:
-    """Return the line that tells a run to read the doubted resources in full."""
+    """Return the line, such as `go 7 12`, by which the watcher tells `pic up` what to read again.
+
+    `doubted` are the resources in which the watcher's audit has found a difference.
+    """
     return " ".join([_FIRST_WORD, *(str(int(it)) for it in sorted(doubted))]) + "\n"
 
 
 def read(stream: TextIO) -> tuple[ResourceId, ...] | None:
-    """Return the doubted resources; None if the watcher has closed the stream without the line."""
+    """Return the ids of the resources to read again, from the watcher's line such as `go 7 12`.
+
+    Return None if the watcher has closed the stream without that line.
+    """
     words = stream.readline().split()
     if not words or words[0] != _FIRST_WORD:
         return None

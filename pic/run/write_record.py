@@ -61,8 +61,10 @@ def begin(context: RunContext, warn: Warn, *, keeps_reasons: bool = False) -> Ru
     )
     reasons = _earlier_failures(context, () if keeps_reasons else changes.names)
     context = _store_if_changed(context, reasons, writes, warn)
+    # The ConfigMap has a size limit, so it may hold only a part of the record.
     stored = failures.fitted(context.snapshot.writes.get(context.config.label, NO_WRITES))
-    # With `is_all`, the record counts every host as unconfirmed, with no access to clear.
+    # `is_all` says that the hosts were too many to name. The record then counts every host as
+    # unconfirmed, with no access to clear.
     default = NO_ACCESS if stored.is_all else None
     unrecorded = {
         host: it
@@ -87,13 +89,17 @@ def _access_to_clear(resource: Resource, memory: Memory) -> Access:
 
 
 def _marked_in_register(context: RunContext, to_clear: Mapping[str, Access]) -> RunContext:
-    """Return the context in whose planned register the given hosts are marked as unconfirmed."""
+    """Return the context in whose planned register the given hosts are marked as unconfirmed.
+
+    `to_clear` has those hosts, each with the access settings that its write has to clear.
+    """
     register = context.plan.register
     if register is None or not to_clear:
         return context
     hosts = dict(register.hosts)
     for host, entry in register.hosts.items():
-        # An entry without a form needs no mark, because its live object shows all of the host.
+        # The mark replaces the entry's hash of what was deployed. An entry without a hash needs no
+        # mark, because its live object shows all of the host.
         if entry.spec_hash and host in to_clear:
             hosts[host] = replace(entry, spec_hash=hash_marking_unconfirmed(to_clear[host]))
     return replace(context, plan=replace(context.plan, register=replace(register, hosts=hosts)))
@@ -117,13 +123,15 @@ def end(
         is_whole: Whether the run has tried every change.
     """
     changes, done = context.changes, set(done).difference(failed)
-    kept = {} if is_whole and not changes.unread else _earlier_failures(context, done)
+    # A run that has read every target and tried every change replaces all earlier failures.
+    earlier_failures = {} if is_whole and not changes.unread else _earlier_failures(context, done)
     writes = context.memory.writes
+    # Hosts can be confirmed only if Pangolin has answered.
     if not context.snapshot.silent:
         # The engine gets no host before it has written the register.
         is_registered = is_whole or bool(done) or not changes.register
         writes = _still_unconfirmed(context, done, is_registered=is_registered)
-    _store_if_changed(context, kept | _failed_changes(context, failed), writes, warn)
+    _store_if_changed(context, earlier_failures | _failed_changes(context, failed), writes, warn)
 
 
 def end_destroy(context: RunContext, failed: Mapping[str, str], *, is_whole: bool) -> None:
@@ -145,6 +153,7 @@ def _still_unconfirmed(
     memory = context.memory
     writes, changing = memory.writes, context.changes.names
     planned = {it.host: it for it in context.plan.resources}
+    # The live hosts that are ours, or that this run takes over.
     lives = {it.host: it for it in context.snapshot.live if memory.kind_of(it) in USABLE}
     locked = [it for it in planned.values() if it.host in done and it.spec.access.locks]
     new_ids = _read_lock_ids(context, locked, lives)
@@ -152,6 +161,7 @@ def _still_unconfirmed(
     def is_unconfirmed(host: str) -> bool:
         """Say whether the live host may still differ from its entry in the register."""
         resource, live = planned.get(host), lives.get(host)
+        # An earlier write was to clear a setting, such as a password, and that may still be set.
         if (
             resource
             and live
@@ -169,6 +179,7 @@ def _still_unconfirmed(
     hosts = set(writes.unconfirmed)
     if writes.is_all:
         hosts.update(memory.register.hosts)
+    # A host that was not written keeps the known ids of the locks that it still has.
     lock_ids = {}
     for host, live in lives.items():
         if host not in done and (known := writes.lock_ids.get(live.pangolin_id)):
@@ -186,16 +197,18 @@ def _read_lock_ids(
 ) -> dict[str, tuple[ResourceId, dict[str, int]]]:
     """Ask Pangolin which ids it gave to the passwords and PINs of hosts that were just written.
 
+    `locked` are those hosts, and `lives` has the stack's own live resources by host.
+
     Returns:
         For each host, the id of its resource and the id of each lock.
     """
     locks = {it.host: it.spec.access.locks for it in locked}
-    others = {it.pangolin_id for it in context.snapshot.live if it is not lives.get(it.host)}
+    ids_of_others = {it.pangolin_id for it in context.snapshot.live if it is not lives.get(it.host)}
     found = {}
     # Without an answer the hosts stay unconfirmed, and the next run takes the ids from the state.
     with contextlib.suppress(TargetError):
         for row in list_published(context) if locks else ():
-            if row.host in locks and row.id not in others:
+            if row.host in locks and row.id not in ids_of_others:
                 ids = {lock: it for lock, it in row.lock_ids.items() if lock in locks[row.host]}
                 found[row.host] = row.id, ids
     return found
@@ -211,6 +224,7 @@ def _earlier_failures(context: RunContext, besides: Collection[str]) -> dict[str
     before = context.snapshot.failures.get(context.config.label, {})
     # What is pending in a target that was not read is unknown.
     pending = before.keys() if context.changes.unread else context.changes.names
+    # Earlier releases stored names that end in `BEGUN` here. Those are no failures.
     return {
         name: why
         for name, why in before.items()
@@ -221,7 +235,11 @@ def _earlier_failures(context: RunContext, besides: Collection[str]) -> dict[str
 def _store_if_changed(
     context: RunContext, reasons: Mapping[str, str], writes: Writes, warn: Warn
 ) -> RunContext:
-    """Store the record of writes if it has changed, and return the context with that record."""
+    """Store the record of writes if it has changed, and return the context with that record.
+
+    `reasons` says why changes have failed, by host or record. Nothing is stored for a stack without
+    a register. If storing fails, `warn` is told and the context is returned unchanged.
+    """
     snapshot, label = context.snapshot, context.config.label
     before, writes = snapshot.writes.get(label, NO_WRITES), replace(writes, is_stored=True)
     same_writes = writes == replace(before, is_stored=True)
@@ -287,6 +305,7 @@ def _owner_references(context: RunContext) -> Iterator[Raw]:
         metadata = mapping(body.get("metadata"), "metadata")
         labels = mapping(metadata.get("labels"), "labels")
         is_ours = labels.get(names.STACK_LABEL) == context.config.label
+        # The record of writes has the labels of a bucket too, and must not own itself.
         if is_ours and labels.get(names.BUCKET_LABEL) != failures.BUCKET:
             identity = {key: metadata.get(key) for key in ("name", "uid")}
             yield {"apiVersion": "v1", "kind": CONFIG_MAP, **identity}
@@ -303,6 +322,6 @@ def _failure_notices(context: RunContext, failed: Mapping[str, str]) -> Iterator
 
 
 def unexplained() -> str:
-    """Return what to record for a failure whose reason Pulumi does not tell the program."""
+    """Return the advice to record as the reason of a failure if Pulumi does not tell the reason."""
     advice = "see the output of pulumi up for the reason"
     return advice if wording.is_component() else f"{advice}, or {wording.step(Deploy())}"

@@ -30,13 +30,17 @@ from pic.planning.sources import unused
 from pic.planning.sources.selection import Selected
 
 # pic leaves these to another Ingress: nothing is wrong with them.
-_IGNORED = frozenset({Reason.SOLVER_IGNORED, Reason.CANARY_IGNORED})
-_NOTHING = Stop(Reason.NO_HOSTS, "it asks for no host")
+_SOLVER_OR_CANARY = frozenset({Reason.SOLVER_IGNORED, Reason.CANARY_IGNORED})
+_NO_HOSTS = Stop(Reason.NO_HOSTS, "it asks for no host")
 _NO_RECORDS = Stop(Ignored.NO_RECORDS, f"it has no annotation {DNS_REGISTER} that is true")
 
 
 def sources(request: PlanRequest, plan: Plan, log: FullDecisionLog) -> tuple[SourceAccount, ...]:
-    """Return what became of each source (exposed, held, refused or ignored), sorted by name."""
+    """Return what became of each source (exposed, held, refused or ignored), sorted by name.
+
+    Sources that cannot be parsed get a row too, and so do other objects whose annotations for pic
+    have no effect.
+    """
     snapshot = request.snapshot
     if snapshot.silent:
         return ()  # Pangolin has not answered, so planning has looked at no source.
@@ -67,30 +71,42 @@ class Accountant:
             self._records[record.host].append(record)
 
     def row(self, ingress: Ingress) -> SourceAccount:
-        """Return what became of an Ingress: of its public hosts, or else of its DNS records."""
+        """Return what became of an Ingress: of its public hosts, or else of its DNS records.
+
+        A *fate* is the outcome for one host: exposed, held, refused or ignored. An Ingress that is
+        not selected and asks for no record is ignored, with the reason.
+        """
         about, key = ingress.about, ingress.key
         if self._log.last(Selected, key):
-            fates = tuple(self.fates(key)) or (HostFate("", Ending.REFUSED, _NOTHING),)
-            return _of_hosts(about, fates, ingress.origin)
+            fates = tuple(self.fates(key)) or (HostFate("", Ending.REFUSED, _NO_HOSTS),)
+            return _account_from_hosts(about, fates, ingress.origin)
         if fates := tuple(self._record_fates(key)):
-            return _of_hosts(about, fates, ingress.origin)
+            return _account_from_hosts(about, fates, ingress.origin)
         stop = self._desired.ignored.get(key)
+        # pic ignores the Ingress, but visitors of an exposed host reach its paths anyway.
         if stop and (reached := self._log.every(ReachedThrough, key)):
             stop = Stop(Reason.HOST_SHARED, f"{reached[0].text}, although {stop.message}")
         return SourceAccount(about, Ending.IGNORED, stop or _NO_RECORDS, origin=ingress.origin)
 
     def unreadable(self, ingress: Unreadable) -> SourceAccount:
-        """Return what became of an Ingress that cannot be parsed. Its live hosts stay unchanged."""
+        """Return what became of an Ingress that cannot be parsed. Its live hosts stay unchanged.
+
+        Without such hosts, the Ingress counts as refused, with the parser's problem as the reason.
+        """
         about = Ref(ingress.kind, ingress.namespace, ingress.name)
         stop = Stop(Reason.INVALID_OBJECT, ingress.problem)
         fates = tuple(self.fates(about.key)) or (HostFate("", Ending.REFUSED, stop),)
-        return _of_hosts(about, fates, "")
+        return _account_from_hosts(about, fates, "")
 
     def fates(self, key: Key) -> Iterator[HostFate]:
-        """Yield what became of each host of an Ingress, each of them once."""
+        """Yield the outcome for each host of the Ingress with this key, each host once.
+
+        The hosts that it did not get come first. They count as ignored, and not as refused, if the
+        Ingress is a solver of cert-manager or a canary.
+        """
         refused = self._refused_hosts.get(key, {})
         for host, stop in refused.items():
-            ending = Ending.IGNORED if stop.reason in _IGNORED else Ending.REFUSED
+            ending = Ending.IGNORED if stop.reason in _SOLVER_OR_CANARY else Ending.REFUSED
             yield HostFate(host, ending, stop)
         claimed = {claim.host: claim.ingress for claim in self._log.every(Claim, key)}
         for host, ingress in claimed.items():
@@ -98,17 +114,22 @@ class Accountant:
                 yield self._fate(host, ingress)
 
     def _record_fates(self, key: Key) -> Iterator[HostFate]:
-        """Yield what became of each host for which an Ingress requests DNS records."""
+        """Yield what became of each host for which an Ingress requests DNS records.
+
+        The host is exposed if the Ingress owns a planned record of it, held if a record stays as it
+        is live, and otherwise refused.
+        """
         refused = self._refused_records.get(key, {})
         requested = (request.host for request in self._log.every(DnsName, key))
         for host in dict.fromkeys((*refused, *requested)):
             records = self._records.get(host, ())
-            own = (owner for record in records if not record.held for owner in record.owners)
-            if any(owner.about.key == key for owner in own):
+            owners = (owner for record in records if not record.held for owner in record.owners)
+            if any(owner.about.key == key for owner in owners):
                 yield HostFate(host, Ending.EXPOSED)
                 continue
             is_held = any(record.held for record in records)
             stop = refused.get(host, NO_STOP)
+            # Kept means that the record stays because of a problem, and waits for no approval.
             is_kept = is_held and not any(record_id(it) in self._held for it in records)
             yield HostFate(host, Ending.HELD if is_held else Ending.REFUSED, stop, is_kept)
 
@@ -116,10 +137,12 @@ class Accountant:
         """Return whether a host that an Ingress has claimed is exposed, held or refused."""
         stop = self._desired.obstacles.get(host, NO_STOP)
         resource = self._resources.get(host)
+        # A change of the host waits for an approval.
         if held := self._held.get(host):
             return HostFate(host, Ending.HELD, held.stop)
         if resource is None:
             return HostFate(host, Ending.REFUSED, stop)
+        # The host stays as it is live because of a problem, and waits for no approval.
         if resource.held:
             return HostFate(host, Ending.HELD, stop, is_kept=True)
         # An Ingress that is being deleted waits, while another one of its namespace has the host.
@@ -128,7 +151,7 @@ class Accountant:
         return HostFate(host, Ending.EXPOSED)
 
 
-def _of_hosts(about: Ref, fates: tuple[HostFate, ...], origin: str) -> SourceAccount:
+def _account_from_hosts(about: Ref, fates: tuple[HostFate, ...], origin: str) -> SourceAccount:
     """Return the outcome of a source from the outcomes of its hosts.
 
     The source gets the best outcome, and the stop of the first host that is not exposed.

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from pic.planning.hosts.proxies.routes import ProxyRoutes
 
 # The notices that can say why requests fail, each with the link that it is about.
-_LINKS: dict[str, Link] = {
+_LINK_OF_REASON: dict[str, Link] = {
     Reason.DOMAIN_NOT_VERIFIED: Link.RESOURCE,
     Reason.INVALID_PATH: Link.RESOURCE,
     Reason.PATH_PATTERN: Link.RESOURCE,
@@ -68,6 +68,8 @@ class Chains:
     ) -> list[LinkResult]:
         """Return the state of each link to a host, in the order in which a request passes them.
 
+        A link is one station of a request, such as the resource, the site or the Service.
+
         Args:
             explained: The host.
             problems: The host's problems in `pic status`; None if the status has no row for it.
@@ -84,7 +86,11 @@ class Chains:
         return sorted(dict.fromkeys(steps), key=lambda it: list(Link).index(it.link))
 
     def _without_pangolin(self, host: str) -> Iterator[Step]:
-        """Yield the steps of a host while Pangolin cannot be read: those inside the cluster."""
+        """Yield the state of each link to a host while Pangolin cannot be read.
+
+        The resource and the site stay unchecked. If a proxy in the cluster has routes for the host,
+        their Services and endpoints are checked.
+        """
         from pic.planning.explain import proxy_steps  # noqa: PLC0415 - few need it
 
         for link in (Link.RESOURCE, Link.SITE):
@@ -97,8 +103,12 @@ class Chains:
     def _of_live(
         self, explained: Explanation, live: LiveResource, problems: Sequence[HostProblem]
     ) -> list[LinkResult]:
-        """Return the problems of a live host, and steps for the links that they do not cover."""
-        steps: list[LinkResult] = [_with_hints(it, live) for it in problems]
+        """Return the state of each link that a request to a live host passes, such as its site.
+
+        `problems` are those of the host's row in `pic status`. They come first, and steps follow
+        for what they do not cover.
+        """
+        steps: list[LinkResult] = [_with_advice_if_unfinished(it, live) for it in problems]
         failing = {it.link for it in problems if it.readiness is not ReadyState.READY}
         if live.policy.private and self._private_unread:
             return [*steps, *_unchecked("pic cannot list the private resources")]
@@ -106,16 +116,19 @@ class Chains:
             steps += _resource(explained, live)
         steps += _of_notices(explained, tuple(steps))
         steps += _block(explained, live)
+        # The host was read from Pangolin itself and has sites. An operator's has a tunnel.
         if live.is_observed:
             steps += self._online_sites(live)
         elif all(it.link is not Link.SITE for it in steps):
             steps.append(self._tunnel(live))
         backends = self._backends(explained, live)
+        # `repeats` is the notice that says the same as a step. It is shown only once.
         for step in [it for it in backends if not (it.repeats and is_shown(it.repeats, steps))]:
             if step.state is not State.BROKEN:
                 steps.append(step)
             elif step.link not in failing:
-                # The row does not fail for it, for example because the route is a stranger's.
+                # `pic status` does not fail for this link, for example because the route belongs to
+                # another namespace. So the step is only a possible cause.
                 steps.append(suspect(step.link, step.message, step.advice))
         return [*steps, _probe_hint(live)]
 
@@ -125,6 +138,7 @@ class Chains:
             site = self._sites.get(number)
             if site is None or not site.online:
                 continue
+            # Only a site that runs newt, Pangolin's tunnel client, reports being online.
             if site.checks:
                 yield Step(Link.SITE, State.OK, f"site {site.nice_id} is online")
             else:
@@ -141,11 +155,11 @@ class Chains:
         tunnel = self._tunnels.get((namespace, ref.name))
         if tunnel is None:
             return Step(Link.SITE, State.NOT_CHECKED, f"{title} is not among those that pic reads")
-        # The row has a problem for any other status.
+        # `pic status` would have reported a problem at the site if the tunnel were not ready.
         return Step(Link.SITE, State.OK, f"the operator reports {title} as ready")
 
     def _backends(self, explained: Explanation, live: LiveResource) -> Iterator[LinkResult]:
-        """Yield the steps from the site on: the proxy if there is one, Services and endpoints."""
+        """Yield the state of what follows the site: the proxy if any, Services and endpoints."""
         if explained.virtual_host:
             from pic.planning.explain import proxy_steps  # noqa: PLC0415 - few need it
 
@@ -159,7 +173,12 @@ class Chains:
 
 
 def _of_absent(explained: Explanation) -> Iterator[Step]:
-    """Yield why Pangolin has no resource for a host. A request gets no further than that."""
+    """Yield why Pangolin has no resource for a host. A request gets no further than that.
+
+    Its creation has failed, waits for an approval, was not planned, or is not deployed yet. If pic
+    has read only files, all links are unchecked. A step's `repeats` names the stop that says the
+    same, so that a report shows it once.
+    """
     stop = explained.stop
     wants_record = explained.records or explained.unserved_dns_sources
     if wants_record and explained.resource is None and not stop.message:
@@ -174,10 +193,10 @@ def _of_absent(explained: Explanation) -> Iterator[Step]:
             Link.RESOURCE, State.BROKEN, held.reason, advice, held.verdict, repeats=held.stop
         )
     elif explained.resource is None:
-        link = _LINKS.get(stop.reason, Link.RESOURCE)
+        link = _LINK_OF_REASON.get(stop.reason, Link.RESOURCE)
         message = stop.message or "nothing asks pic to expose this host"
         yield Step(link, State.BROKEN, message, reason=stop.reason, repeats=stop)
-    elif explained.observed:
+    elif explained.observed:  # pic has read a cluster, and not only files
         yield Step(Link.RESOURCE, State.BROKEN, _undeployed(explained), wording.sentence(Deploy()))
     else:
         yield from _unchecked("pic has read only files")
@@ -185,6 +204,7 @@ def _of_absent(explained: Explanation) -> Iterator[Step]:
 
 def _undeployed(explained: Explanation) -> str:
     """Return the message for a planned host that has no live resource."""
+    # The target's own sentence for a host that does not exist.
     message = explained.kind.absent
     if explained.entry and not explained.entry.gone:
         message += ", although the register lists it. Someone may have deleted it"
@@ -192,13 +212,20 @@ def _undeployed(explained: Explanation) -> str:
 
 
 def _unchecked(why: str) -> list[Step]:
-    """Return an unchecked step for each main link, all with the same explanation."""
+    """Return a step "not checked" for the resource, the site, the Service and the endpoints.
+
+    All have the message `why`. `repeats` marks them as one statement, so that reports show it once.
+    """
     links = (Link.RESOURCE, Link.SITE, Link.SERVICE, Link.ENDPOINTS)
     return [Step(it, State.NOT_CHECKED, why, repeats=Stop(message=why)) for it in links]
 
 
-def _with_hints(problem: HostProblem, live: LiveResource) -> HostProblem:
-    """Return a problem, marked as a likely cause if it is about a resource that is not ready."""
+def _with_advice_if_unfinished(problem: HostProblem, live: LiveResource) -> HostProblem:
+    """Return a problem of a live host, with hints if the host's resource cannot serve yet.
+
+    Such a problem gets the target's standard advice if it has none. If it is pending, `may_stop`
+    marks it as a possible reason why requests fail. Any other problem is returned unchanged.
+    """
     if problem.link is not Link.RESOURCE or not live.is_unfinished:
         return problem
     if problem.state is State.PENDING:
@@ -209,9 +236,15 @@ def _with_hints(problem: HostProblem, live: LiveResource) -> HostProblem:
 
 
 def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
-    """Yield the steps for a healthy resource: it exists, and what pic knows of its paths."""
+    """Yield what `pic explain` says of a live resource for which `pic status` has no problem.
+
+    The first step says that it exists, and whether it is as planned. Further steps say if it is
+    disabled, if pic has not read its paths, or if it serves only some paths.
+    """
+    # The target's own sentence for a resource that exists.
     message = live.kind.exists
-    # pic plans neither share links nor clients.
+    # How pic knows each part of the host; `routing` stands for the paths. Share links and machine
+    # clients do not count, because pic plans neither.
     access = readings.of_access(live)
     parts = [live.routing, *(access[it] for it in access if it not in (Part.LINKS, Part.CLIENTS))]
     is_planned = explained.ending is Ending.EXPOSED and not explained.change.action
@@ -234,9 +267,13 @@ def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
 
 
 def _of_notices(explained: Explanation, chain: Sequence[LinkResult]) -> Iterator[Step]:
-    """Yield a remark for each notice that can say why requests fail, unless the chain has it."""
+    """Yield a remark for each notice that can say why requests fail, unless the chain has it.
+
+    `chain` has what was found so far on the way of a request to the host. Only warnings count, and
+    the notice that pic has guessed between HTTP and HTTPS.
+    """
     for notice in explained.notices:
-        link = _LINKS.get(notice.reason)
+        link = _LINK_OF_REASON.get(notice.reason)
         if link is None or is_shown(notice.stop, chain):
             continue
         if link is Link.PROXY and not explained.virtual_host:
@@ -246,11 +283,15 @@ def _of_notices(explained: Explanation, chain: Sequence[LinkResult]) -> Iterator
 
 
 def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
-    """Yield a step if a host is blocked, or if pic has not read whether it is blocked."""
+    """Yield a step if a host is blocked, or if pic has not read whether it is blocked.
+
+    The step says who has set the block, if pic knows, and how to lift it.
+    """
     reasons = {it.reason for it in explained.notices}
     if not live.knowledge(Part.BLOCKED).is_read:
         yield Step(Link.PROTECTION, State.NOT_CHECKED, "pic has not read whether it is blocked")
         return
+    # A block for a bypassed allow list is explained by its own notice.
     if not live.policy.blocked or Reason.ALLOW_LIST_BYPASSED in reasons:
         return
     entry = explained.entry
@@ -258,6 +299,7 @@ def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     if Reason.BLOCK_ACCESS in reasons:
         message += " by the annotation pangolin.ingress.k8s.io/block-access"
         fix = "If that is not intended, remove the annotation"
+    # Pangolin itself shows the block, and the register has no block that pic has set.
     elif live.is_observed and entry and not (entry.block_access or entry.withheld):
         message += ", and pic did not set the block"
         fix = "If that is not intended, remove the block in Pangolin"

@@ -59,7 +59,7 @@ CREATED = PlannedAction(Action.CREATE, "the next deployment creates it")
 MOVED = PlannedAction(Action.MOVE, "the next deployment moves it")
 REMOVED = PlannedAction(Action.REMOVE, "the next deployment removes it")
 UNREAD = PlannedAction(None, "Pi-hole was not read")
-_ACTIONS = {it.action: it for it in (CREATED, MOVED, REMOVED)}
+_PLANNED_ACTIONS = {it.action: it for it in (CREATED, MOVED, REMOVED)}
 
 
 @frozen
@@ -122,11 +122,13 @@ class HostIndex:
         """Return, for each host, every Ingress that names it, with the outcome at that Ingress."""
         fates: dict[str, list[tuple[SourceAccount, HostFate]]] = defaultdict(list)
         for source in sources:
-            known = {fate.host: fate for fate in reversed(source.hosts)}
+            # Reversed, so that the first outcome counts if a host has several.
+            by_host = {fate.host: fate for fate in reversed(source.hosts)}
+            # An ignored Ingress has no outcomes by host, so each host in its rules gets one.
             if source.ending is Ending.IGNORED:
                 for host in self.rules.get(source.about.key, ()):
-                    known.setdefault(host, HostFate(host, Ending.IGNORED, source.stop))
-            for host, fate in known.items():
+                    by_host.setdefault(host, HostFate(host, Ending.IGNORED, source.stop))
+            for host, fate in by_host.items():
                 fates[host].append((source, fate))
         return fates
 
@@ -149,18 +151,22 @@ def _planned_action(change: HostChange | None) -> PlannedAction:
         fields = tuple(it.path for it in change.update.fields)
         text = f"the next deployment changes {', '.join(fields)}"
         return PlannedAction(Action.UPDATE, text, fields)
-    return _ACTIONS.get(change.action, NO_CHANGE)
+    return _PLANNED_ACTIONS.get(change.action, NO_CHANGE)
 
 
 def _records(plan: Plan, changes: Changes) -> Iterator[tuple[str, RecordFact]]:
-    """Yield each planned and each removed DNS record with its host and its planned action."""
-    changed = {it.key: CREATED for it in changes.records.created}
+    """Yield each planned and each removed DNS record with its host and its planned action.
+
+    The second half of a record's `key` is its address family.
+    """
+    actions = {it.key: CREATED for it in changes.records.created}
     for update in changes.records.updated:
         text = f"the next deployment changes it from {update.live.ip}"
-        changed[update.record.key] = PlannedAction(Action.UPDATE, text)
-    rest = NO_CHANGE if changes.records.compared else UNREAD
+        actions[update.record.key] = PlannedAction(Action.UPDATE, text)
+    # `compared` says that Pi-hole was read. If not, pic cannot say that a record is unchanged.
+    otherwise = NO_CHANGE if changes.records.compared else UNREAD
     for record in plan.records:
-        change = changed.get(record.key, rest)
+        change = actions.get(record.key, otherwise)
         yield record.host, RecordFact(record.key[1], record.ip, record.held, change)
     for gone in changes.records.removed:
         yield gone.host, RecordFact(gone.key[1], gone.ip, change=REMOVED)
@@ -176,7 +182,7 @@ def _grouped(pairs: Iterable[tuple[str, T]]) -> Mapping[str, Sequence[T]]:
 
 _DEFAULTS = Settings()
 DEFAULT, LIVE = "default", "live object"
-_LOCKS = {name: lock for lock, name in SECRET_REFS.items()}
+_LOCK_OF_ANNOTATION = {name: lock for lock, name in SECRET_REFS.items()}
 
 
 @frozen
@@ -265,6 +271,8 @@ class Explanation(HostOrPort):
 
     def approval(self, held: Held) -> str:
         """Return the instruction that approves a held change, without a full stop."""
+        # Only a report that reads more than `pic up` sees this change, so `pic up` would not accept
+        # its digest.
         if held.digest in self.unoffered:
             return "pic leaves what was set in Pangolin, so change it there"
         return f"To approve the change, {wording.step(Approve(held.digest))}"
@@ -320,7 +328,11 @@ class Explainer:
         return _grouped((host, it.about) for it in sources for host in self._record_names(it))
 
     def _record_names(self, source: Ingress) -> list[str]:
-        """Return the hosts for which a source asks for a DNS record."""
+        """Return the hosts for which a source asks for a DNS record.
+
+        These are the hosts in its DNS annotation `hosts`, or else those of its rules and claims. A
+        source without the annotation `register`, and any Service, asks for none.
+        """
         switch = annotations.switch(source.annotations, DNS_REGISTER)
         if source.kind == SERVICE or switch is not annotations.Switch.ON:
             return []
@@ -342,7 +354,10 @@ class Explainer:
         return self._index.sources.get(key)
 
     def hosts_of(self, source: SourceAccount) -> list[str]:
-        """Return the hosts that an Ingress asks for, even if pic ignores the Ingress."""
+        """Return the hosts that an Ingress asks for, even if pic ignores the Ingress.
+
+        In a stack that manages no DNS, the names for which it asks for a record are added too.
+        """
         accounted = [fate.host for fate in source.hosts if fate.host]
         hosts = accounted or list(self._index.rules.get(source.about.key, ()))
         if self._unserved_dns_sources and (ingress := self._index.ingresses.get(source.about.key)):
@@ -352,10 +367,12 @@ class Explainer:
     def explain(self, host: str) -> Explanation:
         """Return everything that the plan, the register and the cluster say about a host."""
         index = self._index
+        # The sources that ask for the host, beginning with the one that gets it.
         claimants = tuple(sorted(self._claimants(host), key=lambda it: _rank(it.fate)))
         resource, change = index.resources.get(host), index.changes.get(host)
         held = tuple(index.held.get(host, ()))
 
+        # The outcome for the host, and the reason if it is not exposed.
         ending, stop = Ending.HELD if held else None, Stop()
         if claimants:
             ending, stop = claimants[0].fate.ending, claimants[0].fate.stop
@@ -418,18 +435,22 @@ class Explainer:
         return next((it for it in self.log.every(Claim, key) if it.host == host), None)
 
     def _class_facts(self, key: Key) -> Iterator[Fact]:
-        """Yield the values that decide whether pic selects a source: class, Gateway, `enabled`."""
+        """Yield the values that decide whether pic selects a source: class, Gateway, `enabled`.
+
+        A `Fact` is a name, a value and where the value was set. The class of an HTTPRoute is its
+        Gateway, and a Service has none.
+        """
         ingress = self._index.ingresses.get(key)
         if ingress is None:
             return
         selected = self.log.last(Selected, key)
-        name = selected.class_name if selected else selection.class_of(ingress)
+        class_name = selected.class_name if selected else selection.class_of(ingress)
         if ingress.route:
             yield Fact(
-                "gateway", name or f"none of {wording.setting('gateways')}", "spec.parentRefs"
+                "gateway", class_name or f"none of {wording.setting('gateways')}", "spec.parentRefs"
             )
         elif ingress.kind != SERVICE:
-            yield Fact("class", name or "none", selection.class_origin(ingress))
+            yield Fact("class", class_name or "none", selection.class_origin(ingress))
         enabled = f"{annotations.PREFIX}enabled"
         if enabled in ingress.annotations:
             yield Fact("enabled", str(ingress.annotations[enabled]), f"annotation {enabled}")
@@ -439,41 +460,43 @@ class Explainer:
         claimed = self.log.last(ClaimedHost, host)
         if claimed is None:
             return
-        head = claimed.claims[0]
-        selected = self.log.last(Selected, head.ingress.key)
+        first = claimed.claims[0]
+        selected = self.log.last(Selected, first.ingress.key)
         if selected is None:
             return
-        if head.basis or claimed.port:
-            yield self._tunnel(head, selected)
-        if head.basis is None:
+        # `basis` is what decided the base domain. A port and a claim with an error have none.
+        if first.basis or claimed.port:
+            yield self._tunnel(first, selected)
+        if first.basis is None:
             return
-        yield Fact("domain", head.domain, _domain_origin(head.basis))
-        origin = f"host {head.rule_host}"
-        if head.options.subdomain:
+        yield Fact("domain", first.domain, _domain_origin(first.basis))
+        origin = f"host {first.rule_host}"
+        if first.options.subdomain:
             origin = f"annotation {annotations.PREFIX}subdomain"
-        yield Fact("subdomain", head.subdomain or "none", origin)
+        yield Fact("subdomain", first.subdomain or "none", origin)
         yield from self._access(claimed.claims, resource)
         yield from _access_annotations(claimed.claims, resource)
-        if head.ingress.route:
-            return
+        if first.ingress.route:
+            return  # `path-regex` is not shown for an HTTPRoute
         regex = f"{annotations.PREFIX}path-regex"
-        given = regex in head.ingress.annotations
-        origin = f"annotation {regex}" if given else DEFAULT
-        yield Fact("path-regex", _true_or_false(head.options.path_regex), origin)
+        is_set = regex in first.ingress.annotations
+        origin = f"annotation {regex}" if is_set else DEFAULT
+        yield Fact("path-regex", _true_or_false(first.options.path_regex), origin)
 
-    def _tunnel(self, head: Claim, selected: Selected) -> Fact:
+    def _tunnel(self, claim: Claim, selected: Selected) -> Fact:
         """Return the tunnel of a claim with its status, and the setting that names the tunnel."""
         is_default = (
             selected.tunnel_origin == wording.setting("defaultTunnel")
             and self.settings.default_tunnel == _DEFAULTS.default_tunnel
         )
         origin = DEFAULT if is_default else selected.tunnel_origin
-        if not isinstance(head.tunnel, ResolvedTunnel):
+        if not isinstance(claim.tunnel, ResolvedTunnel):
             return Fact("tunnel", f"{selected.tunnel} (cannot be used)", origin)
-        state = f" (status: {head.tunnel.waiting})" if head.tunnel.waiting else ""
-        ref = head.tunnel.ref
+        # `waiting` is the status of a tunnel that is not ready.
+        state = f" (status: {claim.tunnel.waiting})" if claim.tunnel.waiting else ""
+        ref = claim.tunnel.ref
         if self.snapshot.schema.namespaced:
-            name = f"{ref.namespace or head.ingress.home}/{ref.name}"
+            name = f"{ref.namespace or claim.ingress.home}/{ref.name}"
         else:
             name = ", ".join(ref.sites)  # A site of Pangolin is in no namespace.
         return Fact("tunnel", f"{name}{state}", origin)
@@ -506,8 +529,9 @@ class Explainer:
             claims: All claims on the host.
         """
         key = f"{annotations.PREFIX}{name}"
-        if name == "sso" and (members := _members_annotation(asking)):
-            return members
+        # An annotation that lists roles or users turns the login on too.
+        if name == "sso" and (members_origin := _members_annotation(asking)):
+            return members_origin
         for claim in asking:
             selected = self.log.last(Selected, claim.ingress.key)
             if selected and key in selected.inherited:
@@ -515,6 +539,7 @@ class Explainer:
         for claim in asking or claims:
             if key in claim.ingress.annotations:
                 return f"annotation {key} of {claim.ingress.about.short}"
+        # A claim has the protection without the exact annotation, so it was misspelt.
         return _misspelling(name, asking[0]) if asking else ""
 
     def _paths(self, host: str) -> Iterator[PathFact]:
@@ -525,6 +550,7 @@ class Explainer:
         for route in routing.routes:
             target, origin = route.target, route.scheme_origin
             is_default = self.settings.backend_scheme == _DEFAULTS.backend_scheme
+            # `method` is the backend's scheme. Without one, no origin of a scheme is shown.
             if not target.method:
                 origin = ""
             elif is_default and origin == wording.setting("backendScheme"):
@@ -535,14 +561,16 @@ class Explainer:
 
 
 def _misspelling(name: str, claim: Claim) -> str:
-    """Name the annotation that the source of a claim has misspelt, for `sso` or `block-access`.
+    """Return where a protection comes from that a source has turned on by a misspelt annotation.
 
-    A misspelt annotation for roles or users also turns `sso` on, so that one may be named.
+    `name` is `sso` or `block-access`. The text is, for example, `another spelling of …/sso at
+    apps/web`. A misspelt `sso-roles` or `sso-users` also turns `sso` on, and is then named instead.
     """
+    # The correct name of each annotation that looks like one of pic's.
     meant = {annotations.LOOK_ALIKES.meant(key) for key in claim.ingress.annotations}
     candidates = (name, *annotations.MEMBERS) if name == "sso" else ()
-    right = next((it for it in candidates if it in meant), name)
-    return f"another spelling of {annotations.PREFIX}{right} at {claim.ingress.about.short}"
+    correct_name = next((it for it in candidates if it in meant), name)
+    return f"another spelling of {annotations.PREFIX}{correct_name} at {claim.ingress.about.short}"
 
 
 def _members_annotation(claims: Sequence[Claim]) -> str:
@@ -556,7 +584,11 @@ def _members_annotation(claims: Sequence[Claim]) -> str:
 
 
 def _access_annotations(claims: Sequence[Claim], resource: Resource | None) -> Iterator[Fact]:
-    """Yield the annotations for rules, members, secrets and headers, as the sources write them."""
+    """Yield each annotation for rules, roles, users, secrets or headers that the claims have.
+
+    The value is shown as written, on one line and shortened. For a password, a PIN or a basic
+    login, only the Secret is named.
+    """
     for name in annotations.ACCESS_AS_CODE:
         key = f"{annotations.PREFIX}{name}"
         for claim in claims:
@@ -564,15 +596,16 @@ def _access_annotations(claims: Sequence[Claim], resource: Resource | None) -> I
             if key in ingress.annotations:
                 lines = (ingress.annotations[key] or "").splitlines()
                 value = ", ".join(filter(None, map(str.strip, lines)))[: annotations.MOST_SHOWN]
-                if name in _LOCKS:
-                    value = _secret(_LOCKS[name], claim, resource)
+                if name in _LOCK_OF_ANNOTATION:
+                    value = _secret(_LOCK_OF_ANNOTATION[name], claim, resource)
                 yield Fact(name, value, f"annotation {key} of {ingress.about.short}")
 
 
 def _secret(lock: str, claim: Claim, resource: Resource | None) -> str:
     """Name the Secret of a password, a PIN or a basic login, with its version if it is planned.
 
-    An invalid annotation is never quoted, because it may contain the password itself.
+    `lock` says which of the three. For an invalid annotation the text is `cannot be used`. Its
+    value is never quoted, because it may contain the password itself.
     """
     asked = claim.options.access.locks.get(lock)
     if asked is None:

@@ -58,13 +58,20 @@ class Migration:
 
     @property
     def exposes(self) -> bool:
-        """Whether its hosts become public, although they were not."""
+        """Whether the source's hosts become public by the move to pic.
+
+        That is so if a protection of the other controller is lost, and nothing in pic replaces it.
+        """
         return not self.safeguard and any(
             it.effect is AnnotationEffect.PROTECTS for it in self.found
         )
 
     def advice(self, found: ForeignAnnotation) -> str:
-        """Return what to do about an annotation. A port has no login to replace its protection."""
+        """Return what to do under pic about an annotation of another controller.
+
+        That is the advice in the table of annotations. A protection of a port gets other advice,
+        because a port cannot have a login.
+        """
         is_port = self.kind == names.SERVICE and bool(self.hosts)
         if is_port and found.effect is AnnotationEffect.PROTECTS:
             return foreign_annotations.FOR_PORTS
@@ -92,7 +99,10 @@ def controller_named(name: str) -> Controller:
 
 
 def settings_for(controller: Controller, settings: Settings) -> Settings:
-    """Return settings with which pic reads the kinds of a controller, as it must after a move."""
+    """Return settings with which pic reads every kind of source that another controller reads.
+
+    If that adds a kind and the settings list no Gateway, every Gateway counts.
+    """
     kinds = (SourceName(it.lower()) for it in controller.kinds if it in names.SOURCE_KINDS)
     sources = tuple(dict.fromkeys((*settings.sources, *kinds)))
     if sources == settings.sources:
@@ -101,29 +111,35 @@ def settings_for(controller: Controller, settings: Settings) -> Settings:
 
 
 def moves(snapshot: Snapshot, controller: Controller, settings: Settings) -> Moves:
-    """Return what changes for the sources of a controller.
+    """Return what changes for each source of another controller if it moves to pic.
 
-    A source belongs to it by its class, or by an annotation that the controller reads. For a source
-    without a class, that annotation may be on a backend.
+    A source belongs to the controller by its class, or by an annotation that the controller reads.
+    For a source without a class, that annotation may be on a backend.
     """
     mover = _Mover(snapshot, controller, settings)
-    every = backends.with_protections(snapshot).ingresses
-    asking = [mover.asked(it) for it in every if mover.takes(it)]
-    # One source with a login closes a host for all sources of its namespace.
-    closed = {
+    # Each source comes with the protections that are set on its backend Services.
+    sources = backends.with_protections(snapshot).ingresses
+    asking = [mover.asked(it) for it in sources if mover.takes(it)]
+    # One source with a login protects a host for all sources of its namespace.
+    protected_hosts = {
         (it.source.namespace, host)
         for it in asking
         if it.options.restricts
         for host in it.source.hosts
     }
-    found = [mover.move(it, closed) for it in asking]
+    found = [mover.move(it, protected_hosts) for it in asking]
     found += _of_services(snapshot, controller)
     ordered = sorted(found, key=lambda it: (it.namespace, it.name, it.kind))
-    others = [it for it in every if it.kind != names.SERVICE and not mover.takes(it)]
-    return Moves(controller, tuple(ordered), len(others), _own_class(settings))
+    others = [it for it in sources if it.kind != names.SERVICE and not mover.takes(it)]
+    return Moves(controller, tuple(ordered), len(others), _class_for_pic(settings))
 
 
-def _own_class(settings: Settings) -> str:
+def _class_for_pic(settings: Settings) -> str:
+    """Return the ingress class to recommend, so that this stack selects an Ingress.
+
+    That is `pangolin` if the stack takes it, or else a plain name from `pic:ingressClasses`, or
+    else a pattern from there, or `*`.
+    """
     if selection.is_ours(selection.OWN_CLASS, settings):
         return selection.OWN_CLASS
     classes = filter(None, settings.ingress_classes)
@@ -136,17 +152,21 @@ def is_pattern(class_name: str) -> bool:
 
 
 def _belongs(source: Ingress, controller: Controller) -> bool:
+    """Say whether a source has a class of another controller, or one of its annotations."""
     # cert-manager and ingress-nginx make more Ingresses for a host. They do not move.
     if selection.ignored(source):
         return False
     name = selection.class_of(source)
     has_class = any(fnmatchcase(name, pattern) for pattern in controller.classes)
+    # The annotations of the source, and the protections in its fields and on its backends.
     keys = (*source.annotations, *(it.key for it in source.foreign_protections))
-    return (has_class and source.kind in controller.kinds) or _has_words(keys, controller)
+    return (has_class and source.kind in controller.kinds) or _has_annotation_of(keys, controller)
 
 
-def _has_words(keys: Iterable[str], controller: Controller) -> bool:
-    # The prefix ingress.kubernetes.io belongs to several controllers.
+def _has_annotation_of(keys: Iterable[str], controller: Controller) -> bool:
+    """Say whether any of the annotation keys is one that the given controller reads."""
+    # A key counts by its prefix, or by the controller that `find` names for it, because several
+    # controllers share the prefix ingress.kubernetes.io.
     return any(
         key.startswith(controller.prefixes)
         or ((it := foreign_annotations.find(key)) and it[0] is controller)
@@ -170,42 +190,61 @@ class _Mover:
         self._settings = replace(settings, foreign_protection=ForeignProtection.WARN)
         entries = (*settings.gateways, _ANY_GATEWAY)
         self._parents = Parents(snapshot.gateways, snapshot.namespaces or (), entries, partial=True)
-        # What protects at a backend is among the guards of a source already.
-        self._at_services = {
+        # The controller's annotations on each Service. Protections are left out, because each
+        # source already comes with those of its backends.
+        self._service_annotations = {
             (service.namespace, service.name): {
                 it.key: it
                 for it in foreign_annotations.read(dict(service.foreign))
-                if it.effect is not AnnotationEffect.PROTECTS and _has_words([it.key], controller)
+                if it.effect is not AnnotationEffect.PROTECTS
+                and _has_annotation_of([it.key], controller)
             }
             for service in snapshot.services or ()
             if service.foreign
         }
 
     def takes(self, source: Ingress) -> bool:
-        """Say whether a source belongs to the controller."""
+        """Say whether a source belongs to the controller from which the user moves to pic.
+
+        Its class or its annotations show that. For a source without a class, an annotation on one
+        of its backend Services is enough.
+        """
         if _belongs(source, self._controller):
             return True
-        may = source.kind in self._controller.kinds and not selection.ignored(source)
-        return may and not selection.class_of(source) and any(self._of_backends(source))
+        is_candidate = source.kind in self._controller.kinds and not selection.ignored(source)
+        return is_candidate and not selection.class_of(source) and any(self._of_backends(source))
 
     def _of_backends(self, source: Ingress) -> Iterator[ForeignAnnotation]:
-        for place in dict.fromkeys(backends.at_backends(source, self._at_services)):
+        """Yield the other controller's annotations on a source's backend Services.
+
+        Protections are not among them. Each key is rewritten so that it also names its Service.
+        """
+        for place in dict.fromkeys(backends.at_backends(source, self._service_annotations)):
             if place.on:
-                found = self._at_services[place.on.namespace, place.on.name][place.key]
+                found = self._service_annotations[place.on.namespace, place.on.name][place.key]
                 yield replace(found, row=replace(found.row, key=str(place)))
 
     def asked(self, source: Ingress) -> _Asked:
-        """Return what a source asks for; for a route, at the Gateway that protects it least."""
+        """Return a source with the options that pic would parse from its annotations.
+
+        An HTTPRoute inherits from each of its Gateways. The worst case is returned: a Gateway at
+        which it loses another controller's protection, and then one at which pic lets everyone in.
+        """
         if source.kind == names.SERVICE:
             return _Asked(source, ports.options_of(source, self._settings))
-        alone = _Asked(source, selection.options_of(source, self._settings))
+        without_gateway = _Asked(source, selection.options_of(source, self._settings))
         return min(
             self._at_gateways(source),
             key=lambda it: (not it.options.foreign_protection, it.options.restricts),
-            default=alone,
+            default=without_gateway,
         )
 
     def _at_gateways(self, route: Ingress) -> Iterator[_Asked]:
+        """Yield an HTTPRoute with its options, once for each listener that it attaches to.
+
+        The route inherits pic's annotations from the listener's Gateway. Any other source yields
+        nothing.
+        """
         if route.route is None:
             return
         hostnames = [names.normalised(host) for host in route.hosts] or [""]
@@ -216,20 +255,26 @@ class _Mover:
             written = {**claiming.gateway_defaults(head), **route.annotations}
             source = replace(route, annotations=written)
             options = claiming.route_options(source, inherited, self._settings)
+            # Requests would go straight to the Services, so the Gateway's filters are lost.
             if listener.entry.target is GatewayTarget.ROUTES:
                 options = claiming.with_gateway_protections(
                     options, source, [listener], self._settings
                 )
             yield _Asked(source, options)
 
-    def move(self, asked: _Asked, closed: Collection[tuple[str, str]]) -> Migration:
-        """Return what changes for a source, given the hosts that get a login anyway."""
+    def move(self, asked: _Asked, protected_hosts: Collection[tuple[str, str]]) -> Migration:
+        """Return what changes for a source if it moves from the other controller to pic.
+
+        `protected_hosts` has the namespace and name of each host that some source protects under
+        pic.
+        """
         source, options = asked
-        others = foreign_annotations.read(source.annotations)
-        found = (*others, *foreign_annotations.implied(source, others, self._controller))
-        found += tuple(_of_gateway(key) for key in _beyond(options, found))
+        foreign = foreign_annotations.read(source.annotations)
+        # Protections also come from backends, from the controller's defaults and from Gateways.
+        found = (*foreign, *foreign_annotations.implied(source, foreign, self._controller))
+        found += tuple(_gateway_protection(key) for key in _further_protections(options, found))
         problems = (*options.problems, *annotations.yaml_problems(source))
-        said = [it.message for it in problems if it.reason is not Reason.FOREIGN_ANNOTATION]
+        messages = [it.message for it in problems if it.reason is not Reason.FOREIGN_ANNOTATION]
         hosts = () if source.kind == names.SERVICE else source.hosts
         return Migration(
             source.kind,
@@ -238,23 +283,35 @@ class _Mover:
             selection.class_of(source),
             source.hosts,
             _ordered((*found, *self._of_backends(source))),
-            safeguard=self._safeguard(asked, found, closed),
+            safeguard=self._safeguard(asked, found, protected_hosts),
             patterns=() if options.path_regex else tuple(_patterns(source)),
             doubts=(
-                *filter(None, (_doubt(it, self._settings) for it in hosts)),
-                *dict.fromkeys(said),
+                *filter(None, (_host_problem(it, self._settings) for it in hosts)),
+                *dict.fromkeys(messages),
             ),
         )
 
     def _safeguard(
-        self, asked: _Asked, found: Sequence[ForeignAnnotation], closed: Collection[tuple[str, str]]
+        self,
+        asked: _Asked,
+        found: Sequence[ForeignAnnotation],
+        protected_hosts: Collection[tuple[str, str]],
     ) -> str:
+        """Return why the move to pic does not make a source's hosts public; empty if it may.
+
+        `found` has what the source asks of other controllers. `protected_hosts` has the namespace
+        and name of each host that some source protects under pic.
+        """
         source, options = asked
+        # The source loses no protection of another controller.
         if not foreign_annotations.unguarded(source, options, found):
             return "an annotation of pic decides who may open the hosts"
+        # `holds` says that the value of an annotation is unreadable.
         if options.enabled is Switch.OFF or options.holds:
             return "one of pic's annotations keeps the hosts from being exposed"
-        if source.hosts and all((source.namespace, host) in closed for host in source.hosts):
+        if source.hosts and all(
+            (source.namespace, host) in protected_hosts for host in source.hosts
+        ):
             return "another Ingress or route for these hosts decides who may open them"
         has_default = self._settings.default_login and source.kind != names.SERVICE
         return (
@@ -264,41 +321,55 @@ class _Mover:
         )
 
 
-def _beyond(options: IngressOptions, found: Iterable[ForeignAnnotation]) -> list[str]:
+def _further_protections(options: IngressOptions, found: Iterable[ForeignAnnotation]) -> list[str]:
+    """Return the keys of the foreign protections in `options` that `found` does not have.
+
+    These are the protections that a route has at its Gateway.
+    """
     known = {it.key for it in found}
     return [key for key in map(str, options.foreign_protection) if key not in known]
 
 
-def _of_gateway(key: str) -> ForeignAnnotation:
+def _gateway_protection(key: str) -> ForeignAnnotation:
+    """Return a protection at a route's Gateway as a foreign annotation, for the report."""
     row = AnnotationRow(key, Topic.GATEWAY, "protects the route at its Gateway")
+    # `UNLISTED` stands for a controller that pic has no table for.
     return ForeignAnnotation(peers.UNLISTED, row, AnnotationEffect.PROTECTS)
 
 
 def _of_services(snapshot: Snapshot, controller: Controller) -> Iterator[Migration]:
-    """Yield the Services that a controller exposes by their annotations, and pic does not."""
-    listing = {(it.namespace, it.name) for it in snapshot.ingresses if it.kind == names.SERVICE}
+    """Yield the Services that another controller exposes by their annotations, and pic does not.
+
+    A controller that reads Ingresses has none, because its annotations on a Service are about a
+    backend.
+    """
+    pic_sources = {(it.namespace, it.name) for it in snapshot.ingresses if it.kind == names.SERVICE}
     for it in () if names.INGRESS in controller.kinds else snapshot.services or ():
         written = dict(it.foreign)
-        if (it.namespace, it.name) not in listing and _has_words(written, controller):
+        if (it.namespace, it.name) not in pic_sources and _has_annotation_of(written, controller):
             found = _ordered(foreign_annotations.read(written))
             why = (
                 "set the protection again on the Ingress or the port that exposes this Service"
                 " with pic"
             )
+            # Such a Service has no class, no hosts and no paths.
             yield Migration(
                 names.SERVICE, it.namespace, it.name, "", (), found, why, (), (_NO_SOURCE,)
             )
 
 
 def _ordered(found: Iterable[ForeignAnnotation]) -> tuple[ForeignAnnotation, ...]:
+    """Return annotations by their effect under pic: protections, other losses, then the rest."""
     return tuple(sorted(found, key=lambda it: (_ORDER[it.effect], it.key)))
 
 
-def _doubt(written: str, settings: Settings) -> str:
+def _host_problem(written: str, settings: Settings) -> str:
+    """Return why pic or an operator may refuse a host, given as written; empty if neither does."""
     try:
         host = names.public(written)
     except names.UnusableHostError as error:
         return f"host {written[:253]} is refused: {error}"
+    # The host is fine if it has a subdomain, or if the target can serve a bare domain.
     if settings.capabilities.base_domains or names.registrable(host) != host:
         return ""
     return (
@@ -308,9 +379,10 @@ def _doubt(written: str, settings: Settings) -> str:
 
 
 def _patterns(ingress: Ingress) -> Iterable[str]:
+    """Yield the paths of an Ingress that look like a regular expression or another pattern."""
     for path in (path for rule in ingress.rules for path in rule.paths):
-        free = path.kind is PathType.IMPLEMENTATION_SPECIFIC
-        if paths.dialect(path.path, free=free) is PathSyntax.PATTERN:
+        is_free_form = path.kind is PathType.IMPLEMENTATION_SPECIFIC
+        if paths.dialect(path.path, free=is_free_form) is PathSyntax.PATTERN:
             yield paths.shown(path)
 
 
@@ -318,7 +390,11 @@ _ORDER = {AnnotationEffect.PROTECTS: 0, AnnotationEffect.LOST: 1, AnnotationEffe
 
 
 def as_json(all_moves: Moves) -> dict[str, object]:
-    """Return the moves as JSON."""
+    """Return what changes for the sources of another controller, as the JSON of `pic plan --from`.
+
+    For each annotation, `there` is what it does under that controller, and `here` what to do under
+    pic.
+    """
     return {
         "version": 1,
         "from": all_moves.controller.name,

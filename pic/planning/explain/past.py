@@ -146,17 +146,19 @@ def tell(
         remarks: What could not be read.
         unmade: The hosts that a deployment entered in the register, and that none has made.
     """
-    remembered = [it for it in _remembered(register) if it.is_record or it.host not in unmade]
-    begun = {it.subject: it for it in remembered if it.what is What.EXPOSED}
-    known = [begun.get(it.subject, it) if not it.time else it for it in happenings]
-    told = {(it.subject, it.what is What.REMOVED) for it in known}
-    known += [it for it in remembered if (it.subject, it.what is What.REMOVED) not in told]
+    registered = [it for it in _register_events(register) if it.is_record or it.host not in unmade]
+    creations = {it.subject: it for it in registered if it.what is What.EXPOSED}
+    # An event without a time is older than the deployments, so the register's creation replaces it.
+    events = [creations.get(it.subject, it) if not it.time else it for it in happenings]
+    # The register adds each creation or removal for which no deployment has an event.
+    covered = {(it.subject, it.what is What.REMOVED) for it in events}
+    events += [it for it in registered if (it.subject, it.what is What.REMOVED) not in covered]
     return HostHistory(
         # The sort is stable, so what one deployment did stays together, in its order.
-        tuple(sorted(known, key=lambda it: it.time, reverse=True)),
+        tuple(sorted(events, key=lambda it: it.time, reverse=True)),
         len(deployments),
         next((it.time for it in deployments if it.time), ""),
-        (*remarks, *map(never_made, sorted(unmade)), *_clocks(deployments)),
+        (*remarks, *map(never_made, sorted(unmade)), *_clock_remarks(deployments)),
         failed=sum(it.has_failed for it in deployments),
     )
 
@@ -174,10 +176,10 @@ def of_host(past: HostHistory, host: str) -> HostHistory:
     return replace(past, happenings=tuple(it for it in past.happenings if it.host == host))
 
 
-def _remembered(register: Register) -> Iterator[Happening]:
+def _register_events(register: Register) -> Iterator[Happening]:
     """Yield the creation and the removal of each host and DNS record in the register."""
     for _, entry in sorted(register.hosts.items()):
-        place, access = "/".join(entry.key), _access(entry)
+        place, access = "/".join(entry.key), _first_access(entry)
         began = Happening(
             entry.since,
             entry.host,
@@ -198,18 +200,23 @@ def _remembered(register: Register) -> Iterator[Happening]:
 def _with_end(began: Happening, entry: HostEntry | RecordEntry) -> Iterator[Happening]:
     """Yield the creation of a host or a record, and its removal if the register has one."""
     yield began
+    # `gone` is the time of the removal, and `gone_by` its cause.
     if entry.gone:
         remark = REASONS[entry.gone_by] if entry.gone_by else REGISTER
         ended = replace(began, time=entry.gone, what=What.REMOVED, access="")
         yield replace(ended, remark=remark, gone_by=entry.gone_by)
 
 
-def _access(entry: HostEntry) -> str:
-    """Return the access that a host began with. The register has only the latest one."""
+def _first_access(entry: HostEntry) -> str:
+    """Return the access level that a host began with, such as `login`; empty if it is unknown.
+
+    The register has only the latest level. That is the first one only if the entry has never
+    changed, which its `serial` counts.
+    """
     return "" if entry.serial > 1 else entry.declared.level.value
 
 
-def _clocks(deployments: Sequence[Deployment]) -> Iterator[str]:
+def _clock_remarks(deployments: Sequence[Deployment]) -> Iterator[str]:
     """Yield a remark if the times of the deployments contradict their order."""
     times = [it.time for it in deployments if it.time]
     if times != sorted(times):

@@ -19,17 +19,25 @@ from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 def through(
     explained: Explanation, live: LiveResource, virtual_host: VirtualHost, services: Services
 ) -> Iterator[LinkResult]:
-    """Yield the steps of a host that leads to a proxy, from the proxy's own Service on."""
+    """Yield the state of each link behind Pangolin for a host that leads to a proxy.
+
+    In order: the proxy's own Service, its routes for the host, its unknown filters, and the routes'
+    Services with their endpoints. `virtual_host.outages` says why the proxy may not serve an
+    object.
+    """
     noun = virtual_host.proxy.noun
     for target in live.spec.targets:
         # The last step says how far a request gets.
         *_, last = services.at(target)
         yield replace(last, link=Link.PROXY, message=f"at the {noun}, {last.message}")
-    own = {it.source.about for it in explained.claimants if it.fate.ending is not Ending.IGNORED}
-    yield from map(virtual_host.outage, sorted(own & virtual_host.outages.keys()))
+    host_sources = {
+        it.source.about for it in explained.claimants if it.fate.ending is not Ending.IGNORED
+    }
+    yield from map(virtual_host.outage, sorted(host_sources & virtual_host.outages.keys()))
+    # A bare route names a host, but no backend.
     routes = [it for served in virtual_host.served for it in served.routes if not it.is_bare]
     # Another object's default backend gets only what this host does not ask for.
-    routes = [it for it in routes if it.about in own or not it.is_default]
+    routes = [it for it in routes if it.about in host_sources or not it.is_default]
     if not routes and not virtual_host.outages:
         message = f"pic finds no route for {virtual_host.host} at the {noun}"
         yield suspect(Link.PROXY, message, "Add a route with this host and a path")
@@ -38,7 +46,7 @@ def through(
         message = f"{route.about.title} has {', '.join(route.shown)} → {backends or 'no backend'}"
         if route.about not in virtual_host.outages:
             yield Step(Link.PROXY, State.OK, message)
-        elif route.about not in own:
+        elif route.about not in host_sources:
             message += f", but the {noun} {virtual_host.outages[route.about]}"
             is_missing = route.about in virtual_host.missing_middlewares
             yield suspect(
@@ -49,7 +57,12 @@ def through(
 
 
 def _unknown_filters(explained: Explanation, virtual_host: VirtualHost) -> Iterator[Step]:
-    """Yield an unchecked step for each filter at the proxy whose effect pic does not know."""
+    """Yield an unchecked step for each filter at the proxy whose effect pic does not know.
+
+    The message adds whether the settings trust the filter, or a user has approved it. A Middleware
+    that does not exist is left out, because it is reported with its route.
+    """
+    # The register has a token for each thing at the proxy that a user has approved.
     approved = explained.entry.shared if explained.entry else ()
     for check in virtual_host.filters:
         if (

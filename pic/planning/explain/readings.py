@@ -12,13 +12,19 @@ _JUST_NOW = 60  # seconds, because reading takes time
 
 
 def of_access(live: LiveResource) -> dict[Part, Knowledge]:
-    """Return how pic knows each part that decides who gets into a host."""
-    has_members = live.policy.sso
-    return {it: live.knowledge(it) for it in Part if has_members or it not in MEMBERS}
+    """Return for each part of a host's policy whether pic has read it, remembers it or lacks it.
+
+    Roles and users are left out unless SSO is on.
+    """
+    has_sso = live.policy.sso
+    return {it: live.knowledge(it) for it in Part if has_sso or it not in MEMBERS}
 
 
 def age(parts: Iterable[Knowledge], now: str) -> str:
-    """Return when the oldest of some parts was read; empty if that was just now, or is unknown."""
+    """Return how old the oldest of some readings is, as `… before this report`.
+
+    The text is empty if that reading is at most a minute old, or if the times are unknown.
+    """
     times = [moment(it.at) for it in parts if it.at]
     if not (times and now):
         return ""

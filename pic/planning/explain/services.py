@@ -26,7 +26,11 @@ class Services:
         }
 
     def at(self, target: Backend, protocol: str = "TCP") -> Iterator[Step]:
-        """Yield the steps to the Service and the endpoints behind a target's address and port."""
+        """Yield whether the Service behind a backend's address exists, and has ready endpoints.
+
+        `target.ip` is a DNS name such as `web.apps.svc`. Any other address gives one unchecked
+        step.
+        """
         found = next(iter(services_at([target.ip])), None)
         if found is None:
             message = f"{target.ip}:{target.port} is not the address of a Service"
@@ -39,7 +43,10 @@ class Services:
         yield from self.named(ServiceBackend(found.service, number, found.namespace), protocol)
 
     def named(self, backend: ServiceBackend, protocol: str = "TCP") -> Iterator[Step]:
-        """Yield the steps to a Service and its endpoints. Without a port, any port counts."""
+        """Yield whether a Service exists with the backend's port, and has ready endpoints for it.
+
+        Without a port, any port counts. A Service that pic has not read gives one unchecked step.
+        """
         title = f"Service {backend.namespace}/{backend.service}"
         service = self._services.get((backend.namespace, backend.service))
         if why := self._why_unread(backend):
@@ -74,20 +81,24 @@ class Services:
         return ""
 
     def _endpoints_step(self, service: Service, port: ServicePort | None) -> Step:
-        """Return whether a Service has ready endpoints for a port. None stands for any port."""
+        """Return the step that says whether a Service has ready endpoints for a port.
+
+        None stands for any port. Missing endpoints give a `suspect` step: a remark that may explain
+        why requests fail.
+        """
         if why := self._endpoints.why_unread(service.namespace):
             return Step(Link.ENDPOINTS, State.NOT_CHECKED, why)
         key = service.namespace, service.name
         title, selector = f"Service {'/'.join(key)}", self._endpoints.selectors.get(key, "")
-        every = self._endpoints.of_service.get(key, ())
-        ready = [it for it in every if it.is_ready]
-        if not every:
+        endpoints = self._endpoints.of_service.get(key, ())
+        ready = [it for it in endpoints if it.is_ready]
+        if not endpoints:
             return _without_endpoints(service, selector)
         if not ready:
             fix = "Mark an endpoint as ready in the EndpointSlice of the Service"
             if selector:
                 fix = f"To see why, run kubectl -n {service.namespace} describe pods -l {selector}"
-            message = f"{title} has endpoints, but none is ready ({_listed(every)})"
+            message = f"{title} has endpoints, but none is ready ({_listed(endpoints)})"
             return suspect(Link.ENDPOINTS, message, fix)
         where = ""
         if port:
@@ -96,7 +107,7 @@ class Services:
                 return _without_port(title, port, selector)
             numbers = sorted({it.ports[port.name] for it in ready})
             where = f", on port {', '.join(map(str, numbers))}"
-        count = f"{len(_names(ready))} of {len(_names(every))}"
+        count = f"{len(_names(ready))} of {len(_names(endpoints))}"
         return Step(Link.ENDPOINTS, State.OK, f"{title} has {count} endpoints ready{where}")
 
 

@@ -33,7 +33,7 @@ LinkResult = Step | HostProblem
 
 
 def suspect(link: Link, message: str, advice: str = "") -> Step:
-    """Return a remark that can be why requests fail."""
+    """Return a step that is only a remark, but is marked as a possible reason why requests fail."""
     return Step(link, State.REMARK, message, advice, may_stop=True)
 
 
@@ -45,21 +45,32 @@ def as_recorded(step: LinkResult) -> LinkResult:
 
 
 def is_down(chain: Sequence[LinkResult]) -> bool:
-    """Say whether a link is broken for every request, and not only for those to one path."""
+    """Say whether a link is broken for every request, and not only for those to one path.
+
+    `chain` has the state of each link on the way to one host. The host is down if a site or
+    endpoints are broken, or if all of its Services are.
+    """
     broken = {it.link for it in chain if it.state is State.BROKEN}
     services = {it.state for it in chain if it.link is Link.SERVICE}
     return Link.SITE in broken or Link.ENDPOINTS in broken or services == {State.BROKEN}
 
 
 def is_shown(stop: Stop, chain: Sequence[LinkResult]) -> bool:
-    """Say whether a chain already reports a stop, or the notice or hold that it stands for."""
+    """Say whether the steps found for a host already say what a stop says.
+
+    A step's `repeats` is the stop that it stands for. A tunnel that is not ready is covered by any
+    step at the site that is not OK.
+    """
     if stop.reason == Reason.TUNNEL_NOT_READY:
         return any(it.link is Link.SITE and it.state is not State.OK for it in chain)
     return any(it.repeats == stop for it in chain)
 
 
 def cause(chain: Sequence[LinkResult]) -> LinkResult | None:
-    """Return the first broken link, or else the first link that may stop a request, if any."""
+    """Return the step on the way to a host that best explains why requests fail; None for none.
+
+    That is the first broken step, or else the first possible cause, or else the first pending step.
+    """
     broken = [it for it in chain if it.state is State.BROKEN]
     # A protection that is not in force stops no request, so any other broken link comes first.
     broken.sort(key=lambda it: it.link is Link.PROTECTION)

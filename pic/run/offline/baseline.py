@@ -18,7 +18,9 @@ class Baseline:
     """
 
     def __init__(self, config: StackConfig, snapshot: Snapshot) -> None:
+        """Plan the base's files against an empty stack, and again with all holds approved."""
         self._settings = config.settings
+        # `deployed_in` reads the plan, so an empty plan gives a snapshot in which nothing is live.
         self.plan = Plan()
         empty = self.deployed_in(config, snapshot)
         self.plan = plan_steps.plan_for(config, empty, FullDecisionLog())
@@ -46,6 +48,7 @@ class Baseline:
             registry.of_hosts(self._settings).as_deployed(resource, number, self._settings)
             for number, resource in enumerate(self.plan.resources, 1)
         ]
+        # An operator's hosts are objects in the cluster. An observed host is one in Pangolin.
         objects = tuple(it for it in hosts if not it.is_observed)
         snapshot = replace(snapshot, live=objects, registers={config.label: register})
         # A target forgets what it has not read itself, so its contents are added afterwards.

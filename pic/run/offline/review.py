@@ -53,24 +53,30 @@ class Compared:
 
 
 def compare(applied: Applied, settings: SideSettings) -> Compared:
-    """Return the branch's plan, as the guard judges it if the base is deployed."""
+    """Return the branch's plan, as the guard judges it if the base commit is deployed.
+
+    `applied` has the objects without the branch (`before`) and with it (`after`).
+    """
+    # The default settings ignore some objects, so the review names their changes separately.
     if not settings.has_file:
         applied = unselected.with_missed_changes(applied, settings.branch)
     base, branch = _config(settings, settings.base), _config(settings, settings.branch)
-    lacking = dict.fromkeys(applied.new_secrets, Secret(problem="only the branch has the Secret"))
-    before = replace(assemble.snapshot(applied.before), secrets=lacking)
+    missing_secrets = dict.fromkeys(
+        applied.new_secrets, Secret(problem="only the branch has the Secret")
+    )
+    before = replace(assemble.snapshot(applied.before), secrets=missing_secrets)
     baseline = Baseline(base, before)
     after = baseline.deployed_in(branch, assemble.snapshot(applied.after))
     context = _without_digests(gather(branch, Reading(after, observed=True), FullDecisionLog))
     # The review hides the notices that the base has too.
-    known = set(map(_without_remedy, baseline.plan.notices))
+    base_notices = set(map(_without_remedy, baseline.plan.notices))
     untouched = (it for it in context.plan.notices if it.about not in applied.touched)
-    if any(it.host and it not in known for it in untouched):
+    if any(it.host and it not in base_notices for it in untouched):
         # Some notices have other words once their host is deployed.
         again = plan_steps.plan_for(base, baseline.deployed_in(base, before))
-        known.update(map(_without_remedy, again.notices))
+        base_notices.update(map(_without_remedy, again.notices))
     # An old problem may be the reason why a change of the branch has no effect.
-    hidden = frozenset(it for it in known if it.about not in applied.touched)
+    hidden = frozenset(it for it in base_notices if it.about not in applied.touched)
     plan = stack_config.with_remarks(context.plan, settings.notices)
     context = replace(context, plan=plan, changes=_without_empty_lists(context.changes))
     comparison = Comparison(settings.stack, context, hidden, applied.outside)
@@ -98,7 +104,7 @@ def review_of(compared: Compared, settings: SideSettings) -> Review:
 
 def _config(sides: SideSettings, settings: Settings) -> StackConfig:
     """Return the configuration with which to plan the base or the branch."""
-    # Both sides are one stack, and no digest of a real cluster approves anything here.
+    # Base and branch are one stack, and no digest of a real cluster approves anything here.
     settings = replace(settings, stack_id=sides.branch.stack_id, acknowledge="")
     return stack_config.of(sides.stack, settings)
 

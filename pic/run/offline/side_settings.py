@@ -72,29 +72,38 @@ class SideSettings:
 def load(sides: Sides, choice: Choice) -> SideSettings:
     """Return the settings of base and branch. A side without a file uses the other side's file.
 
+    If neither side has a file, both get the default settings for the Integration API. Otherwise the
+    notices say which settings the branch changes, or that only one side has the file.
+
     Raises:
         SettingsError: A file is wrong, or it is not clear which stack the user means.
     """
-    stack, old, new = _settings_files(sides, choice)
-    if new is None:
+    stack, base_file, branch_file = _settings_files(sides, choice)
+    if branch_file is None:
         settings = _parsed({"targets": TargetName.PANGOLIN_API}, choice)
         assumed = settings.capabilities.host_kind.target
         assumption = f"It has no file with settings, and assumes {assumed}."
         return SideSettings(stack, settings, settings, assumption=assumption, has_file=False)
-    if old and os.path.lexists(old) and not os.path.lexists(new):
-        settings = _of_base(old, choice)
-        return SideSettings(stack, settings, settings, (_only_on("base", old),))
-    branch = _parsed(settings_file.read(new, choice.variables or None), choice)
-    if old is None or old.resolve() == new.resolve():
-        return SideSettings(stack, branch, branch, assumption=f"Both sides use one {new.name}.")
-    if not os.path.lexists(old) and not choice.base_file:
-        return SideSettings(stack, branch, branch, (_only_on("branch", new),))
-    base = _of_base(old, choice)
+    if base_file and os.path.lexists(base_file) and not os.path.lexists(branch_file):
+        settings = _of_base(base_file, choice)
+        return SideSettings(stack, settings, settings, (_only_on("base", base_file),))
+    branch = _parsed(settings_file.read(branch_file, choice.variables or None), choice)
+    if base_file is None or base_file.resolve() == branch_file.resolve():
+        return SideSettings(
+            stack, branch, branch, assumption=f"Both sides use one {branch_file.name}."
+        )
+    if not os.path.lexists(base_file) and not choice.base_file:
+        return SideSettings(stack, branch, branch, (_only_on("branch", branch_file),))
+    base = _of_base(base_file, choice)
     return SideSettings(stack, base, branch, tuple(_changed(base, branch)))
 
 
 def _settings_files(sides: Sides, choice: Choice) -> tuple[str, Path | None, Path | None]:
-    """Return the stack's name, and the paths of the base's and the branch's settings, if known."""
+    """Return the stack's name, and the paths of the base's and the branch's settings, if known.
+
+    A file that the flags name comes first. Otherwise the stack file is looked up in the project
+    folders, and both paths are None if there are no such folders.
+    """
     stack = short_name(choice.stack) or stack_config.OFFLINE_STACK
     if choice.file:
         new = Path(choice.file)
@@ -106,12 +115,12 @@ def _settings_files(sides: Sides, choice: Choice) -> tuple[str, Path | None, Pat
     stack = choice.stack or stack_config.only_stack(
         _folder_with_stacks(base, branch), choice.environment
     )
-    old, file = StackFile(base, stack), StackFile(branch, stack)
-    if not old.path.exists() and not file.path.exists():
+    base_file, branch_file = StackFile(base, stack), StackFile(branch, stack)
+    if not base_file.path.exists() and not branch_file.path.exists():
         names = ", ".join(stacks(_folder_with_stacks(base, branch)))
-        raise SettingsError([f"neither side has {file.display_path}. Use one of: {names}"])
-    file.refuse_other_sources()
-    return short_name(stack), old.path, Path(os.path.relpath(file.path))
+        raise SettingsError([f"neither side has {branch_file.display_path}. Use one of: {names}"])
+    branch_file.refuse_other_sources()
+    return short_name(stack), base_file.path, Path(os.path.relpath(branch_file.path))
 
 
 def _folder_with_stacks(base: Path, branch: Path) -> Path:
@@ -126,6 +135,7 @@ def _project_folders(sides: Sides) -> tuple[Path, Path] | None:
     """
     start = Path(sides.branch[0]).resolve() if sides.branch else sides.branch_root
     for folder in (*_upwards(start), Path.cwd()):
+        # The folder of the base that corresponds to this folder of the branch.
         on_base = sides.on_base(folder)
         if on_base and stacks(on_base):
             return on_base, folder
@@ -174,16 +184,25 @@ def _only_on(side: str, path: Path) -> Notice:
 
 
 def _changed(base: Settings, branch: Settings) -> Iterator[Notice]:
-    """Yield a notice for each setting that the branch changes."""
+    """Yield a notice for each setting that the branch changes.
+
+    The notice is a warning if the setting's effect depends on more than the files, as with
+    `targets` or a limit of the guard.
+    """
     for row in FIELDS:
         old, new = getattr(base, row.attribute), getattr(branch, row.attribute)
         if old == new:
             continue
-        is_beyond = row.key in _BEYOND_FILES
+        reaches_beyond_files = row.key in _BEYOND_FILES
         message = f"the branch changes {wording.setting(row.key)}"
         # Other values may be long, or not meant for a comment.
         if isinstance(new, int | float | Enum):
             message += f" to {str(new).lower()}"
-        if is_beyond:
+        if reaches_beyond_files:
             message += ", and files do not show all that follows from that"
-        yield Notice(Reason.SETTING_CHANGED, Ref("Setting", "", row.key), message, urgent=is_beyond)
+        yield Notice(
+            Reason.SETTING_CHANGED,
+            Ref("Setting", "", row.key),
+            message,
+            urgent=reaches_beyond_files,
+        )

@@ -13,14 +13,20 @@ from pic.snapshot.files.applied import Applied
 
 
 def with_missed_changes(applied: Applied, settings: Settings) -> Applied:
-    """Return the applied files, with a remark on each change that the default settings ignore."""
+    """Return a review's objects, with a remark on each change that the default settings ignore.
+
+    The remarks go into `unrendered`, the list of objects whose effect the review cannot show.
+    """
     old, new = applied.before.files or FilesRead(), applied.after.files or FilesRead()
     files = replace(new, unrendered=(*new.unrendered, *_missed(old, new, settings)))
     return replace(applied, after=replace(applied.after, files=files))
 
 
 def _missed(old: FilesRead, new: FilesRead, settings: Settings) -> Iterator[Unrendered]:
-    """Yield each changed object whose annotations need a setting that is not turned on."""
+    """Yield each changed object whose annotations need a setting that is not turned on.
+
+    `annotated` has the objects with annotations of pic, in the base (`old`) and the branch (`new`).
+    """
     for about in sorted({*old.annotated, *new.annotated}):
         before, after = old.annotated.get(about), new.annotated.get(about)
         if before == after:
@@ -34,15 +40,16 @@ def _missed(old: FilesRead, new: FilesRead, settings: Settings) -> Iterator[Unre
 def _missing_setting(body: Raw, settings: Settings) -> str:
     """Return the name of a setting that an object's annotations need and lack; empty for none."""
     kind, keys = text(body.get("kind")), unused.our_keys(body)
-    of_records = [it for it in keys if it.startswith(names.DNS_PREFIX)]
-    if of_records and not settings.capabilities.records:
+    dns_keys = [it for it in keys if it.startswith(names.DNS_PREFIX)]
+    if dns_keys and not settings.capabilities.records:
         return "targets"
-    if len(of_records) == len(keys):
+    if len(dns_keys) == len(keys):
         return ""
     if kind in (names.HTTP_ROUTE, names.GATEWAY) and not settings.gateways:
         return "gateways"
     if kind == names.SERVICE and not settings.port_policy:
         return "portPolicy"
+    # An Ingress of another class is exposed only through its own controller.
     if branch.is_foreign(kind, body, settings) and not settings.controllers:
         return "controllers"
     return ""

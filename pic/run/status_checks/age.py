@@ -19,7 +19,7 @@ def with_age(row: StatusRow, host: HostUnderCheck, now: str) -> StatusRow:
     Each was read, is remembered or is unknown. The row's age is that of its oldest fact.
     """
     live = host.live
-    # A row claims nothing about the members or the share links that no annotation names.
+    # Besides the block and the rules, only the parts that annotations set count.
     parts = sorted({Part.BLOCKED, Part.RULES, *host.requested.policy.managed})
     access = [_with_time(live.knowledge(part), now) for part in parts]
     # A port has no paths, and the list of resources shows its backend.

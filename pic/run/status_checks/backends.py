@@ -41,6 +41,7 @@ class Backends:
         """Yield an error for each backend that is asked for or in use, and does not exist."""
         virtual_host = self.virtual_host(host)
         link = Link.PROXY if virtual_host or host.entry.proxy else Link.SERVICE
+        # Planning may have reported the backend already. `repeats` lets reports show that once.
         notices = host.notices_with(*NO_BACKEND)
         for notice in notices:
             advice = (
@@ -83,11 +84,12 @@ class Backends:
             if self._would_have_seen(namespace, name):
                 yield f"Service {name} does not exist in namespace {namespace}"
             return
-        known = {it for own in service.ports for it in (own.name, own.port)}
+        ports = {it for own in service.ports for it in (own.name, own.port)}
+        # The name of a headless Service leads to its pods, so its target ports count too.
         if service.headless:
-            known.update(own.target for own in service.ports if own.target)
+            ports.update(own.target for own in service.ports if own.target)
         # A Service of the type ExternalName need not list its ports.
-        if port and port not in known and not service.external:
+        if port and port not in ports and not service.external:
             yield f"Service {name} in namespace {namespace} has no port {port}"
 
     def _would_have_seen(self, namespace: str, name: str) -> bool:

@@ -39,14 +39,18 @@ class HostUnderCheck:
 
     @property
     def was_deployed(self) -> bool:
-        """Whether pic has already deployed the planned form, so that others made any difference."""
+        """Whether pic has deployed the planned spec already, so that others made any difference."""
         return self.planned is not None and self.entry.spec_hash == serialise.spec_hash(
             self.planned.spec
         )
 
     @property
     def repair(self) -> Deploy:
-        """The advice that repairs the host: `pic up`, with `--full` to find an edit by others."""
+        """The advice that repairs the host: run `pic up`.
+
+        If the planned spec was deployed already, others have edited the host, and only `pic up
+        --full` reads enough to find that.
+        """
         return Deploy("--full" if self.was_deployed else "")
 
     def notices_with(self, *reasons: Reason) -> list[Notice]:
@@ -68,6 +72,7 @@ def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
     for live in Inventory(context.snapshot.live, memory).ours:
         entry = memory.entry(live.host) or HostEntry(live.host, *live.key)
         planned = resources.get(live.key)
+        # `tenants` are the namespaces that own a host behind a Gateway.
         planned_owners = planned.tenants if planned else ()
         owners = entry.tenants or planned_owners or (live.namespace,)
         deployed = RequestedAccess(entry.declared)
@@ -76,8 +81,10 @@ def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
             continue
         requested = desired.requested_access.get(live.key, deployed)
         # Another namespace must not be able to put a host in error by asking for it.
-        own = [it for it in notices[live.host] if it.about.namespace in (*owners, live.namespace)]
-        # A switch that is absent is off.
+        own_notices = [
+            it for it in notices[live.host] if it.about.namespace in (*owners, live.namespace)
+        ]
+        # A field that is absent on one side and false or empty on the other does not differ.
         differing = [it.path for it in updates.get(live.key, ()) if it.old or it.new]
         stop = desired.obstacles.get(live.host, NO_STOP)
-        yield HostUnderCheck(live, entry, planned, requested, owners, own, differing, stop)
+        yield HostUnderCheck(live, entry, planned, requested, owners, own_notices, differing, stop)

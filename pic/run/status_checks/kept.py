@@ -11,9 +11,13 @@ from pic.run.status_checks.host import HostUnderCheck
 
 
 def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
-    """Yield what others have changed in Pangolin on a host that pic holds or keeps unchanged."""
+    """Yield what others have changed in Pangolin on a host that pic holds or keeps unchanged.
+
+    These are edited paths or backends, and lost sites, roles or users.
+    """
     live, planned = host.live, host.planned
-    # The target itself reports a host without any backend.
+    # Only a host that was read from Pangolin itself can be compared. The target itself reports a
+    # bare host, which has no backend at all.
     if not (planned and planned.held and live.is_observed) or live.is_bare:
         return
     advice = "Correct what the warnings about its sources name, so that pic can repair it"
@@ -42,6 +46,7 @@ def _lost_sites(host: HostUnderCheck) -> list[str]:
 def _lost_members(host: HostUnderCheck) -> list[str]:
     """Return the roles and users that pic has granted access to a host, and that have lost it."""
     lost = []
+    # `MEMBERS` are the fields `roles` and `users`.
     for part in MEMBERS:
         had, has = getattr(host.entry.access, part) or (), getattr(host.live.spec.access, part)
         is_read = has is not None and host.live.knowledge(part).is_read

@@ -23,7 +23,11 @@ _TUNNEL_STATES = {"Error": ReadyState.ERROR, "": ReadyState.READY}
 def problems(
     host: HostUnderCheck, virtual_host: "VirtualHost | None", snapshot: Snapshot
 ) -> Iterator[HostProblem]:
-    """Yield what is wrong with the domain, the operator's tunnel and the routes at the proxy."""
+    """Yield what is wrong with the domain, the operator's tunnel and the routes at the proxy.
+
+    A problem with the state READY is only a remark. `may_stop` marks it as a possible reason why
+    requests fail, and `repeats` names the notice that says the same.
+    """
     for notice in host.notices_with(Reason.DOMAIN_NOT_VERIFIED)[:1]:
         # Pangolin goes on routing a host whose domain exists, even if that is not verified.
         state = ReadyState.ERROR if _has_lost_domain(host, snapshot) else ReadyState.READY
@@ -71,6 +75,7 @@ def _unreached_routes(host: HostUnderCheck, virtual_host: "VirtualHost") -> Iter
     """
     # Another route on the host may be meant for another entry point, such as a redirect to HTTPS.
     sources = {it.about for it in host.notices}
+    # `outages` has the objects that the proxy may not serve to Pangolin, with the reason.
     for about in sorted(virtual_host.outages):
         is_source = about in sources or f"{about.kind}/{about.name}" == host.entry.source
         if is_source and about.namespace in host.owners:
@@ -84,7 +89,11 @@ def _unreached_routes(host: HostUnderCheck, virtual_host: "VirtualHost") -> Iter
 def _unattached_routes(
     host: HostUnderCheck, virtual_host: "VirtualHost", snapshot: Snapshot
 ) -> Iterator[HostProblem]:
-    """Yield a problem for each HTTPRoute of a host that is not attached to its Gateway."""
+    """Yield a problem for each HTTPRoute of a host that is not attached to its Gateway.
+
+    It is an error if the route's status shows that the Gateway rejects it. Otherwise it is a remark
+    (READY) that may explain failing requests. `repeats` lets reports show the notice only once.
+    """
     for notice in host.notices_with(Reason.ROUTE_NOT_ATTACHED):
         route = notice.about
         command = f"kubectl -n {route.namespace} describe httproute {route.name}"
@@ -107,6 +116,7 @@ def _is_rejected(route: Ref, virtual_host: "VirtualHost", snapshot: Snapshot) ->
         if source.route and (source.namespace, source.name) == (route.namespace, route.name):
             for entry in source.route.status or ():
                 is_here = entry.parent.key in gateways or entry.parent.kind == LISTENER_SET
+                # A stale entry of the status is about an earlier generation of the route.
                 if is_here and not entry.stale:
                     refusals.append(entry.refusal)
     return bool(refusals) and all(refusals)

@@ -34,14 +34,16 @@ def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
     actual = host.live.policy
     yield from _closed_by_pic(host)
     yield from _unverified(host)
-    lacking = list(_unattainable(host))
-    skipping = _foreign_allow_rules(host)
-    if skipping:
-        lacking.append(_login_skipped(host, skipping))
+    lacking = list(_undeployable(host))
+    # Allow rules that others have set, and that let visitors skip the login.
+    skipping_rules = _foreign_allow_rules(host)
+    if skipping_rules:
+        lacking.append(_login_skipped(host, skipping_rules))
     # The rules that are named already must not count a second time.
-    others = replace(actual, rules=tuple(it for it in actual.rules if it not in skipping))
-    if pending := _not_deployed(host, others):
+    remaining = replace(actual, rules=tuple(it for it in actual.rules if it not in skipping_rules))
+    if pending := _not_deployed(host, remaining):
         lacking.append(pending)
+    # The host lacks a protection, and neither the next run nor a cause above accounts for it.
     elif not lacking and (shortfall := _shortfall(actual, host.requested.policy)):
         lacking.append(not_in_force(shortfall, _advice(host)))
     yield from lacking
@@ -54,17 +56,27 @@ def _is_closed(policy: AccessPolicy) -> bool:
 
 
 def _closed_by_pic(host: HostUnderCheck) -> Iterator[HostProblem]:
-    """Yield why pic blocks a host whose sources ask for no block."""
+    """Yield why pic blocks a host whose sources ask for no block.
+
+    It is an error if pic blocks the host because the address list at its proxy would be bypassed.
+    Any other block that the plan keeps is a remark.
+    """
     if not host.live.policy.blocked or host.requested.policy.blocked:
         return
-    if lists := host.notices_with(Reason.ALLOW_LIST_BYPASSED):
-        yield HostProblem(Link.PROXY, ReadyState.ERROR, lists[0].message, repeats=lists[0].stop)
+    if bypassed := host.notices_with(Reason.ALLOW_LIST_BYPASSED):
+        yield HostProblem(
+            Link.PROXY, ReadyState.ERROR, bypassed[0].message, repeats=bypassed[0].stop
+        )
     elif host.planned and host.planned.spec.policy.blocked:
         yield remark("it stays blocked for now, although its sources ask for no block")
 
 
 def _unverified(host: HostUnderCheck) -> Iterator[HostProblem]:
-    """Yield a problem if pic could not read who gets into a host, its block or its rules."""
+    """Yield a problem if pic could not read who gets into a host, its block or its rules.
+
+    An unknown block counts only if the sources ask for one. Unknown rules are only a remark if the
+    host lets nobody in, or has no protection that they could defeat.
+    """
     live, asked = host.live, host.requested.policy
     rules, block = live.knowledge(Part.RULES), live.knowledge(Part.BLOCKED)
     if why := live.access.why or live.ambiguity:
@@ -78,10 +90,11 @@ def _unverified(host: HostUnderCheck) -> Iterator[HostProblem]:
             yield remark(f"it has rules that pic cannot read: {rules.why}")
 
 
-def _unattainable(host: HostUnderCheck) -> Iterator[HostProblem]:
+def _undeployable(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield a protection that the sources ask for and no run can deploy, with the cause."""
     if _is_closed(host.live.policy):
         return
+    # `obstacles` are the reasons why pic cannot set the protection. The first is enough.
     for cause in host.requested.obstacles[:1]:
         why = f"({cause.reason}): {cause.message}"
         if cause.reason == Reason.SECRET_UNUSABLE and host.live.policy.locks:
@@ -105,8 +118,11 @@ def _foreign_allow_rules(host: HostUnderCheck) -> list[AccessRule]:
         return []
     own = {*asked.rules, *host.entry.declared.rules}
     staying = actual.rules
+    # The rules that remain after the next run. pic cannot change the rules of a policy that several
+    # resources share.
     if host.planned and not actual.shared:
         staying = host.planned.spec.policy.filled_from(actual).rules
+    # `reached` leaves out the rules that no request gets to.
     allowing = (it for it in reached(actual.rules) if it.action == ALLOW)
     return [it for it in allowing if it in staying and it not in own]
 
@@ -114,8 +130,10 @@ def _foreign_allow_rules(host: HostUnderCheck) -> list[AccessRule]:
 def _login_skipped(host: HostUnderCheck, rules: list[AccessRule]) -> HostProblem:
     """Return the problem that rules which pic did not set skip the login, with advice."""
     message = f"a rule that pic did not set skips the login ({_first_few(list(map(str, rules)))})"
+    # The rules are the host's own, and not from a policy that several resources share.
     if not host.live.policy.shared:
         advice = advice_on_skipping(rules)
+        # Planning warns in the same words, and `repeats` lets reports show that once.
         warning = Stop(Reason.LOGIN_SKIPPED, f"{message}. {advice}")
         return replace(not_in_force(message, advice), repeats=warning)
     way_to_keep = "remove the annotations for access, so that the shared policy alone decides"
@@ -127,6 +145,7 @@ def _not_deployed(host: HostUnderCheck, actual: AccessPolicy) -> HostProblem | N
     if host.planned is None:
         return None
     planned = host.planned.spec.policy
+    # Login and rules come from a policy that several resources share, so a run can only block.
     if actual.shared:
         planned = AccessPolicy(blocked=planned.blocked)
     message = _shortfall(actual, planned)
@@ -136,6 +155,8 @@ def _not_deployed(host: HostUnderCheck, actual: AccessPolicy) -> HostProblem | N
                 message = f"its {LOCKS[lock]} may not be the one that its Secret has now"
     if not message:
         return None
+    # A plain `pic up` adds a missing block, login or private visibility. Anything else may need
+    # `--full`.
     return not_in_force(message).cured_by(Deploy() if _missing(actual, planned) else host.repair)
 
 
@@ -149,7 +170,9 @@ def _shortfall(actual: AccessPolicy, asked: AccessPolicy) -> str:
     # Rules do not apply to a private host.
     if (asked.has_login or asked.rules) and not actual.private:
         parts.add(Part.RULES)
+    # Compare the host as it would be with the requested parts written to the host as it is.
     found = widenings(asked.filled_from(actual), actual)
+    # Each is named by its login method or member, such as `role Devs`, or else by its change.
     wider = [it.way_in or it.token for it in found if it.part in parts]
     if wider:
         return f"it lets in more visitors than its annotations ask for ({_first_few(wider)})"
@@ -157,7 +180,10 @@ def _shortfall(actual: AccessPolicy, asked: AccessPolicy) -> str:
 
 
 def _missing(actual: AccessPolicy, asked: AccessPolicy) -> str:
-    """Return the name of a protection that is asked for and absent, such as `login`; else empty."""
+    """Return the name of a protection that is asked for and absent, such as `login`; else empty.
+
+    The caller has made sure that the host is not blocked, so a requested block is always absent.
+    """
     if asked.blocked:
         return "block"
     if asked.private and not actual.private:
@@ -169,6 +195,7 @@ def _missing(actual: AccessPolicy, asked: AccessPolicy) -> str:
 
 def _advice(host: HostUnderCheck) -> str:
     """Return what the user can do about a missing protection that the next run would not add."""
+    # Login and rules come from a policy that several resources share in Pangolin.
     if host.live.policy.shared:
         return _DETACH
     if host.notices_with(Reason.HELD):
@@ -179,12 +206,16 @@ def _advice(host: HostUnderCheck) -> str:
 def _remarks(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield remarks on access that the dashboard has added, and on surprising rules."""
     actual, asked = host.live.policy, host.requested.policy
+    # A lock that pic has set has the stamp of its Secret, and any other an empty text.
     if "" in actual.locks.values():
         yield remark("it has a password, a PIN or basic authentication that pic did not set")
     if asked.has_login and not actual.shared:
+        # Roles and users (`MEMBERS`) count only with SSO.
         parts = (*MEMBERS, Part.EMAILS) if actual.sso else (Part.EMAILS,)
-        unnamed = [it for it in parts if it not in asked.managed and it not in actual.managed]
-        if others := [name for part in unnamed for name in getattr(actual, part) or ()]:
+        unmanaged_parts = [
+            it for it in parts if it not in asked.managed and it not in actual.managed
+        ]
+        if others := [name for part in unmanaged_parts for name in getattr(actual, part) or ()]:
             yield remark(f"the dashboard also lets {_first_few(others)} log in")
     if not _is_closed(actual):
         yield from _rule_remarks(actual, asked)
@@ -192,6 +223,7 @@ def _remarks(host: HostUnderCheck) -> Iterator[HostProblem]:
 
 def _rule_remarks(actual: AccessPolicy, asked: AccessPolicy) -> Iterator[HostProblem]:
     """Yield remarks on rules that let all skip the login, refuse everyone, or can be evaded."""
+    # `reached` leaves out the rules that no request gets to.
     rules, annotation = reached(actual.rules), "the annotation pangolin.ingress.k8s.io/rules"
     for rule in rules:
         is_opening = rule.action == ALLOW and rule.concerns_everyone
@@ -204,6 +236,7 @@ def _rule_remarks(actual: AccessPolicy, asked: AccessPolicy) -> Iterator[HostPro
         advice = f"If that is not intended, change them in {place}"
         yield replace(remark(message, advice), may_stop=True)
     elif is_evadable(actual):
+        # Only `deny path /*` keeps strangers out, and Pangolin gives up matching very long paths.
         advice = "Add the rules deny cidr 0.0.0.0/0 and deny cidr ::/0 below it"
         yield remark("a very long path gets past deny path /*", advice)
 

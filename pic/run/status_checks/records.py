@@ -40,11 +40,12 @@ def rows(context: RunContext) -> list[RecordRow]:
     observed = defaultdict(set)
     for live in context.snapshot.records or ():
         observed[live.key].add(live.ip)
+    # The planned record for each host and family; None for a record that the next run removes.
     records: dict[tuple[str, Family], Record | None] = {
         it.key: None for it in context.changes.records.removed
     }
     records.update((it.key, it) for it in context.plan.records)
-    entries, found = context.memory.register.records, []
+    entries, result = context.memory.register.records, []
     for (host, family), record in records.items():
         namespaces = {it.namespace for it in record.owners} if record else set()
         entry = entries.get(f"{host}/{family}")
@@ -55,8 +56,8 @@ def rows(context: RunContext) -> list[RecordRow]:
         state, message = _state_of(row, entry, context)
         if record and record.held and not message:
             message = "pic keeps it as it is for now"
-        found.append(replace(row, state=str(state), message=message))
-    return sorted(found, key=lambda it: (STATES.index(it.state), it.host, it.family))
+        result.append(replace(row, state=str(state), message=message))
+    return sorted(result, key=lambda it: (STATES.index(it.state), it.host, it.family))
 
 
 def _state_of(row: RecordRow, entry: RecordEntry | None, context: RunContext) -> tuple[str, str]:
@@ -67,6 +68,7 @@ def _state_of(row: RecordRow, entry: RecordEntry | None, context: RunContext) ->
         return ReadyState.ERROR, f"its last change failed: {why}"
     if not row.planned:
         return ReadyState.PENDING, f"nothing asks for it any more. {wording.sentence(Deploy())}"
+    # Something else in Pi-hole, such as a CNAME, takes precedence over the record.
     if shadow := context.snapshot.shadows.get(row.host):
         return ReadyState.ERROR, f"Pi-hole answers with {shadow} instead"
     return _state_by_address(row, entry)

@@ -29,7 +29,8 @@ def checked_report(
     backends = Backends(snapshot, context.settings)
     for host in hosts(context, by_plan=by_plan):
         if row := by_key.get(host.live.key):
-            # The target itself judges a port, and a host that it could not list.
+            # `risks` are protections that are missing or unverified. The target has already
+            # reported those for a port, and for a host that it could not list.
             if not row.risks:
                 row = row.having(*protection.problems(host))
             row = row.having(*backends.problems(host), *kept.problems(host))
@@ -44,7 +45,12 @@ def checked_report(
 
 
 def _differences(host: HostUnderCheck, row: StatusRow) -> Iterator[HostProblem]:
-    """Yield a problem if a live host differs from the plan in its paths, backends or access."""
+    """Yield a problem if a live host differs from the plan in its paths, backends or access.
+
+    A difference is pending, and an error if others have edited paths or backends that pic had
+    deployed. Access is not reported again if the row has a protection at risk already. Without a
+    planned resource, the only problem is that the host is no longer allowed and will be removed.
+    """
     if host.planned is None:
         # Its source still asks for it, perhaps with a protection that it will never get.
         for notice in host.notices_with(Reason.HOST_NOT_ALLOWED)[:1]:
@@ -74,8 +80,9 @@ def _lost_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProbl
     live = host.live
     if host.stop.reason != Reason.TUNNEL_NOT_FOUND:
         return
-    # Pangolin deletes the targets of a site together with the site.
+    # Pangolin deletes the backends of a site together with the site, which leaves the host bare.
     is_lost = live.is_bare
+    # An operator's host names a PangolinTunnel, which pic can look up.
     if key := live.tunnel_key:
         is_lost = all((it.namespace, it.name) != key for it in snapshot.tunnels or ())
     if is_lost:
