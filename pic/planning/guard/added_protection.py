@@ -35,6 +35,9 @@ def add(
 ) -> None:
     """Give each kept or held host the block and login that its sources and Gateways ask for.
 
+    Such a host is declared in its live form, so without this step new protection would not reach
+    it. Ports are skipped, since they can have neither. So are withheld hosts.
+
     Args:
         builder: What the run declares. It is changed in place.
         request: What the plan is made for.
@@ -48,21 +51,27 @@ def add(
         if host is None or host.live is None or host.id in builder.withheld:
             continue
         # Planning has given a claimed host what its sources ask for, or has said why it cannot.
-        is_claimed = host.id in asked and not host.is_moved_by(asked[host.id])
-        sources = [] if is_claimed else protectors.sources(host)
+        is_planned_by_owner = host.id in asked and not host.is_moved_by(asked[host.id])
+        sources = [] if is_planned_by_owner else protectors.sources(host)
         for source in (*protectors.gateways(host), *sources):
-            requested = _requested_protection(source, host, request, falls_back=not is_claimed)
+            requested = _requested_protection(
+                source, host, request, falls_back=not is_planned_by_owner
+            )
             builder.resources[host.id] = with_protection(
                 builder.resources[host.id], host.live, requested
             )
 
 
 def with_protection(kept: Resource, live: LiveResource, requested: AccessPolicy) -> Resource:
-    """Return a resource with the requested block, and the requested login if it has no login."""
+    """Return a resource with the requested block, and the requested login if it has no login.
+
+    `kept` declares the host as it is live. It is returned unchanged if there is nothing to add. A
+    first login brings the requested rules along, unless they would let in someone new.
+    """
     in_force, policy = effective_access.after(kept, live), kept.spec.policy
     if requested.blocked:
         policy = replace(policy, blocked=True)
-    # Under a shared policy, pic can only block.
+    # If login and rules come from a policy that is `shared` in Pangolin, pic can only block.
     if requested.has_login and not in_force.has_login and not in_force.shared:
         policy = policy.taking(requested, LOGINS & requested.managed)
         # A rule that skips the login would need an approval if it came after the login.
@@ -87,10 +96,12 @@ def _requested_protection(
     """
     options, secrets = selection.options_of(source, request.settings), request.snapshot.secrets
     requested = AccessPolicy(blocked=options.block_access).setting(Part.SSO, options.sso)
+    # Only the Integration API can set a whitelist or a lock.
     if request.snapshot.schema.access:
         if options.access.emails:
             requested = requested.setting(Part.EMAILS, options.access.emails)
         for lock, name in options.access.locks.items():
+            # A flaw is a reason why the Secret with this name cannot be used.
             if not locks.flaw(lock, name, secrets, request.settings):
                 requested = requested.setting(
                     Part(lock), locks.stamp(lock, name, secrets, host.entry.access)
@@ -114,12 +125,21 @@ class _Protectors:
         self._gateways = {str(it.about): it for it in gateways}
 
     def sources(self, host: HostSubject) -> list[Ingress]:
-        """Return the sources that a host came from, and its owners' sources that name the host."""
+        """Return the sources that may add protection to a host.
+
+        Those are the sources that its live object came from, and each source that names the host
+        and may own it.
+        """
         naming = (it for it in self._by_host.get(host.id, ()) if self._may_own(it, host))
         return [*self._recorded_sources(host), *naming]
 
     def _may_own(self, source: Ingress, host: HostSubject) -> bool:
-        """Say whether a source is in an owner's namespace, or could adopt a host without owner."""
+        """Say whether a source is in an owner's namespace, or could adopt a host without owner.
+
+        A host has no known owner if pic has lost its register, and knows the host only by its
+        marker. A source could adopt such a host if it uses the proxy that the host leads to: a
+        route by its parent Gateway, and an Ingress by its class.
+        """
         if source.namespace in host.owners:
             return True
         if not (host.live and host.is_awaited and self._memory.is_inferred(host.id)):
@@ -129,6 +149,7 @@ class _Protectors:
         proxy = ProxyIndex(self._snapshot, self._settings).of(host.live)
         if proxy is None:
             return False
+        # `proxy.listed` has the Gateways of this proxy that `pic:gateways` lists.
         if source.route:
             return any(
                 Ref(it.kind, it.namespace, it.name) in proxy.listed for it in source.route.parents
@@ -172,6 +193,7 @@ class _Protectors:
         found, refused = defaultdict(list), by_source(self._desired.refused_hosts)
         for key, source in self._sources.items():
             named = set(refused.get(key, ()))
+            # With the annotation for a domain or subdomain, the rules do not name the public hosts.
             if not annotations.read(source.annotations).moves:
                 named.update(map(names.normalised, source.hosts))
             for host in named:

@@ -31,36 +31,53 @@ class Approvals:
         self._unused = self._given.difference(desired.approved_moves.values(), *owner_digests)
 
     def of_held(self, changes: Sequence[GuardedChange]) -> list[GuardedChange]:
-        """Return the changes that are approved by their own digest, or by the digest for all."""
+        """Return the changes that are approved by their own digest, or by the digest for all.
+
+        The digest for all is one hash of the digests of all `changes`. Digests in the formats of
+        earlier releases count too. Each digest that matches is marked as used.
+        """
         if not self._given:
             return []
-        forms = [(self._digests.of(it), *self._digests.earlier(it)) for it in changes]
-        is_all = self._use(*(digest_of_all(set(it)) for it in zip(*forms, strict=True)))
+        digests_by_change = [(self._digests.of(it), *self._digests.earlier(it)) for it in changes]
+        # Each column has the digests in one release's format, and gives one digest for all.
+        approves_all = self._use(
+            *(digest_of_all(set(it)) for it in zip(*digests_by_change, strict=True))
+        )
         approved = []
-        for change, digests in zip(changes, forms, strict=True):
+        for change, digests in zip(changes, digests_by_change, strict=True):
+            # Planning has accepted the digest of this move already. A lock from another namespace's
+            # Secret needs an approval of its own.
             is_approved_move = (
                 change.verdict is Verdict.MOVED
                 and change.subject.id in self._approved_moves
                 and not change.foreign_locks
             )
-            if self._use(*digests) or is_all or is_approved_move:
+            if self._use(*digests) or approves_all or is_approved_move:
                 approved.append(change)
         return approved
 
     def of_warnings(self, warnings: Sequence[GuardedChange]) -> list[GuardedChange]:
-        """Return the warnings about shared hosts that are approved, each by its own digest."""
+        """Return the warnings about shared hosts that are approved, each by its own digest.
+
+        Such a warning says that a host already exposes other routes of its proxy. An approval only
+        ends the warning. The digest that release 0.2 printed counts too.
+        """
         digests = self._digests
         return [it for it in warnings if self._use(digests.of(it), digests.earlier_warning(it))]
 
     def of_first_release(
         self, changes: Sequence[GuardedChange], desired: Desired
     ) -> list[GuardedChange]:
-        """Return the changes approved by a digest of the first release, which covered a run."""
+        """Return the changes that a digest in the format of pic's first release approves.
+
+        That release had one digest for a whole run, `earlier_digest`, which named the run's
+        removals, moves and widenings. The result is empty unless the user has given that digest.
+        """
         if not self._unused:
             return []
         run = self._changes(Plan(desired.resources, desired.records))
         removed = {it.host for it in run.removed} | set(map(record_id, run.records.removed))
-        named = {
+        subjects_by_verdict = {
             Verdict.REMOVED: removed,
             Verdict.OUTSIDE: removed,
             Verdict.MOVED: {it.live.host for it in run.moved},
@@ -68,7 +85,9 @@ class Approvals:
         }
         # That release had no register. An entry that has changed since was not in its report.
         unchanged = [it for it in changes if it.subject.entry.serial <= 1]
-        approved = [it for it in unchanged if it.subject.id in named.get(it.verdict, ())]
+        approved = [
+            it for it in unchanged if it.subject.id in subjects_by_verdict.get(it.verdict, ())
+        ]
         return approved if approved and self._use(run.earlier_digest) else []
 
     def report_unused(self, judged: Plan, notices: NoticeLog) -> None:
@@ -76,6 +95,7 @@ class Approvals:
         # A digest may belong to a change in a target that was not read.
         if not self._unused or self._request.snapshot.unread:
             return
+        # The digest of a whole run, in today's or the earlier format, lifts a refusal.
         run = self._changes(judged)
         for digest in sorted(self._unused - {run.digest, run.earlier_digest}):
             message = (
@@ -90,5 +110,5 @@ class Approvals:
         return not self._given.isdisjoint(digests)
 
     def _changes(self, plan: Plan) -> Changes:
-        """Return what a plan would change, which has the digests of the whole run."""
+        """Return what a plan would change, from which the digest of the whole run is made."""
         return between(self._request.snapshot, plan, self._request.stack, self._request.memory)

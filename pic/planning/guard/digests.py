@@ -37,7 +37,12 @@ class Digests:
         self._stack = request.snapshot.cluster_id, request.memory.ownership.stack
 
     def after(self, register: Register | None, used: Collection[str]) -> "Digests":
-        """Return the digests for the next run, in which the subjects in `used` have new serials."""
+        """Return the digests for the next run, in which the subjects in `used` have new serials.
+
+        `register` is the one that this run writes. `used` names the hosts and records with an
+        approved change. An approval raises the serial of the entry, and the serial is part of each
+        digest.
+        """
         if register is None or not used:
             return self
         entries: dict[str, Entry] = {**register.hosts, **register.records}
@@ -46,7 +51,12 @@ class Digests:
         )
 
     def of(self, change: GuardedChange) -> str:
-        """Return the digest of a change."""
+        """Return the digest of a change: the hash with which a user approves exactly that change.
+
+        It covers the stack, the subject, the verdict and the result. It also covers the serial and
+        the start time of the register entry. An approval raises that serial, so a digest works only
+        once.
+        """
         subject = change.subject
         if change.verdict in REMOVALS:
             # A block may reach the host while its removal is held, so access does not count.
@@ -59,7 +69,11 @@ class Digests:
         )
 
     def earlier(self, change: GuardedChange) -> tuple[str, str]:
-        """Return the digests that release 0.2 and the releases before it gave a held change."""
+        """Return the digests that release 0.2 and the releases before it gave a held change.
+
+        They stay valid after an upgrade. They hash other words for the old and the new value:
+        `legacy_difference` in release 0.2, and `older_difference`, if there is one, before that.
+        """
         entry = change.subject.entry
         subject = *self._stack, change.subject.id, change.verdict
         return (
@@ -74,13 +88,16 @@ class Digests:
 
     def earlier_warning(self, warning: GuardedChange) -> str:
         """Return the digest that release 0.2 gave the warning about a shared host."""
+        # The new value of such a warning lists the routes that the host exposes at its proxy.
         exposed_routes = warning.difference[1].split(", ")
         return digest_of(*self._stack, warning.subject.id, warning.verdict, *exposed_routes)
 
     def _entry(self, subject: Subject) -> Entry:
         """Return the register entry whose serial and time go into the digests of a subject."""
+        # After an approval in this run, the entry that the run writes counts.
         if subject.id in self._entries:
             return self._entries[subject.id]
+        # Only an entry that was stored in a register has a start time, `since`.
         if subject.live or subject.entry.since:
             return subject.entry
         # A name whose reservation has ended is new again, but its first digest stays used.
@@ -88,7 +105,11 @@ class Digests:
         return register.hosts.get(subject.id) or register.records.get(subject.id) or subject.entry
 
     def _result(self, subject: Subject) -> list[object]:
-        """Return what a digest covers of the plan: the namespace, access, routes or address."""
+        """Return the planned values that a digest covers; empty if the subject is not planned.
+
+        For a DNS record, they are the first owner's namespace and the address. For a host, they are
+        its namespace, its whole policy, and the sources that it exposes.
+        """
         planned = subject.planned
         if planned is None:
             return []
@@ -97,7 +118,11 @@ class Digests:
         return [planned.namespace, protections.in_full(planned.spec.policy), self._routes(planned)]
 
     def _routes(self, planned: Resource) -> list[str]:
-        """Return the sources that a visitor reaches, if a host has several or leads to a proxy."""
+        """Return the sorted names of all that a shared host exposes; empty for an ordinary host.
+
+        Those are its tenants, its sources if it has several, and the routes that its proxy serves
+        for it.
+        """
         routes = set(planned.tenants)
         if len(planned.owners) > 1:
             routes.update(it.about.title for it in planned.owners)
@@ -107,7 +132,10 @@ class Digests:
 
 
 def _removed_object(subject: Subject) -> object:
-    """Return what identifies a removed subject: the uid of a live host, or a record's address."""
+    """Return what identifies a removed subject: the uid of a live host, or a record's address.
+
+    A host without a live object is identified by its `place`: its owners and access in words.
+    """
     if isinstance(subject, HostSubject) and subject.live:
         return subject.live.uid
     return subject.place

@@ -19,7 +19,11 @@ from pic.settings.parse import Settings, Tenants
 
 
 def is_marked(change: GuardedChange, memory: Memory) -> bool:
-    """Say whether an earlier run held a change with this verdict and subject, under this limit."""
+    """Say whether an earlier run held a change with this verdict and subject, under this limit.
+
+    That run left a mark such as `weakened:5` in the subject's register entry. The mark keeps the
+    change held, even if a later run would be within the limit.
+    """
     name, register = change.subject.id, memory.register
     entry = register.hosts.get(name) or register.records.get(name)
     return entry is not None and _mark(change.verdict, memory.limits.settings) in entry.held
@@ -32,7 +36,12 @@ def after(
     hosts: HostSubjects,
     records: RecordSubjects,
 ) -> dict[str, tuple[str, ...]]:
-    """Return the marks that hosts and DNS records have after a run, by host or record id."""
+    """Return the marks that hosts and DNS records have after a run, by host or record id.
+
+    A mark, such as `weakened:5`, is stored in a register entry and keeps a change held in later
+    runs. Old marks stay until the subject is deployed as its sources ask. Each change that a limit
+    holds adds a mark, unless it only waits for earlier removals to leave `pic:removalWindow`.
+    """
     register = request.memory.register
     marks: dict[str, set[str]] = {}
     for entries in (register.hosts, register.records):
@@ -43,6 +52,9 @@ def after(
         mark = _mark(change.verdict, request.settings)
         if mark and not change.passes_in_time:
             marks.setdefault(change.subject.id, set()).add(mark)
+    # `INFERRED` says that pic knows a subject only by its marker, and still waits for its source.
+    # It is decided anew in each run. An entry with `AWAITED` came from the old cluster, and is no
+    # guess.
     unowned = [hosts.live(name) for name, it in builder.resources.items() if not it.owners]
     unowned_records = [records.live(name) for name, it in builder.records.items() if not it.owners]
     for subject in (*unowned, *unowned_records):
@@ -61,7 +73,11 @@ def _follows_sources(name: str, builder: PlanBuilder) -> bool:
 
 
 def _mark(verdict: Verdict, settings: Settings) -> str:
-    """Return the mark of a verdict; empty if its limit lets nothing through anyway."""
+    """Return the mark for a held change: its verdict and its limit, such as `weakened:5`.
+
+    The mark no longer matches once someone changes the limit. The result is empty if the verdict
+    has no limit, or its limit is 0 or unset.
+    """
     removal_limit = f"{settings.max_removals}/{settings.max_removal_ratio:g}"
     limits = {
         Verdict.REMOVED: removal_limit,
@@ -69,6 +85,7 @@ def _mark(verdict: Verdict, settings: Settings) -> str:
         Verdict.MOVED: settings.max_moves,
         Verdict.WEAKENED: settings.max_weakened,
     }
+    # With a single tenant, widenings have the limit of removals by default.
     if settings.max_weakened is None and settings.tenants is Tenants.ONE:
         limits[Verdict.WEAKENED] = removal_limit
     limit = limits.get(verdict)

@@ -69,7 +69,8 @@ class PlanBuilder:
     def hold(self, held: Sequence[GuardedChange]) -> None:
         """Undo the held changes, so that the run does not deploy them."""
         by_host: dict[str, list[GuardedChange]] = {}
-        # Moves come first: a held removal of the same record has to put that record back.
+        # A move of a subject that its owner has given up drops the subject. Such moves come first,
+        # because a held removal of the same record has to put that record back.
         for change in sorted(held, key=lambda it: not it.is_given_up):
             if isinstance(change.subject, HostSubject):
                 by_host.setdefault(change.subject.id, []).append(change)
@@ -79,7 +80,10 @@ class PlanBuilder:
             self.put(host, hold(changes))
 
     def _hold_record(self, change: GuardedChange, subject: RecordSubject) -> None:
-        """Declare a DNS record with its live address; drop it if it is not live or given up."""
+        """Declare a DNS record with its live address; drop it if it is not live or given up.
+
+        A record is given up if its owner no longer asks for it, and only another namespace does.
+        """
         if subject.live is None or change.is_given_up:
             self.records.pop(subject.id, None)
             return
@@ -89,7 +93,7 @@ class PlanBuilder:
         self.records[subject.id] = Record(subject.live.host, subject.live.ip, owners, held=True)
 
     def block_unfinished_moves(self, hosts: HostSubjects, notices: NoticeLog) -> None:
-        """Block each host that is kept as it is, although its move was interrupted.
+        """Block each host that is kept as it is, although its move to a namespace was interrupted.
 
         Such a host may have the backend of one namespace and the password of the other.
         """
@@ -97,6 +101,7 @@ class PlanBuilder:
             host = hosts.live(resource.host)
             if host is None or not host.is_moving:
                 continue
+            # These are the locks that it has, and those that the interrupted write was to remove.
             locks = {*resource.spec.access.locks, *host.locks_to_clear}
             if locks or host.has_former_backend:
                 self.put(host.id, _blocked_without_locks(resource, host, sorted(locks)))
@@ -108,12 +113,16 @@ class PlanBuilder:
 
 
 def _blocked_without_locks(resource: Resource, host: HostSubject, locks: Sequence[str]) -> Hold:
-    """Return a host as withheld: blocked, and without passwords of an uncertain namespace."""
+    """Return a host as withheld: blocked, and with the named locks removed.
+
+    After an interrupted move, nobody knows which namespace has set those locks.
+    """
     policy = replace(resource.spec.policy, blocked=True)
     for lock in locks:
         # Should someone lift the block, visitors still meet a login.
         policy = replace(policy.setting(Part(lock), None), sso=True)
     blocked = replace(resource, spec=resource.spec.with_policy(policy))
+    # The run declares the blocked host, while the register remembers the approved access.
     return Hold(blocked, Withheld(blocked, host.approved))
 
 
@@ -124,13 +133,15 @@ def hold(changes: Sequence[GuardedChange]) -> Hold:
     server, or that its owner has given up, is not declared. Any other host is declared in part.
     """
     by_verdict = {it.verdict: it.subject for it in changes if isinstance(it.subject, HostSubject)}
-    if removed := next((by_verdict[it] for it in REMOVALS if it in by_verdict), None):
-        return as_it_is(removed)
+    if host_to_remove := next((by_verdict[it] for it in REMOVALS if it in by_verdict), None):
+        return as_it_is(host_to_remove)
     host = next(iter(by_verdict.values()))
     resource = host.planned
     if resource is None or Verdict.SHADOWING in by_verdict or any(it.is_given_up for it in changes):
         return Hold(None)
+    # The move itself is held, and not only the access that comes with it.
     if host.is_moved_by(resource) and not all(it.is_about_access for it in changes):
+        # These locks would come from the Secret of another namespace.
         if any(it.foreign_locks for it in changes):
             return as_it_is(host)
         return _hold_move(resource, host)
@@ -138,7 +149,12 @@ def hold(changes: Sequence[GuardedChange]) -> Hold:
 
 
 def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[GuardedChange]) -> Hold:
-    """Return a planned host without its held widenings, and with its live backends if needed."""
+    """Return a planned host without its held widenings, and with its live backends if needed.
+
+    The live backends stay if any held change is about more than access. Nothing is declared for a
+    host that has no live resource to keep the backends or the protection of.
+    """
+    # These locks would come from the Secret of another namespace.
     foreign_locks = [lock for it in changes for lock in it.foreign_locks]
     held_parts = frozenset(part for it in changes for part in it.parts)
     wanted = effective_access.after(resource, host.current)
@@ -146,6 +162,7 @@ def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[Guard
         # The guard has judged the access with these locks. Without them, no part may widen.
         held_parts |= frozenset(Part) - {Part.BLOCKED, Part.ENABLED}
         wanted = _without_locks(resource, host, foreign_locks)
+    # The held parts stay as they were approved, and all others follow the plan.
     allowed = wanted.taking(host.approved, held_parts)
     if host.current is None and (foreign_locks or any(it.ignores_limit for it in changes)):
         # A new resource could only copy the protection that others had set. The copy would count as
@@ -159,7 +176,11 @@ def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[Guard
 
 
 def _hold_move(resource: Resource, host: HostSubject) -> Hold:
-    """Keep a host in its namespace. If its owners stay the same, they can still protect it."""
+    """Return a host whose move is held: it keeps its namespace and its live backends.
+
+    If only its object moves and its owners stay the same, the host still gets each planned change
+    of access that keeps visitors out.
+    """
     # A move is one step. The access of the new namespace must not open the old backend.
     if host.live is None or moves.changes_owners(host.entry, resource):
         return as_it_is(host)
@@ -168,7 +189,11 @@ def _hold_move(resource: Resource, host: HostSubject) -> Hold:
 
 
 def _without_locks(resource: Resource, host: HostSubject, locks: Sequence[Part]) -> AccessPolicy:
-    """Return the access that a host would have if its resource did not ask for some locks."""
+    """Return the access that a host would have if its resource did not ask for some locks.
+
+    Each of `locks` stays as it is live if someone else has set it, and is removed if pic has set
+    it.
+    """
     in_place = replace(effective_access.surviving(resource, host.current), managed=frozenset())
     policy = effective_access.after(resource, host.current).taking(in_place, locks)
     for lock in host.approved.managed.intersection(locks):
@@ -177,7 +202,10 @@ def _without_locks(resource: Resource, host: HostSubject, locks: Sequence[Part])
 
 
 def as_it_is(host: HostSubject) -> Hold:
-    """Keep a host in its live form, but undo any edit that widens its approved access."""
+    """Keep a host in its live form, but undo any edit that widens its approved access.
+
+    Nothing is declared if the host is not live.
+    """
     if host.live is None:
         return Hold(None)
     resource = live_form(host.live)
@@ -185,7 +213,11 @@ def as_it_is(host: HostSubject) -> Hold:
 
 
 def _with_live_backends(resource: Resource, live: LiveResource, *, is_private: bool) -> Resource:
-    """Return a host in its live form, made private or public if its live backends allow that."""
+    """Return a host in its live form, made private or public as `is_private` says.
+
+    A host stays public if a private host cannot have its live backends. A change of visibility
+    drops the other access settings and the health checks.
+    """
     kept = live_form(live)
     if resource.namespace == kept.namespace:
         # A live resource in Pangolin has no owners, and the register would forget its source.
@@ -215,6 +247,7 @@ def _restricted(
         allowed: The access that must not be widened.
         wanted: The access that the host would have without the hold.
     """
+    # `restrict` takes from `wanted` each part that only keeps visitors out.
     policy, live = restrict(allowed, wanted), host.current
     if policy.private != bool(resource.spec.access.private) and live:
         resource = _with_live_backends(resource, live, is_private=policy.private)
@@ -250,6 +283,7 @@ def _without_unwritable_locks(
     if moves.is_move(host.entry, resource) or host.is_moving or host.entry.withheld:
         in_place = {}
     for lock, stamp in policy.locks.items():
+        # pic has set this lock from a Secret that is no longer asked for, and Pangolin lacks it.
         if stamp and stamp != wanted.locks.get(lock) and lock not in in_place:
             policy = policy.setting(lock, None)
     return policy

@@ -86,19 +86,25 @@ class _Guard:
         self._hosts = HostSubjects(request, self._inventory, self._asked | unmoved)
         records = {record_id(record): record for record in desired.records}
         self._records = RecordSubjects(request, records, desired.perhaps_wanted)
-        self._sharing = _sharing(request, self._hosts, desired, notices)
-        self._digests = Digests(request, self._sharing.routes if self._sharing else None)
+        self._shared_host_guard = _shared_host_guard(request, self._hosts, desired, notices)
+        self._digests = Digests(
+            request, self._shared_host_guard.routes if self._shared_host_guard else None
+        )
         self._approvals = Approvals(request, self._digests, desired)
 
     def decide(self) -> _Decision:
         """Return the changes that need an approval, divided into approved and held ones."""
         of_hosts, of_records = self._verdicts()
-        shared = self._sharing.changes if self._sharing else []
-        warnings = self._sharing.offers if self._sharing else []
+        # Behind a proxy, a change that exposes other routes needs an approval. The routes that are
+        # exposed already, the `offers`, only get a warning.
+        shared = self._shared_host_guard.changes if self._shared_host_guard else []
+        warnings = self._shared_host_guard.offers if self._shared_host_guard else []
         found = [*of_hosts.changes, *of_records.changes, *shared]
         approved = self._approvals.of_held(found) + self._approvals.of_warnings(warnings)
+        # A run that removes everything is refused, and there its digest only lifts the refusal.
         if not (of_hosts.nothing_survives or of_records.nothing_survives):
             approved += self._approvals.of_first_release(found, self._desired)
+        # A subject that its owner has given up counts as removed until its move is approved.
         if moved := ids_of(it for it in approved if it.is_given_up):
             # An approved move is no removal, so it must not count against the other removals.
             of_hosts, of_records = self._verdicts(moved)
@@ -119,12 +125,15 @@ class _Guard:
         request, hosts, notices = self._request, self._hosts, self._notices
         builder = PlanBuilder(dict(hosts.planned), dict(self._records.planned))
         builder.hold(decision.held)
+        # The run is refused as a whole, so it may deploy nothing but new protection.
         if request.protects_only:
             refused_run.restrict(builder, request, hosts, self._desired)
         added_protection.add(builder, request, hosts, self._asked, self._desired)
         builder.block_unfinished_moves(hosts, notices)
-        if self._sharing:
-            self._sharing.settle(builder, decision.approved)
+        if self._shared_host_guard:
+            # This records the approved routes of each host behind a proxy, and blocks hosts if
+            # needed.
+            self._shared_host_guard.settle(builder, decision.approved)
         resources = {host: _with_unmanaged(it, hosts) for host, it in builder.resources.items()}
         return replace(
             builder, resources=widened_hosts.supported_by_crd(request, resources, notices)
@@ -134,8 +143,10 @@ class _Guard:
         """Return the register that the run writes; None if the run may not write one."""
         request, hosts, of_hosts = self._request, self._hosts, decision.of_hosts
         snapshot = request.snapshot
+        # Pangolin's list of roles and users, if the run has read it.
         members = snapshot.published.members if snapshot.published else None
-        approved = ids_of(it for it in decision.approved if it.verdict in REMOVALS)
+        approved_removals = ids_of(it for it in decision.approved if it.verdict in REMOVALS)
+        # Who has removed each subject. Only those that are missing here count towards the limit.
         reasons = {
             **dict.fromkeys(hosts.garbage_collected(builder.resources), GoneBy.KUBERNETES),
             **{it.id: GoneBy.OWNER for it in of_hosts.removed if of_hosts.is_exempt(it)},
@@ -144,8 +155,9 @@ class _Guard:
                 for it in decision.of_records.removed
                 if self._records.loses_conflict(it)
             },
-            **dict.fromkeys(approved, GoneBy.ACKNOWLEDGED),
+            **dict.fromkeys(approved_removals, GoneBy.ACKNOWLEDGED),
         }
+        # These hosts are removed because another stack had them first.
         lost = [it.id for it in of_hosts.removed if hosts.loses_conflict(it)]
         memory = request.memory.for_next_register(
             builder.resources.keys() | builder.withheld.keys(), lost
@@ -158,6 +170,7 @@ class _Guard:
             serials=snapshot.state.serials if snapshot.state else {},
             held=ids_of([*decision.held, *decision.warnings]),
             approved=self._approved_ids(decision),
+            # `silent` is set if Pangolin did not answer, and `unanswered` if Pi-hole did not.
             keeps_hosts=snapshot.silent is not None,
             keeps_records=snapshot.unanswered is not None,
             keeps_protection=not snapshot.schema.protection,
@@ -178,19 +191,23 @@ class _Guard:
         return ids_of(decision.approved) | self._desired.approved_owners.keys()
 
     def report(self, decision: _Decision, builder: PlanBuilder, register: Register | None) -> Plan:
-        """Log a notice for each held change, and return the judged plan."""
+        """Log a notice for each held change, and return the judged plan.
+
+        It also warns of widenings that pass without an approval, of routes that a proxy exposes,
+        and of digests that approve nothing.
+        """
         request, notices, resources = self._request, self._notices, builder.resources
         # An approval raises the subject's serial, and so changes its other digests.
         digests = self._digests.after(register, self._approved_ids(decision))
         held = [_with_withheld_note(it, builder.withheld, resources) for it in decision.held]
-        held = [_with_offline_note(it, builder) for it in held]
+        held = [_with_given_up_note(it, builder) for it in held]
         for change in held:
             notices.put(_notice(change))
         widened_hosts.report_unapproved(
             request, decision.of_hosts.unapproved_widenings, resources, notices
         )
-        if self._sharing:
-            self._sharing.warn(resources, digests)
+        if self._shared_host_guard:
+            self._shared_host_guard.warn(resources, digests)
         reported, planned = [_as_held(it, digests.of(it)) for it in held], self._hosts.planned
         judged = Plan(
             resources=tuple(resources[host] for host in sorted(resources)),
@@ -201,13 +218,14 @@ class _Guard:
             no_record_survives=decision.of_records.nothing_survives and not request.protects_only,
             next_change=_next_change(request, held),
             asked={it: planned[it].spec.access for it in planned.keys() & ids_of(held)},
+            # The same changes, with the digests that earlier releases printed for them.
             held_earlier=tuple(_as_held(it, old) for it in held for old in digests.earlier(it)),
         )
         self._approvals.report_unused(judged, notices)
         return judged
 
 
-def _sharing(
+def _shared_host_guard(
     request: PlanRequest, hosts: HostSubjects, desired: Desired, notices: NoticeLog
 ) -> "SharedHostGuard | None":
     """Return the guard for hosts that lead to a proxy; None if the stack has no such hosts."""
@@ -221,7 +239,11 @@ def _sharing(
 
 
 def _as_held(change: GuardedChange, digest: str) -> Held:
-    """Return a held change in the form that the plan and the reports have."""
+    """Return a held change in the form that the plan and the reports have.
+
+    `difference` is the old and the new value, `meanwhile` says what the subject does during the
+    hold, and `opens` whether the change would make the host public.
+    """
     name, namespace = change.subject.id, change.subject.entry.namespace
     return Held(
         name,
@@ -239,20 +261,28 @@ def _as_held(change: GuardedChange, digest: str) -> Held:
 def _with_withheld_note(
     change: GuardedChange, withheld: Collection[str], declared: Collection[str]
 ) -> GuardedChange:
-    """Return a held change, with a note if its host is blocked or unpublished in the meantime."""
+    """Return a held change, with a note if its host is blocked or unpublished in the meantime.
+
+    A change with the verdict `SHARED`, which is about the routes of a proxy, gets no such note.
+    """
     if change.subject.id not in withheld or change.verdict is Verdict.SHARED:
         return change
     fate = "blocked" if change.subject.id in declared else "not published"
     return replace(change, reason=change.reason + _WITHHELD.format(fate), is_withheld=True)
 
 
-def _with_offline_note(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
-    """Return a held change, with a note if it is a move that leaves the subject to nobody."""
+def _with_given_up_note(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
+    """Return a held change, with a note in `meanwhile` if it leaves the subject to nobody.
+
+    That happens if the owner has given the subject up, and its move to another namespace is held.
+    The note reads like "is removed, and stays reserved for shop (login)".
+    """
     subject = change.subject
     if not change.is_given_up or subject.id in builder.resources or subject.id in builder.records:
         return change
     fate = "is not published"
     if isinstance(subject.live, LiveResource):
+        # Each target has its own words for a removed host.
         fate = subject.live.kind.removed
     elif subject.live:
         fate = "is removed"
@@ -260,12 +290,16 @@ def _with_offline_note(change: GuardedChange, builder: PlanBuilder) -> GuardedCh
 
 
 def _with_unmanaged(resource: Resource, hosts: HostSubjects) -> Resource:
-    """Return a resource, noting the protection that others have set in Pangolin and that stays."""
+    """Return a resource whose `unmanaged` has the protection that others have set in Pangolin.
+
+    The resource is unchanged if there is no such protection, or no live resource that pic updates
+    in place. `OPEN` is the policy without any protection.
+    """
     live = hosts.current(resource)
     if live is None or not effective_access.keeps(resource, live):
         return resource
     policy = live.policy
-    # Under a shared policy, nothing that pic declares decides.
+    # If login and rules come from a policy that is `shared` in Pangolin, none of them is pic's.
     others = unmanaged.of(policy, OPEN if policy.shared else resource.spec.policy)
     if policy.shared:
         others = replace(others, sso=policy.sso)
@@ -296,7 +330,11 @@ def _failed_moves(
 
 
 def _notice(change: GuardedChange) -> Notice:
-    """Return the notice that tells the owner of a source about a held change."""
+    """Return the notice that tells the owner of a source about a held change.
+
+    It reads like "a.example.com stays in shop (login): REASON. The change is held until you approve
+    it".
+    """
     name, old = change.subject.id, change.difference[0]
     message = (
         f"{name} {_verb(change)} {old}: {change.reason}. The change is held until you approve it"
@@ -311,6 +349,7 @@ def _verb(change: GuardedChange) -> str:
     """Return the words between the subject and its old value in the notice of a held change."""
     if change.verdict is Verdict.WEAKENED:
         return "keeps its"
+    # The old value of these verdicts is a state, as in "stays unpublished".
     if change.verdict in (Verdict.SHADOWING, Verdict.SHARED):
         return "stays"
     if change.is_given_up or change.subject.live is None:
@@ -328,7 +367,11 @@ def _next_change(request: PlanRequest, held: Sequence[GuardedChange]) -> str:
 
 
 def _release_times(request: PlanRequest, held: Sequence[GuardedChange]) -> Iterator[datetime]:
-    """Yield when each reservation ends, and each removal leaves the window, that holds a change."""
+    """Yield the times at which held changes may pass without an approval.
+
+    A held move may pass when the old owner's reservation of the name ends. A held removal may pass
+    whenever an earlier removal leaves `pic:removalWindow`, and so stops counting towards the limit.
+    """
     memory = request.memory
     hosts, records = memory.register.hosts, memory.register.records
     for name in ids_of(it for it in held if it.verdict is Verdict.MOVED):

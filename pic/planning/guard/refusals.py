@@ -60,7 +60,7 @@ def check(
 
 
 def refusals_of(changes: Changes, settings: Settings) -> list[Refusal]:
-    """Return every reason to refuse a run, except those that its digest has lifted."""
+    """Return every reason to refuse a run, except those that the user has approved."""
     refusals = [
         *_wrong_cluster(changes.cluster_id, settings),
         *_wrong_stack(changes),
@@ -72,11 +72,15 @@ def refusals_of(changes: Changes, settings: Settings) -> list[Refusal]:
 def may_add_protection(changes: Changes, settings: Settings) -> bool:
     """Say whether a run is refused only for removing everything, so it may still add protection."""
     refusals = refusals_of(changes, settings)
+    # Of these refusals, an approval can lift only that for removing everything.
     return bool(refusals) and all(it.acknowledgeable for it in refusals)
 
 
 def check_unplanned(changes: Changes, removed: Sequence[LiveResource], settings: Settings) -> None:
     """Refuse a run if the engine would remove too many hosts that the plan does not remove.
+
+    Pulumi's engine deletes whatever its state has and the plan lacks, also hosts that the guard has
+    not seen. The digest of the run lifts this refusal.
 
     Args:
         changes: What the plan would do. Its `removed` includes the engine's removals.
@@ -95,17 +99,24 @@ def check_unplanned(changes: Changes, removed: Sequence[LiveResource], settings:
         f" {wording.setting('maxRemovalRatio')} {settings.max_removal_ratio:g}):"
         f" {_listed([live.host for live in removed])}."
     )
-    # The digest that has lifted a refusal of the plan must not lift this one too.
+    # The digest that has lifted a refusal of the plan must not lift this one too. The digest
+    # depends on these two flags, so clearing them gives another one.
     changes = replace(changes, no_host_survives=False, no_record_survives=False)
     if refusals := _unapproved([Refusal(text)], changes, settings):
         # The next run needs the digests of this one again.
-        both = Approve(",".join(filter(None, (settings.acknowledge, changes.digest))))
-        text = _message(refusals, settings, wording.approval(both.digest))
-        raise _error(text, refusals, changes, both)
+        with_earlier_digests = Approve(
+            ",".join(filter(None, (settings.acknowledge, changes.digest)))
+        )
+        text = _message(refusals, settings, wording.approval(with_earlier_digests.digest))
+        raise _error(text, refusals, changes, with_earlier_digests)
 
 
 def _unapproved(refusals: list[Refusal], changes: Changes, settings: Settings) -> list[Refusal]:
-    """Return the refusals that remain, given the digests in `pic:acknowledge`."""
+    """Return the refusals that remain, given the digests in `pic:acknowledge`.
+
+    The digest of the run, also in the format of earlier releases, lifts each refusal that can be
+    approved at all.
+    """
     given = settings.acknowledge.split(",")
     if changes.digest in given or changes.earlier_digest in given:
         return [refusal for refusal in refusals if not refusal.acknowledgeable]
@@ -124,7 +135,10 @@ def _error(
 def _message(
     refusals: Sequence[Refusal], settings: Settings, command: str, closed: Sequence[str] = ()
 ) -> str:
-    """Return the text of all refusals, which ends with the command if an approval lifts them."""
+    """Return the text of all refusals, which ends with the command if an approval lifts them.
+
+    `closed` names the hosts that got a block or a login in spite of the refusal.
+    """
     lines = [refusal.message for refusal in refusals]
     if not all(refusal.acknowledgeable for refusal in refusals):
         return "\n".join([*lines, "Nothing was changed."])
@@ -163,6 +177,7 @@ def _wrong_cluster(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
     # with that cluster ends with an empty state, so no approval allows it.
     if settings.cluster_id and settings.cluster_id != cluster_id:
         choice = f"{wording.setting('context')} and KUBECONFIG"
+        # pic runs inside a user's Pulumi program, where a provider chooses the cluster.
         if wording.is_component():
             choice = "the kubeconfig and context of the Kubernetes provider"
         yield Refusal(
@@ -174,7 +189,11 @@ def _wrong_cluster(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
 
 
 def _wrong_stack(changes: Changes) -> Iterator[Refusal]:
-    """Yield a refusal if another stack has this register or marker, or the namespace is missing."""
+    """Yield a refusal for each reason why this stack cannot tell or record what it owns.
+
+    There are three: another stack has written the register, the namespace of the register is
+    missing, or another stack puts the same marker on its resources in Pangolin.
+    """
     if changes.other_stack_id:
         yield Refusal(
             "The register of this stack was written by a stack with the same name and the id"
@@ -206,14 +225,15 @@ def _nothing_survives(changes: Changes) -> Iterator[Refusal]:
     """Yield a refusal if the run would remove all hosts, and another for all DNS records."""
     # A wrong class, namespace or cluster usually causes such a plan, so no limit allows it.
     hosts, records = changes.parts
-    for lost, part in (
+    for none_survives, part in (
         (changes.no_host_survives, hosts),
         (changes.no_record_survives, records),
     ):
-        if lost:
+        if none_survives:
             noun = part.noun
             count = part.live_count
             what = f"The only live {noun.one}" if count == 1 else f"All {count} live {noun.many}"
+            # The others are held, because their sources may still arrive.
             if changes.held and len(part.removals) < count:
                 what = f"All {noun.many} that pic has seen with a source"
             yield Refusal(f"{what} would be removed: {_listed(part.removals)}.")

@@ -16,7 +16,12 @@ from pic.planning.ownership.memory import PlanRequest
 def restrict(
     builder: PlanBuilder, request: PlanRequest, hosts: HostSubjects, desired: Desired
 ) -> None:
-    """Keep each live host and record as it is, except for blocks and first logins. Create none."""
+    """Keep each live host and record as it is, except for blocks and first logins. Create none.
+
+    This is all that a refused run may deploy. `builder` is changed in place. A port whose Service
+    asks for protection or is switched off gets disabled. The register entries of DNS records, and
+    of hosts that are not live, stay `untouched`.
+    """
     changed, register = _changed_hosts(builder, request), request.memory.register
     for name in {*builder.resources, *builder.withheld, *register.hosts, *hosts.live_ids} - {""}:
         host = hosts.live(name)
@@ -46,7 +51,11 @@ def _changed_hosts(builder: PlanBuilder, request: PlanRequest) -> frozenset[str]
 
 
 def _only_protected(host: HostSubject, builder: PlanBuilder) -> Hold:
-    """Return a live host as it is, with only the block and the first login that were planned."""
+    """Return a live host as it is, with only the block and the first login that were planned.
+
+    Nothing is added if the host is not planned, would move to another namespace, or has to be
+    withheld even in its live form.
+    """
     kept, planned = as_it_is(host), builder.resources.get(host.id)
     if kept.resource is None or kept.withheld or host.live is None:
         return kept

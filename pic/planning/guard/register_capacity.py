@@ -24,14 +24,19 @@ Entry = HostEntry | RecordEntry
 # A new entry, and the old one that stays if the new one does not fit.
 EntryChange = tuple[Entry, Entry | None]
 # In bytes. Only namespaces with a small share of a bucket may fill it beyond _SHARED.
-_FULL, _SHARED, _SMALL_SHARE = 1_000_000, 900_000, 32_000
+_FULL, _SHARED, _SMALL_SHARE_BYTES = 1_000_000, 900_000, 32_000
 # What an entry may gain in any case: a login, a block, and the time and cause of a removal.
-_RESERVE = 100
-_LONGEST_PLAIN = 1_500  # an entry with the longest names, and without access
+_SPARE_BYTES = 100
+_PLAIN_ENTRY_BYTES = 1_500  # an entry with the longest names, and without access
 
 
 def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desired:
-    """Return the desired state without the changes that do not fit into the register."""
+    """Return the desired state without the changes that do not fit into the register.
+
+    Each bucket is a ConfigMap of at most 1 MiB. This builds the register on trial, and measures
+    each bucket. A new host or record that does not fit is dropped, and a changed one stays as it
+    is. Its sources get a notice.
+    """
     if not _may_be_full(request, desired):
         return desired
     memory = request.memory
@@ -73,13 +78,18 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
 def _keep_host(
     resources: dict[str, Resource], host: str, old: Entry | None, inventory: Inventory
 ) -> Resource:
-    """Replace a host in `resources` by its live form, or drop it. Return the desired resource."""
+    """Replace a host in `resources` by its live form, or drop it. Return the desired resource.
+
+    The live form still gets a requested login or block. `old` is the host's stored entry, if any.
+    """
     wanted = resources.pop(host)
     if lives := inventory.ours_for(host):
         held = live_form(lives[0])
-        # A resource in Pangolin does not say whose it is.
-        was = (old.namespace, old.source) if old else None
-        owners = held.owners or tuple(it for it in wanted.owners if (it.namespace, it.entry) == was)
+        # A resource in Pangolin has no owners, so the source in its old entry stays the owner.
+        old_source = (old.namespace, old.source) if old else None
+        owners = held.owners or tuple(
+            it for it in wanted.owners if (it.namespace, it.entry) == old_source
+        )
         resources[host] = _with_login_and_block(replace(held, owners=owners), wanted)
     return wanted
 
@@ -93,26 +103,33 @@ def _keep_record(records: dict[str, Record], name: str, old: Entry | None) -> Re
 
 
 def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
-    """Say whether a bucket may be full, by an estimate that spares most runs the measuring."""
+    """Say whether a bucket may be full, by an estimate that spares most runs the measuring.
+
+    The estimate gives each host the size of the longest entry without access, and each record half
+    of that. It adds the access, the tenants and the protection by others that a host has.
+    """
     old = request.memory.register
     hosts = Counter(map(bucket_of, {*old.hosts, *(it.host for it in desired.resources)}))
-    buckets = Counter({digit: count * _LONGEST_PLAIN for digit, count in hosts.items()})
-    longer: Counter[str] = Counter()
+    bucket_bytes = Counter({digit: count * _PLAIN_ENTRY_BYTES for digit, count in hosts.items()})
+    extra_bytes: Counter[str] = Counter()
     for host, access, tenants in (
         *[(it.host, it.access, (*it.tenants, *it.shared)) for it in old.hosts.values()],
         *[(it.host, it.spec.access, it.tenants) for it in desired.resources],
     ):
         if access is not NO_ACCESS or tenants:
+            # A tenant, or the token of an approved route at a proxy (`shared`), takes about 64
+            # bytes.
             more = len(bucket_data.encoded(as_json(access))) + 64 * len(tenants)
-            longer[host] = max(longer[host], more)
+            extra_bytes[host] = max(extra_bytes[host], more)
     for host, entry in old.hosts.items():
         if entry.unmanaged is not OPEN:
-            longer[host] += len(bucket_data.encoded(unmanaged.as_json(entry.unmanaged)))
-    for host, more in longer.items():
-        buckets[bucket_of(host)] += more
+            extra_bytes[host] += len(bucket_data.encoded(unmanaged.as_json(entry.unmanaged)))
+    for host, more in extra_bytes.items():
+        bucket_bytes[bucket_of(host)] += more
     for name in {*old.records, *map(record_id, desired.records)}:
-        buckets[bucket_of(name.rpartition("/")[0])] += _LONGEST_PLAIN // 2
-    return any(size > _SHARED for size in buckets.values())
+        bucket_bytes[bucket_of(name.rpartition("/")[0])] += _PLAIN_ENTRY_BYTES // 2
+    # Up to `_SHARED` bytes, every namespace may add to a bucket.
+    return any(size > _SHARED for size in bucket_bytes.values())
 
 
 def _fixed_and_optional(
@@ -121,7 +138,12 @@ def _fixed_and_optional(
     entries: Sequence[Entry],
     resources: Mapping[str, Resource],
 ) -> tuple[list[Entry], list[EntryChange]]:
-    """Return the entries that a bucket gets in any case, and the changes that can be left out."""
+    """Return the entries that a bucket gets in any case, and the changes that can be left out.
+
+    A change is a pair of the new entry and the stored one, if any. It can be left out if it adds an
+    entry or alters a field that may be long. Entries of removed subjects, of kept hosts, and of
+    live hosts without a stored entry are fixed.
+    """
     known = request.memory.register
     fixed: list[Entry] = []
     changes: list[EntryChange] = []
@@ -144,14 +166,18 @@ def _fixed_and_optional(
 
 
 def _long_parts(entry: Entry) -> tuple[object, ...]:
-    """Return the fields of an entry whose change can need more room than `_RESERVE`."""
+    """Return the fields of an entry whose change can outgrow the spare bytes that it has."""
     if isinstance(entry, RecordEntry):
         return entry.namespace, entry.source
     return entry.key, entry.source, entry.tunnel, entry.access, entry.tenants
 
 
 def _left_out(fixed: list[Entry], changes: list[EntryChange]) -> Iterator[EntryChange]:
-    """Yield the changes that do not fit. Namespaces that need the least room are served first."""
+    """Yield the changes that do not fit. Namespaces that need the least room are served first.
+
+    Namespaces with a small share of the bucket may fill it to `_FULL` bytes. All others must stay
+    within the lower limit `_SHARED`, so that no large namespace can crowd out the small ones.
+    """
     if not changes or _bucket_size(fixed, changes, len(changes)) <= _SHARED:
         return
     shares: Counter[str] = Counter()
@@ -164,10 +190,10 @@ def _left_out(fixed: list[Entry], changes: list[EntryChange]) -> Iterator[EntryC
         return shares[new.namespace], new.namespace, _entry_size(new) - _entry_size(old), new.host
 
     ordered = sorted(changes, key=order)
-    small = sum(shares[new.namespace] <= _SMALL_SHARE for new, _ in ordered)
-    count = _count_fitting(fixed, ordered, range(small + 1), _FULL)
-    if count == small:
-        count = _count_fitting(fixed, ordered, range(small, len(ordered) + 1), _SHARED)
+    small_count = sum(shares[new.namespace] <= _SMALL_SHARE_BYTES for new, _ in ordered)
+    count = _count_fitting(fixed, ordered, range(small_count + 1), _FULL)
+    if count == small_count:
+        count = _count_fitting(fixed, ordered, range(small_count, len(ordered) + 1), _SHARED)
     yield from ordered[count:]
 
 
@@ -194,7 +220,8 @@ def _bucket_size(fixed: list[Entry], changes: list[EntryChange], count: int) -> 
     """Return the bytes that a bucket needs if only the first `count` changes are made."""
     made, left_out = changes[:count], changes[count:]
     entries = [*fixed, *(new for new, _ in made), *(old for _, old in left_out if old)]
-    reserved = _RESERVE * sum(not it.gone for it in entries)
+    # Each present entry keeps spare room for a later login, block or removal.
+    reserved = _SPARE_BYTES * sum(not it.gone for it in entries)
     return bucket_data.size(bucket_data.data(Bucket(), entries)) + reserved
 
 

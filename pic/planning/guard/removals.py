@@ -41,28 +41,32 @@ def beyond_limits(
         _namespace(entry) for entry in counted(entries, memory) if _name(entry) not in names
     )
     removed_now = Counter(removal.namespace for removal in removals)
-    sizes = Counter(_namespace(entry) for entry in entries if not entry.gone)
+    registered_counts = Counter(_namespace(entry) for entry in entries if not entry.gone)
     limits = {
-        namespace: memory.limits.removals(max(sizes[namespace], live.get(namespace, 0)))
+        namespace: memory.limits.removals(max(registered_counts[namespace], live.get(namespace, 0)))
         for namespace in {*removed_now, *removed_earlier}
     }
-    over = {
+    over_limit = {
         name for name in removed_now if removed_now[name] + removed_earlier[name] > limits[name]
     }
     # A namespace over its limit removes nothing now, and none counts for more than its limit.
     total = sum(
-        min(removed_earlier[name] + (0 if name in over else removed_now[name]), limits[name])
+        min(removed_earlier[name] + (0 if name in over_limit else removed_now[name]), limits[name])
         for name in limits
     )
-    if total > memory.limits.removals(max(sizes.total(), sum(live.values()))):
+    if total > memory.limits.removals(max(registered_counts.total(), sum(live.values()))):
         return list(removals)
-    return [removal for removal in removals if removal.namespace in over]
+    return [removal for removal in removals if removal.namespace in over_limit]
 
 
 def counted(
     entries: Iterable[HostEntry | RecordEntry], memory: Memory
 ) -> list[HostEntry | RecordEntry]:
-    """Return the entries that pic has removed within `pic:removalWindow` and that limits count."""
+    """Return the entries that pic has removed within `pic:removalWindow` and that limits count.
+
+    Removals by Kubernetes, by the owner or with an approval do not count. Neither do those in
+    preview environments, the namespaces of `pic:ephemeral`.
+    """
     window = memory.limits.settings.removal_window
     return [
         entry

@@ -22,13 +22,19 @@ from pic.planning.hosts import protections
 from pic.planning.ownership.memory import PlanRequest
 
 # The old value of such a change. Digests contain this word: keep it.
-_STAYS = "unpublished"
+_OLD_VALUE = "unpublished"
 
 
 def changes(
     request: PlanRequest, subjects: HostSubjects | RecordSubjects, moving: Collection[str]
 ) -> Iterator[GuardedChange]:
-    """Yield a change for each new host or record with a server's name, except those in `moving`."""
+    """Yield a change to hold for each new host or record that takes the name of a server.
+
+    The servers are those that pic depends on, such as Pangolin and Pi-hole. Whoever has such a name
+    could receive pic's credentials. Subjects in `moving` are skipped, since their move is held
+    already.
+    """
+    # The files of a single commit do not say what is deployed, so all would look new.
     if not request.snapshot.shows_what_is_new:
         return
     settings = request.settings
@@ -47,21 +53,26 @@ def changes(
         else _new_records(request, subjects)
     )
     for subject, place, source in new:
+        # The id of a record is its host with a suffix, such as `/A`.
         server = by_name.get(servers.key_of(subject.id.partition("/")[0]))
         if server and subject.id not in moving:
             reason = (
                 f"{source} asks for the name of {server.words}, so it could receive pic's requests"
                 " and credentials"
             )
-            yield GuardedChange(Verdict.SHADOWING, subject, (_STAYS, place), reason)
+            yield GuardedChange(Verdict.SHADOWING, subject, (_OLD_VALUE, place), reason)
 
 
 def _new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:
-    """Yield each host that is new for its namespace, its new state in words, and its source."""
+    """Yield each host that is new for its namespace, its new state in words, and its source.
+
+    The state is a text such as `shop (login)`. A host is not new if it is live, is registered for
+    the same namespace, or takes over an existing object.
+    """
     for host, planned in hosts.planned.items():
         known = hosts.known.get(host)
-        is_kept = known and (known.live or known.entry.namespace == planned.namespace)
-        if not is_kept and not planned.adopts and planned.owners:
+        is_established = known and (known.live or known.entry.namespace == planned.namespace)
+        if not is_established and not planned.adopts and planned.owners:
             subject = known or HostSubject(host, HostEntry(host, *planned.key), None, planned)
             place = f"{planned.namespace} ({protections.token(planned.spec.policy)})"
             yield subject, place, planned.owners[0].about.title
@@ -70,8 +81,12 @@ def _new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:
 def _new_records(
     request: PlanRequest, records: RecordSubjects
 ) -> Iterator[tuple[RecordSubject, str, str]]:
-    """Yield each record that is new for its namespace, its new state in words, and its source."""
-    # `known` is empty without an answer of Pi-hole, and the provider may get one all the same.
+    """Yield each record that is new for its namespace, its new state in words, and its source.
+
+    The state is a text such as `shop (10.0.0.1)`.
+    """
+    # This goes by `planned`, because `records.known` is empty if Pi-hole did not answer. The
+    # deployment may still reach Pi-hole, and create the record.
     for name, planned in records.planned.items():
         if name in records.live_ids or not planned.owners:
             continue

@@ -70,7 +70,10 @@ class HostSubject:
 
     @property
     def current(self) -> LiveResource | None:
-        """The object that a change of the host is written to; None if it needs a new one."""
+        """The object that a change of the host is written to; None if it needs a new one.
+
+        That is the first of its objects that is not `going`, which means being deleted.
+        """
         return next((it for it in self.objects if not it.going), None)
 
     @property
@@ -85,7 +88,11 @@ class HostSubject:
 
     @property
     def approved(self) -> AccessPolicy:
-        """The access that the host may have without a new approval."""
+        """The access that the host may have without a new approval.
+
+        That is what pic has set by the register, together with the protection that the live objects
+        have. During a move, it lacks the locks that an unconfirmed write was to remove.
+        """
         policy = effective_access.approved(self.entry, self.objects, is_confirmed=self.is_confirmed)
         # A hold that kept these locks would put the old namespace's password before the new
         # backend. Of a move by release 0.2, the register has only `moved_from`.
@@ -108,6 +115,7 @@ class HostSubject:
         """Say whether a resource gives the host other owners, or its object another namespace."""
         if resource.namespace != self.namespace:
             return True
+        # The entry says nothing about the owners if it is for another namespace than the object.
         return self.namespace == self.entry.namespace and moves.is_move(self.entry, resource)
 
     @property
@@ -128,6 +136,7 @@ class HostSubject:
         for resource in (self.planned, live):
             if resource and resource.owners:
                 return resource.owners[0].about
+        # It was read from Pangolin itself, and is no PangolinResource in the cluster.
         if live and live.is_observed:
             return live.about
         return Ref(KIND, self.entry.namespace, live.name if live else self.id)
@@ -146,6 +155,7 @@ class HostSubject:
         for_digest = _for_digest(old, entry.declared), _for_digest(new, planned.spec.policy)
         source = planned.owners[0].about.title
         reason = f"{source} asks for the host from another namespace"
+        # Behind a Gateway, the owners are the tenants, and not the namespace of the object.
         if moves.changes_owners(entry, planned):
             old = _with_stack(entry.owners_in_words, self.stack)
             if planned.tenants:
@@ -156,7 +166,12 @@ class HostSubject:
         return difference, for_digest, reason
 
     def foreign_secrets(self) -> dict[Part, str]:
-        """Return the new Secrets of the host's locks that are in no owner's namespace, by lock."""
+        """Return the new Secrets of the host's locks that are in no owner's namespace, by lock.
+
+        Each is named as `namespace/name`. Only a host behind a Gateway with known owners can have
+        one: a guest's route could name its own Secret, and so choose the password of the whole
+        host.
+        """
         planned = self.planned
         if planned is None or not planned.tenants or not self.entry.owners:
             return {}
@@ -171,7 +186,11 @@ class HostSubject:
         }
 
     def other_tunnel(self) -> Difference | None:
-        """Return the old and the new tunnel if they are in different namespaces; else None."""
+        """Return the old and the new tunnel if they are in different namespaces; else None.
+
+        Each is written as `namespace/name`. A host that is removed or kept as it is changes no
+        tunnel.
+        """
         if self.planned is None or self.planned.held:
             return None
         old, new = self.entry.tunnel, tunnel_of(self.planned)
@@ -193,7 +212,11 @@ class HostSubject:
         return None
 
     def with_tunnels(self, addresses: Difference) -> Difference:
-        """Return the old and the new backends, each with its tunnel if the tunnel changes too."""
+        """Return the old and the new backends, each with its tunnel if the tunnel changes too.
+
+        `addresses` has both lists of backends in words. A result reads like `10.0.0.1:80 through
+        home`.
+        """
         old, new = (it and it.spec.tunnel for it in (self.live, self.planned))
         if not (old and new) or old.name == new.name:
             return addresses
@@ -243,7 +266,12 @@ class RecordSubject:
         return Ref("DNS record", "", self.id, sources=tuple(dict.fromkeys(sources)))
 
     def planned_move(self) -> tuple[Difference, Difference, str] | None:
-        """Return the planned move to another namespace, or None, as `HostSubject` does."""
+        """Return the move to another namespace that the plan makes; None if the record stays.
+
+        The result has the old and the new owner for a report, the same pair for a digest of release
+        0.2, and a sentence that says which source asks for the move. Only for hosts do the two
+        pairs differ.
+        """
         entry, planned = self.entry, self.planned
         if planned is None or not planned.owners or not entry.namespace:
             return None
@@ -263,7 +291,11 @@ class RecordSubject:
         return None
 
     def other_address(self) -> Difference | None:
-        """Return the old and the new address if they differ, unless the record follows a proxy."""
+        """Return the live and the planned address if they differ; else None.
+
+        It is also None if the record has its address from the same proxy as before. Then only the
+        proxy's own address has changed, which needs no approval.
+        """
         live, planned = self.live, self.planned
         if planned and planned.proxy and planned.proxy == self.entry.proxy:
             return None
@@ -313,7 +345,11 @@ class GuardedChange:
 
     @property
     def is_about_access(self) -> bool:
-        """Whether the change concerns only access, so that new backends pass while it is held."""
+        """Whether the change concerns only access, so that new backends pass while it is held.
+
+        That is so for a lock from another namespace's Secret, and for a widening. A widening at a
+        proxy, which has `tokens`, does not count.
+        """
         return bool(self.foreign_locks) or (self.verdict is Verdict.WEAKENED and not self.tokens)
 
     @property
@@ -377,10 +413,14 @@ class HostSubjects:
     def _existing_uids(self) -> frozenset[str]:
         """The uids of all sources that exist, including those that pic cannot parse."""
         unreadable = (names.label_value(it.uid) for it in self._snapshot.unreadable)
+        # The keys of `_ingresses` are uids.
         return frozenset((*self._ingresses, *unreadable))
 
     def removed(self, staying: Collection[str]) -> Iterator[HostSubject]:
-        """Yield each live host that pic would delete, except those that Kubernetes deletes."""
+        """Yield each live host that pic would delete, except those that Kubernetes deletes.
+
+        `staying` has the hosts that exist after the run.
+        """
         for live in self._ours:
             if live.host and live.host not in staying and not self._is_garbage(live):
                 entry = self._memory.entry(live.host) or entry_of_live(live)
@@ -398,7 +438,7 @@ class HostSubjects:
         )
 
     def with_history(self, resource: Resource) -> HostSubject | None:
-        """Return the subject of a planned host with earlier access; None for a new host.
+        """Return the subject of a planned host that has existed before; None for a new host.
 
         Unlike `known`, this also finds a host that is taken over, is being deleted, or has only an
         expired entry with a protection.
@@ -410,7 +450,11 @@ class HostSubjects:
         return self._host_subject(entry, None, resource) if entry else None
 
     def current(self, resource: Resource) -> LiveResource | None:
-        """Return the live object that a resource is written to; None if it needs a new one."""
+        """Return the live object that a resource is written to; None if it needs a new one.
+
+        An object with the resource's namespace and name is preferred. One that is `going`, which
+        means being deleted, does not count.
+        """
         objects = self._objects(resource.host, resource)
         own = (it for it in objects if it.key == resource.key)
         return next((it for it in (*own, *objects) if not it.going), None)
@@ -418,7 +462,9 @@ class HostSubjects:
     def removed_access(self, staying: Collection[str]) -> dict[str, AccessPolicy]:
         """Return the access of each live host that the run removes, for the register to keep.
 
-        Tenants can write an operator's objects, so those count only while the register is empty.
+        `staying` has the hosts that exist after the run. A host that `is_observed` was read from
+        Pangolin itself, and always counts. Tenants can write an operator's objects, so those count
+        only while the register is empty.
         """
         removed = list(self.removed(staying))
         if self._memory.register.hosts:
@@ -445,7 +491,10 @@ class HostSubjects:
         return bool(owners) and all(map(self._is_off, owners))
 
     def _is_off(self, ingress: Ingress) -> bool:
-        """Say whether a source has switched pic off, or belongs to a proxy and does not opt in."""
+        """Say whether a source has switched pic off by its annotation.
+
+        An Ingress of another controller counts as off unless it opts in.
+        """
         if selection.controller_of(ingress, self._settings):
             return not selection.opts_in(ingress)
         return annotations.read(ingress.annotations).enabled is Switch.OFF
@@ -456,7 +505,10 @@ class HostSubjects:
         return conflict is not None and conflict.is_lost
 
     def garbage_collected(self, staying: Collection[str]) -> Iterator[str]:
-        """Yield the registered hosts that do not stay, and leave no object for pic to delete."""
+        """Yield the registered hosts that do not stay, and leave no object for pic to delete.
+
+        Their objects are gone already, or Kubernetes deletes them together with their sources.
+        """
         for host in self._memory.register.hosts.keys() - staying:
             if all(map(self._is_garbage, self._inventory.ours_for(host))):
                 yield host
@@ -469,8 +521,10 @@ class HostSubjects:
             # Of several objects, the remembered one counts, else the one that stays.
             preferred = (entry.key if entry else None, resource.key)
             live = min(lives, key=lambda it: preferred.index(it.key) if it.key in preferred else 2)
+        # If the register disagrees with the live object about the namespace, the object counts.
         if live and (entry is None or entry.namespace != live.namespace):
             entry = entry_of_live(live)
+        # If another stack had the host last, the entry is from its register, and reports name it.
         inherited = None if live else self._memory.inherited(resource.host)
         stack = inherited.stack if inherited else ""
         return self._host_subject(entry, live, resource, stack) if entry else None
@@ -484,9 +538,11 @@ class HostSubjects:
         objects = (live, *others) if live else tuple(others)
         is_confirmed = self._memory.is_confirmed(host)
         to_clear = self._memory.access_to_clear(host)
+        # `to_clear` is None in each part that no unconfirmed write was to remove.
         unset_locks = (it for it in LOCKS if it not in entry.access.locks)
         locks_to_clear = frozenset(it for it in unset_locks if getattr(to_clear, it) is not None)
-        # An operator's object names its own source, so pic need not wait for that source.
+        # In a rebuilt cluster, the source of a resource in Pangolin may still arrive. An operator's
+        # object (not `is_observed`) names its own source, so pic need not wait for that source.
         is_awaited = bool(live and live.is_observed) and self._memory.is_awaited(host)
         return HostSubject(
             host, entry, live, planned, stack, objects, is_confirmed, locks_to_clear, is_awaited
@@ -500,7 +556,11 @@ class HostSubjects:
         return [*inventory.ours_for(host), *taken, *inventory.going_for(host)]
 
     def _is_garbage(self, live: LiveResource) -> bool:
-        """Say whether Kubernetes deletes an object, since every Ingress that owns it is gone."""
+        """Say whether Kubernetes deletes an object, since every Ingress that owns it is gone.
+
+        The answer is False where pic cannot know: in a namespace outside `pic:namespaces`, or for a
+        kind of owner that the run has not read.
+        """
         if not live.owners or is_outside(live.namespace, self._settings):
             return False
         is_gone = _owner_uids(live).isdisjoint(self._existing_uids)
@@ -550,12 +610,16 @@ class RecordSubjects:
 
     def any_source_stays(self, staying: Collection[str]) -> bool:
         """Say whether the source of some live record is also a source of a record that stays."""
+        # An owner's `entry` is its kind and name as the register has them, such as `Ingress/web`.
         owners = {(it.namespace, it.entry) for name in staying for it in self.planned[name].owners}
         entries = filter(None, map(self._memory.record, self._live))
         return any((entry.namespace, entry.source) in owners for entry in entries)
 
     def is_given_up(self, name: str) -> bool:
-        """Say whether a record would be removed if no other namespace asked for it."""
+        """Say whether a record would be removed if no other namespace asked for it.
+
+        That holds for each record, unless pic doubts that it is ours or that its source is gone.
+        """
         return name not in self._never_removed
 
     def is_disabled(self, _subject: Subject) -> bool:
@@ -578,19 +642,27 @@ class RecordSubjects:
 
     @cached_property
     def _never_removed(self) -> Collection[str]:
-        """The ids of the live records that may not be ours, or may have an unreadable source."""
+        """The ids of the live records that may not be ours, or may have an unreadable source.
+
+        pic never deletes those.
+        """
         live = self._live.values()
+        # With no planned ids, `managed_records` yields only the records that are surely ours.
         sure = set(map(record_id, markers.managed_records(live, ())))
         return (self.live_ids - sure) | self.live_ids.intersection(self._perhaps_wanted)
 
     def _subject(self, name: str) -> RecordSubject:
-        """Return the subject of a record, with an empty entry if no register has the record."""
+        """Return the subject of a record, with an empty entry if no register has the record.
+
+        If the record is not live and another stack had it last, the entry is that stack's.
+        """
         if name not in self._live and (inherited := self._memory.inherited_record(name)):
             return RecordSubject(
                 name, inherited.entry, None, self.planned.get(name), inherited.stack
             )
         entry = self._memory.record(name) or RecordEntry(name, "", "")
         live = self._live.get(name)
+        # Its source may still arrive if pic knows it only by its marker, or after a rebuild.
         is_awaited = live is not None and (
             live.doubt == markers.UNPROVEN or self._memory.is_awaited(name)
         )
@@ -604,7 +676,7 @@ def is_outside(namespace: str | None, settings: Settings) -> bool:
 
 
 def _with_stack(namespace: str, stack: str) -> str:
-    """Return a namespace in words, with the name of its stack if that is another one."""
+    """Return a namespace in words, such as `shop of stack prod`. `stack` is empty for this one."""
     return f"{namespace} of stack {stack}" if stack else namespace
 
 

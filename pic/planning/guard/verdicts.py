@@ -77,7 +77,9 @@ class Verdicts:
         """
         snapshot = self._request.snapshot
         asked = {host for source in snapshot.ingresses for host in source.hosts}
+        # The id of a record is its host with a suffix, such as `/A`.
         removed_hosts = (it.id.partition("/")[0] for it in self.removed)
+        # `is_chosen` says that a user's program has named the sources.
         return snapshot.is_chosen and asked.isdisjoint(removed_hosts)
 
     def _changes(self) -> list[GuardedChange]:
@@ -87,13 +89,16 @@ class Verdicts:
             *server_names.changes(self._request, self._subjects, ids_of(self._moves)),
             *self._widened(),
             *self._held_by_limit(self._retargeted(), self._limits.retargeted(self._subjects.count)),
-            *self._awaited(),
-            # `pic.planning.guard.refusals` stops such a run as a whole.
+            *self._awaited_removals(),
+            # A run that removes everything is refused as a whole, so it holds no single removal.
             *(() if self.nothing_survives else self._held_removals()),
         ]
 
-    def _awaited(self) -> Iterator[GuardedChange]:
-        """Yield the removals of subjects whose source may still arrive. No limit allows those."""
+    def _awaited_removals(self) -> Iterator[GuardedChange]:
+        """Yield the removals of subjects whose source may still arrive. No limit allows those.
+
+        That is so after the cluster was rebuilt, or pic has lost its register and its state.
+        """
         for subject in self.removed:
             if subject.is_awaited and not self.is_exempt(subject):
                 change = _removal(Verdict.REMOVED, subject, _AWAITED)
@@ -108,10 +113,12 @@ class Verdicts:
         """
         if self._is_api_host(subject):
             return True
+        # An unknown owner counts as "", since `all` would be true for no owners. A subject whose
+        # source may still arrive is never taken for a preview.
         owners = subject.owners or ("",)
-        is_ephemeral = not subject.is_awaited and all(map(self._limits.is_ephemeral, owners))
-        is_wanted = self._subjects.is_disabled(subject) or self._is_closed_port(subject)
-        return is_ephemeral or is_wanted or self._subjects.loses_conflict(subject)
+        is_preview = not subject.is_awaited and all(map(self._limits.is_ephemeral, owners))
+        is_intended = self._subjects.is_disabled(subject) or self._is_closed_port(subject)
+        return is_preview or is_intended or self._subjects.loses_conflict(subject)
 
     def _is_closed_port(self, subject: Subject) -> bool:
         """Say whether a subject is a port that must be removed, as Pangolin cannot block ports.
@@ -122,8 +129,8 @@ class Verdicts:
         port, policy = subject.port, self._request.settings.port_policy
         if port is None or not subject.namespace:
             return False
-        is_protected = (subject.namespace, subject.id) in self._desired.closed_ports
-        return is_protected or not allows(policy, subject.namespace, port)
+        is_closed_by_service = (subject.namespace, subject.id) in self._desired.closed_ports
+        return is_closed_by_service or not allows(policy, subject.namespace, port)
 
     def _is_api_host(self, subject: Subject) -> bool:
         """Say whether a subject is the host of Pangolin's API, which no hold may keep published."""
@@ -148,6 +155,7 @@ class Verdicts:
                         difference_0_2=for_digest,
                         ignores_limit=True,
                     )
+                # That policy has no say over ports.
                 elif self._request.settings.host_policy is None or subject.port:
                     reason = reason if subject.live else f"the name is still reserved, and {reason}"
                     is_given_up = self._subjects.is_given_up(subject.id)
@@ -163,7 +171,10 @@ class Verdicts:
                 yield _foreign_secrets_change(subject, secrets)
 
     def _widened(self) -> list[GuardedChange]:
-        """Return the widenings to hold, and put the others into `unapproved_widenings`."""
+        """Return the widenings to hold, and put the others into `unapproved_widenings`.
+
+        DNS records have no access, so for them the result is empty.
+        """
         hosts = self._subjects
         if not isinstance(hosts, HostSubjects):
             return []
@@ -171,6 +182,7 @@ class Verdicts:
         changes = list(widened_hosts.changes(self._request, hosts, self._changing_namespace))
         if not changes:
             return []
+        # The limit is a share of the protected hosts: those for which `OPEN` would be a widening.
         protected = sum(bool(widenings(it.policy, OPEN)) for it in entries)
         held = self._held_by_limit(changes, self._limits.weakened(protected))
         # The digest of a move has shown the access in the new namespace.
@@ -191,6 +203,7 @@ class Verdicts:
     def _retargeted(self) -> Iterator[GuardedChange]:
         """Yield a change for each subject that would lose a backend, a site or its address."""
         # The approval of a move covers the backends of the new namespace.
+        # A change with `foreign_locks` is only about a Secret, and moves no backend.
         moving = ids_of(it for it in self._moves if not it.foreign_locks)
         moving |= self._desired.approved_moves.keys()
         for subject in self._subjects.known.values():
@@ -207,6 +220,8 @@ class Verdicts:
         """Yield the removals to hold: those outside `pic:namespaces`, and those over the limit."""
         counted = {}
         for subject in self.removed:
+            # A removal whose source may still arrive is held elsewhere. The host of Pangolin's API
+            # and a port that must close are never held.
             if subject.is_awaited or self._is_api_host(subject) or self._is_closed_port(subject):
                 continue
             namespaces = subject.namespace, *subject.owners
@@ -219,28 +234,38 @@ class Verdicts:
             yield from self._removed_over_limit(counted)
 
     def _removed_over_limit(self, counted: Mapping[str, Subject]) -> Iterator[GuardedChange]:
-        """Yield the removals among `counted` that the limit holds, now or since an earlier run."""
+        """Yield the removals among `counted` that the limit holds, now or since an earlier run.
+
+        `counted` has the subjects to remove that are not exempt, by id. A removal `passes_in_time`
+        if it exceeds the limit only together with the earlier ones in `pic:removalWindow`.
+        """
         subjects, memory = self._subjects, self._request.memory
         planned = [Removal(it.id, min(it.owners, default="")) for it in counted.values()]
-        beyond = set(
+        over_limit = set(
             removals.beyond_limits(planned, subjects.entries, memory, subjects.live_counts)
         )
         # These exceed the limit on any day, even without the earlier removals of the window.
         present = [it for it in subjects.entries if not it.gone]
-        too_many = set(removals.beyond_limits(planned, present, memory, subjects.live_counts))
+        over_limit_alone = set(
+            removals.beyond_limits(planned, present, memory, subjects.live_counts)
+        )
         for removal in planned:
             subject, reason = counted[removal.name], subjects.why_removed()
             if subject.live and (cause := self._desired.removal_reasons.get(subject.live.key)):
                 reason = f"{cause.text}, but {reason}"
             change = _removal(Verdict.REMOVED, subject, reason)
-            if removal in beyond:
-                yield replace(change, passes_in_time=removal not in too_many)
+            if removal in over_limit:
+                yield replace(change, passes_in_time=removal not in over_limit_alone)
             elif hold_marks.is_marked(change, memory):
                 yield change
 
 
 def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> GuardedChange:
-    """Return the change by which a Secret of another namespace would decide who reaches a host."""
+    """Return the change by which a Secret of another namespace would decide who reaches a host.
+
+    `secrets` has the Secret of each such lock. The change counts as a move, because another
+    namespace gains control of the host.
+    """
     named = " and ".join(f"Secret {it}" for it in sorted(set(secrets.values())))
     reason = f"a route of another namespace asks that {named} decides who gets in"
     difference = host.place, named
@@ -248,7 +273,12 @@ def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> G
 
 
 def _removal(verdict: Verdict, subject: Subject, reason: str) -> GuardedChange:
-    """Return the change that removes a subject, with the verdict removed or outside."""
+    """Return the change that removes a subject, with the verdict removed or outside.
+
+    Its old value is the subject's `place`, such as `shop (login)` or a record's address, and its
+    new value is empty. `digest_place` is the same in the words that the digests of release 0.2
+    hash.
+    """
     return GuardedChange(
         verdict, subject, (subject.place, ""), reason, difference_0_2=(subject.digest_place, "")
     )

@@ -38,8 +38,8 @@ _STAYS = {
     Part.CERTIFICATE: "client certificate",
     Part.SHARED: "shared policy",
 }
-_PARTS = {LOGIN: LOGINS, BLOCK: frozenset({Part.BLOCKED})}
-_NOT_OURS = (
+_LOGIN_AND_BLOCK_PARTS = {LOGIN: LOGINS, BLOCK: frozenset({Part.BLOCKED})}
+_UNMANAGED_NOTE = (
     "The host had protection that was set outside pic, and a new resource would not have that"
     " protection"
 )
@@ -64,6 +64,7 @@ def changes(
         before, wanted = host.approved, effective_access.after(resource, host.current)
         if name in moving:
             before = replace(before, private=wanted.private)
+        # `counted` returns the widenings that need an approval.
         if counted(before, wanted):
             # If the CRD has no fields for login and block, no hold can keep them.
             holds_loss = name not in moving and request.snapshot.schema.protection
@@ -78,8 +79,10 @@ def default_logins(
 ) -> set[str]:
     """Return the declared hosts whose login, if they have one, came from `pic:defaultLogin`."""
     entries, is_on = request.memory.register.hosts, request.settings.default_login
-    earlier = {host for host in declared if host in entries and entries[host].login_by_default}
-    if not (is_on or earlier):
+    had_default_login = {
+        host for host in declared if host in entries and entries[host].login_by_default
+    }
+    if not (is_on or had_default_login):
         return set()
     found = set()
     ingresses = request.snapshot.sources_by_key()
@@ -87,7 +90,7 @@ def default_logins(
         resource = planned.get(host)
         if resource is None or resource.held or not resource.spec.http.sso:
             # Its sources did not decide this login, so the login still has its earlier cause.
-            if host in earlier:
+            if host in had_default_login:
                 found.add(host)
         elif is_on and _lacks_login_annotations(resource, ingresses):
             found.add(host)
@@ -95,7 +98,10 @@ def default_logins(
 
 
 def _lacks_login_annotations(resource: Resource, ingresses: Mapping[Key, Ingress]) -> bool:
-    """Say whether all sources of a host are Ingresses without an annotation for a login."""
+    """Say whether all sources of a host are Ingresses without an annotation for a login.
+
+    Those annotations are `sso` and the lists of roles and users, which imply a login.
+    """
     keys = {f"{annotations.PREFIX}{it}" for it in (change_reasons.SSO, *annotations.MEMBERS)}
     sources = [ingresses.get(owner.about.key) for owner in resource.owners]
     # A route may inherit its login from its Gateway.
@@ -107,7 +113,7 @@ def _lacks_login_annotations(resource: Resource, ingresses: Mapping[Key, Ingress
 def _with_default_login_reason(
     request: PlanRequest, change: GuardedChange, host: HostSubject
 ) -> GuardedChange:
-    """Return a change whose reason names `pic:defaultLogin`, if that gave the lost login."""
+    """Return a change, with `pic:defaultLogin` in its reason if turning that off ends the login."""
     is_off = host.entry.login_by_default and not request.settings.default_login
     if not (is_off and change.ends_login_or_block and Part.SSO in change.parts):
         return change
@@ -118,7 +124,11 @@ def _with_default_login_reason(
 def _with_allow_list_reason(
     request: PlanRequest, change: GuardedChange, ingresses: Mapping[Key, Ingress]
 ) -> GuardedChange:
-    """Return a change whose reason names address allow lists, if it unblocks a proxy's host."""
+    """Return a change, with another reason if it ends the block of a host behind a proxy.
+
+    pic also blocks such a host because of an address allow list at the proxy. So the reason must
+    name both possible causes of the block. Any other change is returned as it is.
+    """
     source = ingresses.get(change.subject.about.key)
     has_proxy = change.subject.about.kind == GATEWAY or (
         source and controller_of(source, request.settings)
@@ -128,6 +138,7 @@ def _with_allow_list_reason(
     reason = (
         f"neither {change_reasons.BLOCK} nor an address allow list keeps the host blocked any more"
     )
+    # This name stands for all objects of a kind that pic has no permission to list.
     if any(it.name == UNLISTED for it in request.snapshot.all_unreadable):
         reason = (
             "pic sees no cause for the block any more, but an address allow list may be among the"
@@ -162,10 +173,11 @@ class _WidenedHost:
         older_differences = {
             it.ends_login_or_block: it.legacy_difference for it in self._changes(before)
         }
+        # No limit lets through the loss of protection that someone has set outside pic.
         is_unmanaged = self._loses_unmanaged(before)
         opens = before.level is not AccessLevel.PUBLIC and self.wanted.label == AccessLevel.PUBLIC
         for change in self._changes(restrict(before, self.wanted)):
-            reason = f"{change.reason}. {_NOT_OURS}" if is_unmanaged else change.reason
+            reason = f"{change.reason}. {_UNMANAGED_NOTE}" if is_unmanaged else change.reason
             older = older_differences.get(change.ends_login_or_block)
             yield replace(
                 change,
@@ -176,19 +188,29 @@ class _WidenedHost:
             )
 
     def _loses_unmanaged(self, before: AccessPolicy) -> bool:
-        """Say whether a new resource would lack protection that no annotation has asked for."""
+        """Say whether a new resource would lack protection that no annotation has asked for.
+
+        Someone has set such protection in Pangolin, and it ends with the live resource. So the
+        answer is False if pic updates that resource in place.
+        """
         current = self.host.current
         if current and not effective_access.is_replaced(self.resource, current):
             return False
+        # `counted` lists widenings. One that is missing when measured from what pic itself has set
+        # must be the loss of someone else's protection.
         by_annotations = counted(self.host.entry.declared, self.wanted)
         return not {*counted(before, self.wanted)} <= {*by_annotations}
 
     def _changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
-        """Yield a change for the lost login or block, and another for all other widenings."""
+        """Yield a change for the lost login or block, and another for all other widenings.
+
+        A host that becomes private, or stops being private, gets a single change instead.
+        """
+        # These are the widenings that need an approval. A `token` names each in words.
         found = counted(before, self.wanted)
-        lost = [it.token for it in found if it.token in _PARTS]
-        others = [it for it in found if it.token not in _PARTS]
-        lost_parts = frozenset(part for it in lost for part in _PARTS[it])
+        lost = [it.token for it in found if it.token in _LOGIN_AND_BLOCK_PARTS]
+        others = [it for it in found if it.token not in _LOGIN_AND_BLOCK_PARTS]
+        lost_parts = frozenset(part for it in lost for part in _LOGIN_AND_BLOCK_PARTS[it])
         if others and before.private != self.wanted.private:
             # With another visibility it is another resource, so no part can pass on its own.
             yield self._visibility_change(others, lost)
@@ -196,53 +218,67 @@ class _WidenedHost:
         if lost and self.holds_loss:
             yield self._lost_login_or_block(lost, lost_parts)
         if others:
+            # Reports and the digests of release 0.2 have the same words here, so it is passed
+            # twice.
             difference = _difference(others)
             yield self._other_widenings(
                 difference, difference, others, frozenset(Part) - lost_parts
             )
 
     def _lost_login_or_block(self, lost: Sequence[str], parts: frozenset[Part]) -> GuardedChange:
-        """Return the change that ends a login or a block, with the annotations that are missing."""
+        """Return the change that ends a login or a block, with the annotations that are missing.
+
+        `lost` has `LOGIN`, `BLOCK` or both, and `parts` the parts of the policy that they stand
+        for. The reason says which annotations the sources have dropped, or else that no source asks
+        for them.
+        """
         host, what = self.host, " and ".join(lost)
-        names = [change_reasons.BLOCK] if BLOCK in lost else []
+        lost_names = [change_reasons.BLOCK] if BLOCK in lost else []
         if LOGIN in lost:
             locks = [SECRET_REFS[it] for it in LOCKS if it in host.entry.access.locks]
-            names += [*locks, *([change_reasons.SSO] if host.entry.sso or not locks else [])]
-        why = change_reasons.unasked(self.resource, self.ingresses, names).text
+            lost_names += [*locks, *([change_reasons.SSO] if host.entry.sso or not locks else [])]
+        why = change_reasons.unasked(self.resource, self.ingresses, lost_names).text
         kinds = " or ".join(sorted({it.about.kind for it in self.resource.owners})) or INGRESS
-        reason = change_reasons.dropped(self.resource, self.ingresses, names, host.entry) or (
+        reason = change_reasons.dropped(self.resource, self.ingresses, lost_names, host.entry) or (
             f"no {kinds} asks for the {what}{why and '. '}{why}"
         )
         reason = change_reasons.of_login(reason, host.entry, host.live) if LOGIN in lost else reason
+        # If the login consists of locks alone, the report names them: "keeps its password".
         meanwhile = ""
-        if lost == [LOGIN] and change_reasons.SSO not in names:
+        if lost == [LOGIN] and change_reasons.SSO not in lost_names:
             methods = (word for lock, word in LOCKS.items() if lock in host.entry.access.locks)
             meanwhile = f"keeps its {' and '.join(methods)}"
         if self.resource.held and lost == [LOGIN] and host.live and host.live.is_observed:
             # A kept host is planned as it is, so its Ingress may well ask for the login.
             reason = "the login was removed in Pangolin, and the host would be public without it"
         difference = what, protections.shown(self.wanted)
-        token = what, protections.token(self.resource.spec.policy)
+        difference_0_2 = what, protections.token(self.resource.spec.policy)
         return GuardedChange(
             Verdict.WEAKENED,
             host,
             difference,
             reason,
-            difference_0_2=token,
+            difference_0_2=difference_0_2,
             parts=parts,
             ends_login_or_block=True,
             meanwhile=meanwhile,
         )
 
     def _visibility_change(self, found: Sequence[Widening], lost: Collection[str]) -> GuardedChange:
-        """Return the single change for a host that becomes private, or stops being private."""
+        """Return the single change for a host that becomes private, or stops being private.
+
+        `found` has its widenings, and `lost` says whether it also loses its login or its block.
+        """
         # The digest must name what comes instead, since that is not judged again.
         stays, place = _STAYS[Part.PRIVATE], "on the internet: "
         if self.wanted.private:
             stays, place = "login on the internet", ""
+        # The first label is for reports, and the second for the digests of release 0.2.
         labels = protections.shown(self.wanted), protections.token(self.resource.spec.policy)
-        difference, token = ((stays, f"{_difference(found)[1]} ({place}{it})") for it in labels)
-        change = self._other_widenings(difference, token, found, frozenset(Part))
+        difference, difference_0_2 = (
+            (stays, f"{_difference(found)[1]} ({place}{it})") for it in labels
+        )
+        change = self._other_widenings(difference, difference_0_2, found, frozenset(Part))
         if BLOCK in lost:
             return replace(change, reason=f"{change.reason}. The {BLOCK} would also end")
         return change
@@ -250,15 +286,25 @@ class _WidenedHost:
     def _other_widenings(
         self,
         difference: Difference,
-        token: Difference,
+        difference_0_2: Difference,
         found: Sequence[Widening],
         parts: frozenset[Part],
     ) -> GuardedChange:
-        """Return one change for widenings such as a new role, a new password or a removed rule."""
+        """Return one change for widenings such as a new role, a new password or a removed rule.
+
+        `difference` is what the host keeps and what it would get, in the words of a report.
+        `difference_0_2` is the same for the digests of release 0.2. `parts` must not widen during
+        the hold, and `meanwhile` tells the user what the host does until the approval.
+        """
         remarks = dict.fromkeys(it.remark for it in found if it.remark)
         reason = "; ".join((f"more visitors would get in: {difference[1]}", *remarks))
         change = GuardedChange(
-            Verdict.WEAKENED, self.host, difference, reason, difference_0_2=token, parts=parts
+            Verdict.WEAKENED,
+            self.host,
+            difference,
+            reason,
+            difference_0_2=difference_0_2,
+            parts=parts,
         )
         if all(it.part in (Part.ROLES, Part.USERS) for it in found):
             # A login for administrators has no roles or users that it could keep.
@@ -271,7 +317,11 @@ class _WidenedHost:
 
 
 def _difference(found: Sequence[Widening]) -> Difference:
-    """Return what a host keeps while some widenings are held, and the list of those widenings."""
+    """Return what a host keeps while some widenings are held, and the list of those widenings.
+
+    Both are text, such as `("roles", "role Devs added")`.
+    """
+    # `_STAYS` has the words for each part of a policy.
     stays = " and ".join(dict.fromkeys(_STAYS[it.part] for it in found))
     return stays, ", ".join(it.token for it in found)
 

@@ -41,6 +41,7 @@ def of_protection(
     """Return why planned hosts lose their login or their block, by host."""
     hosts = {resource.host: resource for resource in planned}
     lost: dict[str, set[str]] = defaultdict(set)
+    # An object that is `going`, which means being deleted, still shows what the host had.
     for live in (*inventory.ours, *inventory.going):
         http = live.spec.http
         if (http.sso or http.block_access) and (resource := hosts.get(live.host)):
@@ -69,13 +70,17 @@ def _joined(causes: Iterable[Cause]) -> Cause:
 
 
 def collected(plan: Plan, before: Register, live: Sequence[LiveResource]) -> tuple[HostEntry, ...]:
-    """Return the entries of the hosts that Kubernetes has deleted since the last run, sorted."""
+    """Return the entries of the hosts that Kubernetes has deleted since the last run, sorted.
+
+    `before` is the register that the run has read. The hosts were garbage-collected with their
+    sources.
+    """
     after = plan.register.hosts if plan.register else {}
     gone = sorted(host for host, it in after.items() if it.gone_by is GoneBy.KUBERNETES)
     # An object that a finalizer keeps, or that someone has taken over, still exists.
     existing = {it.host for it in live} if gone else set()
     entries = (before.hosts.get(host) for host in gone if host not in existing)
-    # Only a host of the Integration API has a form. It never had an object.
+    # Only a host of the Integration API has a hash. It never had an object.
     return tuple(entry for entry in entries if entry and not entry.gone and not entry.spec_hash)
 
 
@@ -99,7 +104,7 @@ class _RemovalReasons:
         self._ingresses = request.snapshot.sources_by_key()
 
     def reason(self, live: LiveResource) -> Cause:
-        """Return why a live object is not planned."""
+        """Return why a live object is not planned: what has become of each of its sources."""
         if outside := self._outside(live.namespace):
             return outside
         owners = [owner.about for owner in live.sources]
@@ -124,7 +129,11 @@ class _RemovalReasons:
         return Cause(f"{wording.setting('namespaces')} does not list {namespace}")
 
     def _of_source(self, about: Ref, change: Callable[[], str]) -> Cause:
-        """Return what has become of a source. If it still exists, `change` has the words."""
+        """Return what has become of a source, such as "Ingress shop/web was deleted".
+
+        If the source still exists, `change` returns the rest of the sentence, such as "no longer
+        has a rule for the host".
+        """
         name, ingress = about.title, self._ingresses.get(about.key)
         if about.kind == names.GATEWAY:
             return Cause(f"no route asks for the host through {name} any more")
@@ -135,7 +144,11 @@ class _RemovalReasons:
         return Cause(f"{name} {self._absence(about)}")
 
     def _absence(self, about: Ref) -> str:
-        """Return the words for a source that is gone. A Service without ports is gone too."""
+        """Return the words for a source that is not in the snapshot, such as "was deleted".
+
+        A Service is a source only while it lists public ports, so it may exist without being a
+        source. `files.absent` has the objects that manifest files show to be deleted.
+        """
         files = self._snapshot.files
         if about.kind != names.SERVICE or (files and about in files.absent):
             return "was deleted"
@@ -182,6 +195,7 @@ def unasked(
         for ingress in asking
     )
     # pic does not remember whether a route or its Gateway had asked, so it names both.
+    # The dict is an ordered set of the Gateways from which a route could inherit the annotations.
     parents = {
         str(parent): None
         for source in asking
@@ -209,12 +223,14 @@ def dropped(
     if owner is None or others or (owner.namespace, owner.entry) != (entry.namespace, entry.source):
         return ""
     if serialise.is_unconfirmed(entry.spec_hash):
-        # The login may be Pangolin's own (`of_login`).
+        # An old release wrote this entry. It left Pangolin's default login on at new hosts, so the
+        # login may never have had an annotation.
         return ""
     ingress, access = ingresses.get(owner.about.key), entry.access
     is_implied = entry.login_by_default or access.roles or access.users
-    had = {SSO: entry.sso and not is_implied, BLOCK: False}
-    if ingress is None or ingress.route or not all(had.get(it, True) for it in lost_names):
+    # Whether each annotation was surely there. Any other one, such as that of a lock, was.
+    surely_had = {SSO: entry.sso and not is_implied, BLOCK: False}
+    if ingress is None or ingress.route or not all(surely_had.get(it, True) for it in lost_names):
         return ""
     keys = [f"{annotations.PREFIX}{it}" for it in lost_names]
     if any(key in ingress.annotations for key in keys):
@@ -224,7 +240,11 @@ def dropped(
 
 
 def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
-    """Return the reason for a lost login, with a hint if the login may be Pangolin's default."""
+    """Return the reason for a lost login, with a hint if the login may be Pangolin's default.
+
+    An old release left that default on at the hosts that it created through the Integration API.
+    `is_unconfirmed` recognises the entries that it wrote.
+    """
     if live is None or not live.is_observed or not serialise.is_unconfirmed(entry.spec_hash):
         return reason
     return (
@@ -234,7 +254,11 @@ def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
 
 
 def _annotation_in_words(ingress: Ingress, name: str) -> Cause:
-    """Return a sentence with the value of a source's annotation, or that it is missing."""
+    """Return a sentence with the value of a source's annotation, or that it is missing.
+
+    If `sso` is missing, the sentence also names the annotations for roles and users, `MEMBERS`,
+    unless the source has one of them.
+    """
     key = f"{annotations.PREFIX}{name}"
     says = f"has no annotation {key}"
     members = [f"{annotations.PREFIX}{it}" for it in annotations.MEMBERS]

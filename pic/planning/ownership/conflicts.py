@@ -77,14 +77,22 @@ def current(
 def recent(
     own: Entry, others: Iterable[OtherStackEntry[Entry]], memory: Memory
 ) -> Conflict[Entry] | None:
-    """Return a conflict that another stack has lately ended by removing its copy; else None."""
+    """Return a conflict that another stack has lately ended by removing its copy; else None.
+
+    `own` is this stack's entry of a host or record, and `others` are the other stacks' entries of
+    it.
+    """
     gone = (it for it in others if memory.is_recent(it.entry.gone))
     other = next((it for it in gone if _overlapped(it.entry, own)), None)
     return Conflict(own, other, Resolution.OVER) if other else None
 
 
 def _overlapped(removed: Entry, own: Entry) -> bool:
-    """Say whether the removed entry of another stack was in conflict with this stack's entry."""
+    """Say whether the removed entry of another stack was in conflict with this stack's entry.
+
+    It was if both entries existed at the same time, and either the other stack noted that it lost,
+    or it had the name first for another namespace. `since` and `gone` are an entry's start and end.
+    """
     own_start, other_end = moment(own.since), moment(removed.gone)
     if own_start > other_end:
         return False
@@ -107,4 +115,5 @@ def of_record(
     addresses = {it.ip for it in foreign}
     others = memory.other_records(name) if foreign else ()
     own = memory.stored.records.get(name)
+    # Another stack's entry counts as live if Pi-hole has a foreign record with its address.
     return current(own, others, memory, lambda it: it.entry.ip in addresses)

@@ -14,7 +14,7 @@ from pic.model.plan import LiveResource
 from pic.model.policy import MEMBERS, Part
 from pic.model.register import HostEntry
 
-# Each distinct health check multiplies the forms to try by five.
+# Each distinct health check multiplies the declarations to try by five.
 _MOST_CHECKS = 4
 # Pangolin gives this to a target for which pic names no priority.
 _DEFAULT_PRIORITY = 100
@@ -27,6 +27,7 @@ def has_edited_targets(live: LiveResource, entry: HostEntry) -> bool:
     defaults. So this tries each declaration that could have led to the live targets.
     """
     deployed = serialise.deployed_hash(entry.spec_hash)
+    # This needs a stored hash, and backends that pic has read in full from Pangolin itself.
     if not (deployed and live.is_observed and live.routing.is_read):
         return False
     checks = list({it.health for it in live.spec.targets if it.health})
@@ -39,8 +40,10 @@ def has_edited_targets(live: LiveResource, entry: HostEntry) -> bool:
     for variant, declared_checks in product(
         (without_default, found), product(*map(_possible_declarations, checks))
     ):
-        asked = dict(zip(checks, declared_checks, strict=True))
-        targets = [replace(it, health=it.health and asked[it.health]) for it in variant]
+        declared_by_live_check = dict(zip(checks, declared_checks, strict=True))
+        targets = [
+            replace(it, health=it.health and declared_by_live_check[it.health]) for it in variant
+        ]
         spec = replace(live.spec, targets=tuple(targets), access=entry.access)
         if serialise.spec_hash(spec) == deployed:
             return False
@@ -63,6 +66,7 @@ def without_added_members(access: Access, deployed: Access) -> Access:
         live_members, deployed_members = getattr(access, part), getattr(deployed, part)
         if live_members and deployed_members:
             # The register takes an empty list for one that pic does not manage.
+            # So if no deployed member is left, the deployed list stays.
             lists[part.value] = (
                 tuple(it for it in live_members if it in deployed_members) or deployed_members
             )

@@ -47,7 +47,12 @@ class Inventory:
             self._add(memory.with_registered_host(resource) if kind in USABLE else resource, kind)
 
     def _add(self, live: LiveResource, kind: OwnerKind) -> None:
-        """Put a live object into the indexes for its kind of owner."""
+        """Put a live object into the indexes for its kind of owner.
+
+        An object that is being deleted (`going`) is kept apart, if it is ours or could be taken
+        over. `EARLIER` is the stack in `pic:adoptFrom`, and `PREDECESSOR` the Go controller that
+        pic replaces.
+        """
         if live.going and (kind in USABLE or (self.adopt and kind is OwnerKind.PREDECESSOR)):
             self._going[live.host].append(live)
             self._with_owners.append(live)
@@ -87,7 +92,7 @@ class Inventory:
 
     @property
     def earlier(self) -> tuple[LiveResource, ...]:
-        """Every live object of the earlier stack, by namespace and name."""
+        """Every live object of the stack in `pic:adoptFrom` or named in `pic:takeOver`, sorted."""
         return _by_key(self._earlier)
 
     @property
@@ -109,7 +114,10 @@ class Inventory:
         return self._memory.is_confirmed(host)
 
     def access_to_clear(self, host: str) -> Access:
-        """Return an empty value for each part of access that an unconfirmed write was to clear."""
+        """Return the parts of a host's access that an unconfirmed write was to remove.
+
+        Each such part has an empty value, and all other parts are None.
+        """
         return self._memory.access_to_clear(host)
 
     def remembered_tunnel(self, host: str, namespace: str) -> TunnelRef | None:
@@ -132,16 +140,21 @@ class Inventory:
         return self._ours.get(host, [])
 
     def owned_by(self, ingress: tuple[str, str]) -> list[LiveResource]:
-        """Return the live objects that an Ingress owns, ours and those of the earlier stack.
+        """Return the live objects that a source owns: ours, and those of `pic:adoptFrom`.
 
         Args:
-            ingress: Its key.
+            ingress: Its namespace and name. Other kinds have a prefix, as in `HTTPRoute/web`.
         """
         kind, slash, name = ingress[1].rpartition("/")
+        # The index has each name as a label has it, which may be shortened.
         return self._owned.get((ingress[0], f"{kind}{slash}{names.label_value(name)}"), [])
 
     def blocking(self, host: str, adopted: LiveResource | None) -> LiveResource | None:
         """Return an object that has a host and that pic may not change; None if the host is free.
+
+        That is another client's or stack's object, or one of the Go controller (the predecessor)
+        while adoption is off. It may also be an object that pic could take over, other than
+        `adopted`.
 
         Args:
             host: The public host.
@@ -159,7 +172,11 @@ class Inventory:
         return (live and _stack_in_words(live, self._memory.ownership.stack)) or "another stack"
 
     def earlier_name(self, key: tuple[str, str]) -> str:
-        """Return the stack name on a foreign object if that may be our former name; else empty."""
+        """Return the name that this stack may have had when it made a foreign object; else empty.
+
+        `key` is the object's namespace and name. After a rename, our objects look like another
+        stack's.
+        """
         if self.owner_kinds.get(key) is not OwnerKind.OTHER_STACK:
             return ""
         live = self._foreign_by_key.get(key)
@@ -171,14 +188,15 @@ class Inventory:
         return [it for it in lives if self.owner_kinds[it.key] is OwnerKind.OTHER_STACK]
 
     def predecessors_for(self, host: str) -> list[LiveResource]:
-        """Return the objects of the predecessor for a host."""
+        """Return the objects for a host that were made by the Go controller, which pic replaces."""
         return self._predecessors.get(host, [])
 
     def adoptable(self, host: str, claimants: Iterable[Ingress]) -> list[LiveResource]:
-        """Return the objects for a host that may be taken over.
+        """Return the objects for a host that may be taken over by the sources that claim the host.
 
-        An object of the earlier stack need only be in a claimant's namespace, like our own. The
-        labels of the predecessor prove less, so its object must name a claimant as its owner.
+        An object of the earlier stack, the one in `pic:adoptFrom`, need only be in a claimant's
+        namespace. The labels of the predecessor, the Go controller, prove less. So its object must
+        name a claimant as its owner, and adoption must be on.
         """
         if host not in self._earlier and host not in self._predecessors:
             return []
@@ -194,13 +212,19 @@ class Inventory:
         ]
 
     def candidates(self, host: str, claimants: Iterable[Ingress]) -> list[LiveResource]:
-        """Return the objects that show which namespace has a host: ours, adoptable or going."""
+        """Return the objects that show which namespace has a host.
+
+        Those are ours, those that the `claimants` may take over, and those that are being deleted.
+        """
         # An object that is being deleted still reserves its host. Otherwise a deletion would be a
         # way to take the host of another namespace.
         return [*self.ours_for(host), *self.adoptable(host, claimants), *self.going_for(host)]
 
     def taken_over(self, host: str, key: tuple[str, str]) -> list[LiveResource]:
-        """Return the object of the earlier stack or of the predecessor that a plan takes over.
+        """Return the object that a planned host takes over, as a list; empty if there is none.
+
+        It has the planned key, and comes from the stack in `pic:adoptFrom` or from the Go
+        controller.
 
         Args:
             host: The planned host.
@@ -210,7 +234,11 @@ class Inventory:
         return [live for live in candidates if live.key == key]
 
     def unadopted_for(self, host: str, adopted: LiveResource | None) -> LiveResource | None:
-        """Return another object than `adopted` that pic should take over for a host, or None."""
+        """Return another object than `adopted` that pic should take over for a host, or None.
+
+        It comes from the stack in `pic:adoptFrom`, or from the Go controller if adoption is on.
+        `adopted` is the object that the plan takes over already.
+        """
         predecessors = self.predecessors_for(host) if self.adopt else []
         candidates = [*self._earlier.get(host, ()), *predecessors]
         return next((live for live in candidates if live != adopted), None)
@@ -233,7 +261,10 @@ def _by_key(by_host: Mapping[str, list[LiveResource]]) -> tuple[LiveResource, ..
 
 
 def live_form(live: LiveResource) -> Resource:
-    """Return the resource that declares a live object exactly as it is."""
+    """Return the resource that declares a live object exactly as it is.
+
+    `held` marks the resource as kept, and `adopts` says that its object exists already.
+    """
     return Resource(
         host=live.host,
         namespace=live.namespace,
@@ -261,7 +292,7 @@ def repaired_label_notices(inventory: Inventory, plan: Sequence[Resource]) -> li
 
 
 def left_behind_notices(inventory: Inventory, plan: Sequence[Resource]) -> list[Notice]:
-    """Report the objects of the earlier stack that the plan does not take over."""
+    """Report the objects of the stack in `pic:adoptFrom` that the plan does not take over."""
     planned = {resource.key for resource in plan}
     return [
         Notice(
@@ -272,5 +303,6 @@ def left_behind_notices(inventory: Inventory, plan: Sequence[Resource]) -> list[
             live.host or None,
         )
         for live in inventory.earlier
+        # An `offered` resource is not that stack's: `pic:takeOver` names its host.
         if live.key not in planned and not live.offered
     ]

@@ -30,7 +30,10 @@ class Limits:
 
     @property
     def moves(self) -> float:
-        """How many hosts may move in one run where `pic:hostPolicy` does not permit it."""
+        """How many hosts may move to another namespace in one run without an approval.
+
+        By default, that is any number with a single tenant, and none with several.
+        """
         if self.settings.max_moves is not None:
             return self.settings.max_moves
         return math.inf if self._has_one_tenant else 0
@@ -43,7 +46,11 @@ class Limits:
         return max(self.settings.max_removals, _share(self.settings.max_removal_ratio, count))
 
     def weakened(self, count: int) -> int:
-        """Return how many of `count` protected hosts may have their access widened in one run."""
+        """Return how many of `count` protected hosts may have their access widened in one run.
+
+        Without `pic:maxWeakened`, a single tenant has the limit of removals, and several tenants
+        have 0.
+        """
         if self.settings.max_weakened is not None:
             return self.settings.max_weakened
         return self.removals(count) if self._has_one_tenant else 0
@@ -57,7 +64,10 @@ class Limits:
         return any(fnmatchcase(namespace, pattern) for pattern in self.settings.ephemeral)
 
     def is_of_preview(self, entry: HostEntry | RecordEntry) -> bool:
-        """Say whether only preview environments own a host or a record."""
+        """Say whether only preview environments own a host or a record.
+
+        Those are the namespaces that match `pic:ephemeral`.
+        """
         tenants = entry.tenants if isinstance(entry, HostEntry) else ()
         return all(map(self.is_ephemeral, tenants or (entry.namespace,)))
 

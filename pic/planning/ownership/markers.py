@@ -20,34 +20,44 @@ from pic.settings.stack_file import PROJECT
 # pic writes the register before the records. So a record without an entry has outlived register and
 # state, or belongs to a stack with the same id and a register elsewhere. Its removal is held.
 UNPROVEN = "the register of this stack does not have"
-_IN_MARKER, _IN_NICE_ID = 8, 60  # characters of the id, and of the name
+_ID_LENGTH, _NAME_LENGTH = 8, 60  # of a stack's id and name in a marker
 _MOST_NAMED = 3
 
 
 def with_doubts(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple[LiveRecord, ...]:
-    """Return the live DNS records, with `doubt` set on each whose marker proves no owner."""
+    """Return the live DNS records, with `doubt` set on each whose marker proves no owner.
+
+    A marker has only the id of a stack, which a copied stack file shares. So the register or the
+    state must have the record too. `doubt` is `UNPROVEN` if neither has it, and names the other
+    stack if one with the same id has it. If pic cannot read a register, the records stay as they
+    are.
+    """
     records = snapshot.records or ()
     has_register = memory.stored.status in (RegisterStatus.READ, RegisterStatus.ABSENT)
     if not has_register or not memory.ownership.stack:
         return tuple(records)
     registers, entries, state = snapshot.registers or {}, memory.register.records, snapshot.state
-    of_same_id = records_of_same_id(registers, memory.ownership, settings)
+    stacks_with_same_id = records_of_same_id(registers, memory.ownership, settings)
     adopted = registers.get(memory.ownership.earlier, Register()).records
-    own = {it.record for it in (*entries.values(), *adopted.values()) if not it.gone}
+    own_ids = {it.record for it in (*entries.values(), *adopted.values()) if not it.gone}
     # pic marks an entry as gone before it deletes the record. Only the state knows if that failed.
-    own |= {it.record for it in state.records} if state else entries.keys() - of_same_id.keys()
+    own_ids |= (
+        {it.record for it in state.records}
+        if state
+        else entries.keys() - stacks_with_same_id.keys()
+    )
 
     def with_doubt(record: LiveRecord) -> LiveRecord:
         """Return a record with this stack's marker, with its doubt as the registers decide."""
         name = record_id(record)
-        other_stack = of_same_id.get(name)
+        other_stack = stacks_with_same_id.get(name)
         if other_stack is None:
             # Nearly all records are proven, and a copy of each would take time.
-            doubt = "" if name in own else UNPROVEN
+            doubt = "" if name in own_ids else UNPROVEN
             return record if doubt == record.doubt else replace(record, doubt=doubt)
-        maker = Maker.UNKNOWN if name in own else Maker.OTHER_STACK
+        maker = Maker.UNKNOWN if name in own_ids else Maker.OTHER_STACK
         doubt = f"stack {other_stack} has too, with the same {wording.setting('stackId')}"
-        return replace(record, ours=name in own, maker=maker, doubt=doubt)
+        return replace(record, ours=name in own_ids, maker=maker, doubt=doubt)
 
     return tuple(
         with_doubt(it) if it.doubt or (it.ours and not it.legacy) else it for it in records
@@ -62,23 +72,28 @@ def records_of_same_id(
     Only records in this stack's Pi-hole count. The stack in `pic:adoptFrom` is included, because it
     keeps the records that this stack does not ask for.
     """
-    short_id = settings.stack_id[:_IN_MARKER]
+    # A marker has only the first characters of the id.
+    short_id = settings.stack_id[:_ID_LENGTH]
     return {
         name: stack
         for stack, register in _other_registers(registers, ownership.stack)
         # The entries of a stack with another id are not even parsed.
-        if any(it.stack_id[:_IN_MARKER] == short_id for it in register.buckets.values())
+        if any(it.stack_id[:_ID_LENGTH] == short_id for it in register.buckets.values())
         for name, entry in register.records.items()
         if not entry.gone
         and (bucket := register.buckets.get(bucket_of(entry.host)))
-        and bucket.stack_id[:_IN_MARKER] == short_id
+        and bucket.stack_id[:_ID_LENGTH] == short_id
         # Earlier releases did not say which Pi-hole.
         and bucket.pihole in ("", settings.pihole_url)
     }
 
 
 def notices(live: Iterable[LiveRecord], planned: Iterable[Record], url: str) -> Iterator[Notice]:
-    """Yield notices for the unwanted DNS records that stay because another stack has them too."""
+    """Yield notices for the unwanted DNS records that stay because another stack has them too.
+
+    The `doubt` of such a record names that stack. `UNPROVEN` is another doubt, which only says that
+    the register lacks the record. `url` is that of the Pi-hole.
+    """
     wanted, by_doubt = set(map(record_id, planned)), dict[str, set[str]]()
     for record in live:
         if record.ours and record.doubt not in ("", UNPROVEN) and record_id(record) not in wanted:
@@ -101,9 +116,11 @@ def stack_with_same_marker(snapshot: Snapshot, ownership: Ownership, settings: S
     That marker has the id and the name of the stack, but of the name only the letters and digits.
     """
     own = _name_in_marker(ownership.stack.removeprefix(f"{PROJECT}."))
+    # An operator's objects are in namespaces, and have labels in place of this marker.
     registers = None if snapshot.schema.namespaced else snapshot.registers
     others = _other_registers(registers or {}, ownership.stack, ownership.earlier)
     for name, register in others:
+        # `known` says which Pangolin, organisation and stack id that register is for.
         if _name_in_marker(name) == own and matches_settings(register.known, settings):
             return name
     return ""
@@ -111,7 +128,7 @@ def stack_with_same_marker(snapshot: Snapshot, ownership: Ownership, settings: S
 
 def _name_in_marker(name: str) -> str:
     """Return the name of a stack as the identifier of a resource in Pangolin spells it."""
-    return re.sub(r"[^A-Za-z0-9]+", "-", name)[:_IN_NICE_ID].strip("-")
+    return re.sub(r"[^A-Za-z0-9]+", "-", name)[:_NAME_LENGTH].strip("-")
 
 
 def _other_registers(
@@ -123,7 +140,11 @@ def _other_registers(
 
 
 def is_unclear(record: LiveRecord) -> bool:
-    """Say whether a record has the old marker of all stacks, and no proof of its owner yet."""
+    """Say whether a record has the old marker of all stacks, and no proof of its owner yet.
+
+    Earlier releases gave all stacks of a cluster one marker. A record with it is `legacy`, and
+    counts as `ours` only until pic finds out who made it.
+    """
     return record.legacy and record.ours
 
 
@@ -140,6 +161,7 @@ def managed_records(
         planned: The ids of the planned records.
     """
     for record in records:
+        # `UNPROVEN` only says that the register lacks the record. No other stack claims it.
         is_sure = not is_unclear(record) and record.doubt in ("", UNPROVEN)
         if record.ours and (is_sure or record_id(record) in planned):
             yield record

@@ -101,16 +101,22 @@ class Ownership:
 
     def of(self, live: LiveResource) -> OwnerKind:
         """Return who owns an object by its labels alone. `Memory.kind_of` asks the register too."""
+        # `pic:takeOver` names its host, so it is taken over like an object of `pic:adoptFrom`.
         if live.offered:
             return OwnerKind.EARLIER
         # The label comes before the field manager, since pic is the manager in every stack.
         label = live.labels.get(names.STACK_LABEL)
         if label is not None:
             return self._of_stack(label, live.labels.get(names.STACK_ID_LABEL, ""))
+        # If pic is among its field managers, someone has stripped it of its labels.
         return OwnerKind.STRIPPED if live.has_fields_of_pic else self.without_manager(live)
 
     def without_manager(self, live: LiveResource) -> OwnerKind:
-        """Return who owns an object without a stack label, whatever its field managers are."""
+        """Return who owns an object without a stack label, whatever its field managers are.
+
+        With the labels that the Go controller sets, `SEED_LABELS`, it belongs to that predecessor
+        of pic. Otherwise another client made it.
+        """
         if all(key in live.labels for key in names.SEED_LABELS):
             return OwnerKind.PREDECESSOR
         return OwnerKind.FOREIGN
@@ -130,7 +136,12 @@ class Ownership:
         )
 
     def _of_stack(self, label: str, stack_id: str) -> OwnerKind:
-        """Return who owns an object with some stack label and stack id."""
+        """Return who owns an object with some stack label and stack id.
+
+        `self.earlier` is the label of the stack in `pic:adoptFrom`. That may be our own label, to
+        take over what this stack made under another id.
+        """
+        # A run without a stack name takes the objects of all stacks for its own.
         if not self.stack:
             return OwnerKind.OURS
         if self.stack == label:
@@ -159,8 +170,8 @@ class Memory:
             that stack has no register.
         now: The time of the API server; empty if it is unknown.
         other_stacks: The other stacks, except that in `pic:adoptFrom`; None if there are none.
-        keeps_hashes: Whether entries have a `HostEntry.spec_hash`, as they
-            do with the Integration API.
+        keeps_hashes: Whether entries have a `HostEntry.spec_hash`, as they do with the Integration
+            API.
         writes: Which writes to Pangolin have begun, and are not known to be complete.
         carried: As in `StateMemory`.
     """
@@ -180,8 +191,10 @@ class Memory:
 
     def is_confirmed(self, host: str) -> bool:
         """Say whether a host's last write is known to be complete, so that its entry is a fact."""
-        is_noted = self.writes.is_all or host in self.writes.unconfirmed
-        return not is_noted and self._cleared_by_entry(host) is None
+        # `is_all` says that too many writes were unconfirmed to name their hosts.
+        is_in_write_record = self.writes.is_all or host in self.writes.unconfirmed
+        # If pic could not store the record of writes, the entry itself has the mark.
+        return not is_in_write_record and self._cleared_by_entry(host) is None
 
     def is_inferred(self, name: str) -> bool:
         """Say whether only its marker in the target shows that a host or record is ours.
@@ -192,12 +205,17 @@ class Memory:
         if self.stored.status is RegisterStatus.UNSET:
             return False
         if host := self.register.hosts.get(name):
+            # `held` has the marks of an entry. `INFERRED` notes that an earlier run had to guess.
             return INFERRED in host.held or not host.namespace
         record = self.register.records.get(name)
         return record is None or INFERRED in record.held
 
     def is_awaited(self, name: str) -> bool:
-        """Say whether the source of a host or record may still arrive, as in a rebuilt cluster."""
+        """Say whether the source of a host or record may still arrive, as in a rebuilt cluster.
+
+        That is so if pic knows it only by its marker, or if its entry came from the old cluster and
+        so has the mark `AWAITED`.
+        """
         entry = self.register.hosts.get(name) or self.register.records.get(name)
         return self.is_inferred(name) or (entry is not None and AWAITED in entry.held)
 
@@ -207,7 +225,11 @@ class Memory:
         return bool(self.ownership.earlier) and self.ownership.earlier == self.ownership.stack
 
     def access_to_clear(self, host: str) -> Access:
-        """Return an empty value for each part of access that an unconfirmed write was to clear."""
+        """Return the parts of a host's access that an unconfirmed write was to remove.
+
+        Each such part has an empty value, and all other parts are None. The record of writes names
+        them, or the host's entry if pic could not store that record.
+        """
         by_writes, by_entry = (
             self.writes.unconfirmed.get(host, NO_ACCESS),
             self._cleared_by_entry(host),
@@ -217,7 +239,8 @@ class Memory:
     def _cleared_by_entry(self, host: str) -> Access | None:
         """Return the access to clear if a host's entry marks itself as unconfirmed; else None.
 
-        An entry does so if pic could not store the record of writes.
+        An entry does so if pic could not store the record of writes. In place of its hash, it then
+        has the parts of access that the write was to remove, which `ended_by` parses.
         """
         entry = self.register.hosts.get(host)
         return ended_by(entry.spec_hash) if entry else None
@@ -240,12 +263,16 @@ class Memory:
         if own and not own.gone:
             return own
         if other := self.inherited(host):
-            # Each stack has its own tunnels.
+            # The tunnel, the hash and the move describe what the other stack has deployed.
             return replace(other.entry, tunnel="", spec_hash="", moved_from="")
         return own if own and self.is_unexpired(own) else None
 
     def last_entry(self, host: str) -> HostEntry | None:
-        """Return a host's entry, or else its latest expired one with a protection, or None."""
+        """Return a host's entry, or else its latest expired one with a protection, or None.
+
+        An expired entry may be another stack's, unless that stack gave the host up in a conflict.
+        It lets the guard notice a host that comes back without its protection.
+        """
         if entry := self.entry(host):
             return entry
         other = self.other_stacks.hosts(host) if self.other_stacks else ()
@@ -256,11 +283,15 @@ class Memory:
         return max(kept, key=_recency, default=None)
 
     def remembers_protection(self, entry: HostEntry | RecordEntry) -> bool:
-        """Say whether an entry has a protection that pic still remembers after the removal."""
+        """Say whether an entry has a protection that pic still remembers after the removal.
+
+        pic remembers it for 30 days, but not for DNS records or preview environments.
+        """
         return (
             isinstance(entry, HostEntry)
             and not expired(entry.gone, self.now, _PROTECTED)
             and not self.limits.is_of_preview(entry)
+            # The host was protected if `OPEN` would widen its policy, or its proxy had a login.
             and bool(widenings(entry.policy, OPEN) or (entry.proxy and entry.proxy.logins))
         )
 
@@ -273,7 +304,11 @@ class Memory:
     def _last_other_owner(
         self, own: Entry | None, others: Iterable[OtherStackEntry[Entry]]
     ) -> OtherStackEntry[Entry] | None:
-        """Return the entry of the stack that had a host or record last; None for this stack."""
+        """Return the entry of the other stack that has a host or record, or had it last.
+
+        The result is None if that is this stack, whose entry is `own`, or if no other entry counts.
+        Entries whose reservation has ended do not count, nor do those that lost a conflict.
+        """
         if own and not own.gone:
             return None
         owners = (
@@ -297,9 +332,11 @@ class Memory:
             for it in self.other_stacks.hosts(host)
             if self.is_unexpired(it.entry) or lost_conflict(it.entry)
         ]
-        own, lists = self.register.hosts.get(host), self.other_stacks.lists
+        own, would_see = self.register.hosts.get(host), self.other_stacks.lists
+        # `pic:adoptFrom` leaves such copies. This stack can be sure of that only where it would see
+        # the other stack's resource.
         if own and self.is_unexpired(own):
-            return [it for it in found if not (lists(it) and _supersedes(own, it.entry))]
+            return [it for it in found if not (would_see(it) and _supersedes(own, it.entry))]
         return found
 
     def for_next_register(self, kept: Iterable[str], lost: Iterable[str]) -> "Memory":
@@ -317,6 +354,7 @@ class Memory:
             if self.inherited(host) and (entry := self.entry(host)):
                 hosts[host] = entry
         for host in lost:
+            # A move from its own namespace is how the register notes a lost conflict.
             hosts[host] = replace(hosts[host], moved_from=hosts[host].namespace)
         return replace(self, register=replace(self.register, hosts=hosts))
 
@@ -330,7 +368,11 @@ class Memory:
         return bool(gone) and not expired(gone, self.now, age)
 
     def earlier_name(self, live: LiveResource) -> str:
-        """Return the stack name on a foreign object if that may be our former name; else empty."""
+        """Return the name that this stack may have had when it made a foreign object; else empty.
+
+        A renamed stack keeps its id. So the name is that of a stack with our id, found on the
+        object's labels or in a register that has the host.
+        """
         ours = self.ownership
         label = self.other_stacks.with_id(ours.stack_id, live.host) if self.other_stacks else ""
         if ours.stack_id and live.labels.get(names.STACK_ID_LABEL) == ours.stack_id:
@@ -338,6 +380,7 @@ class Memory:
         # If this stack remembers the host, it is the one that was replaced, and not the new one.
         if label == ours.stack or live.host in self.stored.hosts:
             return ""
+        # A stack label is `<project>.<stack>`.
         return label.partition(".")[2]
 
     def record(self, record: str) -> RecordEntry | None:
@@ -370,7 +413,12 @@ class Memory:
         return live if made_for == live.host else replace(live, host=made_for)
 
     def kind_of(self, live: LiveResource) -> OwnerKind:
-        """Return who owns a live object, by its labels and by what pic remembers."""
+        """Return who owns a live object, by its labels and by what pic remembers.
+
+        Tenants can write labels, so the register has to confirm them. An object that it does not
+        confirm is a `STRANGER`. `EARLIER` is the stack in `pic:adoptFrom`, and `STRIPPED` an object
+        that pic has written but that has no stack label.
+        """
         kind = self.ownership.of(live)
         # No tenant writes to Pangolin, so there the marker of the stack is proof enough.
         if live.is_observed:
@@ -380,6 +428,7 @@ class Memory:
         if kind is OwnerKind.STRIPPED:
             # The name of the field manager is the same in every stack, and anyone may use it.
             return kind if live.key in self.hosts else self.ownership.without_manager(live)
+        # `strict` is false until a register has begun. `hosts` has the objects that pic remembers.
         if kind is not OwnerKind.OURS or not self.strict or live.key in self.hosts:
             return kind
         # The object has our labels, but pic does not remember it. It is ours only if it looks as
@@ -396,6 +445,9 @@ def _recency(entry: HostEntry | RecordEntry) -> tuple[bool, bool, datetime, bool
     """Return a sort key that is highest for the entry of the stack that had a name last.
 
     Of two hosts that were removed in the same second, the protected one counts.
+
+    An entry that is not gone ranks highest, then one that lost no conflict, then the latest
+    removal.
     """
     order = not entry.gone, not lost_conflict(entry), moment(entry.gone)
     if isinstance(entry, RecordEntry):
@@ -404,7 +456,11 @@ def _recency(entry: HostEntry | RecordEntry) -> tuple[bool, bool, datetime, bool
 
 
 def _supersedes(own: HostEntry, other: HostEntry) -> bool:
-    """Say whether another stack's entry is a stale copy of ours, left by `pic:adoptFrom`."""
+    """Say whether another stack's entry is a stale copy of ours, left by `pic:adoptFrom`.
+
+    Both entries then have the same object and start time. The copy is stale once this stack has
+    removed the host, and its entry is the newer one.
+    """
     is_newer = own.serial > other.serial or (own.serial == other.serial and not other.gone)
     return bool(own.gone) and is_newer and (own.key, own.since) == (other.key, other.since)
 
@@ -414,7 +470,9 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
     registers = snapshot.registers
     register = _stored_register(registers, ownership.stack, settings)
     earlier = (registers or {}).get(ownership.earlier)
+    # The state fills the gaps of the register, and the live hosts correct its visibility.
     complete = _with_visibility(_with_state(register, snapshot), snapshot, ownership)
+    # Once there has been a register, labels alone no longer prove that an object is ours.
     strict = register.status is RegisterStatus.READ or _bears_our_id(snapshot.live, ownership)
     return Memory(
         ownership,
@@ -426,7 +484,9 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
         earlier_keys=frozenset(entry.key for entry in earlier.hosts.values()) if earlier else None,
         now=timestamp(moment(snapshot.now)) if snapshot.now else "",
         other_stacks=other_stacks_of(snapshot, (ownership.stack, ownership.earlier), settings),
+        # Pangolin's list lacks details, so entries keep a hash of what was deployed.
         keeps_hashes=snapshot.schema.partial_list,
+        # These are the state's copies of the buckets that the register lacks or has in older form.
         carried=snapshot.state.carried if snapshot.state else NO_REGISTER,
         writes=snapshot.writes.get(ownership.stack, NO_WRITES).with_failed(
             snapshot.failures.get(ownership.stack, ())
@@ -455,33 +515,39 @@ def _with_state(register: Register, snapshot: Snapshot) -> Register:
     state = snapshot.state
     if state is None:
         return register
+    # `carried` has the state's copies of the buckets that are missing or older in the register.
     hosts = {**register.hosts, **state.carried.hosts}
     buckets = {**register.buckets, **state.carried.buckets}
     stale = {digit for digit, it in buckets.items() if it.serial < state.serials.get(digit, 0)}
     for entry in state.hosts:
-        known = hosts.get(entry.host, entry)
+        registered = hosts.get(entry.host, entry)
         # A run that may not list the register deploys without a change to its copy in the state.
         is_stale = bucket_of(entry.host) in stale or register.status is RegisterStatus.FORBIDDEN
-        if is_stale and known.key == entry.key:
-            hosts[entry.host] = _narrowed(known, entry)
+        if is_stale and registered.key == entry.key:
+            hosts[entry.host] = _narrowed(registered, entry)
         else:
-            hosts[entry.host] = _with_protection_of(known, entry)
+            hosts[entry.host] = _with_protection_of(registered, entry)
     records = {entry.record: entry for entry in state.records}
     records |= {**register.records, **state.carried.records}
     return replace(register, hosts=hosts, records=records)
 
 
 def _with_visibility(register: Register, snapshot: Snapshot, ownership: Ownership) -> Register:
-    """Return a register with the live access for each host that failed to become private."""
-    not_private = {host for host, entry in register.hosts.items() if entry.access.private}
-    if not not_private or snapshot.published is None or snapshot.published.private_unread:
+    """Return a register with the live access for each host that failed to become private.
+
+    pic writes the register before the host. So after a failure, an entry says "private" while the
+    host is still on the internet. Nothing is corrected if Pangolin's private resources were not
+    read.
+    """
+    to_correct = {host for host, entry in register.hosts.items() if entry.access.private}
+    if not to_correct or snapshot.published is None or snapshot.published.private_unread:
         return register
-    lives = [it for it in snapshot.live if it.host in not_private]
+    lives = [it for it in snapshot.live if it.host in to_correct]
     # These were planned as private. Those that have become private need no correction.
-    not_private -= {it.host for it in lives if it.pangolin_id.private}
+    to_correct -= {it.host for it in lives if it.pangolin_id.private}
     hosts = dict(register.hosts)
     for live in lives:
-        if live.host in not_private and live.is_observed and ownership.of(live) is OwnerKind.OURS:
+        if live.host in to_correct and live.is_observed and ownership.of(live) is OwnerKind.OURS:
             sso, access = bool(live.spec.http.sso), live.spec.access.in_force
             hosts[live.host] = replace(hosts[live.host], sso=sso, access=access)
     return replace(register, hosts=hosts)
@@ -505,8 +571,9 @@ def _with_role_names(register: Register, snapshot: Snapshot) -> Register:
         return register
     current, hosts = {role.id: role.name for role in members.roles}, dict(register.hosts)
     for host, entry in register.hosts.items():
-        known = zip(entry.access.roles or (), entry.role_ids, strict=False)
-        roles = sorted((current.get(number, name), number) for name, number in known)
+        names_and_ids = zip(entry.access.roles or (), entry.role_ids, strict=False)
+        roles = sorted((current.get(number, name), number) for name, number in names_and_ids)
+        # An entry that lacks the id of some role stays as it is.
         if roles and len(roles) == len(entry.access.roles or ()):
             access = replace(entry.access, roles=tuple(name for name, _ in roles))
             hosts[host] = replace(entry, access=access, role_ids=tuple(it for _, it in roles))
@@ -514,8 +581,14 @@ def _with_role_names(register: Register, snapshot: Snapshot) -> Register:
 
 
 def _narrowed(stale: HostEntry, deployed: HostEntry) -> HostEntry:
-    """Return a stale entry without the access that a later deployment has taken away."""
+    """Return a stale entry without the access that a later deployment has taken away.
+
+    `stale` is from a register that is older than Pulumi's state, and `deployed` is from that state.
+    The result has the deployed access, except where that would let in someone whom `stale` keeps
+    out.
+    """
     policy = deployed.declared
+    # `counted` lists the widenings, and `restrict` undoes them.
     if counted(stale.declared, policy):
         policy = restrict(stale.declared, policy)
     access = policy.into(stale.access.filled_from(deployed.access)).in_force
@@ -546,7 +619,10 @@ def _hosts_by_object(
 
 
 def _bears_our_id(live: Iterable[LiveResource], ownership: Ownership) -> bool:
-    """Say whether a run with a register has made one of the objects."""
+    """Say whether some live object has this stack's label and id.
+
+    Only a run with a register sets the id, so such an object shows that there has been a register.
+    """
     return bool(ownership.stack_id) and any(
         resource.labels.get(names.STACK_LABEL) == ownership.stack
         and resource.labels.get(names.STACK_ID_LABEL) == ownership.stack_id

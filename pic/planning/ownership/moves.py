@@ -14,7 +14,11 @@ from pic.planning.ownership.memory import Memory
 
 
 def changes_owners(entry: HostEntry, resource: Resource) -> bool:
-    """Say whether a planned resource would take a host away from all its present owners."""
+    """Say whether a planned resource would take a host away from all its present owners.
+
+    The owners of a host behind a Gateway are its tenants, and else its namespace. If the entry
+    knows no owners, any change of the object's namespace counts.
+    """
     if resource.held and resource.namespace == entry.namespace:
         return False
     if not entry.owners:
@@ -26,6 +30,7 @@ def is_move(entry: HostEntry, resource: Resource) -> bool:
     """Say whether a planned resource gives a host other owners, or its object another namespace."""
     if resource.namespace != entry.namespace:
         return True
+    # Behind a Gateway, the owners can change while the object stays in the Gateway's namespace.
     return bool(entry.tenants or resource.tenants) and changes_owners(entry, resource)
 
 
@@ -43,6 +48,7 @@ def recorded(resource: Resource, lives: Sequence[LiveResource], memory: Memory) 
     if not lives or not lives[0].kind.moves_in_place:
         return None
     live, entry = lives[0], memory.register.hosts.get(resource.host)
+    # pic knows this host only by its marker, so the owner in its entry is a guess.
     if memory.is_inferred(resource.host):
         entry = None
     old_backends = tuple(sorted(_backends(live.spec) - _backends(resource.spec)))
@@ -60,7 +66,11 @@ def recorded(resource: Resource, lives: Sequence[LiveResource], memory: Memory) 
 
 
 def is_unfinished(entry: HostEntry, live: LiveResource | None, *, is_confirmed: bool) -> bool:
-    """Say whether a host may still have a backend or a password of its former namespace."""
+    """Say whether a host may still have a backend or a password of its former namespace.
+
+    That is so if its entry notes a move, and either the last write is not known to be complete or
+    an old backend is still live.
+    """
     if entry.last_move is None or live is None:
         return False
     return not is_confirmed or has_former_backend(entry, live)

@@ -31,7 +31,7 @@ from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import Entry
 from pic.settings.parse import Settings
 
-_UNREAD = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
+_UNREAD_STATUSES = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
 # pic only observes these fields. Their change does not raise the serial, so digests stay valid.
 _OBSERVED = (
     "role_ids",
@@ -44,7 +44,7 @@ _OBSERVED = (
     "login_by_default",
 )
 # Returns the fields of an entry whose change raises its serial.
-_CONTENT = {
+_CONTENT_GETTERS = {
     kind: attrgetter(
         *(it.name for it in fields(kind) if it.name not in ("since", "serial", *_OBSERVED))
     )
@@ -125,9 +125,11 @@ class RegisterBuilder:
                 The default is pic itself, because no source asks for them.
         """
         old = self.memory.register
-        if self.memory.stored.status in _UNREAD or not self.memory.ownership.stack:
+        if self.memory.stored.status in _UNREAD_STATUSES or not self.memory.ownership.stack:
             return None
+        # These are the old entries, and made-up ones for removed hosts that have none.
         known = {**old.hosts, **dict(self._unregistered()), **dict(self._given_up(resources))}
+        # A removed host keeps its protection in its entry, in case it comes back.
         for host in known.keys() & self.removed_access:
             known[host] = _with_access(known[host], self.removed_access[host])
         planned = {host: self._host_entry(resource) for host, resource in resources.items()}
@@ -139,6 +141,8 @@ class RegisterBuilder:
         }
         next_records = self._next_entries(old.records, dict(self._record_entries(records)), reasons)
         record_entries = {name: self._marked(name, entry) for name, entry in next_records}
+        # A target that did not answer keeps its entries: the stored ones, or the newer copies that
+        # are `carried` in Pulumi's state.
         stored, carried = self.memory.stored, self.memory.carried
         if self.keeps_hosts:
             hosts = {**stored.hosts, **carried.hosts}
@@ -147,7 +151,7 @@ class RegisterBuilder:
         return self._with_buckets(hosts, record_entries)
 
     def _marked(self, name: str, entry: Entry) -> Entry:
-        """Return an entry with the marks of its held changes (`pic.planning.guard.hold_marks`)."""
+        """Return an entry with the marks that keep its changes held, such as `weakened:5`."""
         marks = self.marks.get(name, ())
         return entry if marks == entry.held else replace(entry, held=marks)
 
@@ -171,9 +175,11 @@ class RegisterBuilder:
     def _host_entry(self, resource: Resource) -> HostEntry:
         """Return the entry for a planned host, still without its time and its serial."""
         host, spec = resource.host, resource.spec
+        # The old entry matters only for a host that is kept as it is.
         old = self.memory.register.hosts.get(host) if resource.held else None
         sso, block = self._login_and_block(resource)
-        others, moved_from = resource.unmanaged, self.moved_from.get(host, "")
+        set_by_others, moved_from = resource.unmanaged, self.moved_from.get(host, "")
+        # Entries have hashes only with the Integration API. There, pic also notes a disabled host.
         is_disabled = spec.enabled is False and self.memory.keeps_hashes
         entry = HostEntry(
             host,
@@ -191,7 +197,7 @@ class RegisterBuilder:
             # A move may fail, and then the host stays.
             moved_from="" if moved_from == resource.namespace else moved_from,
             role_ids=self._role_ids(host, spec.access.roles or ()),
-            unmanaged=replace(others, enabled=False) if is_disabled else others,
+            unmanaged=replace(set_by_others, enabled=False) if is_disabled else set_by_others,
             former_uid=self._former_uid(resource),
             shared=resource.shared,
             proxy=resource.proxy,
@@ -199,6 +205,7 @@ class RegisterBuilder:
             gateways=self._gateways(resource),
             last_move=moves.recorded(resource, self.inventory.ours_for(host), self.memory),
         )
+        # If both entries have a real hash, pic can tell whether someone has edited the kept host.
         if (
             old
             and serialise.deployed_hash(old.spec_hash)
@@ -216,6 +223,7 @@ class RegisterBuilder:
             for live in self.inventory.ours_for(resource.host):
                 sso |= bool(live.spec.http.sso)
                 block |= bool(live.spec.http.block_access)
+        # If the CRD cannot store login and block, the entry keeps them until the CRD is restored.
         remembered = self.memory.entry(resource.host) if self.keeps_protection else None
         if remembered and not moves.is_move(remembered, resource):
             return sso or remembered.sso, block or remembered.block_access
@@ -225,6 +233,10 @@ class RegisterBuilder:
         """Return the entry of a kept host, without what someone has edited in Pangolin.
 
         A kept host is declared as it is live. Its entry must not record an edit as pic's own work.
+
+        So it keeps the old hash if the backends were edited, and drops the roles, users and emails
+        that someone has added. The suffix `EDITED` on the hash makes later runs read the host
+        again.
         """
         from pic.planning.ownership import edits  # noqa: PLC0415 - few runs need it
 
@@ -246,6 +258,8 @@ class RegisterBuilder:
 
     def _tenants(self, resource: Resource, kept: HostEntry | None) -> tuple[str, ...]:
         """Return the namespaces that own a host behind a Gateway; empty for other hosts.
+
+        A kept host retains its former owners, and gains those that this run has approved.
 
         Args:
             resource: The planned host.
@@ -272,37 +286,43 @@ class RegisterBuilder:
         stack's.
         """
         lives = self.inventory.ours_for(resource.host)
+        # A resource in Pangolin moves in place. Only an operator's object is replaced.
         if former := [it for it in lives if it.key != resource.key and not it.kind.moves_in_place]:
             return former[0].uid
         old = self.memory.register.hosts.get(resource.host)
         return old.former_uid if old and old.key == resource.key else ""
 
     def _withheld_entry(self, withheld: Withheld, *, is_live: bool) -> HostEntry:
-        """Return the entry of a withheld host, with the approved and not the declared access."""
+        """Return the entry of a withheld host, with the approved and not the declared access.
+
+        `is_live` says whether the host stays published, with a block. Otherwise no resource has the
+        protection that others had set, so the entry keeps it in `unmanaged`.
+        """
         entry, policy = self._host_entry(withheld.resource), withheld.approved
         access = replace(policy.into(entry.access), private=policy.private or None).in_force
         # A login or a block that others had set does not become pic's by being remembered.
         last = None if is_live else self.memory.last_entry(entry.host)
-        by_others = last.unmanaged if last else OPEN
-        own = declared(
+        earlier_by_others = last.unmanaged if last else OPEN
+        set_by_pic = declared(
             access,
-            sso=policy.sso and not by_others.sso,
-            blocked=policy.blocked and not by_others.blocked,
+            sso=policy.sso and not earlier_by_others.sso,
+            blocked=policy.blocked and not earlier_by_others.blocked,
         )
-        others = replace(
-            unmanaged.of(policy, own),
+        set_by_others = replace(
+            unmanaged.of(policy, set_by_pic),
             enabled=policy.enabled,
-            sso=policy.sso and by_others.sso,
-            blocked=policy.blocked and by_others.blocked,
+            sso=policy.sso and earlier_by_others.sso,
+            blocked=policy.blocked and earlier_by_others.blocked,
         )
         return replace(
             entry,
-            sso=own.sso,
-            block_access=own.blocked,
+            sso=set_by_pic.sso,
+            block_access=set_by_pic.blocked,
             access=access,
+            # This hash matches no plan, so each run reads the host again.
             spec_hash=entry.spec_hash and serialise.UNSETTLED,
             role_ids=self._role_ids(entry.host, policy.roles if access.roles else ()),
-            unmanaged=entry.unmanaged if is_live else others,
+            unmanaged=entry.unmanaged if is_live else set_by_others,
             withheld=True,
         )
 
@@ -322,7 +342,7 @@ class RegisterBuilder:
         """
         old = self.memory.register.hosts.get(resource.host)
         if old and serialise.is_unconfirmed(old.spec_hash) and resource.host in self.held:
-            # The old form tells the next run why the host is held.
+            # The old hash tells the next run why the host is held.
             return old.spec_hash
         lives = self.inventory.ours_for(resource.host)
         if any(live.policy.shared or live.access.why or live.ambiguity for live in lives):
@@ -339,6 +359,7 @@ class RegisterBuilder:
                 namespace, source = old.namespace, old.source
             else:
                 namespace, source = "", ""
+            # This is the ingress class or the Gateway that the record has its address from.
             proxy = record.proxy
             # After a change of the class, the status has the former controller's address for a
             # while. The step to the new controller must not look like one between its nodes.
@@ -349,7 +370,11 @@ class RegisterBuilder:
     def _next_entries(
         self, old: Mapping[str, Entry], new: Mapping[str, Entry], reasons: Mapping[str, GoneBy]
     ) -> Iterator[tuple[str, Entry]]:
-        """Yield the planned entries with time and serial, and the other old entries as gone."""
+        """Yield the planned entries with time and serial, and the other old entries as gone.
+
+        An `untouched` entry stays exactly as it is. An approved one gets a new serial, so that its
+        digest works only once. `reasons` says who has removed a subject, by default pic.
+        """
         for name, entry in new.items():
             if name in self.untouched:
                 continue
@@ -387,7 +412,9 @@ class RegisterBuilder:
             return replace(new, since=self.memory.now, serial=serial)
         # An entry that was made from the state has no time and no serial yet.
         since, serial = old.since or self.memory.now, old.serial or 1
-        content = _CONTENT[type(new)]
+        # It returns the fields that count as content. Those that pic only observes, such as role
+        # ids, are stored without a new serial.
+        content = _CONTENT_GETTERS[type(new)]
         is_same = content(new) == content(old)
         if is_same and old.since and old.serial and _observed(new) == _observed(old):
             return old
@@ -396,7 +423,7 @@ class RegisterBuilder:
 
     @staticmethod
     def _with_new_serial(entry: Entry, before: Entry | None) -> Entry:
-        """Return an entry with a serial that no digest has covered yet."""
+        """Return an entry with a serial above that of `before`, which voids its old digests."""
         return replace(entry, serial=max(entry.serial, before.serial + 1 if before else 1))
 
     def _gone(self, entry: Entry, gone_by: GoneBy) -> Entry:
@@ -409,7 +436,12 @@ class RegisterBuilder:
     def _with_buckets(
         self, hosts: Mapping[str, HostEntry], records: Mapping[str, RecordEntry]
     ) -> Register:
-        """Return a register of some entries. Changed buckets get a new serial, and are pruned."""
+        """Return the register that has the given entries, divided into its buckets.
+
+        A bucket that has to be written gets a new serial and loses its expired entries. Any other
+        bucket stays exactly as it is stored, so that it causes no write. Empty buckets are left
+        out.
+        """
         stored = self.memory.stored
         old_hosts, old_records = _by_bucket(stored.hosts), _by_bucket(stored.records)
         new_hosts, new_records = _by_bucket(hosts), _by_bucket(records)
@@ -423,9 +455,10 @@ class RegisterBuilder:
                 old_hosts.get(digit, {}),
                 old_records.get(digit, {}),
             )
-            before = bucket.pihole if bucket else ""
-            pihole = (self.pihole or before) if in_records else before
-            unchanged = unchanged and pihole == before
+            # A bucket also notes the URL of the Pi-hole that has its records.
+            stored_pihole = bucket.pihole if bucket else ""
+            pihole = (self.pihole or stored_pihole) if in_records else stored_pihole
+            unchanged = unchanged and pihole == stored_pihole
             if bucket is None or not unchanged or not self._is_current(digit, bucket):
                 in_hosts, in_records = (
                     self._without_expired(in_hosts),
@@ -465,7 +498,11 @@ def _observed(entry: HostEntry | RecordEntry) -> object:
 
 
 def _with_access(entry: HostEntry, policy: AccessPolicy) -> HostEntry:
-    """Return the entry of a removed host, completed by the protection that others had set."""
+    """Return the entry of a removed host, completed by the protection that others had set.
+
+    `policy` is all that protected the host. What pic has not set goes into `unmanaged`, so that the
+    guard can hold the host if it comes back without it.
+    """
     others = replace(
         unmanaged.of(policy, entry.declared),
         enabled=policy.enabled,
@@ -503,7 +540,11 @@ def with_records_left(plan: Plan, stored: Register, left: Collection[Record]) ->
 
 
 def changed_buckets(planned: Register | None, stored: Register) -> tuple[str, ...]:
-    """Return the digits of the buckets that a run has to write or delete."""
+    """Return the digits of the buckets that a run has to write or delete.
+
+    One more ConfigMap has what pic remembers of Pangolin's organisation, `Register.known`. If that
+    changes, the result ends with its name, `ORGANISATION`.
+    """
     if planned is None:
         return ()
     digits = [it for it in BUCKETS if planned.buckets.get(it) != stored.buckets.get(it)]

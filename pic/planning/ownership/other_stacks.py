@@ -51,22 +51,30 @@ class OtherStacks:
     settings: Settings
 
     def hosts(self, host: str) -> list[OtherStackEntry[HostEntry]]:
-        """Return the other stacks' entries of a host, by rank. Another Pangolin does not count."""
+        """Return the other stacks' entries of a host, the oldest first.
+
+        Stacks that deploy to another Pangolin or organisation are left out, and so are entries that
+        were restored from another cluster.
+        """
         found, uses_api = [], self.settings.capabilities.direct
         own_organisation = self.settings.pangolin_url, self.settings.pangolin_org
         for stack, register in self.registers:
-            entry, known = register.hosts.get(host), register.known
+            entry, organisation = register.hosts.get(host), register.known
             if not entry or not self._bucket(register, host):
                 continue
-            if uses_api and known and (known.url, known.org) != own_organisation:
+            if (
+                uses_api
+                and organisation
+                and (organisation.url, organisation.org) != own_organisation
+            ):
                 continue
-            # Only a stack that uses the Integration API stores an organisation or a form.
-            is_same_target = bool(known or entry.spec_hash) == uses_api
+            # Only a stack that uses the Integration API stores an organisation or a hash.
+            is_same_target = bool(organisation or entry.spec_hash) == uses_api
             found.append(OtherStackEntry(stack, entry, is_same_target))
         return sorted(found, key=lambda it: it.rank)
 
     def records(self, record: str) -> list[OtherStackEntry[RecordEntry]]:
-        """Return the other stacks' entries of a DNS record in this stack's Pi-hole, by rank."""
+        """Return the other stacks' entries of a DNS record in our Pi-hole, the oldest first."""
         found = [
             OtherStackEntry(stack, entry)
             for stack, register in self.registers
@@ -87,7 +95,11 @@ class OtherStacks:
         return ""
 
     def lists(self, other: OtherStackEntry[HostEntry]) -> bool:
-        """Say whether this stack would see the resource of another stack's entry, if it existed."""
+        """Say whether this stack would see the resource of another stack's entry, if it existed.
+
+        With the Integration API, it sees all resources of its organisation. Otherwise it sees the
+        objects in the namespaces of `pic:namespaces`, or in all of them if that is empty.
+        """
         listed = self.settings.namespaces
         in_pangolin = other.is_same_target and self.settings.capabilities.direct
         return in_pangolin or not listed or other.entry.namespace in listed

@@ -17,11 +17,15 @@ from pic.planning.ownership.memory import PlanRequest
 from pic.settings.field import TakeOver
 from pic.settings.parse import Settings
 
-_IN_MARK = 8  # characters of the id
+_ID_LENGTH = 8  # the characters of a stack's id that a marker has
 
 
 def advice(settings: Settings, steps: Sequence[Remedy], *, has_records: bool = True) -> str:
-    """Return a sentence that advises steps for a new cluster, with one for Pi-hole if needed."""
+    """Return a sentence that advises steps for a new cluster, with one for Pi-hole if needed.
+
+    The extra step is to set `pic:piholeTakeOver`, so that the stack takes over the DNS records that
+    it made from the old cluster.
+    """
     if has_records and settings.capabilities.records and settings.pihole_take_over is TakeOver.NONE:
         steps = [*steps, Set("piholeTakeOver", "pic")]
     return f"Only if the old cluster is gone for good, {', and '.join(map(wording.step, steps))}"
@@ -33,23 +37,24 @@ def report(request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLo
     The same goes for DNS records, and for records that this stack made in another cluster.
     """
     snapshot, settings = request.snapshot, request.settings
-    refused = desired.conflicts | desired.foreign_records
-    records = [it for it in snapshot.records or () if it.stack_id and not it.ours]
-    lives = (it for it in snapshot.live if it.is_observed and it.host in refused)
-    ids = [it.labels.get(STACK_ID_LABEL, "")[:_IN_MARK] for it in lives]
-    ids += [it.stack_id for it in records if it.host in refused]
-    # `ids` has the id of each stack whose host or record is in the way. A stack with a register in
-    # this cluster is not gone, so its id cannot be a former one of this stack.
+    # Sources ask for these hosts, but someone else has the host or its DNS record.
+    taken_hosts = desired.conflicts | desired.foreign_records
+    foreign_records = [it for it in snapshot.records or () if it.stack_id and not it.ours]
+    lives = (it for it in snapshot.live if it.is_observed and it.host in taken_hosts)
+    ids_in_the_way = [it.labels.get(STACK_ID_LABEL, "")[:_ID_LENGTH] for it in lives]
+    ids_in_the_way += [it.stack_id for it in foreign_records if it.host in taken_hosts]
+    # A stack with a register in this cluster is not gone, so its id cannot be a former one of ours.
     buckets = (
         it for register in (snapshot.registers or {}).values() for it in register.buckets.values()
     )
-    own_id = settings.stack_id[:_IN_MARK]
-    present_ids = {"", own_id, *(it.stack_id[:_IN_MARK] for it in buckets)}
-    former_id = next((it for it in ids if it not in present_ids), own_id)
-    has_records = any(
-        it.stack_id == former_id and it.maker is Maker.OTHER_CLUSTER for it in records
+    own_id = settings.stack_id[:_ID_LENGTH]
+    present_ids = {"", own_id, *(it.stack_id[:_ID_LENGTH] for it in buckets)}
+    former_id = next((it for it in ids_in_the_way if it not in present_ids), own_id)
+    has_old_records = any(
+        it.stack_id == former_id and it.maker is Maker.OTHER_CLUSTER for it in foreign_records
     )
-    if former_id == own_id and not (has_records and settings.pihole_take_over is TakeOver.NONE):
+    # The id is the same, and no record of another cluster waits for `pic:piholeTakeOver`.
+    if former_id == own_id and not (has_old_records and settings.pihole_take_over is TakeOver.NONE):
         return
     steps: list[Remedy] = []
     key, found = "piholeTakeOver", "Pi-hole has DNS records of this stack from another cluster."
@@ -63,7 +68,7 @@ def report(request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLo
         if plan.register and plan.register.buckets and not wording.is_component():
             # What the stack has made under its present id has to come along.
             steps.append(Adopt(request.stack.partition(".")[2]))
-            has_records |= bool(plan.records)
-    how = advice(settings, steps, has_records=has_records)
+            has_old_records |= bool(plan.records)
+    how = advice(settings, steps, has_records=has_old_records)
     message = f"{found} {how} (docs/state.md#a-new-cluster)"
     notices.put(Notice(Reason.STACK_REBUILT, Ref("Setting", "", key), message, urgent=True))

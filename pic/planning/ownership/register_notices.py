@@ -16,6 +16,7 @@ from pic.settings.kinds import register_namespace
 def report(request: PlanRequest, notices: NoticeLog) -> None:
     """Add the notices about the register of a run on the cluster."""
     # Files have no register, and no run on them writes one.
+    # Only a snapshot of a cluster has the API server's time.
     if request.snapshot.now:
         notices.put(
             *_missing_notices(request), *_stale_notices(request), *_missing_id_notices(request)
@@ -39,8 +40,10 @@ def _missing_notices(request: PlanRequest) -> Iterator[Notice]:
                 " update its record of who owns a host. If the state has a copy, a deployment uses"
                 " it and accepts no approval. Grant that permission (docs/permissions.md)",
             )
+        # Pulumi's state has the buckets in another namespace.
         case RegisterStatus.ABSENT if request.snapshot.state and request.snapshot.state.moving:
             yield _notice(Reason.REGISTER_BEGUN, f"the register moves to namespace {namespace}")
+        # Live objects show that there has been a register.
         case RegisterStatus.ABSENT if memory.strict:
             yield _notice(
                 Reason.REGISTER_MISSING,

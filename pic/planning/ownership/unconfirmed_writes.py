@@ -18,14 +18,16 @@ BY_OTHERS, UNCONFIRMED = "set by others", "unconfirmed"
 
 
 def uncleared_access(resource: Resource, live: LiveResource, memory: Memory) -> Access:
-    """Return an empty value for each part of access that an unconfirmed write has yet to clear.
+    """Return the parts of a host's access that an unconfirmed write has yet to remove.
 
-    A part is left out if the live host has lost it already, or the planned resource sets it again.
+    Each such part has an empty value, and all others are None. A part is left out if the live host
+    has lost it already, or the planned resource sets it again.
     """
     to_clear = memory.access_to_clear(resource.host)
     if to_clear is NO_ACCESS:
         return to_clear
     locks = live.policy.locks
+    # A host with the id of a public resource is no longer private.
     is_gone = {"private": live.pangolin_id.public, **{it: it not in locks for it in LOCKS}}
     gone: dict[str, Any] = {name: None for name in is_gone if is_gone[name]}
     return replace(to_clear, **gone).without_parts_of(resource.spec.access)
@@ -34,7 +36,12 @@ def uncleared_access(resource: Resource, live: LiveResource, memory: Memory) -> 
 def with_access_cleared(
     resources: Sequence[Resource], snapshot: Snapshot, memory: Memory
 ) -> Iterator[Resource]:
-    """Yield the planned resources, each declaring its `uncleared_access` as empty."""
+    """Yield the planned resources, so changed that they finish the removals of unconfirmed writes.
+
+    pic leaves alone what a resource does not mention. So each part of access that an interrupted
+    write was to remove, such as a password, is declared as empty. Other resources are unchanged.
+    """
+    # Only hosts that were read from Pangolin itself can have such writes.
     lives = {it.key: it for it in snapshot.live if it.is_observed}
     for resource in resources:
         live = lives.get(resource.key)
@@ -43,6 +50,7 @@ def with_access_cleared(
             yield resource
             continue
         targets = resource.spec.targets
+        # The write was to end health checks, so switch them off where the plan has none.
         if to_clear.checked is not None:
             targets = tuple(it if it.health else replace(it, health=CHECK_OFF) for it in targets)
         access = resource.spec.access.filled_from(to_clear)
@@ -54,7 +62,9 @@ def unverified_locks(
 ) -> Iterator[tuple[str, str]]:
     """Yield each lock of a host that may not have the value of its Secret, and the reason.
 
-    Pangolin shows only the id of a lock, and each write changes that id.
+    Pangolin shows only the id of a lock, and each write changes that id. The reason is `BY_OTHERS`
+    if the live id is not the one that pic wrote. It is `UNCONFIRMED` if pic has noted no id, and
+    the host's last write may have failed.
     """
     written = memory.writes.lock_ids.get(live.pangolin_id, {})
     for lock in resource.spec.access.locks:
