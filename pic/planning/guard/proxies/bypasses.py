@@ -32,13 +32,21 @@ def passed(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> Proxy
 def change(
     host: HostSubject, planned: Resource, virtual_hosts: VirtualHosts
 ) -> GuardedChange | None:
-    """Return a widening if a host's new backend lacks a filter of its old proxy; else None."""
+    """Return a widening if a host's new backend lacks a filter of its old proxy; else None.
+
+    The host may go to another proxy or straight to its backends. A lost login always counts, and
+    another lost filter only if Pangolin lets strangers in. There is no widening if the host is held
+    anyway or moves to new owners.
+    """
+    # `before` and `after` have the address, logins and other filters of the old and new proxy.
     before, virtual_host = host.entry.proxy, virtual_hosts.at(planned)
-    if host.live and (now := virtual_hosts.at(host.live)):
-        if virtual_host is None or virtual_host.proxy.address != now.proxy.address:
+    if host.live and (live_virtual_host := virtual_hosts.at(host.live)):
+        if virtual_host is None or virtual_host.proxy.address != live_virtual_host.proxy.address:
             # The register may be older than the login, or from a release that did not note it.
-            now = virtual_hosts.with_former(now, [it.about for it in planned.owners])
-        before = passed(now, before)
+            live_virtual_host = virtual_hosts.with_former(
+                live_virtual_host, [it.about for it in planned.owners]
+            )
+        before = passed(live_virtual_host, before)
     if before is None or planned.held or moves.changes_owners(host.entry, planned):
         return None
     after = passed(virtual_host) if virtual_host else ProxyEntry("")
@@ -52,8 +60,10 @@ def change(
     what = " and ".join(sorted(lost))
     backends = ", ".join(sorted({f"{it.ip}:{it.port}" for it in planned.spec.targets}))
     reason = f"the host would lead to {backends}, so visitors would no longer pass {what}"
+    # This describes the host while the change is held.
     stays = f"way through {before.address}" if host.live else "unpublished state"
     difference = stays, f"{backends} without {what}"
+    # The register keeps the token once the change is approved, so that it is asked only once.
     return GuardedChange(
         Verdict.WEAKENED, host, difference, reason, tokens=(f"detour@{digest_of(*difference)[:8]}",)
     )

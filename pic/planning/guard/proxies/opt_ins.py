@@ -21,7 +21,7 @@ from pic.planning.sources.selection import policy_refusal
 from pic.settings.kinds import optional_kinds
 
 # The token for the routes of the namespaces that pic does not read.
-_UNREAD = "*"
+_ROUTES_OF_UNREAD_NAMESPACES = "*"
 
 
 class OptIns:
@@ -33,6 +33,7 @@ class OptIns:
 
     def __init__(self, request: PlanRequest) -> None:
         self._settings = request.settings
+        # An unreadable object with the name `UNLISTED` stands for a kind that pic may not list.
         forbidden = {it.kind for it in request.snapshot.all_unreadable if it.name == UNLISTED}
         self.unlisted = sorted(forbidden & {it.name for it in optional_kinds(request.settings)})
         # A route without a host counts for every host.
@@ -46,6 +47,10 @@ class OptIns:
         former: Collection[str],
     ) -> Iterator[tuple[str, str]]:
         """Yield an approval token and a description for each served route that needs an approval.
+
+        A route needs one if it has not opted in to being exposed, or if it is of a namespace that
+        neither owns the host nor may use it by `pic:hostPolicy`. A mere redirect exposes nothing.
+        If `pic:namespaces` hides namespaces from pic, one more token stands for all their routes.
 
         Args:
             virtual_host: The routes that the proxy serves at the host.
@@ -68,7 +73,7 @@ class OptIns:
                 yield self._token(served), f"{served.shown}, {refusal}"
         if self._settings.namespaces:
             yield (
-                _UNREAD,
+                _ROUTES_OF_UNREAD_NAMESPACES,
                 f"any route for it outside {wording.setting('namespaces')}, which pic does not"
                 " read",
             )
@@ -90,6 +95,7 @@ class OptIns:
         """
         route = next((it for it in served.routes if _is_listed(it, proxy)), served.routes[0])
         options = self._options(route)
+        # An object that is switched off, or has an unreadable annotation (`holds`), never opts in.
         if (
             options.holds
             or options.protection_unreadable
@@ -97,8 +103,8 @@ class OptIns:
         ):
             return False
         # Another class or Gateway says that the route is meant for other visitors.
-        is_meant = _is_listed(route, proxy) and (is_owner or route.listener is not None)
-        if options.enabled is not Switch.ON and not is_meant:
+        opts_in_implicitly = _is_listed(route, proxy) and (is_owner or route.listener is not None)
+        if options.enabled is not Switch.ON and not opts_in_implicitly:
             return False
         # Its annotations do not count for the host, so it must not rely on them.
         asked = declared(options.access, sso=options.sso, blocked=options.block_access)
@@ -106,6 +112,7 @@ class OptIns:
 
 
 def _only_redirects(served: ServedObject) -> bool:
+    """Say whether all routes of an object only redirect to HTTPS, and so expose nothing."""
     return all(it.rule.redirects and not it.rule.backends for it in served.routes)
 
 
@@ -125,7 +132,10 @@ def _options(route: ProxyRoute) -> IngressOptions:
 
 
 def _token(served: ServedObject) -> str:
-    """Return the approval token for an object with its present paths and annotations of pic."""
+    """Return the token that the register keeps once a served object is approved.
+
+    It hashes the object's paths and its annotations of pic, so the approval ends when they change.
+    """
     written = served.routes[0].annotations
-    ours = (f"{key}={value}" for key, value in written.items() if key.startswith(PREFIX))
-    return token_for(served.about, *sorted(served.paths), *sorted(ours))
+    pic_annotations = (f"{key}={value}" for key, value in written.items() if key.startswith(PREFIX))
+    return token_for(served.about, *sorted(served.paths), *sorted(pic_annotations))

@@ -60,7 +60,10 @@ class _Unapproved:
         return any(it.route.about.namespace in self.owners for it in self.on_new_routes)
 
     def in_words(self, exposes: str) -> str:
-        """Return sentences that name the routes, after the verb `exposes`, and the filters."""
+        """Return sentences that name the unapproved routes and the unknown filters.
+
+        `exposes` is the verb of the first sentence, as in "the Gateway would also expose …".
+        """
         sentences = []
         if self.unknown:
             sentences.append(exposure.unknown_in_words(self.virtual_host, self.unknown))
@@ -84,7 +87,7 @@ class SharedHostGuard:
         self._request, self._hosts, self._notices = request, hosts, notices
         self._virtual_hosts = VirtualHosts(request.snapshot, request.settings)
         self._opt_ins = opt_ins.OptIns(request)
-        self._behind_proxy = desired.behind_proxy
+        self._sources_by_host = desired.behind_proxy
         self.changes: list[GuardedChange] = []
         self.offers: list[GuardedChange] = []
         for planned in hosts.planned.values():
@@ -96,13 +99,20 @@ class SharedHostGuard:
         return [it.shown for it in virtual_host.served] if virtual_host else []
 
     def _judge(self, planned: Resource) -> None:
-        """Add to `changes` or `offers` whatever a planned host needs approved at its proxy."""
+        """Add to `changes` or `offers` whatever a planned host needs approved at its proxy.
+
+        A change is held until it is approved, while an offer only causes a warning. Two things need
+        an approval: a new backend that bypasses the filters of the old proxy, and the routes and
+        unknown filters that the planned proxy would expose.
+        """
+        # `approved` has the tokens in the register. `past` is None for a host that is all new.
         approved, past = self._approved(planned), self._hosts.with_history(planned)
         bypass = bypasses.change(past, planned, self._virtual_hosts) if past else None
         if bypass and not approved.issuperset(bypass.tokens):
             self.changes.append(bypass)
         if not (virtual_host := self._virtual_hosts.at(planned)):
             return
+        # This is None unless the host is live or in the register.
         host = self._hosts.known.get(planned.host)
         unapproved = self._unapproved(planned, virtual_host, approved)
         if (
@@ -111,11 +121,12 @@ class SharedHostGuard:
             and not moves.changes_owners(host.entry, planned)
         ):
             self._judge_live(host, planned, unapproved)
+        # The host is new at this proxy or has new owners. Files alone cannot show what is new.
         elif self._request.snapshot.shows_what_is_new:
             new = HostSubject(planned.host, HostEntry(planned.host, *planned.key), None, planned)
             if self._request.settings.foreign_protection is ForeignProtection.HOLD:
                 unapproved = replace(
-                    unapproved, routes={**unapproved.routes, **self._unlisted(planned)}
+                    unapproved, routes={**unapproved.routes, **self._unlistable_kinds(planned)}
                 )
             if unapproved.tokens:
                 # Digests are made of these words, also where a controller is a Gateway too.
@@ -124,8 +135,18 @@ class SharedHostGuard:
                 self.changes.append(_change(host or new, stays, unapproved))
 
     def _judge_live(self, host: HostSubject, planned: Resource, unapproved: _Unapproved) -> None:
-        """Hold, block or only warn about a host that is live behind its proxy already."""
-        unlisted = self._unlisted(planned) if self._may_hide_a_list(host, planned) else {}
+        """Hold, block or only warn about a host that is live behind its proxy already.
+
+        If the planned access would let strangers reach an unknown or unseen filter, no part of the
+        access may widen until that is approved. If an owner's new route has an unknown filter, the
+        host is blocked, provided that the target can block. Anything else is reachable already, so
+        it becomes an offer, which only warns.
+        """
+        unlisted = (
+            self._unlistable_kinds(planned)
+            if self._opens_past_remembered_filter(host, planned)
+            else {}
+        )
         if unlisted or _would_open(host, unapproved):
             unapproved = replace(unapproved, routes={**unapproved.routes, **unlisted})
             change = _change(host, "as closed as it is", unapproved)
@@ -140,14 +161,23 @@ class SharedHostGuard:
         now = self._virtual_hosts.at(host.live) if host.live and not host.live.going else None
         return now is not None and now.proxy.address == virtual_host.proxy.address
 
-    def _may_hide_a_list(self, host: HostSubject, planned: Resource) -> bool:
-        """Say whether a host opens to strangers, and the register has a filter of its proxy."""
+    def _opens_past_remembered_filter(self, host: HostSubject, planned: Resource) -> bool:
+        """Say whether a host newly opens to strangers, and its proxy had a filter before.
+
+        The register remembers such filters. One of them may be an address list that pic can no
+        longer see. `host.approved` is the access that the host may have without a new approval.
+        """
         if not (host.entry.proxy and host.entry.proxy.filters):
             return False
         return strangers.can_enter(self._policy(planned)) and not strangers.can_enter(host.approved)
 
-    def _unlisted(self, resource: Resource) -> dict[str, str]:
-        """Return a token and a description for the kinds that pic may not list, unless approved."""
+    def _unlistable_kinds(self, resource: Resource) -> dict[str, str]:
+        """Return the approval that a host needs because pic may not list some kinds of objects.
+
+        Those kinds, such as Middlewares, may hide routes or filters. The result maps one approval
+        token to its description. It is empty if pic may list everything, or if the token is
+        approved.
+        """
         kinds = self._opt_ins.unlisted
         token = "+".join(("unlisted", *kinds))
         if not kinds or token in self._approved(resource):
@@ -162,7 +192,10 @@ class SharedHostGuard:
         return entry
 
     def _approved(self, resource: Resource) -> set[str]:
-        """Return the tokens of the routes and filters that were approved for a host."""
+        """Return the tokens of the routes and filters that were approved for a host.
+
+        The register keeps them in `shared`, so that nobody is asked twice.
+        """
         entry = self._entry(resource)
         return set(entry.shared) if entry else set()
 
@@ -176,13 +209,18 @@ class SharedHostGuard:
         entry = self._entry(resource)
         if planned is None or (entry and moves.changes_owners(entry, planned)):
             return ()
-        return self._behind_proxy.get(resource.host, ())
+        return self._sources_by_host.get(resource.host, ())
 
     def _unapproved(
         self, resource: Resource, virtual_host: VirtualHost, approved: Collection[str]
     ) -> _Unapproved:
-        """Return the routes and filters of a virtual host whose tokens are not in `approved`."""
+        """Return the routes and unknown filters at a host's proxy that still need an approval.
+
+        `approved` has the tokens of what is approved already. The host's own sources need none,
+        since they ask for the host.
+        """
         entry, policy = self._entry(resource), self._policy(resource)
+        # This is what pic saw at the proxy in the last run, including the sources of that time.
         before = entry.proxy if entry else None
         owners = resource.tenants or (entry.owners if entry else ()) or (resource.namespace,)
         sources = set(self._sources(resource))
@@ -199,11 +237,14 @@ class SharedHostGuard:
         """Record the approvals in the planned resources, and block the hosts that must be blocked.
 
         The tokens of `approved_changes` count as approved.
+
+        A resource carries its approval tokens in `shared`, from where they go to the register. A
+        held host that no longer shows a proxy keeps what the register has of it.
         """
         tokens: dict[str, set[str]] = defaultdict(set)
         for change in approved_changes:
             tokens[change.subject.id].update(change.tokens)
-        judged = ids_of(it for it in self.changes if it.verdict is Verdict.SHARED)
+        held_for_sharing = ids_of(it for it in self.changes if it.verdict is Verdict.SHARED)
         for host in list(builder.resources):
             resource = self._with_its_gateway(builder.resources[host])
             approved, planned = self._approved(resource), self._hosts.planned.get(host)
@@ -213,15 +254,17 @@ class SharedHostGuard:
             if virtual_host := self._virtual_hosts.at(resource):
                 unapproved = self._unapproved(resource, virtual_host, approved)
                 builder.resources[host] = self._with_proxy_entry(resource, unapproved, approved)
-                self._block(builder, unapproved, is_judged=host in judged)
+                self._block(builder, unapproved, is_judged=host in held_for_sharing)
             elif resource.held and (entry := self._entry(resource)):
                 shared = tuple(sorted(approved))
                 builder.resources[host] = replace(resource, shared=shared, proxy=entry.proxy)
 
     def _with_its_gateway(self, resource: Resource) -> Resource:
-        """Return a resource; if it is held behind a Gateway, with its live owners and labels.
+        """Return a resource, changed if necessary so that pic still recognises its Gateway.
 
-        If the settings no longer name the Gateway's Service, nothing else shows that it is a proxy.
+        If the settings no longer name the Gateway's Service, only the live owners and labels show
+        that the backend is a proxy. So a held resource gets those, if its live form has a proxy and
+        it has none itself.
         """
         host = self._hosts.known.get(resource.host)
         if not (resource.held and host and host.live) or self._virtual_hosts.at(resource):
@@ -233,21 +276,29 @@ class SharedHostGuard:
     def _with_proxy_entry(
         self, resource: Resource, unapproved: _Unapproved, approved: set[str]
     ) -> Resource:
-        """Return a resource with the approvals, routes and filters that the register must keep."""
+        """Return a resource with the approvals, routes and filters that the register must keep.
+
+        `shared` gets the approval tokens. `proxy` gets the filters that visitors pass, the routes
+        that strangers can reach (`public`), and the routes that have claimed the host (`sources`).
+        A route is stored as a short hash, its *mark*.
+        """
         virtual_host, entry = unapproved.virtual_host, self._entry(resource)
         before = entry.proxy if entry else None
         # Drop the approvals of what is gone. A held host may still need them for its next proxy.
         if approved and not resource.held:
             present = self._unapproved(resource, virtual_host, ()).tokens
             approved = approved & {*present, *(it.token for it in virtual_host.unknown(OPEN))}
+        # A new route with an unapproved filter must still count as new in the next run.
         waiting = {it.route.about for it in unapproved.on_new_routes}
         public = {it.mark for it in virtual_host.served if it.about not in waiting}
+        # Note the kinds that pic may not list, so that their routes do not look new later.
         public.update(self._opt_ins.unlisted)
         if before and resource.held:
             public.update(before.public)  # a route that is detached for a while is not new
         sources = {mark_of(it) for it in self._sources(resource)}
         if before:
             sources.update(it.mark for it in virtual_host.served if it.mark in before.sources)
+        # In both cases, a filter that pic does not see now may still exist.
         keeps_filters = resource.held or self._opt_ins.unlisted
         proxy = replace(
             bypasses.passed(virtual_host, before if keeps_filters else None),
@@ -257,7 +308,12 @@ class SharedHostGuard:
         return replace(resource, shared=tuple(sorted(approved)), proxy=proxy)
 
     def _block(self, builder: PlanBuilder, unapproved: _Unapproved, *, is_judged: bool) -> None:
-        """Block a planned host for a bypassed address list or a new route's unknown filter."""
+        """Block a planned host for a bypassed address list or a new route's unknown filter.
+
+        An address list is bypassed if strangers would pass it with the tunnel's local address.
+        Nothing happens if the target cannot block a host. `is_judged` says that a held change
+        already reports the unknown filter, so that no second notice is needed.
+        """
         virtual_host, host = unapproved.virtual_host, unapproved.virtual_host.host
         resource = builder.resources[host]
         if not self._request.snapshot.schema.protection:
@@ -281,7 +337,11 @@ class SharedHostGuard:
         return named[0] if named else Ref("Host", "", resource.host)
 
     def warn(self, declared: Mapping[str, Resource], digests: Digests) -> None:
-        """Warn about the routes and filters that visitors reach already, and nobody approved."""
+        """Warn about the routes and filters that visitors reach already, and nobody approved.
+
+        `declared` has the resources that will be deployed. If a host has an *offer*, a change whose
+        approval only ends this warning, the warning names its digest.
+        """
         offers = {it.subject.id: it for it in self.offers}
         for resource, virtual_host in self._unblocked(declared):
             self._log_reached(virtual_host)
@@ -330,24 +390,34 @@ class SharedHostGuard:
 def _change(host: HostSubject, stays: str, unapproved: _Unapproved) -> GuardedChange:
     """Return the change that exposes unapproved routes. `stays` describes the host while held."""
     # Digests are made of the difference, so its words must stay.
+    # `difference` is the old and the new value of the change.
     difference = stays, ", ".join(unapproved.tokens)
     reason = unapproved.in_words("would also expose")
     return GuardedChange(Verdict.SHARED, host, difference, reason, tokens=unapproved.tokens)
 
 
 def _would_open(host: HostSubject, unapproved: _Unapproved) -> bool:
-    """Say whether the planned access lets strangers reach an unknown filter for the first time."""
+    """Say whether the planned access lets strangers reach an unknown filter for the first time.
+
+    It compares the unknown filters under the planned access with those under `host.approved`, the
+    access that the host may have without a new approval.
+    """
     if not unapproved.unknown:
         return False
     return not set(unapproved.unknown) <= set(unapproved.virtual_host.unknown(host.approved))
 
 
 def _is_on_new_route(route_filter: RouteFilter, before: ProxyEntry | None) -> bool:
-    """Say whether the register shows that a filter's route was not public in the last run."""
+    """Say whether the register shows that a filter's route was not public in the last run.
+
+    `before.public` has a short hash of each route that strangers reached then, and the name of each
+    kind that pic could not list. An address list that may not apply (`doubt`) never counts.
+    """
     route = route_filter.route
     # An earlier release has not noted the routes, and neither has a run that could not list them.
     if route_filter.doubt or before is None or route.about.kind in before.public:
         return False
+    # A known filter of the Gateway already stood in front of the host's other public routes.
     is_of_gateway = route.listener and route_filter.filter in route.listener.gateway.source.filters
     if is_of_gateway and route_filter.filter.name in before.filters and before.public:
         return False

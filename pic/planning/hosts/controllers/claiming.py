@@ -29,8 +29,11 @@ from pic.settings.fields import ControllerEntry
 def claims_of(
     request: PlanRequest, reader: ClaimReader, _inventory: Inventory, notices: NoticeLog
 ) -> list[Claim]:
-    """Return the claims of the Ingresses that have a controller's class and `enabled: "true"`."""
-    notices.put(*_of_unknown_classes(request))
+    """Return the claims of the Ingresses that have a controller's class and `enabled: "true"`.
+
+    An Ingress that never owns a host, such as a canary or an ACME solver, is recorded as ignored.
+    """
+    notices.put(*_unknown_class_warnings(request))
     ingresses = _ControllerIngresses(request, notices)
     claims: list[Claim] = []
     for ingress in request.snapshot.ingresses:
@@ -45,12 +48,14 @@ def claims_of(
     return claims
 
 
-def _of_unknown_classes(request: PlanRequest) -> Iterator[Notice]:
+def _unknown_class_warnings(request: PlanRequest) -> Iterator[Notice]:
     """Yield a warning for each class in `pic:controllers` that the cluster does not know."""
     snapshot = request.snapshot
+    # Without a cluster and its IngressClasses, pic cannot tell which classes exist.
     if not (snapshot.cluster_id and snapshot.classes):
         return
     known = {it.name for it in snapshot.classes}
+    # `unchosen` has the Ingresses that pic reads, but does not take as sources.
     known.update(map(selection.class_of, (*snapshot.ingresses, *snapshot.unchosen)))
     for entry in request.settings.controllers:
         if entry.class_name not in known:
@@ -75,12 +80,17 @@ class _ControllerIngresses:
         self._classes = Classes(request.snapshot)
 
     def hosts(self, ingress: Ingress, entry: ControllerEntry) -> Iterator[Selected]:
-        """Yield a copy of an Ingress for each host, which sends that host to the controller."""
+        """Yield a copy of an Ingress for each host, which sends that host to the controller.
+
+        A copy has an error for its host if the controller cannot serve as the backend. All problems
+        are logged.
+        """
         proxy = self._services.proxies[entry.class_name]
         selected = self._selected(ingress, entry)
         self._notices.keep(selected.ingress.key, selected)
         obstacle = self._obstacle(ingress, entry)
         if not ingress.rules:
+            # Without rules there is no host to rewrite, so the Ingress is passed on as it is.
             yield selected
         for host in dict.fromkeys(names.normalised(rule.host) for rule in ingress.rules):
             proxied = proxy_service.with_proxy_backend(selected, host, proxy, self._schema)
@@ -95,7 +105,11 @@ class _ControllerIngresses:
             yield replace(proxied, errors=errors)
 
     def _selected(self, ingress: Ingress, entry: ControllerEntry) -> Selected:
-        """Return an Ingress with its options and tunnel, and warn about reserved annotations."""
+        """Return an Ingress with its options and tunnel, and warn about reserved annotations.
+
+        Reserved annotations, such as `subdomain`, could reach another host at the controller, so
+        they are dropped.
+        """
         name = entry.class_name
         for key in sorted(proxy_service.RESERVED & ingress.annotations.keys()):
             message = (
@@ -103,23 +117,28 @@ class _ControllerIngresses:
                 " controller. Use the controller's own annotations, or the host of the rule"
             )
             self._notices.add(ingress, Problem(Reason.TARGET_CANNOT, message))
+        # These tables list the annotations that this controller understands.
         tables = self._classes.of_ingress(name).tables
         source = replace(ingress, annotations=proxy_service.unreserved(ingress.annotations))
         # What the controller applies is not lost, so nothing is said about it.
-        ours = replace(
+        without_applied = replace(
             source,
             annotations={k: v for k, v in source.annotations.items() if not is_applied(k, tables)},
             foreign_protections=tuple(
                 it for it in source.foreign_protections if not is_applied(it.key, tables)
             ),
         )
-        options = selection.options_of(ours, self._settings)
+        options = selection.options_of(without_applied, self._settings)
         tunnel = entry.tunnel or self._settings.default_tunnel
-        origin = wording.setting("controllers" if entry.tunnel else "defaultTunnel")
-        return Selected(replace(source, controller=name), options, tunnel, name, origin)
+        tunnel_setting = wording.setting("controllers" if entry.tunnel else "defaultTunnel")
+        return Selected(replace(source, controller=name), options, tunnel, name, tunnel_setting)
 
     def _obstacle(self, ingress: Ingress, entry: ControllerEntry) -> Problem | None:
-        """Return why no host of an Ingress can be exposed through its controller; else None."""
+        """Return why no host of an Ingress can be exposed through its controller; else None.
+
+        The reasons are a cluster with many tenants and no `pic:hostPolicy`, a controller's Service
+        that pic cannot resolve, and a redirect to HTTPS behind a plain HTTP port.
+        """
         if self._settings.tenants is Tenants.MANY and self._settings.host_policy is None:
             return _needs_policy()
         if problem := self._services.problems.get(entry.class_name):
@@ -135,12 +154,16 @@ class _ControllerIngresses:
         return None
 
     def _redirect(self, ingress: Ingress, entry: ControllerEntry) -> str:
-        """Return what redirects the visitors of an Ingress to HTTPS; empty if pic sees nothing."""
-        name, causes = self._classes.of_ingress(entry.class_name).name, []
-        if name in ("", TRAEFIK):
+        """Return what redirects the visitors of an Ingress to HTTPS; empty if pic sees nothing.
+
+        The result names a Traefik Middleware, an annotation or `spec.tls`. If pic does not
+        recognise the controller's program, its name is empty and all three count.
+        """
+        program, causes = self._classes.of_ingress(entry.class_name).name, []
+        if program in ("", TRAEFIK):
             listed = of_traefik(ingress.annotations, "router.middlewares")
             causes += self._middlewares.redirecting(listed)
-        if name != TRAEFIK:
+        if program != TRAEFIK:
             switches = {it: annotations.switch(ingress.annotations, it) for it in HTTPS_REDIRECTS}
             causes += [key for key, it in switches.items() if it is Switch.ON]
             # Unlike Traefik, nginx and HAProxy redirect each host that has a certificate.
@@ -155,11 +178,14 @@ def whole_hosts(
     _snapshot: Snapshot,
     notices: NoticeLog,
 ) -> Iterator[ClaimedHost]:
-    """Yield the hosts, and block a host unless all or none of its claims use one controller.
+    """Yield the hosts, each with an error unless all or none of its claims use one controller.
 
-    Otherwise the other sources could set the annotations of `proxy_service.RESERVED` for the host.
+    Otherwise another source could set annotations for the host, such as its Host header, that reach
+    a different host at the controller. An error of one Ingress of a controller also spreads to the
+    whole host.
     """
     for claimed in claimed_hosts:
+        # `controller` is empty for a source that goes through none.
         by_controller = {it.ingress.controller: it.ingress for it in claimed.claims}
         if len(by_controller) == 1:
             yield _all_or_none(claimed, notices)
@@ -173,9 +199,10 @@ def whole_hosts(
 
 
 def _all_or_none(claimed: ClaimedHost, notices: NoticeLog) -> ClaimedHost:
-    """Return a claimed host, with all claims blocked if one Ingress of the controller is blocked.
+    """Return a claimed host, with an error on all claims if one Ingress of a controller has one.
 
-    The controller would serve the paths of that Ingress all the same.
+    The controller would serve the paths of that Ingress all the same, so pic cannot expose only the
+    others.
     """
     for claim in claimed.claims:
         if claim.ingress.controller and claim.error:

@@ -17,6 +17,9 @@ def with_services(snapshot: Snapshot, settings: Settings) -> Snapshot:
     """Return a snapshot with the controllers' Services from namespaces that pic does not read.
 
     pic trusts `pic:controllers` that these Services and their ports exist.
+
+    `pic:namespaces` may leave out a controller's namespace. Only a port that is given by number
+    gets such a stand-in, since pic cannot look up a name.
     """
     if snapshot.services is None or not settings.namespaces:
         return snapshot
@@ -51,6 +54,7 @@ class ControllerServices:
 
     def classes_at(self, address: str, port: int) -> list[str]:
         """Return the ingress classes whose controller's Service has this address and port."""
+        # A controller that is recorded with the port None matches at every port.
         places = ((address, None), (address, port))
         return [name for name, place in self._addresses.items() if place in places]
 
@@ -59,6 +63,7 @@ class ControllerServices:
         name, backend = entry.class_name, entry.backend
         service = self._services.get((backend.namespace, backend.service))
         ports = service.ports if service else ()
+        # The port speaks HTTPS if its number or one of its names says so, as 443 does.
         hints = {backend.port}
         for it in ports:
             if backend.port in (it.name, it.port):
@@ -77,6 +82,7 @@ class ControllerServices:
         )
         address = f"{backend.service}.{backend.namespace}.svc.{self._settings.cluster_domain}"
         try:
+            # The backend names its own namespace. `target.ip` may be a DNS name.
             target = self._resolver.resolve(backend, "", scheme).target
         except BackendError as error:
             self.problems[name] = self._unreachable(entry, error.problem)

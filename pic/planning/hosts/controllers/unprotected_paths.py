@@ -12,7 +12,11 @@ from pic.planning.sources import paths
 
 
 def leaves_protecting_proxy(planned: Resource, inventory: Inventory) -> bool:
-    """Say whether a host would bypass the proxy that protects it. The guard holds such a change."""
+    """Say whether a host would bypass the proxy that protects it. The guard holds such a change.
+
+    That is so if the register remembers a login or another filter at the host's proxy, the owners
+    stay, and the planned host has none of its live backends.
+    """
     addresses = {it.ip for it in planned.spec.targets}
     # Behind a Gateway, the live object is in another namespace than the planned one.
     for live in inventory.ours_for(planned.host):
@@ -29,6 +33,8 @@ def among(
 ) -> list[Claim]:
     """Return the claims with a path or a backend that a live host does not serve yet.
 
+    Claims that go through a Gateway or an ingress controller are left out.
+
     Args:
         claims: The claims that only another controller protects.
         routes: The routes of all claims of the host.
@@ -37,6 +43,7 @@ def among(
     """
 
     def key(target: Backend) -> tuple[object, ...]:
+        # `single` is the older CRD, which has one backend and no paths.
         if planned.single or target.path is None:
             return target.ip, target.port
         return target.ip, target.port, target.match, target.path
@@ -45,6 +52,7 @@ def among(
     # Pangolin's list has no paths. A host that is kept for this reason is read and planned again.
     if live.routing.is_read:
         added -= set(map(key, live.spec.targets))
+    # pic may rewrite a path before it deploys it, so look for both forms.
     served = paths.served([it.target for it in routes])
     adding = {
         route.ingress.key

@@ -33,7 +33,11 @@ from pic.settings.kinds import GATEWAY, LISTENER_SET
 
 
 def covers(pattern: str, hostname: str) -> bool:
-    """Say whether every host that `hostname` stands for also matches `pattern`."""
+    """Say whether every host that `hostname` stands for also matches `pattern`.
+
+    The empty pattern matches everything. `*.example.com` matches at any depth, but does not match
+    `example.com`.
+    """
     return pattern in ("", hostname) or (
         pattern.startswith("*.") and hostname.endswith(pattern[1:])
     )
@@ -52,7 +56,7 @@ def is_pattern(hostname: str) -> bool:
 
 
 # The API server gives each namespace this label, so pic knows it without reading it.
-_NAME = "kubernetes.io/metadata.name"
+_NAMESPACE_NAME_LABEL = "kubernetes.io/metadata.name"
 
 
 class AttachedListener(NamedTuple):
@@ -113,7 +117,8 @@ class Parents:
         partial: bool = False,
         files: FilesRead | None = None,
     ) -> None:
-        self._partial = partial
+        self._may_lack_gateways = partial
+        # In a comparison of two commits, these objects exist only in the other commit.
         self._absent = files.absent if files else frozenset()
         # Without its host, a comparison of two commits would miss that a route loses its login.
         self._assumes_labels = bool(files and files.compared and files.partial)
@@ -130,6 +135,10 @@ class Parents:
         self, route: HttpRoute, namespace: str, hostnames: Sequence[str]
     ) -> tuple[list[Attachment], list[Exclusion]]:
         """Return a route's attachments, and for each listed parent why it would refuse a hostname.
+
+        An attachment is one host at one listener, with why it is not served yet, if so. A listed
+        parent gives an exclusion even if it takes the route, as the reason for any hostname that
+        stays unattached.
 
         Args:
             route: The route.
@@ -151,13 +160,16 @@ class Parents:
     def misspelt_parent(self, route: HttpRoute) -> str:
         """Return a warning if a route's parent is one letter away from a Gateway in the settings.
 
-        It is empty if both Gateways exist.
+        The result is empty if no name is that close, or if both Gateways exist, since then neither
+        name is a typo.
         """
         for ref in (it for it in route.parents if it.kind == GATEWAY):
             for entry in self._entries:
                 namespace, _, name = entry.gateway.partition("/")
-                both = ref.key in self._parents and (GATEWAY, namespace, name) in self._parents
-                if not both and is_one_edit(f"{ref.namespace}/{ref.name}", entry.gateway):
+                both_exist = (
+                    ref.key in self._parents and (GATEWAY, namespace, name) in self._parents
+                )
+                if not both_exist and is_one_edit(f"{ref.namespace}/{ref.name}", entry.gateway):
                     return (
                         f"the route names {ref}, but {wording.setting('gateways')} lists"
                         f" {entry.gateway}. Check both for a typo"
@@ -167,20 +179,31 @@ class Parents:
     def _find_attached_listeners(
         self, ref: ParentRef, namespace: str
     ) -> tuple[list[AttachedListener], list[Exclusion]]:
-        """Return the listeners of a parentRef that admit a namespace, and why others do not."""
+        """Return the listeners of a parentRef that admit a namespace, and why others do not.
+
+        `ref` names a Gateway, or a ListenerSet, which adds listeners to a Gateway. Both lists are
+        empty if `pic:gateways` does not list that Gateway.
+        """
         parent = self._parents.get(ref.key)
         if parent is None and ref.kind == LISTENER_SET:
             return [], [Exclusion(f"{ref} does not exist", None)]
+        # Only a ListenerSet has a parent of its own, which is its Gateway.
         gateway_ref = (parent and parent.parent) or ref
         entry, gateway = entry_for(gateway_ref, self._entries), self._parents.get(gateway_ref.key)
         if entry is None:
             return [], []
-        if gateway is None and self._partial and Ref(*gateway_ref.key) not in self._absent:
+        # pic has not read the Gateway, but it may exist, so assume one that admits every route.
+        if (
+            gateway is None
+            and self._may_lack_gateways
+            and Ref(*gateway_ref.key) not in self._absent
+        ):
             gateway = _assumed(gateway_ref)
             parent = parent or gateway
             self.assumed.add(gateway.source.about)
         if parent is None or gateway is None:
             return [], [Exclusion(f"{gateway_ref} does not exist", gateway_ref)]
+        # The Gateway must admit the namespace of a ListenerSet.
         if parent is not gateway and (
             why := self._refusal(gateway.allowed, gateway_ref.namespace, ref.namespace)
         ):
@@ -225,8 +248,11 @@ class Parents:
                 return "" if namespace == own else "admits only its own namespace"
             case From.SELECTOR:
                 labels = self._labels.get(namespace)
+                # The files lack the namespace, so assume that all labels match but its name.
                 if labels is None and self._assumes_labels:
-                    by_name = tuple(it for it in allowed.selector if it.key == _NAME)
+                    by_name = tuple(
+                        it for it in allowed.selector if it.key == _NAMESPACE_NAME_LABEL
+                    )
                     allowed = allowed._replace(selector=by_name)
                 return _unselected(allowed, namespace, labels)
             case _:
@@ -246,35 +272,48 @@ def _assumed(ref: ParentRef) -> Gateway:
     listener = Listener(
         ref.section, ref.port or 80, "HTTP", "", everyone, takes_routes=True, trouble=""
     )
-    head = Ingress(ref.namespace, ref.name, names.derived_uid(*ref.key), kind=GATEWAY)
-    return Gateway(head, (listener,), None, everyone, has_status=False, trouble="", addresses=())
+    source = Ingress(ref.namespace, ref.name, names.derived_uid(*ref.key), kind=GATEWAY)
+    return Gateway(source, (listener,), None, everyone, has_status=False, trouble="", addresses=())
 
 
 def _unselected(allowed: Allowed, namespace: str, labels: Mapping[str, str] | None) -> str:
-    """Return why a namespace fails the label selector of a listener; empty if it matches."""
+    """Return why a namespace fails the label selector of a listener; empty if it matches.
+
+    `labels` is None if pic could not read the namespace. Then only a term on the namespace's name
+    can match.
+    """
     for term in allowed.selector:
-        if labels is None and term.key != _NAME:
+        if labels is None and term.key != _NAMESPACE_NAME_LABEL:
             return f"selects by label, and pic cannot read the labels of namespace {namespace}"
-        if not term.holds({**(labels or {}), _NAME: namespace}):
+        if not term.holds({**(labels or {}), _NAMESPACE_NAME_LABEL: namespace}):
             return f"does not select namespace {namespace}, by the label {term.key}"
     return ""
 
 
 def _exclusion(ref: ParentRef, gateway: ParentRef, refusals: Mapping[Listener, str]) -> Exclusion:
-    """Return why a parent would refuse a hostname, from the refusals of its listeners."""
+    """Return why a parent would refuse a hostname, from the refusals of its listeners.
+
+    `refusals` has each listener that `ref` selects, with why it refuses the route. The reason is
+    empty if the listener admits the route, and then only its hostname can exclude a host.
+    """
     if not refusals:
         named = [ref.section, f"with port {ref.port}" if ref.port else ""]
         return Exclusion(" ".join(filter(None, [f"{ref} has no listener", *named])), gateway)
-    rules = [
+    reasons = [
         f"listener {it.name} {why or f'takes only {it.hostname}'}" for it, why in refusals.items()
     ]
-    return Exclusion(f"{ref}: {'; '.join(rules)}", gateway, not all(refusals.values()))
+    return Exclusion(f"{ref}: {'; '.join(reasons)}", gateway, not all(refusals.values()))
 
 
 def _attached_listener(
     gateway: Gateway, parent: Gateway, entry: GatewayEntry, listener: Listener
 ) -> AttachedListener:
-    """Return a listener that admits a route, with the first reason why it does not work now."""
+    """Return a listener that admits a route, with the first reason why it does not work now.
+
+    The reason is empty if the listener works. It is a deletion of the Gateway or of `parent`, which
+    declares the listener, or else a failing status condition, called `trouble`. Conditions count if
+    the settings require that, and by default if the Gateway has a status.
+    """
     checks_status = entry.status is StatusCheck.REQUIRE if entry.status else gateway.has_status
     parents = gateway, parent
     troubles = [
@@ -308,5 +347,6 @@ def _unaccepted(route: HttpRoute, parent: ParentRef, listener: AttachedListener)
             f"the route's status for {parent} is from an earlier generation. Wait for the"
             " Gateway's controller"
         )
+    # `refusal` is empty for an acceptance, so any refusal wins.
     refusal = max(current)
     return refusal and f"the route's status for {parent} has {refusal}"

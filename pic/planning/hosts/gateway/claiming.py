@@ -65,12 +65,15 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
         settings: The settings of the stack.
     """
     own = options_of(route, settings, inherited.access)
+    # There is nothing to inherit.
     if inherited is annotations.NO_OPTIONS:
         return own
-    strict = replace(
+    # Take the stricter side of each protection. What is unreadable on either side stays so.
+    stricter = replace(
         own,
         sso=access_merge.has_sso((own, inherited)),
         block_access=own.block_access or inherited.block_access,
+        # `merged` takes claims, so each set of options is wrapped in a claim without a host.
         access=access_merge.merged([Claim("", route, it) for it in (own, inherited)]),
         unusable=own.unusable or inherited.unusable,
         lock_unreadable=own.lock_unreadable or inherited.lock_unreadable,
@@ -80,28 +83,32 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
         "the route's annotations would let in more visitors than those of its Gateway, so the"
         " Gateway's annotations apply"
     )
-    conflict = [Problem(Reason.ANNOTATION_CONFLICT, message)] if strict != own else []
-    return replace(strict, problems=(*own.problems, *inherited.problems, *conflict))
+    conflict = [Problem(Reason.ANNOTATION_CONFLICT, message)] if stricter != own else []
+    return replace(stricter, problems=(*own.problems, *inherited.problems, *conflict))
 
 
 def with_gateway_protections(
     own: IngressOptions, route: Ingress, listeners: Iterable[AttachedListener], settings: Settings
 ) -> IngressOptions:
-    """Return a route's options, with the filters at its Gateway added to `unguarded`.
+    """Return a route's options, with the protections at its Gateway in `foreign_protection`.
 
-    With `target: routes`, requests do not pass the Gateway, so these protections would be lost.
+    With `target: routes`, requests do not pass the Gateway, so its logins and address lists would
+    be lost. The options stay as they are if the settings ignore such protections, or if pic's own
+    annotations already decide who gets in.
     """
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
     if ignoring or foreign_annotations.is_decided(own, route.annotations):
         return own
+    # A `Misplaced` names one protection for a warning, and `on` is the object that has it.
     filters, lost = list(route.filters), set[Misplaced]()
     for listener in listeners:
-        for head in (listener.gateway.source, listener.parent):
-            filters += (it for it in head.filters if it.section in ("", listener.spec.name))
+        for parent in (listener.gateway.source, listener.parent):
+            # `section` is the listener that a policy names, or empty for all listeners.
+            filters += (it for it in parent.filters if it.section in ("", listener.spec.name))
             keys = foreign_annotations.protecting(
-                foreign_annotations.read(head.annotations), own, {}
+                foreign_annotations.read(parent.annotations), own, {}
             )
-            lost |= {replace(it, on=head.about) for it in keys if not it.key.startswith(PREFIX)}
+            lost |= {replace(it, on=parent.about) for it in keys if not it.key.startswith(PREFIX)}
     lost |= {Misplaced(it.name) for it in filters if it.kind is not FilterKind.HARMLESS}
     return (
         replace(own, foreign_protection=(*own.foreign_protection, *sorted(lost, key=str)))
@@ -110,14 +117,16 @@ def with_gateway_protections(
     )
 
 
-_REDIRECTS = Stop(
+_ONLY_REDIRECTS = Stop(
     Ignored.REDIRECTS, "the route only redirects to HTTPS, which Pangolin does anyway"
 )
-_ASSUMED = (
+_GATEWAY_ASSUMED_MESSAGE = (
     "the Gateway is not in the files, so pic assumes that it admits its routes and has no"
     " annotations. Add the Gateway, or pass --complete if the files hold everything"
 )
-_RENAMING = frozenset(f"{annotations.PREFIX}{name}" for name in ("domain-name", "subdomain"))
+_HOST_RENAMING_ANNOTATIONS = frozenset(
+    f"{annotations.PREFIX}{name}" for name in ("domain-name", "subdomain")
+)
 ByHost = Mapping[str, Sequence[Attachment]]
 
 
@@ -148,8 +157,9 @@ class RouteClaims:
             files=snapshot.files,
         )
         self._backends = GatewayBackends(snapshot)
-        self._unread = direct.unread_policies(snapshot)
+        self._unread_policy_error = direct.unread_policies(snapshot)
         gateways = (gateway.source for gateway in snapshot.gateways)
+        # For each Gateway: the annotations that its routes inherit, and the options they give.
         self._defaults = {
             it.key: (
                 gateway_defaults(it),
@@ -159,28 +169,41 @@ class RouteClaims:
         }
         self._by_host: dict[str, list[tuple[Ingress, Attachment]]] = defaultdict(list)
         # Any number of routes may share a host.
-        self._split_at, self._waiting_at = cache(self._find_split_at), cache(self._find_waiting_at)
+        self._split_routes_error, self._waiting_at = (
+            cache(self._find_split_routes_error),
+            cache(self._find_waiting_at),
+        )
 
     def all(self) -> list[Claim]:
-        """Return the claims of all routes, and warn about each route that is not attached."""
+        """Return the claims of all routes, and warn about each route that is not attached.
+
+        There are three kinds: those of attached routes, those by which a wildcard route protects
+        the hosts of other routes, and those by which a detached route, which no listener admits,
+        keeps its live hosts.
+        """
         routes = list(self._routes())
         for gateway in self._parents.assumed:
-            self._notices.put(Notice(Reason.NOT_IN_FILES, gateway, _ASSUMED))
+            self._notices.put(Notice(Reason.NOT_IN_FILES, gateway, _GATEWAY_ASSUMED_MESSAGE))
         for route in routes:
             for attachment in route.attached:
                 self._by_host[attachment.host].append((route.source, attachment))
         # Each step needs the claims that the step before has found for all routes.
         by_route = [list(self._of_attached(route)) for route in routes]
-        gateways = {it.host: it.ingress.gateway for it in chain(*by_route) if it.ingress.gateway}
+        gateway_by_host = {
+            it.host: it.ingress.gateway for it in chain(*by_route) if it.ingress.gateway
+        }
         for route, claims in zip(routes, by_route, strict=True):
-            claims.extend(self._of_wildcard(route, gateways))
-        kept = {it.host for it in chain(*by_route) if self._is_by_owner(it)}
+            claims.extend(self._of_wildcard(route, gateway_by_host))
+        claimed_by_owners = {it.host for it in chain(*by_route) if self._is_by_owner(it)}
         for route, claims in zip(routes, by_route, strict=True):
-            claims.extend(self._of_detached(route, {it.host for it in claims}, kept))
+            claims.extend(self._of_detached(route, {it.host for it in claims}, claimed_by_owners))
         return list(chain(*by_route))
 
     def _is_by_owner(self, claim: Claim) -> bool:
-        """Say whether a claim goes through a Gateway, from a namespace that may own the host."""
+        """Say whether a claim goes through a Gateway, from a namespace that may own the host.
+
+        If the register remembers no owners of the host, any namespace may own it.
+        """
         if claim.ingress.gateway is None:
             return False
         tenants = self._inventory.remembered_tenants(claim.host)
@@ -192,23 +215,30 @@ class RouteClaims:
             spec = source.route
             if spec is None:
                 continue
+            # The empty hostname stands for any host.
             hostnames = [names.normalised(rule.host) for rule in source.rules] or [""]
             attached, excluded = self._parents.attach(spec, source.namespace, hostnames)
             route = _Route(source, spec, hostnames, attached, excluded)
             if stop := _ignored(route):
                 self._reader.ignored[source.key] = stop
+                # Without an exclusion, the route names no Gateway that the settings list.
                 if not excluded and (typo := self._parents.misspelt_parent(spec)):
                     self._notices.add(source, Problem(Reason.ROUTE_NOT_ATTACHED, typo))
             else:
                 yield route
 
     def _of_attached(self, route: _Route) -> Iterator[Claim]:
-        """Yield a route's claims on the hosts for which it is attached, Gateway by Gateway."""
+        """Yield a route's claims on the hosts for which a listener admits it, Gateway by Gateway.
+
+        With `target: gateway`, the backend of each host is the Gateway's Service. Otherwise it is
+        the route's own backends. A route with `enabled: "false"` is recorded as ignored.
+        """
         by_gateway: dict[Key, dict[str, list[Attachment]]] = {}
         for it in route.attached:
             by_host = by_gateway.setdefault(it.listener.gateway.source.key, {})
             by_host.setdefault(it.host, []).append(it)
         for _, by_host in sorted(by_gateway.items()):
+            # Any listener will do, since all have the same Gateway and the same settings.
             listener = next(iter(by_host.values()))[0].listener
             selected = self._as_ingress(route, listener, by_host)
             if selected.options.enabled is Switch.OFF:
@@ -218,12 +248,21 @@ class RouteClaims:
                     listeners = [it.listener for it in attached]
                     yield from self._claim(self._through_gateway(selected, host, listeners))
             else:
-                yield from map(self._blocked_by_unread_policies, self._claim(selected))
+                yield from map(self._with_unread_policy_error, self._claim(selected))
 
-    def _blocked_by_unread_policies(self, claim: Claim) -> Claim:
-        """Return a claim, blocked if its host is new and public, and an unread policy may apply."""
+    def _with_unread_policy_error(self, claim: Claim) -> Claim:
+        """Return a claim, with an error if it would publish a host that a policy may protect.
+
+        This applies only if pic may not list a kind of policy, such as SecurityPolicies, and the
+        settings hold hosts that another tool protects. The claim stays as it is if the host gets
+        the default login, if annotations decide who gets in, if it has an error already, or if the
+        host is live.
+        """
         settings = self._settings
-        if self._unread is None or settings.foreign_protection is not ForeignProtection.HOLD:
+        if (
+            self._unread_policy_error is None
+            or settings.foreign_protection is not ForeignProtection.HOLD
+        ):
             return claim
         if settings.default_login or foreign_annotations.is_decided(
             claim.options, claim.ingress.annotations
@@ -231,15 +270,16 @@ class RouteClaims:
             return claim
         if claim.error or self._inventory.ours_for(claim.host):
             return claim
-        problem = replace(self._unread, host=claim.host)
+        problem = replace(self._unread_policy_error, host=claim.host)
         self._notices.add(claim.ingress, problem)
         return replace(claim, error=problem)
 
     def _of_wildcard(self, route: _Route, gateways: Mapping[str, Owner]) -> Iterator[Claim]:
-        """Yield a protected wildcard route's claims on the matching hosts of other routes.
+        """Yield the claims of a protected route for `*.example.com` on other routes' hosts.
 
         The Gateway serves the wildcard route at those hosts too, so its login must apply there.
-        `gateways` has the Gateway of each host that goes through one.
+        `gateways` has the Gateway of each host that goes through one. A claim with `by_wildcard`
+        only adds protection to the host of another route.
         """
         for pattern, listener, _ in route.attached:
             if is_pattern(pattern) and _protects(route.source):
@@ -252,10 +292,12 @@ class RouteClaims:
     def _claim(self, selected: Selected) -> Iterator[Claim]:
         """Yield the claims of a selected route, and log its problems and its Gateway."""
         source = selected.ingress
+        # `pic explain` shows this record.
         self._notices.keep(selected.ingress.key, selected)
         problems = (*selected.options.problems, *annotations.yaml_problems(source))
         self._notices.add(source, *problems, *selected.errors.values())
         for claim in self._reader.of(selected):
+            # The `class_name` of a route is its Gateway, as `namespace/name`.
             self._reader.gateways[source.home, claim.host].add(selected.class_name)
             yield claim
 
@@ -263,18 +305,22 @@ class RouteClaims:
         """Return an HTTPRoute in the form of a selected Ingress, for one of its Gateways.
 
         It has a rule for each host in `by_host`, and the Gateway's default annotations and tunnel.
+
+        With `target: routes`, Pangolin must apply the route's rules itself. So the result then also
+        has the route's header filters, the Gateway's protections that would be lost, and an error
+        for each host that cannot be exposed.
         """
-        head, entry = listener.gateway.source, listener.entry
-        inherited, of_gateway = self._defaults.get(head.key, ({}, annotations.NO_OPTIONS))
+        gateway, entry = listener.gateway.source, listener.entry
+        inherited, gateway_options = self._defaults.get(gateway.key, ({}, annotations.NO_OPTIONS))
         paths = tuple(path for rule in route.spec.rules for path in rule.paths)
         source = replace(
             route.source,
             annotations={**inherited, **self._annotations(route.source, listener)},
             rules=tuple(Rule(host, paths) for host in by_host),
         )
-        options, errors = route_options(source, of_gateway, self._settings), {}
+        options, errors = route_options(source, gateway_options, self._settings), {}
         if entry.target is GatewayTarget.ROUTES:
-            errors = dict(self._blocked(route, by_host))
+            errors = dict(self._host_errors(route, by_host))
             options = direct.options(options, route.spec, entry, self._snapshot.schema)
             listeners = (it.listener for attached in by_host.values() for it in attached)
             options = with_gateway_protections(options, source, listeners, self._settings)
@@ -282,14 +328,19 @@ class RouteClaims:
             source,
             options,
             class_tunnel=entry.tunnel or self._settings.default_tunnel,
-            class_name=f"{head.namespace}/{head.name}",
+            class_name=f"{gateway.namespace}/{gateway.name}",
             class_origin=wording.setting("gateways" if entry.tunnel else "defaultTunnel"),
             errors=errors,
             inherited=inherited,
         )
 
     def _annotations(self, source: Ingress, listener: AttachedListener) -> Mapping[str, str | None]:
-        """Return a route's annotations; with `target: gateway`, without the reserved ones."""
+        """Return the annotations of a route that count at a listener.
+
+        With `target: routes`, all of them count. With `target: gateway`, the reserved ones, such as
+        `subdomain`, are dropped with a warning, because they could reach another host at the
+        Gateway.
+        """
         if listener.entry.target is GatewayTarget.ROUTES:
             return source.annotations
         for key in proxy_service.RESERVED & source.annotations.keys():
@@ -297,18 +348,31 @@ class RouteClaims:
             self._notices.add(source, Problem(Reason.TARGET_CANNOT, message))
         return proxy_service.unreserved(source.annotations)
 
-    def _blocked(self, route: _Route, by_host: ByHost) -> Iterator[tuple[str, Problem]]:
-        """Yield each host of a route that `target: routes` cannot expose now, with the reason."""
+    def _host_errors(self, route: _Route, by_host: ByHost) -> Iterator[tuple[str, Problem]]:
+        """Yield each host of a route that `target: routes` cannot expose now, with the reason.
+
+        The reason is the first of these: Pangolin cannot apply the route's rules, the Gateway does
+        not serve the host yet, or the host's routes are spread over several ports.
+        """
         namespace = route.source.namespace
-        of_rules = direct.problem(route.spec, namespace, self._snapshot)
+        rule_error = direct.problem(route.spec, namespace, self._snapshot)
         for host, attached in by_host.items():
-            if problem := of_rules or _waiting(attached) or self._split_at(host, namespace):
+            if (
+                problem := rule_error
+                or _waiting(attached)
+                or self._split_routes_error(host, namespace)
+            ):
                 yield host, replace(problem, host=host)
 
-    def _find_split_at(self, host: str, namespace: str) -> Problem | None:
-        """Return a problem unless one Gateway port has all routes of a namespace for a host."""
+    def _find_split_routes_error(self, host: str, namespace: str) -> Problem | None:
+        """Return a problem if no single Gateway port has all routes of a namespace for a host.
+
+        Pangolin has one set of paths for a host, so it cannot serve different routes at different
+        ports. The result is None if one port has all the routes.
+        """
         if len(self._by_host[host]) == 1:
             return None
+        # The names of the routes at each port of each Gateway.
         ports: dict[str, set[str]] = defaultdict(set)
         for source, (_, listener, _) in self._by_host[host]:
             if source.namespace == namespace:
@@ -321,9 +385,11 @@ class RouteClaims:
     def _through_gateway(
         self, selected: Selected, host: str, listeners: Sequence[AttachedListener]
     ) -> Selected:
-        """Return a route that sends a host to its Gateway's Service, blocked if it has to wait.
+        """Return a copy of a route that sends a host to the Service of its Gateway.
 
-        All routes of the host share that backend, so it is enough that the Gateway accepts one.
+        The copy has an error for the host if the Gateway serves none of the host's routes yet, or
+        if pic cannot use the Service. All routes of the host share that backend, so it is enough
+        that the Gateway accepts one.
         """
         proxied = self._backends.with_backend(selected, host, listeners)
         problem = self._waiting_at(host, listeners[0].gateway.source.key) or proxied.errors.get(
@@ -341,42 +407,55 @@ class RouteClaims:
     ) -> Iterator[Claim]:
         """Warn about a route's hostnames that no listener takes, and yield claims that hold them.
 
+        A route is *detached* for such a hostname. A holding claim keeps a live host as it is, so
+        that a change at the Gateway does not remove the host.
+
         Args:
             route: The route.
             claimed: The hosts that the route claims where it is attached.
             shared: The hosts that one of their owners claims through a Gateway.
         """
         attached = [it.host for it in route.attached]
-        lost = [name for name in route.hostnames if not any(covers(name, it) for it in attached)]
-        refusals = [it for it in route.excluded if lost or not it.by_hostname]
+        detached_hostnames = [
+            name for name in route.hostnames if not any(covers(name, it) for it in attached)
+        ]
+        # An exclusion `by_hostname` admits the route, so it matters only if a hostname is lost.
+        refusals = [it for it in route.excluded if detached_hostnames or not it.by_hostname]
         if not refusals or route.source.key in self._reader.ignored:
             return
         problem = Problem(Reason.ROUTE_NOT_ATTACHED, "; ".join(sorted({it.why for it in refusals})))
+        # `source.gateway` is set if the live host goes through a Gateway.
         held = {
             host: source
-            for host, source in self._live_hosts(route, lost, refusals)
+            for host, source in self._live_hosts(route, detached_hostnames, refusals)
             if host not in claimed and (not source.gateway or self._may_hold(source, host, shared))
         }
         named = {(it.gateway.namespace, it.gateway.name) for it in refusals if it.gateway}
         gateways = (it.source for it in self._snapshot.gateways if not it.parent)
-        parents = [it for it in gateways if (it.namespace, it.name) in named]
-        if any(map(_protects, (route.source, *parents))):
+        refusing_gateways = [it for it in gateways if (it.namespace, it.name) in named]
+        if any(map(_protects, (route.source, *refusing_gateways))):
             # Otherwise a new host would be public until the next run, in which the route holds it.
-            held = dict(self._claimed_by_others(route.source, lost)) | held
-        yield from self._hold(route, lost, held, problem)
+            held = dict(self._claimed_by_others(route.source, detached_hostnames)) | held
+        yield from self._hold(route, detached_hostnames, held, problem)
 
     def _claimed_by_others(
         self, source: Ingress, lost: Sequence[str]
     ) -> Iterator[tuple[str, Ingress]]:
-        """Yield the hosts of a detached route that another source in its namespace claims."""
+        """Yield each hostname in `lost` that another source in the route's namespace claims.
+
+        `lost` has the hostnames of the route `source` that no listener takes. Each comes with a
+        copy of the route that has the other source's Gateway, so that both claim the same resource.
+        """
         for host in lost:
             if other := self._reader.claimants.get((source.namespace, host)):
                 yield host, replace(source, gateway=other.gateway)
 
     def _may_hold(self, source: Ingress, host: str, shared: Collection[str]) -> bool:
-        """Say whether a detached route may hold a live host that goes through a Gateway.
+        """Say whether a route that no listener admits may keep a live host behind a Gateway.
 
-        Only an owner's route may. While an attached route keeps the host, it must also protect it.
+        The route's namespace must own the host, unless no owner is known. `shared` has the hosts
+        that an owner's attached route claims anyway. For those, the route must be of a known owner
+        and ask for a protection, which would otherwise be lost.
         """
         tenants = self._inventory.remembered_tenants(host)
         if host in shared:
@@ -386,12 +465,19 @@ class RouteClaims:
     def _hold(
         self, route: _Route, lost: Sequence[str], held: Mapping[str, Ingress], problem: Problem
     ) -> Iterator[Claim]:
-        """Yield a holding claim for each host in `held`, and refuse the other `lost` hostnames."""
+        """Warn about a detached route, and yield a claim that keeps each host in `held` as it is.
+
+        `lost` has the hostnames that no listener takes, and `problem` says why. Those that match no
+        host in `held` are recorded as refused. `held` gives each host the copy of the route that
+        claims it. If the route has no listed Gateway and nothing to keep, it is only recorded as
+        ignored.
+        """
         source = route.source
         gateways = sorted(f"{it.namespace}/{it.name}" for _, it, _ in route.excluded if it)
         if not gateways and not held:
             self._reader.ignored[source.key] = Stop(Ignored.OTHER_GATEWAY, problem.message)
             return
+        # The route gets no tunnel, and its Gateways stand in for an ingress class.
         selected = Selected(
             source, selection.options_of(source, self._settings), "", ", ".join(gateways)
         )
@@ -411,19 +497,23 @@ class RouteClaims:
     ) -> Iterator[tuple[str, Ingress]]:
         """Yield the live hosts that a detached route may still mean, each with the route.
 
-        For a host behind a Gateway, the route is a copy that names that Gateway.
+        `lost` has the route's hostnames that no listener takes, and `refusals` says why. The route
+        may mean a host that it names, that its wildcard matches, or that it owns under another
+        name. For a host behind a Gateway, the route is a copy that names that Gateway.
         """
         source, inventory = route.source, self._inventory
         # A host that came from the hostname of a listener follows that listener.
-        is_cut_off = not all(it.by_hostname for it in refusals)
-        patterns = list(filter(is_pattern, route.hostnames)) if is_cut_off else []
+        is_refused_by_parent = not all(it.by_hostname for it in refusals)
+        patterns = list(filter(is_pattern, route.hostnames)) if is_refused_by_parent else []
         owned = inventory.owned_by(source.key)
         candidates = [*owned, *self._behind_gateways] if patterns else []
         meant = [live for name in lost for live in inventory.ours_for(name)]
         meant += [it for it in candidates if any(covers(name, it.host) for name in patterns)]
         # An annotation may have renamed the route's hosts, perhaps on a Gateway that is gone.
         is_renamed = not any(covers(name, it.host) for name in route.hostnames for it in owned)
-        may_rename = is_cut_off or not _RENAMING.isdisjoint(source.annotations)
+        may_rename = is_refused_by_parent or not _HOST_RENAMING_ANNOTATIONS.isdisjoint(
+            source.annotations
+        )
         if may_rename and is_renamed and not route.attached:
             meant += owned
         for live in meant:
@@ -447,15 +537,20 @@ class RouteClaims:
 def _protects(source: Ingress) -> bool:
     """Say whether the annotations of a route or a Gateway ask for any protection."""
     options = annotations.read(source.annotations, source.labels)
+    # An unreadable annotation for a password or the like still asks for protection.
     return bool(
         options.sso or options.block_access or options.access.protects or options.lock_unreadable
     )
 
 
 def _may_name(exclusion: Exclusion, owner: Owner) -> bool:
-    """Say whether the parent that refuses a route may be the Gateway of a live host."""
+    """Say whether the parent that refuses a route may be `owner`, the Gateway of a live host.
+
+    A parent whose Gateway is unknown may be any Gateway.
+    """
     named = exclusion.gateway
     place = owner.namespace, owner.name
+    # The owner's name may come from a label, so compare names in the form of a label value.
     return named is None or (named.namespace, names.label_value(named.name)) == place
 
 
@@ -475,11 +570,12 @@ def _ignored(route: _Route) -> Stop | None:
         return selection.DISABLED
     if route.source.labels.get(selection.SOLVER_LABEL) == "true":
         return Stop(Reason.SOLVER_IGNORED, selection.WHY_IGNORED[Reason.SOLVER_IGNORED])
-    return None if route.spec.rules else _REDIRECTS
+    return None if route.spec.rules else _ONLY_REDIRECTS
 
 
 def _waiting(attached: Sequence[Attachment]) -> Problem | None:
-    """Return why a host waits at all of its listeners; None if one of them serves it."""
+    """Return why no listener serves a host yet; None if one does, or if there is no listener."""
+    # `waiting` is empty where the host is served, and the empty string is the minimum.
     why = min((it.waiting for it in attached), default="")
     return Problem(Reason.ROUTE_NOT_ATTACHED, why) if why else None
 
@@ -497,10 +593,10 @@ def whole_hosts(
     snapshot: Snapshot,
     notices: NoticeLog,
 ) -> Iterator[ClaimedHost]:
-    """Yield the hosts, and block a whole host if pic cannot expose one of its route's rules.
+    """Yield the hosts, each with an error on all claims if pic cannot expose one of its rules.
 
     Without that rule, its requests would go to a more general rule. So a path that a header or a
-    filter protects would be public.
+    filter protects would be public. Rules that set different headers are such an error too.
 
     Args:
         claimed_hosts: Who gets each host.
@@ -514,16 +610,18 @@ def whole_hosts(
             with_errors[claim.host].append(claim)
     for claimed in claimed_hosts:
         home = claimed.claims[0].ingress.home
-        vetoes = [it for it in with_errors.get(claimed.host, ()) if _may_block(it, home, snapshot)]
-        problem = _veto(vetoes) if vetoes else _differing_headers(claimed)
+        failed = [
+            it for it in with_errors.get(claimed.host, ()) if _may_fail_host(it, home, snapshot)
+        ]
+        problem = _error_of_oldest(failed) if failed else _differing_headers(claimed)
         yield claimed.with_error(problem, notices) if problem else claimed
 
 
-def _may_block(claim: Claim, home: str, snapshot: Snapshot) -> bool:
-    """Say whether a blocked claim blocks the whole host, whose resource is in namespace `home`.
+def _may_fail_host(claim: Claim, home: str, snapshot: Snapshot) -> bool:
+    """Say whether the error of a claim stops the whole host, whose resource is in `home`.
 
-    Its route must be in that namespace, or have a ReferenceGrant for a Service there. Otherwise
-    any tenant could block the host.
+    The claim's route must be in the namespace `home`, or have a ReferenceGrant for a Service there.
+    Otherwise any tenant could stop the host.
     """
     source = claim.ingress
     backends = direct.backends(source.route) if source.route else ()
@@ -533,8 +631,8 @@ def _may_block(claim: Claim, home: str, snapshot: Snapshot) -> bool:
     )
 
 
-def _veto(claims: Sequence[Claim]) -> Problem:
-    """Return the problem that makes a host wait for the oldest of these blocked claims."""
+def _error_of_oldest(claims: Sequence[Claim]) -> Problem:
+    """Return the problem that makes a host wait for the oldest of these claims with an error."""
     return next(
         Problem(it.error.reason, f"the host waits for {it.ingress.about.title}: {it.error.message}")
         for it in sorted(claims, key=lambda it: it.ingress.age)
@@ -544,20 +642,28 @@ def _veto(claims: Sequence[Claim]) -> Problem:
 
 def _differing_headers(claimed: ClaimedHost) -> Problem | None:
     """Return a problem if rules set different headers: Pangolin sets them for a whole host."""
+    # A host behind a Gateway does not count, because the Gateway sets the headers itself.
     routes = (it.ingress.route for it in claimed.claims if not it.ingress.gateway)
     filtered = (rule for it in routes if it for rule in it.rules if rule.filters)
+    # `for_host` has the headers that a rule sets, and equals `NO_ACCESS` if it sets none.
     if all(rule.for_host == NO_ACCESS for rule in filtered):
         return None
-    places = {headers: place for claim in claimed.claims for headers, place in _headers(claim)}
-    if len(places) == 1:
+    place_by_headers = {
+        headers: place for claim in claimed.claims for headers, place in _headers(claim)
+    }
+    if len(place_by_headers) == 1:
         return None
-    first, second, *_ = places.values()
+    first, second, *_ = place_by_headers.values()
     what = f"{first} and {second} set different headers, but Pangolin sets them for a whole host"
     return direct.unsupported(what, "give all rules the same headers")
 
 
 def _headers(claim: Claim) -> Iterator[tuple[object, str]]:
-    """Yield the headers that each rule of a claim sets, with the rule's place for a message."""
+    """Yield the headers that each rule of a claim sets, with the rule's place for a message.
+
+    The headers come as an `Access` value, which is only compared. An Ingress has no filters, so it
+    yields one value with the Host header that its annotation sets.
+    """
     source = claim.ingress
     if source.route is None:
         host = claim.options.access.pass_through.get(HOST_HEADER)

@@ -15,7 +15,7 @@ from pic.settings import kinds
 from pic.settings.fields import GatewayEntry
 
 _MOST_FIELDS = 3
-_POLICIES = {
+_PROTECTING_POLICY_KINDS = {
     kinds.POLICY,
     kinds.CLIENT_POLICY,
     kinds.EXTENSION_POLICY,
@@ -27,16 +27,22 @@ _POLICIES = {
 
 def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
     """Return the first reason why Pangolin cannot apply all rules of a route; None if it can."""
+    # A mistake is a reason and a message for what the API server would refuse.
     if mistakes := [it for rule in route.rules for it in rule.mistakes]:
         return Problem(*mistakes[0])
     if fields := [field for rule in route.rules for field in rule.unsupported]:
         return unsupported(f"Pangolin does not support {_listed(fields)}")
-    if beyond := _beyond_operator(route, snapshot.schema):
-        what = f"the Pangolin operator does not support {_listed(beyond)}"
+    if beyond_operator := _beyond_operator(route, snapshot.schema):
+        what = f"the Pangolin operator does not support {_listed(beyond_operator)}"
         return unsupported(what, "use the target pangolin-api")
     # A review may not have asked Pangolin, and must not hide a host.
-    is_unable = snapshot.published is not None and snapshot.published.response_headers is False
-    if is_unable and (places := [rule.where for rule in route.rules if rule.response_headers]):
+    # `published` is what Pangolin has answered.
+    lacks_response_headers = (
+        snapshot.published is not None and snapshot.published.response_headers is False
+    )
+    if lacks_response_headers and (
+        places := [rule.where for rule in route.rules if rule.response_headers]
+    ):
         what = (
             "this version of Pangolin does not support the ResponseHeaderModifier of"
             f" {_listed(places)}"
@@ -46,7 +52,7 @@ def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | N
 
 
 def _of_backends(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
-    """Return a problem if a backend lacks a ReferenceGrant or has a BackendTLSPolicy."""
+    """Return a problem if a backend lacks a ReferenceGrant or has a BackendTLSPolicy; else None."""
     for where, backend in backends(route):
         if not is_granted(backend, namespace, snapshot.grants):
             message = (
@@ -65,7 +71,10 @@ def _of_backends(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Proble
 
 def unread_policies(snapshot: Snapshot) -> Problem | None:
     """Return a problem if pic may not list a kind of policy that could protect a route."""
-    unread = {it.kind for it in snapshot.all_unreadable if it.name == UNLISTED} & _POLICIES
+    # An unreadable object with the name `UNLISTED` stands for a kind that pic may not list.
+    unread = {
+        it.kind for it in snapshot.all_unreadable if it.name == UNLISTED
+    } & _PROTECTING_POLICY_KINDS
     if not unread:
         return None
     plurals = ", ".join(sorted(kinds.BY_NAME[it].plural for it in unread))
@@ -84,7 +93,12 @@ def unsupported(what: str, remedy: str = "change the route") -> Problem:
 def options(
     annotated: IngressOptions, route: HttpRoute, entry: GatewayEntry, schema: Schema
 ) -> IngressOptions:
-    """Return a route's options plus its Gateway's scheme, its header filters and their warnings."""
+    """Return a route's options plus its Gateway's scheme, its header filters and their warnings.
+
+    `annotated` is what the route's annotations ask for, and its scheme wins over that in `entry`.
+    `schema.access` says whether the target can set headers, and `for_host` has the headers that a
+    rule sets. The warnings are about variables in headers, and about fields that Pangolin ignores.
+    """
     result, first = annotated, route.rules[0]
     if entry.scheme and not result.scheme:
         result = replace(result, scheme=entry.scheme.value)
@@ -106,13 +120,18 @@ def options(
 def backends(route: HttpRoute) -> Iterator[tuple[str, ServiceBackend]]:
     """Yield each Service backend of a route, after the field path of its rule."""
     for rule in route.rules:
+        # All paths of a rule have the same backends. `others` has those after the first.
         for backend in (rule.paths[0].backend, *rule.paths[0].others):
             if isinstance(backend, ServiceBackend):
                 yield rule.where, backend
 
 
 def _beyond_operator(route: HttpRoute, schema: Schema) -> list[str]:
-    """Return the fields of a route that the Pangolin operator's CRD cannot express."""
+    """Return the fields of a route that the Pangolin operator's CRD cannot express.
+
+    Those are all filters, unless the target is Pangolin itself (`schema.access`). If the CRD has
+    only one backend for a host, they are also all paths but a prefix `/` with a single backend.
+    """
     fields = [] if schema.access else [field for rule in route.rules for field in rule.filters]
     if schema.single_target:
         fields += (
@@ -131,4 +150,5 @@ def _listed(fields: Sequence[str]) -> str:
 
 
 def _proxy_remedy() -> str:
+    """Return the advice to send requests through the Gateway, which applies every rule itself."""
     return f"set target: gateway in {wording.setting('gateways')}"

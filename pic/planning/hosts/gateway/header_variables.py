@@ -21,9 +21,10 @@ _MOST_HEADERS = 10
 
 
 def problems(route: HttpRoute) -> Iterator[Problem]:
-    """Yield a warning for each header with a variable.
+    """Yield a warning for each header of a route that has a variable, such as `%REQ(x-id)%`.
 
-    The route is not refused, because a value such as `$filter` may be meant as text.
+    A Gateway would fill it in, but Pangolin sends it as text. The route is not refused, because a
+    value such as `$filter` may be meant as text.
     """
     lines = (
         line

@@ -17,7 +17,7 @@ from pic.planning.hosts.proxies.proxy_service import HTTPS_PORTS, ProxyService, 
 from pic.planning.sources.selection import Selected
 from pic.settings.fields import GatewayEntry
 
-_HTTP = frozenset({80, "http", "web"})
+_HTTP_PORTS = frozenset({80, "http", "web"})
 
 
 class _GatewayPort(NamedTuple):
@@ -57,24 +57,26 @@ class GatewayBackends:
     ) -> Selected:
         """Return a copy of a route whose only rule sends a host to the Service of its Gateway.
 
-        The host is blocked if pic cannot tell the Service or its scheme.
+        The copy has an error for the host if pic cannot tell the Service or its scheme. It has a
+        warning if the port or scheme in the settings does not fit the route's `listeners`.
         """
         listener = min(listeners, key=self._preference)
-        head, candidates = listener.gateway.source, self._candidates(listener, listeners)
+        gateway, candidates = listener.gateway.source, self._candidates(listener, listeners)
         backend, scheme = None, ""
         if len(candidates) == 1:
             backend, scheme = candidates[0].backend, _scheme(candidates[0], listener)
         service = ProxyService(
-            head.about.title,
+            gateway.about.title,
             "Gateway",
             backend,
+            # A placeholder: without a scheme, the host gets an error below.
             scheme or "https",
             [it.port for it in listener.gateway.listeners],
             to_backends="use target: routes",
             to_http="attach the route to a listener for HTTP",
         )
         proxied = with_proxy_backend(selected, host, service, self._schema)
-        proxied = replace(proxied, ingress=replace(proxied.ingress, gateway=head.owner))
+        proxied = replace(proxied, ingress=replace(proxied.ingress, gateway=gateway.owner))
         if backend is None:
             return replace(proxied, errors={host: _unknown_service(listener, candidates)})
         if not scheme:
@@ -85,7 +87,11 @@ class GatewayBackends:
         return proxied
 
     def _preference(self, listener: AttachedListener) -> tuple[bool, bool, int]:
-        """Return a key that sorts the listener first to which Pangolin should send requests."""
+        """Return a sort key by which the best listener for Pangolin's requests comes first.
+
+        The wanted protocol counts most, then that the listener works, and then the lowest port.
+        HTTPS needs a TLS server name, which only Pangolin's API can set (`schema.access`).
+        """
         # A listener for HTTP often only redirects, so HTTPS comes first where it is possible.
         wanted = listener.entry.scheme or ("https" if self._schema.access else "http")
         return (
@@ -97,12 +103,18 @@ class GatewayBackends:
     def _candidates(
         self, listener: AttachedListener, listeners: Sequence[AttachedListener]
     ) -> list[_GatewayPort]:
-        """Return the port that the settings name, or else each Service's port for a listener."""
+        """Return the Service ports through which Pangolin could reach `listener`.
+
+        That is the port that the settings name, or else one port of each Service of the Gateway
+        that forwards to `listener`. `listeners` has all listeners that admit the route for this
+        host.
+        """
         if listener.entry.service:
             return [self._named_port(listener, listeners)]
         candidates = []
         for service in self._services.of(listener.gateway):
             if ports := [it for it in service.ports if self._is_port_of(it, [listener])]:
+                # Prefer the port with the listener's own number, and then the lowest.
                 port = min(ports, key=lambda it: (it.port != listener.spec.port, it.port))
                 backend = ServiceBackend(service.name, port.port, service.namespace)
                 candidates.append(_GatewayPort(backend, port, listener.spec))
@@ -111,15 +123,22 @@ class GatewayBackends:
     def _named_port(
         self, listener: AttachedListener, listeners: Sequence[AttachedListener]
     ) -> _GatewayPort:
-        """Return the port that `service` in `pic:gateways` names, with the listener behind it."""
+        """Return the port that `service` in `pic:gateways` names, with the listener behind it.
+
+        `listener` is the preferred one of `listeners`, which admit the route. The result also says
+        whether the port misses all of them. That is claimed only if pic can match some port of the
+        Service to a listener.
+        """
         backend = _named_service(listener.entry, listener.gateway)
         ports = self._ports.get((backend.namespace, backend.service), ())
         named = (it for it in ports if backend.port in (it.port, it.name) and it.protocol == "TCP")
         port = next(named, _unread_port(backend))
         reached = self._services.listener_at(port, listener.gateway, [it.spec for it in listeners])
-        is_known = reached is not None or any(self._is_port_of(it, listeners) for it in ports)
+        can_match_ports = reached is not None or any(
+            self._is_port_of(it, listeners) for it in ports
+        )
         return _GatewayPort(
-            backend, port, reached, is_known and not self._is_port_of(port, listeners)
+            backend, port, reached, can_match_ports and not self._is_port_of(port, listeners)
         )
 
     def _is_port_of(self, port: ServicePort, listeners: Sequence[AttachedListener]) -> bool:
@@ -139,7 +158,10 @@ def _named_service(entry: GatewayEntry, gateway: Gateway) -> ServiceBackend:
 
 
 def _unread_port(backend: ServiceBackend) -> ServicePort:
-    """Return a stand-in for a port that the settings name, but that pic has not read."""
+    """Return a stand-in for a port that the settings name, but that pic has not read.
+
+    The settings give either a number or a name, so the other one is left empty or 0.
+    """
     if isinstance(backend.port, int):
         return ServicePort("", backend.port)
     return ServicePort(backend.port or "", 0)
@@ -155,11 +177,13 @@ def _scheme(gateway_port: _GatewayPort, listener: AttachedListener) -> str:
     if gateway_port.listener and gateway_port.listener.protocol == "HTTP":
         # Traefik's chart turns TLS on for this entry point, whatever the listener says.
         return "" if port.target == "websecure" else "http"
-    words = {port.port, port.name, port.app_protocol.lower()}
-    if words & HTTPS_PORTS:
+    # The listener is unknown, so go by the port's number and names, such as 443 or `websecure`.
+    hints = {port.port, port.name, port.app_protocol.lower()}
+    if hints & HTTPS_PORTS:
         return "https"
+    # A Gateway with only HTTP listeners speaks HTTP, unless the port leads somewhere else.
     protocols = {it.protocol for it in (listener.spec, *listener.gateway.listeners)}
-    if words & _HTTP or (protocols == {"HTTP"} and not gateway_port.misses_route):
+    if hints & _HTTP_PORTS or (protocols == {"HTTP"} and not gateway_port.misses_route):
         return "http"
     return ""
 
@@ -187,7 +211,11 @@ def _unknown_scheme(listener: AttachedListener, gateway_port: _GatewayPort) -> P
 
 
 def _mismatch(listener: AttachedListener, gateway_port: _GatewayPort, scheme: str) -> str:
-    """Return a warning if the settings' port or scheme misses the route's listeners; else empty."""
+    """Return a warning if the settings' port or scheme misses the route's listeners; else empty.
+
+    `gateway_port.listener` is the listener behind the port, if pic knows it. `misses_route` means
+    that the port leads to no listener that admits the route.
+    """
     title, reached = listener.gateway.source.about.title, gateway_port.listener
     if gateway_port.misses_route and reached:
         return (

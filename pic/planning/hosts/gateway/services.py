@@ -9,11 +9,11 @@ from collections.abc import Sequence
 from pic.model.ingress import Gateway, Listener, Service, ServicePort
 from pic.model.plan import Snapshot
 
-_NAME, _INSTANCE = "app.kubernetes.io/name", "app.kubernetes.io/instance"
-_ENVOY_NAME = "gateway.envoyproxy.io/owning-gateway-name"
-_ENVOY_NAMESPACE = "gateway.envoyproxy.io/owning-gateway-namespace"
-_ENVOY_CLASS = "gateway.envoyproxy.io/owning-gatewayclass"
-_CILIUM_NAME = "io.cilium.gateway/owning-gateway"
+_APP_NAME_LABEL, _APP_INSTANCE_LABEL = "app.kubernetes.io/name", "app.kubernetes.io/instance"
+_ENVOY_GATEWAY_LABEL = "gateway.envoyproxy.io/owning-gateway-name"
+_ENVOY_NAMESPACE_LABEL = "gateway.envoyproxy.io/owning-gateway-namespace"
+_ENVOY_CLASS_LABEL = "gateway.envoyproxy.io/owning-gatewayclass"
+_CILIUM_GATEWAY_LABEL = "io.cilium.gateway/owning-gateway"
 _TRAEFIK = "traefik"
 # The Service of Traefik's chart names the ports of the pods, while listeners have their numbers.
 _TRAEFIK_PORTS: dict[object, int] = {"web": 8000, "websecure": 8443}
@@ -25,9 +25,11 @@ class GatewayServices:
     def __init__(self, snapshot: Snapshot) -> None:
         self._services, self._controllers = snapshot.services or (), snapshot.gateway_classes
         self._found: dict[tuple[str, str], Sequence[Service]] = {}
-        self._class_ports: dict[str, set[int | None]] = defaultdict(set)
+        self._listener_ports_by_class: dict[str, set[int | None]] = defaultdict(set)
         for gateway in snapshot.gateways:
-            self._class_ports[gateway.source.class_name].update(it.port for it in gateway.listeners)
+            self._listener_ports_by_class[gateway.source.class_name].update(
+                it.port for it in gateway.listeners
+            )
 
     def of(self, gateway: Gateway) -> Sequence[Service]:
         """Return the Services of a Gateway; empty if pic cannot tell."""
@@ -39,6 +41,9 @@ class GatewayServices:
         self, port: ServicePort, gateway: Gateway, attached: Sequence[Listener] = ()
     ) -> Listener | None:
         """Return the listener to which a port of a Gateway's Service forwards; None if unknown.
+
+        A listener matches by number: the target port, the port itself, or the number that Traefik's
+        chart gives a named target port. Failing that, it matches by name.
 
         Args:
             port: The port.
@@ -55,7 +60,7 @@ class GatewayServices:
                 if listener.port == number:
                     return listener
         # Gateways that share a proxy may use one name for listeners on different ports.
-        if not self._class_ports[gateway.source.class_name].isdisjoint(numbers):
+        if not self._listener_ports_by_class[gateway.source.class_name].isdisjoint(numbers):
             return None
         return next((it for it in listeners if it.name in (port.name, port.target)), None)
 
@@ -64,20 +69,26 @@ class GatewayServices:
 
         The signs are, in order: the Gateway API's own label, a controller's labels together
         with the Gateway's address, that address alone, and those labels alone.
+
+        Services outside the namespaces of the Gateway and its controller count last, and only if
+        they have the Gateway's address and leave no doubt. Without any sign, the result is empty.
         """
-        head, trusted = gateway.source, self._trusted_namespaces(gateway)
+        metadata, trusted = gateway.source, self._trusted_namespaces(gateway)
         services = [it for it in self._services if not _is_of_another_gateway(it, gateway)]
+        # `it.gateway` is the value of the Gateway API's label.
         if own := [
             it for it in services if (it.namespace, it.gateway) == _namespaced_name(gateway)
         ]:
             return own
         addressed = [it for it in services if _has_address(it, gateway)]
         # Anyone can write a label in a namespace of their own.
-        nearby = [it for it in services if it.namespace in (head.namespace, *trusted)]
-        labelled = [it for it in nearby if self._is_labelled(it, gateway)]
+        in_trusted_namespaces = [
+            it for it in services if it.namespace in (metadata.namespace, *trusted)
+        ]
+        labelled = [it for it in in_trusted_namespaces if self._is_labelled(it, gateway)]
         for found in (
             [it for it in labelled if it in addressed],
-            [it for it in nearby if it in addressed],
+            [it for it in in_trusted_namespaces if it in addressed],
             labelled,
         ):
             if serving := [it for it in found if self._has_listener(it, gateway)]:
@@ -87,39 +98,50 @@ class GatewayServices:
         if len(addressed) == 1:
             return addressed
         # Load balancers share addresses among the Services of all namespaces, as that of k3s does.
-        marked = [it for it in addressed if self._is_labelled(it, gateway)]
-        return marked if len({it.namespace for it in marked}) == 1 else ()
+        addressed_and_labelled = [it for it in addressed if self._is_labelled(it, gateway)]
+        return (
+            addressed_and_labelled
+            if len({it.namespace for it in addressed_and_labelled}) == 1
+            else ()
+        )
 
     def _has_listener(self, service: Service, gateway: Gateway) -> bool:
         """Say whether any port of a Service forwards to a listener of a Gateway."""
         return any(self.listener_at(port, gateway) for port in service.ports)
 
     def _is_traefik(self, gateway: Gateway) -> bool:
+        """Say whether a Gateway is Traefik's, by its class's controller or else the class name."""
         name = gateway.source.class_name
         return _TRAEFIK in (self._controllers.get(name) or name)
 
     def _trusted_namespaces(self, gateway: Gateway) -> tuple[str, ...]:
-        """Return the namespaces in which a Gateway's controller usually creates its Service."""
+        """Return the namespaces in which a Gateway's controller usually creates its Service.
+
+        `installation.namespaces` has those that the GatewayClass names, which no tenant can write.
+        The others are the defaults of Traefik and of Envoy Gateway.
+        """
         if self._is_traefik(gateway):
             return gateway.installation.namespaces or (_TRAEFIK, "kube-system")
         return (*gateway.installation.namespaces, "envoy-gateway-system")
 
     def _is_labelled(self, service: Service, gateway: Gateway) -> bool:
         """Say whether Envoy Gateway, Cilium or Traefik has labelled a Service for a Gateway."""
-        head, labels = gateway.source, service.labels
-        if _ENVOY_NAME in labels:
+        metadata, labels = gateway.source, service.labels
+        if _ENVOY_GATEWAY_LABEL in labels:
             return not _is_of_another_gateway(service, gateway)
-        if _ENVOY_CLASS in labels:  # with mergeGateways
-            return labels[_ENVOY_CLASS] == head.class_name
-        if _CILIUM_NAME in labels:
-            return (service.namespace, labels[_CILIUM_NAME]) == _namespaced_name(gateway)
+        if _ENVOY_CLASS_LABEL in labels:  # with mergeGateways
+            return labels[_ENVOY_CLASS_LABEL] == metadata.class_name
+        if _CILIUM_GATEWAY_LABEL in labels:
+            return (service.namespace, labels[_CILIUM_GATEWAY_LABEL]) == _namespaced_name(gateway)
         if not self._is_traefik(gateway):
             return False
         # The chart gives the same labels to its Service, its GatewayClass and its own Gateway.
-        for chart in (dict(gateway.installation.labels), head.labels):
-            if _TRAEFIK in chart.get(_NAME, "") and _INSTANCE in chart:
-                return all(labels.get(key) == chart[key] for key in (_NAME, _INSTANCE))
-        return labels.get(_NAME) == _TRAEFIK
+        for chart in (dict(gateway.installation.labels), metadata.labels):
+            if _TRAEFIK in chart.get(_APP_NAME_LABEL, "") and _APP_INSTANCE_LABEL in chart:
+                return all(
+                    labels.get(key) == chart[key] for key in (_APP_NAME_LABEL, _APP_INSTANCE_LABEL)
+                )
+        return labels.get(_APP_NAME_LABEL) == _TRAEFIK
 
 
 def _namespaced_name(gateway: Gateway) -> tuple[str, str]:
@@ -129,8 +151,8 @@ def _namespaced_name(gateway: Gateway) -> tuple[str, str]:
 def _is_of_another_gateway(service: Service, gateway: Gateway) -> bool:
     """Say whether Envoy Gateway has labelled a Service as that of a different Gateway."""
     # Envoy Gateway copies labels from any tenant's Gateway to a Service in its own namespace.
-    owner = service.labels.get(_ENVOY_NAMESPACE), service.labels.get(_ENVOY_NAME)
-    return _ENVOY_NAME in service.labels and owner != _namespaced_name(gateway)
+    owner = service.labels.get(_ENVOY_NAMESPACE_LABEL), service.labels.get(_ENVOY_GATEWAY_LABEL)
+    return _ENVOY_GATEWAY_LABEL in service.labels and owner != _namespaced_name(gateway)
 
 
 def _has_address(service: Service, gateway: Gateway) -> bool:

@@ -29,16 +29,23 @@ def settled(
     detached: Collection[Key],
     notices: NoticeLog,
 ) -> ClaimedHost:
-    """Return a claimed host with `tenants` set and their claims first, and warn the guests."""
+    """Return a claimed host with `tenants` set and their claims first, and warn the guests.
+
+    If none of the owners in the register's `entry` asks for the host any more, the asking
+    namespaces become its tenants. Otherwise the owners stay, and any other namespace is a guest
+    until it is approved. `detached` has the namespace and host of each route that no listener
+    admits now. A host that goes through no Gateway gets no tenants.
+    """
     claimed = _at_one_proxy(claimed, entry.owners if entry else ())
-    asking = _asking(claimed)
+    asking = _asking_namespaces(claimed)
     tenants = asking
     if entry and entry.passes_to(asking):
         # The guard judges the move. Nothing of the old owners may be kept for the new ones.
         claimed = replace(claimed, live=None)
     elif entry and entry.owners:
         guests, approved_owners = asking.difference(entry.owners), {}
-        tenants = set(_remaining(claimed, entry, memory, detached))
+        tenants = set(_remaining_owners(claimed, entry, memory, detached))
+        # The settings allow any number of moves, so a guest needs no approval.
         if memory.limits.moves == math.inf:
             tenants |= guests
         else:
@@ -48,6 +55,7 @@ def settled(
             claimed,
             approved_owners=tuple(approved_owners.items()),
             has_guests=not guests <= tenants,
+            # The resource changes its namespace, because the host changes its Gateway.
             is_rerouted=claimed.claims[0].ingress.home != entry.namespace,
         )
     if not any(it.ingress.gateway for it in claimed.claims):
@@ -62,39 +70,50 @@ def closed_by_owners(claimed: ClaimedHost, claims: Sequence[Claim]) -> ClaimedHo
 
     A host has one resource, so an owner's claim loses if it needs the resource in another
     namespace, as one through a Gateway does. The protection that it asks for still counts.
+
+    `claims` has all claims on the host, also the losing ones. The protection is added to the first
+    winning claim.
     """
-    head, *others = claimed.claims
-    owners = claimed.tenants or (head.ingress.namespace,)
-    lost = [
-        it.options for it in claims if it.is_of(owners) and it.ingress.home != head.ingress.home
+    first, *others = claimed.claims
+    owners = claimed.tenants or (first.ingress.namespace,)
+    losing_options = [
+        it.options for it in claims if it.is_of(owners) and it.ingress.home != first.ingress.home
     ]
-    options = head.options
-    if any(it.block_access for it in lost):
+    options = first.options
+    if any(it.block_access for it in losing_options):
         options = replace(options, block_access=True)
-    if any(map(_has_login, lost)) and not any(_has_login(it.options) for it in claimed.claims):
+    if any(map(_has_login, losing_options)) and not any(
+        _has_login(it.options) for it in claimed.claims
+    ):
         options = replace(options, sso=True)
-    return replace(claimed, claims=(replace(head, options=options), *others))
+    return replace(claimed, claims=(replace(first, options=options), *others))
 
 
 def _has_login(options: IngressOptions) -> bool:
-    """Say whether options ask for any kind of login, or may be meant to."""
+    """Say whether options ask for any kind of login, or may be meant to.
+
+    An unreadable protecting annotation may have been meant as a login.
+    """
     return options.sso or options.protection_unreadable or access_merge.has_other_login(options)
 
 
 def _at_one_proxy(claimed: ClaimedHost, owners: Collection[str]) -> ClaimedHost:
     """Return a claimed host without the namespaces whose routes all use a different proxy.
 
-    The host has one backend, so no visitor would reach those routes.
+    The host has one backend, so no visitor would reach those routes, and their claims are refused.
+    The proxy is that of the oldest claim, where the namespaces in `owners` come first and wildcard
+    routes last. The claims of `owners` always stay.
     """
     claims, host = claimed.claims, claimed.host
-    head = min(claims, key=lambda it: (not it.is_of(owners), it.by_wildcard))
-    gateway, services = head.ingress.owner, _services(head)
-    sharing = set(owners)
+    leading = min(claims, key=lambda it: (not it.is_of(owners), it.by_wildcard))
+    # The `owner` of a route behind a Gateway is that Gateway.
+    gateway, services = leading.ingress.owner, _services(leading)
+    staying_namespaces = set(owners)
     for claim in claims:
         if claim.ingress.owner.about == gateway.about or services & _services(claim):
-            sharing.add(claim.ingress.namespace)
-    message = f"{host} belongs to {head.ingress.about.title}, and leads to {gateway.about.title}"
-    losers = [it for it in claims if it.ingress.namespace not in sharing]
+            staying_namespaces.add(claim.ingress.namespace)
+    message = f"{host} belongs to {leading.ingress.about.title}, and leads to {gateway.about.title}"
+    losers = [it for it in claims if it.ingress.namespace not in staying_namespaces]
     gateways = frozenset(str(it.ingress.owner.about) for it in losers)
     return replace(claimed.refusing(losers, message), refused_gateways=gateways)
 
@@ -105,7 +124,7 @@ def _services(claim: Claim) -> set[tuple[str, str]]:
     return {(it.namespace, it.service) for it in backends if isinstance(it, ServiceBackend)}
 
 
-def _asking(claimed: ClaimedHost) -> set[str]:
+def _asking_namespaces(claimed: ClaimedHost) -> set[str]:
     """Return the namespaces that ask for a host.
 
     Wildcard routes, and routes of a new host that are being deleted, count only if no other does.
@@ -116,14 +135,19 @@ def _asking(claimed: ClaimedHost) -> set[str]:
     return {it.ingress.namespace for it in claims or claimed.claims}
 
 
-def _remaining(
+def _remaining_owners(
     claimed: ClaimedHost, entry: HostEntry, memory: Memory, detached: Collection[Key]
 ) -> Iterator[str]:
-    """Yield the registered owners that still claim a host, are detached, or were not read."""
+    """Yield the namespaces in the register's `entry` that stay owners of a host.
+
+    An owner stays if it still claims the host, or if `pic:namespaces` leaves it out, so that pic
+    cannot tell. It also stays if it is in `detached`, which has the namespace and host of each
+    route that no listener admits now.
+    """
     claiming = {it.ingress.namespace for it in claimed.claims}
-    read = memory.limits.settings.namespaces
+    read_namespaces = memory.limits.settings.namespaces
     for owner in entry.owners:
-        is_unread = bool(read) and owner not in read
+        is_unread = bool(read_namespaces) and owner not in read_namespaces
         if owner in claiming or is_unread or (owner, claimed.host) in detached:
             yield owner
 
@@ -140,6 +164,7 @@ def _approved_owners(
     for guest in sorted(guests):
         claims = [it for it in claimed.claims if it.ingress.namespace == guest]
         digest = _digest(claims, entry, memory)
+        # `acknowledge` has the digests that the user has approved.
         if digest in memory.limits.settings.acknowledge.split(","):
             approved_owners[guest] = digest
             continue
@@ -155,14 +180,19 @@ def _approved_owners(
 
 
 def _digest(claims: Sequence[Claim], entry: HostEntry, memory: Memory) -> str:
-    """Return the digest that approves a guest's routes, with their access, as a host's owners."""
+    """Return the digest with which a user approves a guest's namespace as an owner of a host.
+
+    It covers the stack, the present owners, the guest's routes (`claims`) and the access that they
+    ask for. It also covers the version of the host's entry (`serial`, `since`), so it expires when
+    the entry changes.
+    """
     options = [it.options for it in claims]
-    asked = declared(
+    asked_policy = declared(
         access_merge.merged(claims),
         sso=access_merge.has_sso(options),
         blocked=any(it.block_access for it in options),
     )
     stack = memory.limits.settings.cluster_id, memory.ownership.stack, memory.ownership.stack_id
     routes = sorted({it.ingress.about.title for it in claims})
-    result = entry.owners, routes, protections.in_full(asked)
+    result = entry.owners, routes, protections.in_full(asked_policy)
     return digest_of(*stack, entry.host, "joined", *result, entry.serial, entry.since)

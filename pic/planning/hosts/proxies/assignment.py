@@ -20,7 +20,7 @@ from pic.planning.hosts.proxies.software import (
 from pic.planning.sources import selection
 from pic.settings.parse import Settings
 
-_DEDICATED = "ingress.cilium.io/loadbalancer-mode"
+_CILIUM_MODE_ANNOTATION = "ingress.cilium.io/loadbalancer-mode"
 # What Traefik's chart calls its entry points.
 _ENTRY_POINT_SCHEMES = {"web": "http", "websecure": "https"}
 
@@ -44,6 +44,8 @@ class RouteAssignment:
         self._settings, self._proxies, self._classes = settings, proxies, Classes(snapshot)
         self._gateway_addresses = {it.source.about: it.addresses for it in snapshot.gateways}
         self._class_addresses: dict[str, set[str]] = defaultdict(set)
+        # Collect the load balancer addresses of each ingress class from the status of its
+        # Ingresses. An address that pic itself has written (`has_own_address`) says nothing.
         for source in (*snapshot.ingresses, *snapshot.unchosen):
             name = selection.class_of(source)
             if source.kind == names.INGRESS and name and not source.has_own_address:
@@ -51,27 +53,46 @@ class RouteAssignment:
         self._proxy_addresses = cache(self._find_proxy_addresses)
 
     def of(self, route: ProxyRoute, proxy: Proxy) -> ServedBy:
-        """Return whether this proxy serves a route on the tunnel's port, or another one does."""
+        """Return whether this proxy serves a route on the tunnel's port, or another one does.
+
+        A route of this proxy that seems confined to another port counts as likely served by another
+        proxy, because a port's name can mislead.
+        """
         served_by = self._by_class(route, proxy)
         if served_by is ServedBy.THIS_PROXY and _is_at_another_port(route, proxy):
             return ServedBy.LIKELY_ANOTHER_PROXY
         return served_by
 
     def _by_class(self, route: ProxyRoute, proxy: Proxy) -> ServedBy:
-        """Return who serves a route, by its class or Gateway and the addresses in their status."""
+        """Return who serves a route, by its class or Gateway and the addresses in their status.
+
+        In doubt, this proxy serves the route. If the load balancer addresses differ, another proxy
+        does, but that is only likely if both have the same controller.
+        """
         if is_own(route, proxy):
             return ServedBy.THIS_PROXY
         if self._has_another_proxy(route, proxy):
             return ServedBy.ANOTHER_PROXY
-        theirs, ours = self._route_addresses(route), self._proxy_addresses(proxy)
-        if not theirs or not ours or not theirs.isdisjoint(ours):
+        route_addresses, proxy_addresses = (
+            self._route_addresses(route),
+            self._proxy_addresses(proxy),
+        )
+        if (
+            not route_addresses
+            or not proxy_addresses
+            or not route_addresses.isdisjoint(proxy_addresses)
+        ):
             return ServedBy.THIS_PROXY
         if any(route.software.is_same(it) for it in proxy.software):
             return ServedBy.LIKELY_ANOTHER_PROXY
         return ServedBy.ANOTHER_PROXY
 
     def _has_another_proxy(self, route: ProxyRoute, proxy: Proxy) -> bool:
-        """Say whether the class or Gateway of a route surely belongs to a different proxy."""
+        """Say whether the class or Gateway of a route surely belongs to a different proxy.
+
+        `software` is the program, such as nginx, that serves a class. Only an HTTPRoute has a
+        `listener`.
+        """
         software = route.software
         if route.listener and software.name != TRAEFIK:
             # Traefik mixes the routes of all its Gateways. Others give each Gateway its Service.
@@ -79,17 +100,25 @@ class RouteAssignment:
             if has_service and proxy.gateways:
                 return True
         if route.about.kind == names.INGRESS:
+            # The Ingress has a class of pic itself, for which no controller is known.
             if not software.controller and selection.is_ours(route.class_name, self._settings):
                 return True
+            # Envoy Gateway serves no Ingresses.
             if not proxy.classes and all(it.name == ENVOY for it in proxy.software):
                 return True
+        # Traefik can also serve the Ingresses of nginx.
         is_for_traefik = software.name == TRAEFIK or (software.name == NGINX and not route.listener)
         if is_for_traefik and self.may_be_traefik(proxy):
             return False
         return all(software.is_other(it) for it in proxy.software)
 
     def may_be_traefik(self, proxy: Proxy) -> bool:
-        """Say whether a proxy may be Traefik, which can also serve the class of nginx."""
+        """Say whether a proxy may be Traefik, which can also serve the class of nginx.
+
+        A proxy with an unknown program may be Traefik. So may one for the class of nginx, unless
+        its Service is named after nginx alone, and it shares no load balancer address with a class
+        of Traefik.
+        """
         if any(it.name == TRAEFIK or not (it.name or it.controller) for it in proxy.software):
             return True
         if all(it.name != NGINX for it in proxy.software):
@@ -106,6 +135,7 @@ class RouteAssignment:
         """Return the load balancer addresses at which a route is served; empty if unknown."""
         if route.listener:
             return set(route.listener.gateway.addresses)
+        # An address that pic itself has written (`has_own_address`) says nothing of the proxy.
         if route.source and route.source.addresses and not route.source.has_own_address:
             return set(route.source.addresses)
         if route.about.kind == INGRESS_ROUTE and route.class_name == TRAEFIK:
@@ -129,7 +159,12 @@ def is_own(route: ProxyRoute, proxy: Proxy) -> bool:
 
 
 def _is_at_another_port(route: ProxyRoute, proxy: Proxy) -> bool:
-    """Say whether a route's listener or entry points are on another port than the tunnel's."""
+    """Say whether a route's listener or entry points are on another port than the tunnel's.
+
+    An HTTPRoute is, if its listener has another protocol than the tunnel uses, while the Gateway
+    does offer that protocol. A route of Traefik is, if all its entry points are names of the
+    Service's other ports.
+    """
     if route.listener:
         protocols = {it.protocol.lower() for it in route.listener.gateway.listeners}
         return proxy.scheme in protocols and route.listener.spec.protocol.lower() != proxy.scheme
@@ -140,27 +175,33 @@ def _is_at_another_port(route: ProxyRoute, proxy: Proxy) -> bool:
 
 def why_not_at_port(route: ProxyRoute, proxy: Proxy) -> str:
     """Return why a proxy does not seem to serve a route on the tunnel's port; else empty."""
-    name, is_https = route.software.name, proxy.scheme == "https"
-    if name in ("", TRAEFIK):
+    # The name of the program is empty if pic does not know it, and then it may be any.
+    program, is_https = route.software.name, proxy.scheme == "https"
+    if program in ("", TRAEFIK):
         if _lacks_entry_point(route.entry_points, proxy):
             return f"router.entrypoints names only {', '.join(sorted(route.entry_points))}"
         if not is_https and _needs_tls(route):
             return "router.tls confines it to HTTPS"
-    if name in ("", CILIUM) and route.annotations.get(_DEDICATED) == "dedicated":
-        return f"{_DEDICATED} gives it a Service of its own"
+    if program in ("", CILIUM) and route.annotations.get(_CILIUM_MODE_ANNOTATION) == "dedicated":
+        return f"{_CILIUM_MODE_ANNOTATION} gives it a Service of its own"
+    # Without a parsed source there is no `spec.tls` to check.
     has_tls = route.source is None or route.source.has_tls
-    if name in ("f5-nginx", "contour", CILIUM) and is_https and not has_tls:
+    if program in ("f5-nginx", "contour", CILIUM) and is_https and not has_tls:
         return "the controller serves HTTPS only with spec.tls"
     return ""
 
 
-def _lacks_entry_point(named: frozenset[str], proxy: Proxy) -> bool:
-    """Say whether the Traefik entry points that a route names seem to omit the tunnel's port."""
-    if not named or named & proxy.port_names:
+def _lacks_entry_point(entry_points: frozenset[str], proxy: Proxy) -> bool:
+    """Say whether the Traefik entry points that a route names seem to omit the tunnel's port.
+
+    A route that names none is served at all ports. If the names of the Service's ports do not
+    settle the question, `web` is taken for HTTP and `websecure` for HTTPS, as in Traefik's chart.
+    """
+    if not entry_points or entry_points & proxy.port_names:
         return False
-    if named <= proxy.other_port_names or proxy.port_names & _ENTRY_POINT_SCHEMES.keys():
+    if entry_points <= proxy.other_port_names or proxy.port_names & _ENTRY_POINT_SCHEMES.keys():
         return True
-    return all(_ENTRY_POINT_SCHEMES.get(it, proxy.scheme) != proxy.scheme for it in named)
+    return all(_ENTRY_POINT_SCHEMES.get(it, proxy.scheme) != proxy.scheme for it in entry_points)
 
 
 def _needs_tls(route: ProxyRoute) -> bool:

@@ -19,7 +19,7 @@ from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, V
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import PlanRequest
 
-_TIGHT_RULES = "deny cidr 0.0.0.0/0 and deny cidr ::/0"
+_DENY_ALL = "deny cidr 0.0.0.0/0 and deny cidr ::/0"
 
 
 class ProxyExposure:
@@ -32,7 +32,9 @@ class ProxyExposure:
     def checked(self, merged: MergedHost) -> MergedHost:
         """Log the routes and filters behind a host, and return the host as it may be exposed.
 
-        If strangers would pass an address list, a live host is blocked and a new one is refused.
+        The proxy sees the tunnel's local address, so strangers may pass its address lists. In that
+        case a live host is blocked, and any other host is refused. A plan from files alone also
+        refuses a new host with an unknown filter. A host without a proxy is returned as it is.
         """
         claimed, resource = merged.claimed, merged.resource
         if resource is None or not (virtual_host := self._virtual_hosts.at(resource)):
@@ -41,13 +43,14 @@ class ProxyExposure:
         live, policy = claimed.live, effective_access.after(resource, claimed.live)
         sources = [it.ingress.about for it in claimed.claims]
         is_new = not (live and self._virtual_hosts.at(live))
-        self._log.put(*_of_routes(virtual_host, sources, is_new=is_new))
-        if lists := virtual_host.bypassed(policy):
+        self._log.put(*_route_notices(virtual_host, sources, is_new=is_new))
+        if bypassed_lists := virtual_host.bypassed(policy):
+            # An `offered` resource is not pic's yet, and not every target can block a host.
             if live and not live.offered and self._snapshot.schema.protection:
-                self._log.put(list_notice(virtual_host, lists, sources[0], "is blocked"))
+                self._log.put(list_notice(virtual_host, bypassed_lists, sources[0], "is blocked"))
                 return replace(merged, resource=blocked(resource))
             return self._refused(
-                merged, list_notice(virtual_host, lists, sources[0], "is not exposed")
+                merged, list_notice(virtual_host, bypassed_lists, sources[0], "is not exposed")
             )
         # The guard holds such a host, but it does not judge a plan from files alone.
         if not (self._snapshot.shows_what_is_new or live) and (
@@ -61,7 +64,7 @@ class ProxyExposure:
             return self._refused(
                 merged, Notice(Reason.UNKNOWN_FILTER, sources[0], message, virtual_host.host)
             )
-        self._log.put(*_of_filters(virtual_host, policy, sources[0]))
+        self._log.put(*_filter_notices(virtual_host, policy, sources[0]))
         return merged
 
     def _refused(self, merged: MergedHost, notice: Notice) -> MergedHost:
@@ -79,20 +82,28 @@ def blocked(resource: Resource) -> Resource:
 def list_notice(
     virtual_host: VirtualHost, lists: Sequence[RouteFilter], about: Ref, fate: str
 ) -> Notice:
-    """Return the warning that a host "is blocked" or "is not exposed" for an address list."""
+    """Return the warning that a host is closed, because strangers would pass an address list.
+
+    `fate` is "is blocked" or "is not exposed". The message names only the first of `lists`.
+    """
     message = (
         f"{virtual_host.host} {fate}, because {lists[0]}. The {virtual_host.proxy.noun} sees only"
         " the address of the tunnel, so the list cannot tell a stranger from a local visitor. Add a"
-        f" login that no allow rule skips, or move the list into rules that end with {_TIGHT_RULES}"
+        f" login that no allow rule skips, or move the list into rules that end with {_DENY_ALL}"
     )
     route = lists[0].route
+    # The route names no class or Gateway of this proxy, so explain why it counts.
     if route.source and not assignment.is_own(route, virtual_host.proxy):
         message += ". That route counts because no status shows that another proxy serves it"
     return Notice(Reason.ALLOW_LIST_BYPASSED, about, message, virtual_host.host)
 
 
 def unknown_in_words(virtual_host: VirtualHost, unknown: Sequence[RouteFilter]) -> str:
-    """Return sentences that name unknown filters, and say how to list them in `trusted`."""
+    """Return sentences that name unknown filters, and say how to list them in `trusted`.
+
+    `trusted` is the field in a proxy's settings that accepts a filter. It does not help for an
+    address list that may not apply, which has a `doubt`.
+    """
     sentences = list(dict.fromkeys(map(str, unknown)))
     names = dict.fromkeys(filters.trusted_name(it.filter) for it in unknown if not it.doubt)
     if listed := " and ".join(filter(None, names)):
@@ -103,10 +114,15 @@ def unknown_in_words(virtual_host: VirtualHost, unknown: Sequence[RouteFilter]) 
     return ". ".join(sentences)
 
 
-def _of_routes(
+def _route_notices(
     virtual_host: VirtualHost, sources: Sequence[Ref], *, is_new: bool
 ) -> Iterator[Notice]:
-    """Yield notices on a host's other routes, the proxy's logins, and sources with an outage."""
+    """Yield notices on a host's other routes, the proxy's logins, and sources with an outage.
+
+    `sources` claim the host, and `is_new` says that the host is not live behind a proxy yet. An
+    *outage* is a reason why the proxy may not serve a source to the tunnel. There is also a warning
+    if every route is *bare*, which means that it has no backend Service.
+    """
     host, proxy, own = virtual_host.host, virtual_host.proxy, set(sources)
     if others := [it.shown for it in virtual_host.served if it.about not in own]:
         message = f"the {proxy.noun} also serves {', '.join(others)} at {host}"
@@ -131,14 +147,22 @@ def _of_routes(
         yield Notice(Reason.TARGET_CANNOT, source, message, host)
 
 
-def _of_filters(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) -> Iterator[Notice]:
-    """Yield notices on unlisted annotations, and on address lists that may refuse the tunnel."""
+def _filter_notices(
+    virtual_host: VirtualHost, policy: AccessPolicy, about: Ref
+) -> Iterator[Notice]:
+    """Yield notices on unlisted annotations, and on address lists that may refuse the tunnel.
+
+    An *unlisted* annotation has the proxy's prefix, but pic does not know it. A blocked host gets
+    no notice on address lists, since nobody reaches them.
+    """
     host = virtual_host.host
     if unlisted := virtual_host.open_to_strangers(FilterKind.UNLISTED, policy):
         yield Notice(Reason.UNKNOWN_FILTER, about, unknown_in_words(virtual_host, unlisted), host)
     if policy.blocked:
         return
     for it in virtual_host.of_kind(FilterKind.ADDRESS_LIST):
+        # `ELSEWHERE` stands for all ranges in which no pods run. `::/0` and `::1` admit no IPv4
+        # pod.
         refuses_pods = set(it.filter.ranges) - {"::/0", "::1/128"} == {ELSEWHERE}
         message = f"{it}, which must admit the address of the tunnel's pod"
         if refuses_pods:

@@ -18,7 +18,7 @@ from pic.settings.parse import ForeignProtection, Settings
 
 # It rewrites a path, answers by itself, or adds credentials for the backend.
 _HARMLESS_EXTENSION = ("gateway.envoyproxy.io", "HTTPRouteFilter")
-_OF_ENVOY = (POLICY, "ClientTrafficPolicy")
+_ENVOY_POLICY_KINDS = (POLICY, "ClientTrafficPolicy")
 
 
 class Filters:
@@ -28,22 +28,30 @@ class Filters:
         self.middlewares = Middlewares(snapshot.middlewares)
         self._traefik_services = snapshot.traefik_services
         self._services = snapshot.services_by_key()
-        self._is_strict = settings.foreign_protection is ForeignProtection.HOLD
+        self._holds_foreign_protection = settings.foreign_protection is ForeignProtection.HOLD
 
     def of(self, route: ProxyRoute, proxy: Proxy) -> tuple[Filter, ...]:
-        """Return the filters of a route, without those that are harmless."""
+        """Return the filters of a route, without those that are harmless.
+
+        An `UNLISTED` filter, such as an annotation that pic does not know, only causes a warning.
+        With `foreignProtection: hold` it becomes `UNKNOWN`, which needs an approval.
+        """
         found = []
-        for it in dict.fromkeys(self._with_harmless(route, proxy)):
+        for it in dict.fromkeys(self._all_filters(route, proxy)):
             if it.kind is FilterKind.HARMLESS:
                 continue
-            if it.kind is FilterKind.UNLISTED and self._is_strict:
+            if it.kind is FilterKind.UNLISTED and self._holds_foreign_protection:
                 found.append(replace(it, kind=FilterKind.UNKNOWN))
             else:
                 found.append(it)
         return tuple(found)
 
     def middlewares_of(self, route: ProxyRoute) -> Iterator[str]:
-        """Yield the full names of the Middlewares that Traefik looks up for a route."""
+        """Yield the full names of the Middlewares that Traefik looks up for a route.
+
+        They come from the route's rule, and for an Ingress also from its annotations and those of
+        its backend Services (`service.foreign`).
+        """
         for rule in self._with_nested(route.rule):
             for extension in rule.extensions:
                 if extension.kind == MIDDLEWARE:
@@ -55,8 +63,12 @@ class Filters:
             if service := self._services.get((backend.namespace, backend.name)):
                 yield from of_traefik(dict(service.foreign), "service.middlewares")
 
-    def _with_harmless(self, route: ProxyRoute, proxy: Proxy) -> Iterator[Filter]:
-        """Yield every filter from a route's annotations, rules, backends and policies."""
+    def _all_filters(self, route: ProxyRoute, proxy: Proxy) -> Iterator[Filter]:
+        """Yield every filter from a route's annotations, rules, backends and policies.
+
+        Harmless filters are included. A login is marked as unsure wherever the proxy's program may
+        ignore it, so that pic does not rely on it.
+        """
         software = route.software
         if route.about.kind == names.INGRESS and not route.class_name:
             # A proxy with the class of nginx may be Traefik, which reads its own keys here.
@@ -66,7 +78,7 @@ class Filters:
             yield from annotated
         elif software.name not in (TRAEFIK, NGINX):
             # Few proxies read their annotations on other kinds than Ingresses.
-            yield from map(_without_sure_login, annotated)
+            yield from map(_login_as_unsure, annotated)
         for rule in self._with_nested(route.rule):
             yield from rule.filters
             for extension in rule.extensions:
@@ -74,17 +86,23 @@ class Filters:
             for backend in rule.backends:
                 yield from self._backend(backend, software)
         for it in _policies(route):
-            is_ignored = it.name.startswith(_OF_ENVOY) and software.name != ENVOY
-            yield _without_sure_login(it) if is_ignored or not software.name else it
+            # Only Envoy Gateway applies its own kinds of policy.
+            is_ignored = it.name.startswith(_ENVOY_POLICY_KINDS) and software.name != ENVOY
+            yield _login_as_unsure(it) if is_ignored or not software.name else it
 
     def _annotated(
         self, annotations: Mapping[str, str | None], middlewares_key: str, software: Software
     ) -> list[Filter]:
-        """Return the filters that annotations add under a proxy, including its Middlewares."""
+        """Return the filters that annotations add under a proxy, including its Middlewares.
+
+        `middlewares_key` is the Traefik annotation that lists Middlewares. If pic does not know the
+        proxy's program, its name is empty. Then the annotations of all programs count, and no login
+        is sure.
+        """
         found = list(keys.of(annotations, software.tables))
         if software.name in ("", TRAEFIK):
             found += self.middlewares.filters(of_traefik(annotations, middlewares_key))
-        return found if software.name else [_without_sure_login(it) for it in found]
+        return found if software.name else [_login_as_unsure(it) for it in found]
 
     def _with_nested(self, rule: ProxyRule) -> Iterator[ProxyRule]:
         """Yield a rule, and the rule of each TraefikService among its backends, at any depth."""
@@ -93,27 +111,37 @@ class Filters:
             rule = waiting.pop()
             yield rule
             for it in rule.backends:
+                # A name that ends in `@internal` is built into Traefik, and has no object.
                 if it.kind != "TraefikService" or it in seen or it.name.endswith("@internal"):
                     continue
                 seen.add(it)
+                # A TraefikService that pic has not read counts as an unknown filter.
                 unread = ProxyRule(filters=(Filter.unread(_title(it)),))
                 waiting.append(self._traefik_services.get((it.namespace, it.name), unread))
 
     def _extension(self, reference: Reference, software: Software) -> Iterator[Filter]:
-        """Yield the filters of a Middleware or another ExtensionRef that a rule names."""
+        """Yield the filters of a Middleware or another ExtensionRef that a rule names.
+
+        A login in a Middleware is sure only if the proxy is Traefik. Any other extension is an
+        unknown filter, except Envoy Gateway's harmless HTTPRouteFilter.
+        """
         if reference.kind == MIDDLEWARE and reference.group.startswith(TRAEFIK):
             for it in self.middlewares.filters([middlewares.full_name(reference)]):
-                yield it if software.name == TRAEFIK else _without_sure_login(it)
+                yield it if software.name == TRAEFIK else _login_as_unsure(it)
         elif (reference.group, reference.kind) != _HARMLESS_EXTENSION:
             yield Filter.unread(_title(reference))
 
     def _backend(self, reference: Reference, software: Software) -> Iterator[Filter]:
-        """Yield the filters that the annotations of a backend Service add."""
+        """Yield the filters that the annotations of a backend Service add.
+
+        `service.foreign` has the annotations that are meant for other controllers. A login there is
+        sure only for the route of an Ingress.
+        """
         service = self._services.get((reference.namespace, reference.name))
         if reference.kind != names.SERVICE or service is None or not service.foreign:
             return
         for it in self._annotated(dict(service.foreign), "service.middlewares", software):
-            yield it if software.kind == names.INGRESS else _without_sure_login(it)
+            yield it if software.kind == names.INGRESS else _login_as_unsure(it)
 
 
 def asked_lists(route: ProxyRoute) -> list[Filter]:
@@ -127,36 +155,53 @@ def asked_lists(route: ProxyRoute) -> list[Filter]:
 
 
 def _policies(route: ProxyRoute) -> Iterator[Filter]:
-    """Yield the filters of the policies on an HTTPRoute, its Gateway and its ListenerSet."""
+    """Yield the filters of the policies on an HTTPRoute, its Gateway and its ListenerSet.
+
+    The filters in the annotations of the Gateway and the ListenerSet follow, with their logins
+    marked as unsure. Other kinds of routes yield nothing.
+    """
     if route.source is None or route.listener is None:
         return
+    # `section` is the rule or listener that a policy names, or empty for the whole object.
     own = [it for it in route.source.filters if it.section in ("", route.rule.name)]
     yield from own
-    overrides = any(it.name.startswith(POLICY) for it in own)
-    for head in (route.listener.gateway.source, route.listener.parent):
-        for it in head.filters:
+    has_security_policy = any(it.name.startswith(POLICY) for it in own)
+    for parent in (route.listener.gateway.source, route.listener.parent):
+        for it in parent.filters:
             # The SecurityPolicy of a route replaces that of its Gateway, unless it asks to merge.
-            is_replaced = overrides and it.kind is FilterKind.LOGIN and it.name.startswith(POLICY)
+            is_replaced = (
+                has_security_policy and it.kind is FilterKind.LOGIN and it.name.startswith(POLICY)
+            )
             if it.section in ("", route.listener.spec.name) and not is_replaced:
                 yield it
-        yield from map(_without_sure_login, keys.of(head.annotations, route.software.tables))
+        yield from map(_login_as_unsure, keys.of(parent.annotations, route.software.tables))
 
 
-def _without_sure_login(found: Filter) -> Filter:
-    """Return a login as an unlisted filter, since the proxy may ignore it. Keep other filters."""
+def _login_as_unsure(found: Filter) -> Filter:
+    """Return a login as a filter that pic does not rely on, since the proxy may ignore it.
+
+    The kind `UNLISTED` causes a warning, and does not count as a protection. Any other filter is
+    returned as it is.
+    """
     if found.kind is not FilterKind.LOGIN:
         return found
     return replace(found, kind=FilterKind.UNLISTED, detail="is a login that this proxy may ignore")
 
 
 def _title(reference: Reference) -> str:
+    """Return `Kind namespace/name`, or a Traefik name such as `auth@file` as it is."""
     if "@" in reference.name:
         return reference.name
     return f"{reference.kind} {reference.namespace}/{reference.name}"
 
 
 def is_trusted(found: Filter, proxy: Proxy) -> bool:
-    """Say whether `trusted` in a proxy's settings lists a filter. An address list never counts."""
+    """Say whether `trusted` in a proxy's settings lists a filter that pic does not know.
+
+    A Middleware or another object is listed by its name. An annotation is listed as `key=value`,
+    and the hash of that value must be the filter's `content`. An address list or a login never
+    counts.
+    """
     if found.kind not in (FilterKind.UNKNOWN, FilterKind.UNLISTED):
         return False
     if trusted_name(found) == found.name:
@@ -169,7 +214,11 @@ def is_trusted(found: Filter, proxy: Proxy) -> bool:
 
 
 def trusted_name(found: Filter) -> str:
-    """Return the entry that would list a filter in `trusted`; empty if it cannot be listed."""
+    """Return the entry that would list a filter in `trusted`; empty if it cannot be listed.
+
+    A Middleware (`apps-auth@kubernetescrd`) and an object (`Kind namespace/name`) are listed by
+    name. An annotation (`prefix/key`) is listed with its value.
+    """
     if "@" in found.name:
         return found.name
     if "/" not in found.name:

@@ -65,6 +65,7 @@ class ProxyIndex:
         self._settings, self._classes = settings, Classes(snapshot)
         self._controllers = ControllerServices(snapshot, settings)
         self._ports = {(it.namespace, it.name): it.ports for it in snapshot.services or ()}
+        # Those with a parent are ListenerSets, which have no Service of their own.
         self._gateways = {it.source.about: it for it in snapshot.gateways if not it.parent}
         backends = GatewayBackends(snapshot)
         self.services: dict[Ref, set[tuple[str, str]]] = {}
@@ -75,18 +76,26 @@ class ProxyIndex:
 
     def of(self, resource: Resource | LiveResource) -> Proxy | None:
         """Return the proxy that is a resource's backend; None if no backend is a proxy."""
+        # A TCP or UDP port has no virtual host.
         if resource.port:
             return None
         owners = resource.owners or Owner.of_labels(resource.namespace, resource.labels)
         gateway = next((it.about for it in owners if it.kind == names.GATEWAY), None)
         for target in resource.spec.targets:
+            # `method` is Pangolin's word for the scheme of a backend.
             if proxy := self._at(target.ip, target.port, target.method or "", gateway):
                 return proxy
         return None
 
     def _find(self, address: str, port: int, scheme: str, owner: Ref | None) -> Proxy | None:
-        """Return the proxy at a backend address, or None. `owner` is the host's Gateway, if any."""
+        """Return the proxy at a backend address, or None. `owner` is the host's Gateway, if any.
+
+        The address is that of a proxy if it belongs to a controller in `pic:controllers` or to a
+        Gateway. Several classes and Gateways may share it, so the result has the programs and the
+        `trusted` filters of them all.
+        """
         classes = self._controllers.classes_at(address, port)
+        # This is the namespace and name in an address like `name.namespace.svc`, or else empty.
         service = next(((it.namespace, it.service) for it in services_at([address])), ("", ""))
         gateways = [name for name, services in self.services.items() if service in services]
         # pic may no longer find the Gateway's Service, while the host still has it as backend.
@@ -113,6 +122,7 @@ class ProxyIndex:
         )
 
     def _software(self, gateway: Gateway | None) -> Software:
+        """Return the program that serves a Gateway; an unknown program for None."""
         return self._classes.of_gateway(gateway.source.class_name if gateway else "")
 
     def _entry(self, gateway: Ref) -> GatewayEntry | None:

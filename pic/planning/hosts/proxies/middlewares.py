@@ -8,9 +8,9 @@ from pic.model.ingress import Middleware
 from pic.model.proxies import Filter, FilterKind, Reference
 
 PROVIDER = "@kubernetescrd"
-_LISTS = frozenset({"ipAllowList", "ipWhiteList"})
-_LOGINS = frozenset({"basicAuth", "digestAuth", "forwardAuth"})
-_HARMLESS = frozenset(
+_ADDRESS_LIST_TYPES = frozenset({"ipAllowList", "ipWhiteList"})
+_LOGIN_TYPES = frozenset({"basicAuth", "digestAuth", "forwardAuth"})
+_HARMLESS_TYPES = frozenset(
     {
         *("addPrefix", "replacePath", "replacePathRegex", "stripPrefix", "stripPrefixRegex"),
         *("redirectRegex", "redirectScheme", "errors", "chain"),
@@ -22,13 +22,18 @@ _HARMLESS = frozenset(
 
 def full_name(reference: Reference) -> str:
     """Return a Middleware's name as annotations write it: `namespace-name@kubernetescrd`."""
+    # The name already has a provider, as `auth@file` does.
     if "@" in reference.name:
         return reference.name
     return normalised(f"{reference.namespace}-{reference.name}{PROVIDER}")
 
 
 def normalised(name: str) -> str:
-    """Return a full name as Traefik has it, with dashes in place of dots."""
+    """Return a full name as Traefik has it, with dashes in place of dots.
+
+    `apps-my.auth@kubernetescrd` becomes `apps-my-auth@kubernetescrd`. A name of another provider
+    stays as it is.
+    """
     if not name.endswith(PROVIDER):
         return name
     return re.sub(r"[^A-Za-z0-9]+", "-", name.removesuffix(PROVIDER)) + PROVIDER
@@ -44,11 +49,15 @@ class Middlewares:
             self._by_name[normalised(f"{it.namespace}-{it.name}{PROVIDER}")].append(it)
 
     def filters(self, listed: Iterable[str]) -> Iterator[Filter]:
-        """Yield the logins, address lists and unknown filters of named Middlewares and chains."""
+        """Yield the logins, address lists and unknown filters of named Middlewares and chains.
+
+        A name without a Middleware yields an unknown filter. Several Middlewares may have one full
+        name, and then it is a login only if all of them are.
+        """
         for name, matches in self._with_chains(listed).items():
             if not matches:
                 yield Filter.unread(name)
-            elif all(_LOGINS.intersection(it.types) for it in matches):
+            elif all(_LOGIN_TYPES.intersection(it.types) for it in matches):
                 yield Filter(FilterKind.LOGIN, name)
             for middleware in matches:
                 yield from _risks(name, middleware)
@@ -70,11 +79,17 @@ class Middlewares:
 
 
 def _risks(name: str, middleware: Middleware) -> Iterator[Filter]:
-    """Yield a filter if a Middleware is an address list, a plugin, or of an unknown type."""
-    if _LISTS.intersection(middleware.types) and "0.0.0.0/0" not in middleware.ranges:
+    """Yield a filter if a Middleware is an address list, a plugin, or of an unknown type.
+
+    A list that admits `0.0.0.0/0` keeps nobody out, so it does not count.
+    """
+    if _ADDRESS_LIST_TYPES.intersection(middleware.types) and "0.0.0.0/0" not in middleware.ranges:
         yield Filter(FilterKind.ADDRESS_LIST, name, ranges=middleware.ranges)
     if middleware.plugins:
         plugins = " and ".join(middleware.plugins)
+        # The last argument is the filter's content. An approval ends when that changes.
         yield Filter(FilterKind.UNKNOWN, name, f"runs the plugin {plugins}", plugins)
-    elif others := " and ".join(sorted(set(middleware.types) - _HARMLESS - _LISTS - _LOGINS)):
+    elif others := " and ".join(
+        sorted(set(middleware.types) - _HARMLESS_TYPES - _ADDRESS_LIST_TYPES - _LOGIN_TYPES)
+    ):
         yield Filter(FilterKind.UNKNOWN, name, f"has the type {others}", others)

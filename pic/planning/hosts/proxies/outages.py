@@ -22,10 +22,12 @@ class Outages:
     def __init__(self, snapshot: Snapshot, settings: Settings, filters: Filters) -> None:
         self._filters, self._middlewares = filters, filters.middlewares
         self._ports = {(it.namespace, it.name): it.ports for it in snapshot.services or ()}
+        # Manifest files may be only a part of what the cluster has.
         is_partial = bool(snapshot.files and snapshot.files.partial)
         self._has_all_services = snapshot.services is not None and not is_partial
         is_unread = any(it.kind.startswith(MIDDLEWARE) for it in snapshot.all_unreadable)
         self._has_all_middlewares = not (is_partial or is_unread or settings.namespaces)
+        # In a comparison of two commits, these objects exist only in the other commit.
         self._absent = snapshot.absent
         self._absent_middlewares = {
             normalised(f"{it.namespace}-{it.name}{PROVIDER}")
@@ -37,6 +39,7 @@ class Outages:
         """Return why a route may fail, as the end of "the proxy, which …"; empty if it works."""
         kind = route.about.kind
         why = self._why_traefik_drops(route)
+        # The check of the port is not for HTTPRoutes, which have a listener.
         if not why and not route.listener:
             why = assignment.why_not_at_port(route, proxy)
         if why:
@@ -46,7 +49,11 @@ class Outages:
         return ""
 
     def lacks_backend(self, route: ProxyRoute) -> bool:
-        """Say whether a Service of a route, or its port, is missing. Traefik drops such a route."""
+        """Say whether a Service of a route, or its port, is missing. Traefik drops such a route.
+
+        A Service counts as missing only if pic knows that it is absent, or has read all Services
+        and did not find it.
+        """
         for backend in route.rule.backends:
             if backend.kind != names.SERVICE:
                 continue
@@ -70,7 +77,12 @@ class Outages:
         return f"pic found no Middleware {name}" if name else ""
 
     def missing_middleware(self, route: ProxyRoute) -> str:
-        """Return the name of a Middleware that a route uses and the cluster lacks; else empty."""
+        """Return the name of a Middleware that a route uses and the cluster lacks; else empty.
+
+        Only Traefik has Middlewares. One that pic did not find (`is_unread`) counts only if pic has
+        read them all or knows that it is absent. It must also be a Kubernetes object (`PROVIDER`),
+        since pic cannot see those in Traefik's files.
+        """
         if route.software.name != TRAEFIK:
             return ""
         for found in self._middlewares.filters(self._filters.middlewares_of(route)):

@@ -50,7 +50,11 @@ class ProxyService:
 
 
 def unreserved(annotations: Mapping[str, str | None]) -> dict[str, str | None]:
-    """Return a source's annotations without those that pic ignores behind a proxy."""
+    """Return a source's annotations without those that pic ignores behind a proxy.
+
+    The reserved annotations, such as `subdomain`, could reach another source's host at the proxy,
+    past its login.
+    """
     return {key: it for key, it in annotations.items() if key not in RESERVED}
 
 
@@ -59,12 +63,14 @@ def with_proxy_backend(
 ) -> Selected:
     """Return a copy of a source whose only rule sends all paths of a host to a proxy's Service.
 
-    The host is blocked if the proxy speaks HTTPS, and the target cannot send a TLS server name.
+    The proxy finds the host by the Host header and the TLS server name, so both are set if the
+    target is Pangolin's API (`schema.access`). The operator cannot set them, so there the host gets
+    an error if the proxy speaks HTTPS.
     """
     options, errors = replace(selected.options, scheme=proxy.scheme), {}
     if schema.access:
-        name = host if proxy.scheme == "https" else None
-        values = options.access.pass_through.updated({HOST_HEADER: host, TLS_SERVER_NAME: name})
+        tls_name = host if proxy.scheme == "https" else None
+        values = options.access.pass_through.updated({HOST_HEADER: host, TLS_SERVER_NAME: tls_name})
         options = replace(options, access=replace(options.access, pass_through=values))
         options = _without_http_check(options, host, proxy)
     elif proxy.scheme == "https":
@@ -86,6 +92,7 @@ def _without_http_check(options: IngressOptions, host: str, proxy: ProxyService)
     check = options.health
     # On another port, the proxy may have a health endpoint of its own.
     listening = (None, proxy.backend and proxy.backend.port, *proxy.listening)
+    # The port None in `listening` stands for a check of the backend's own port.
     if check is None or check.mode == "tcp" or check.port not in listening:
         return options
     message = (

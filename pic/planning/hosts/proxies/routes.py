@@ -46,7 +46,7 @@ from pic.settings.fields import GatewayEntry, StatusCheck
 KINDS = (names.INGRESS, names.HTTP_ROUTE, INGRESS_ROUTE)
 EVERY_HOST = ""
 EVERY_PATH = PathMatch(MatchKind.PREFIX, "/")
-_TRAEFIK = "traefik.ingress.kubernetes.io/"
+_TRAEFIK_PREFIX = "traefik.ingress.kubernetes.io/"
 _PLAIN_PATH = re.compile(r"[\w/.~-]*")
 _EVERY_GATEWAY = GatewayEntry("*/*", status=StatusCheck.IGNORE)
 
@@ -82,11 +82,15 @@ class ProxyRoute:
     @property
     def is_bare(self) -> bool:
         """Whether the route is a rule of an Ingress that names a host, but no backend Service."""
+        # Only the route of an Ingress has a source and no listener.
         return self.source is not None and self.listener is None and not self.rule.backends
 
     @property
     def shown(self) -> list[str]:
-        """The route's paths for a message. Approval tokens hash these words, so they must stay."""
+        """The route's paths for a message. Approval tokens hash these words, so they must stay.
+
+        A path of a wildcard or of an empty host names that too, as in `/api of *.example.com`.
+        """
         if self.is_default:
             return ["the default backend"]
         where = ""
@@ -96,8 +100,11 @@ class ProxyRoute:
 
 
 def of_traefik(annotations: Mapping[str, str | None], name: str) -> list[str]:
-    """Return the comma-separated items of a Traefik annotation, whatever the case of its key."""
-    values = [it or "" for key, it in annotations.items() if key.lower() == _TRAEFIK + name]
+    """Return the comma-separated items of a Traefik annotation, whatever the case of its key.
+
+    `name` is the key without Traefik's prefix, such as `router.middlewares`.
+    """
+    values = [it or "" for key, it in annotations.items() if key.lower() == _TRAEFIK_PREFIX + name]
     return [it.strip() for it in ",".join(values).split(",") if it.strip()]
 
 
@@ -110,12 +117,13 @@ class ProxyRoutes:
     def __init__(self, snapshot: Snapshot) -> None:
         self._classes = Classes(snapshot)
         self._ingresses: dict[str, list[Ingress]] = defaultdict(list)
+        # `unchosen` has the objects that are no sources of pic. Their proxy serves them anyway.
         for source in (*snapshot.ingresses, *snapshot.unchosen):
             for host in _hostnames(source):
                 self._ingresses[host].append(source)
-        self._others: dict[str, list[ProxyRoute]] = defaultdict(list)
+        self._other_routes: dict[str, list[ProxyRoute]] = defaultdict(list)
         for route in _of_other_kinds(snapshot, self._classes):
-            self._others[route.host].append(route)
+            self._other_routes[route.host].append(route)
         self._named = cache(self._find_named)
 
     def defaults(self) -> list[ProxyRoute]:
@@ -128,14 +136,19 @@ class ProxyRoutes:
 
     def _with_hostname(self, hostname: str) -> list[ProxyRoute]:
         """Return all routes written for exactly this hostname, sorted by object."""
-        found = list(self._others.get(hostname, ()))
+        # The routes of other kinds are built in advance, and those of Ingresses only now.
+        found = list(self._other_routes.get(hostname, ()))
         for ingress in self._ingresses.get(hostname, ()):
             found += _of_ingress(ingress, hostname, self._classes)
         # The order of a listing means nothing, and digests must not depend on it.
         return sorted(found, key=lambda it: it.about)
 
     def at(self, host: str) -> list[ProxyRoute]:
-        """Return the routes that can match a host, without the default backends."""
+        """Return the routes that can match a host, without the default backends.
+
+        For `a.example.com`, those are the routes for that name, for `*.example.com`, for `*.com`
+        and for every host.
+        """
         labels = host.split(".")
         # The wildcards of nginx and of the Gateway API match several labels.
         wildcards = [".".join(["*", *labels[at:]]) for at in range(1, len(labels))]
@@ -161,7 +174,11 @@ def _matching(route: ProxyRoute, host: str) -> list[ProxyRoute]:
 
 
 def _without_orphans(routes: list[ProxyRoute]) -> list[ProxyRoute]:
-    """Return the routes without the IngressRoutes whose parents are all absent from the list."""
+    """Return the routes without the IngressRoutes whose parents are all absent from the list.
+
+    An IngressRoute with parents gets requests only from them. Dropping one may orphan its children,
+    so this repeats until nothing changes.
+    """
     while True:
         present = {it.about for it in routes}
         kept = [it for it in routes if not it.parents or not present.isdisjoint(it.parents)]
@@ -177,6 +194,7 @@ def _of_other_kinds(snapshot: Snapshot, classes: Classes) -> Iterator[ProxyRoute
     for ingress_route in snapshot.ingress_routes:
         yield from _of_ingress_route(ingress_route)
     for it in snapshot.all_unreadable:
+        # The name `UNLISTED` is no object. It stands for a kind that pic may not list.
         if it.kind in KINDS and it.name != UNLISTED:
             yield from _of_unreadable(it)
 
@@ -190,7 +208,11 @@ def _hostname(written: str) -> str:
 
 
 def _hostnames(source: Ingress) -> set[str]:
-    """Return the hostnames for which an Ingress may have routes, under any controller."""
+    """Return the hostnames for which an Ingress may have routes, under any controller.
+
+    They come from its rules and its alias annotations. A default backend adds `EVERY_HOST`. A
+    source of another kind has none.
+    """
     if source.kind != names.INGRESS:
         return set()
     written = [rule.host for rule in source.rules]
@@ -201,10 +223,15 @@ def _hostnames(source: Ingress) -> set[str]:
 
 
 def _of_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Iterator[ProxyRoute]:
-    """Yield the routes that an Ingress has for a hostname, by a rule or by an alias."""
+    """Yield the routes that an Ingress has for a hostname, by a rule or by an alias.
+
+    An *alias* is a further hostname in an annotation, for which all rules of the Ingress apply.
+    Each path gives one route. The default backend gives a route only for `EVERY_HOST`.
+    """
     class_name, written = selection.class_of(ingress), ingress.annotations
     software = classes.of_ingress(class_name)
-    fallback = ProxyRoute(
+    # This sends every path to the default backend. Each route below is a changed copy of it.
+    template = ProxyRoute(
         ingress.about,
         hostname,
         ProxyRule(paths=(EVERY_PATH,), backends=_services(ingress, ingress.default_backend)),
@@ -222,14 +249,16 @@ def _of_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Iterator[P
             continue
         if not rule.paths:
             # Some controllers give such a rule to the default backend, and others drop it.
-            pathless = replace(fallback.rule, paths=(replace(EVERY_PATH, conditional=True),))
-            yield replace(fallback, rule=pathless)
+            pathless = replace(template.rule, paths=(replace(EVERY_PATH, conditional=True),))
+            yield replace(template, rule=pathless)
         for it in rule.paths:
-            own = ProxyRule(paths=(_match(it, software),), backends=_services(ingress, it.backend))
+            path_rule = ProxyRule(
+                paths=(_match(it, software),), backends=_services(ingress, it.backend)
+            )
             port = it.backend.port if isinstance(it.backend, ServiceBackend) else None
-            yield replace(fallback, rule=own, port=port)
+            yield replace(template, rule=path_rule, port=port)
     if ingress.default_backend and hostname == EVERY_HOST:
-        yield replace(fallback, is_default=True)
+        yield replace(template, is_default=True)
 
 
 def _services(ingress: Ingress, backend: IngressBackend | None) -> tuple[Reference, ...]:
@@ -240,7 +269,12 @@ def _services(ingress: Ingress, backend: IngressBackend | None) -> tuple[Referen
 
 
 def _match(path: IngressPath, software: Software) -> PathMatch:
-    """Return how a proxy matches requests against a path of an Ingress."""
+    """Return how a proxy matches requests against a path of an Ingress.
+
+    A path with special characters may be a regular expression. nginx matches a `Prefix` by whole
+    path elements. Otherwise pic assumes a plain string prefix, by which `/admin` also matches
+    `/admin.php`.
+    """
     kind = MatchKind.PREFIX
     if not _PLAIN_PATH.fullmatch(path.path):
         kind = MatchKind.EXPRESSION
@@ -254,19 +288,23 @@ def _match(path: IngressPath, software: Software) -> PathMatch:
 def _of_http_routes(
     sources: Sequence[Ingress], snapshot: Snapshot, classes: Classes
 ) -> Iterator[ProxyRoute]:
-    """Yield a route for each rule of each HTTPRoute, at each listener that may admit it."""
+    """Yield a route for each rule of each HTTPRoute, at each listener that may admit it.
+
+    All Gateways count, also those that the settings do not list. If pic has not read a route's
+    namespace, the `lenient` matching assumes that its labels satisfy every selector.
+    """
     # A Gateway that pic cannot see may exist, and a selector may admit labels that it cannot read.
     partial = bool(snapshot.files and snapshot.files.partial)
     partial = partial or any(it.kind == names.GATEWAY for it in snapshot.all_unreadable)
     namespaces, files = snapshot.namespaces or (), snapshot.files
-    read = {it.name for it in namespaces}
+    read_namespaces = {it.name for it in namespaces}
     exact = Parents(snapshot.gateways, namespaces, [_EVERY_GATEWAY], partial=partial, files=files)
     unselective = map(_unselective, snapshot.gateways)
     lenient = Parents(unselective, (), [_EVERY_GATEWAY], partial=partial, files=files)
     for source in sources:
         if source.route is None:
             continue
-        parents = exact if source.namespace in read else lenient
+        parents = exact if source.namespace in read_namespaces else lenient
         hostnames = [_hostname(it) for it in source.hosts] or [EVERY_HOST]
         attached, _ = parents.attach(source.route, source.namespace, hostnames)
         for it in attached:
@@ -297,7 +335,12 @@ def _unselective(gateway: Gateway) -> Gateway:
 
 
 def _of_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:
-    """Yield a route for each rule of an IngressRoute, and each host that the rule names."""
+    """Yield a route for each rule of an IngressRoute, and each host that the rule names.
+
+    A rule that pic cannot parse gets an unknown filter, and one that tests the client's address
+    counts as an address list. A rule that is not confined to certain hosts yields one route for
+    `EVERY_HOST`.
+    """
     for rule in route.rules:
         term, filters = traefik_rules.parse(rule.expression), list(rule.filters)
         if not traefik_rules.is_readable(term):
@@ -320,6 +363,7 @@ def _of_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:
 def _of_unreadable(broken: Unreadable) -> Iterator[ProxyRoute]:
     """Yield a route with an unknown filter for each host of an object that pic cannot parse."""
     unknown = Filter(FilterKind.UNKNOWN, "a spec", "pic cannot parse")
+    # It may match any path. `conditional` keeps it from counting as a route that takes them all.
     rule = ProxyRule(paths=(replace(EVERY_PATH, conditional=True),), filters=(unknown,))
     software = OF_INGRESS_ROUTES if broken.kind == INGRESS_ROUTE else Software("", broken.kind)
     for host in broken.hosts:

@@ -46,13 +46,21 @@ class Software:
         return tuple(it for it in TABLES if self.name in ("", it.name))
 
     def is_same(self, other: "Software") -> bool:
-        """Say whether two classes are known to have one controller."""
+        """Say whether two classes are known to have one controller.
+
+        Two classes of one kind compare their controller names, if both have one. Otherwise the
+        names of their programs decide, such as `traefik`.
+        """
         if self.kind == other.kind and self.controller and other.controller:
             return self.controller == other.controller
         return bool(self.name) and self.name == other.name
 
     def is_other(self, other: "Software") -> bool:
-        """Say whether two classes are known to have different controllers."""
+        """Say whether two classes are known to have different controllers.
+
+        This is not the opposite of `is_same`: both are false if pic knows neither the program nor
+        the controller of a class.
+        """
         if self.is_same(other) or not all(it.name or it.controller for it in (self, other)):
             return False
         # A proxy that pic does not know may use one name for Ingresses, and another for Gateways.
@@ -79,7 +87,11 @@ class Classes:
 
 
 def _software(class_name: str, kind: str, controller: str) -> Software:
-    """Recognise a program by the controller name of its class, or else by the class's name."""
+    """Recognise a program by the controller name of its class, or else by the class's name.
+
+    The program's name is empty if pic does not recognise it, or if the class's name suggests
+    several programs.
+    """
     if controller:
         known = (name for part, name in _BY_CONTROLLER.items() if part in controller)
         return Software(next(known, ""), kind, controller)

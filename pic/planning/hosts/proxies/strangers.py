@@ -10,20 +10,22 @@ from pic.model.access import DENY, AccessRule
 from pic.model.policy import AccessLevel, AccessPolicy
 from pic.model.proxies import MatchKind, PathMatch
 
-_OPEN = (AccessLevel.PUBLIC, AccessLevel.LOGIN_OR_RULE)
+_LEVELS_OPEN_TO_STRANGERS = (AccessLevel.PUBLIC, AccessLevel.LOGIN_OR_RULE)
 _DENY_ALL = AccessRule(DENY, "path", "/*")
 
 
 def can_enter(policy: AccessPolicy) -> bool:
     """Say whether Pangolin's policy lets a stranger get to any path of a host."""
-    if policy.level not in _OPEN:
+    if policy.level not in _LEVELS_OPEN_TO_STRANGERS:
         return False
+    # Leave the login aside, and ask whether the rules alone refuse everyone they do not name.
     return AccessPolicy(rules=policy.rules).level is not AccessLevel.RULES_ONLY
 
 
 def can_reach(paths: Iterable[PathMatch], policy: AccessPolicy) -> bool:
     """Say whether Pangolin's policy lets a stranger get to at least one of these paths."""
     for match in paths:
+        # For these paths, a rule that denies them all is as good as one that denies the whole host.
         rules = tuple(_DENY_ALL if _denies(it, match) else it for it in policy.rules)
         if can_enter(replace(policy, rules=rules)):
             return True
@@ -38,12 +40,14 @@ def _denies(rule: AccessRule, match: PathMatch) -> bool:
     if (rule.action, rule.match) != (DENY, "path") or match.kind is MatchKind.EXPRESSION:
         return False
     pattern, path = _segments(rule.value), _segments(match.path)
+    # Without a final `*`, the rule denies a single path.
     if pattern[-1:] != ["*"]:
         return match.kind is MatchKind.EXACT and pattern == path
+    # The prefix `/admin` also matches `/admin.php`, so the rule must cover `admin*`.
     if match.kind is MatchKind.PREFIX and path and not match.path.endswith("/"):
         path[-1] += "*"
-    head = pattern[:-1]
-    return len(head) <= len(path) and all(map(_covers, head, path))
+    leading_segments = pattern[:-1]
+    return len(leading_segments) <= len(path) and all(map(_covers, leading_segments, path))
 
 
 def _segments(path: str) -> list[str]:

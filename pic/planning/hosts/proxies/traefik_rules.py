@@ -14,22 +14,30 @@ from pic.model.proxies import MatchKind, PathMatch
 
 _AND, _OR, _NOT = "&&", "||", "!"
 _UNREADABLE = "unreadable"
-_HOSTS = ("host", "hostheader")
-_HEADERS = ("header", "headers", "headerregexp", "headersregexp")
-_WITH_VALUES = (*_HEADERS, "query", "queryregexp")
-_PATHS = {
+_HOST_MATCHERS = ("host", "hostheader")
+_HEADER_MATCHERS = ("header", "headers", "headerregexp", "headersregexp")
+_MATCHERS_WITH_VALUES = (*_HEADER_MATCHERS, "query", "queryregexp")
+_PATH_MATCHERS = {
     "path": MatchKind.EXACT,
     "pathprefix": MatchKind.PREFIX,
     "pathregexp": MatchKind.EXPRESSION,
 }
 _MATCHERS = frozenset(
-    {*_HOSTS, *_PATHS, *_WITH_VALUES, "hostregexp", "method", "clientip", _UNREADABLE}
+    {
+        *_HOST_MATCHERS,
+        *_PATH_MATCHERS,
+        *_MATCHERS_WITH_VALUES,
+        "hostregexp",
+        "method",
+        "clientip",
+        _UNREADABLE,
+    }
 )
 # Traefik writes the client's address into these before it chooses a route.
 _ADDRESS_HEADERS = ("x-real-ip", "x-forwarded-for")
 _TOKEN = re.compile(r'`[^`]*`|"(?:[^"\\`]|\\\\)*"|\w+|&&|\|\||\S')
 _NAMED_HOST = re.compile(r"""\bhost\(\s*[`"']?([\w.*-]+)(?![\w.*-]|[`"']?\s*,)""", re.IGNORECASE)
-_DEEPEST = 30
+_MAX_DEPTH = 30
 _EVERY_PATH = (PathMatch(MatchKind.PREFIX, "/"),)
 
 
@@ -52,6 +60,7 @@ class Term:
 @lru_cache(maxsize=256)
 def parse(text: str) -> Term:
     """Parse a rule. If that fails, return an unreadable term with the hosts that the text names."""
+    # The empty token marks the end of the text.
     tokens = deque([*_TOKEN.findall(text), ""])
     try:
         term = _operation(tokens, _OR, 0)
@@ -78,7 +87,7 @@ def _operation(tokens: deque[str], operator: str, depth: int) -> Term:
 def _operand(tokens: deque[str], depth: int) -> Term:
     """Consume one matcher, negation or term in parentheses. Raise ValueError at a fault."""
     token = tokens.popleft().lower()
-    if depth > _DEEPEST:
+    if depth > _MAX_DEPTH:
         raise ValueError(token)
     if token == _NOT:
         return Term(_NOT, operands=(_operand(tokens, depth + 1),))
@@ -98,19 +107,27 @@ def _operand(tokens: deque[str], depth: int) -> Term:
 
 
 def _string(token: str) -> str:
-    """Return the text of a quoted token. Raise ValueError for any other token."""
+    """Return the text of a quoted token. Raise ValueError for any other token.
+
+    Text in backticks is literal. In double quotes, a doubled backslash stands for one.
+    """
     if len(token) < 2 or token[0] not in '`"':
         raise ValueError(token)
     return token[1:-1] if token[0] == "`" else token[1:-1].replace("\\\\", "\\")
 
 
 def _expect(tokens: deque[str], wanted: str) -> None:
+    """Consume the next token. Raise ValueError unless it is `wanted`."""
     if tokens.popleft() != wanted:
         raise ValueError(wanted)
 
 
 def _unreadable(text: str) -> Term:
-    """Return the term for a rule that pic cannot parse, confined to its hosts if they are plain."""
+    """Return the term that stands for a rule that pic cannot parse.
+
+    The term is a mark that may fit any request. If each `||` alternative names a host in `Host(…)`,
+    and no `!` may negate one, the mark is confined to those hosts.
+    """
     mark = Term(_UNREADABLE, ("",))
     named = [_NAMED_HOST.findall(alternative) for alternative in text.split(_OR)]
     if not all(named) or re.search(r"!\s*(\(|host)", text, re.IGNORECASE):
@@ -127,13 +144,14 @@ def _written(term: Term) -> str:
     """Return a term as the text of a rule, without the values of headers and queries."""
     if not term.operands:
         arguments = term.arguments
-        if term.name in _WITH_VALUES:
+        if term.name in _MATCHERS_WITH_VALUES:
+            # Keep the name of a header like `X-Real-IP`, since it makes the rule an address list.
             arguments = arguments[:1] if _is_address_test(term) else ("",)
         return f"{term.name}(`{'`, `'.join(arguments)}`)"
     parts = []
     for it in term.operands:
-        binds_less = it.name in (_OR, _AND) and (term.name, it.name) != (_OR, _AND)
-        parts.append(f"({_written(it)})" if binds_less else _written(it))
+        needs_parentheses = it.name in (_OR, _AND) and (term.name, it.name) != (_OR, _AND)
+        parts.append(f"({_written(it)})" if needs_parentheses else _written(it))
     return f"!{parts[0]}" if term.name == _NOT else f" {term.name} ".join(parts)
 
 
@@ -148,15 +166,17 @@ def checks_address(term: Term) -> bool:
 
 
 def _is_address_test(matcher: Term) -> bool:
-    if matcher.name in _HEADERS:
+    """Say whether a matcher tests the client's address, by `ClientIP` or by a header with it."""
+    if matcher.name in _HEADER_MATCHERS:
         return matcher.arguments[0].lower() in _ADDRESS_HEADERS
     return matcher.name == "clientip"
 
 
 def hosts(term: Term) -> frozenset[str] | None:
     """Return the hosts to which a rule is confined; None if it may fit others too."""
-    if term.name in _HOSTS and not any("*" in it for it in term.arguments):
+    if term.name in _HOST_MATCHERS and not any("*" in it for it in term.arguments):
         return frozenset(it.lower().rstrip(".") for it in term.arguments)
+    # For `&&`, one confined operand confines the rule. For `||`, all must be confined.
     confined = [it for it in map(hosts, term.operands) if it is not None]
     if term.name == _AND and confined:
         return confined[0]
@@ -166,10 +186,14 @@ def hosts(term: Term) -> frozenset[str] | None:
 
 
 def paths(term: Term, host: str) -> tuple[PathMatch, ...]:
-    """Return the paths of a host that a rule can fit; none if it cannot fit the host."""
-    if term.name in _PATHS:
+    """Return the paths of a host that a rule can fit; none if it cannot fit the host.
+
+    For `||`, these are the paths of all operands. For `&&`, they are those of the first operand
+    that limits the path, which may be more than really fit.
+    """
+    if term.name in _PATH_MATCHERS:
         # Traefik 2 writes an expression in braces.
-        kind = _PATHS[term.name]
+        kind = _PATH_MATCHERS[term.name]
         return tuple(
             PathMatch(MatchKind.EXPRESSION if "{" in it else kind, it) for it in term.arguments
         )
@@ -184,18 +208,23 @@ def paths(term: Term, host: str) -> tuple[PathMatch, ...]:
 
 
 def _may_fit(term: Term, host: str) -> bool:
-    """Say whether a matcher, or a negated one, may accept a request for a host."""
-    if term.name in _HOSTS:
+    """Say whether a matcher, or a negated one, may accept a request for a host.
+
+    Only tests of the host can say no. Any other matcher, such as a header, may fit.
+    """
+    if term.name in _HOST_MATCHERS:
         return any(fnmatchcase(host, it.lower().rstrip(".")) for it in term.arguments)
     if term.name == "hostregexp":
         return any(_may_match(it, host) for it in term.arguments)
-    if term.name == _NOT and term.operands[0].name in _HOSTS:
+    if term.name == _NOT and term.operands[0].name in _HOST_MATCHERS:
         return host not in (hosts(term.operands[0]) or ())
     return True
 
 
 def _may_match(expression: str, host: str) -> bool:
     """Say whether a `HostRegexp` may match a host. An invalid expression counts as a match."""
+    # Traefik 2 writes variables such as `{name:[a-z]+}`, which count as `*` here. The braces of the
+    # escapes `\p{…}` and `\x{…}` are no variables.
     if re.search(r"(?<!\\[pPx])\{[A-Za-z_]", expression):
         return fnmatchcase(host, re.sub(r"\{.*\}", "*", expression).lower())
     import re2  # noqa: PLC0415 - few rules have an expression

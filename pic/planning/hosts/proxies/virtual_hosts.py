@@ -26,9 +26,13 @@ from pic.planning.sources.foreign import filters as keys
 from pic.settings.parse import Settings
 
 _MOST_DEFAULTS = 8
-_ELSEWHERE = "It seems to be served at another address or port, but by the same controller"
-_IGNORED = "That annotation is for another proxy, so this one lets everyone in"
-_BY_PATH = "The rules deny its paths, but a path with ..%2F in it can get past such a rule"
+_SERVED_ELSEWHERE_DOUBT = (
+    "It seems to be served at another address or port, but by the same controller"
+)
+_OTHER_PROXY_DOUBT = "That annotation is for another proxy, so this one lets everyone in"
+_DENIED_BY_PATH_DOUBT = (
+    "The rules deny its paths, but a path with ..%2F in it can get past such a rule"
+)
 
 
 @dataclass(frozen=True, eq=False)
@@ -55,12 +59,16 @@ class ServedObject:
 
 
 def mark_of(route: Ref) -> str:
-    """Return the short hash by which the register remembers a route. It has little room."""
+    """Return the short hash by which the register, which has little room, remembers a route."""
     return digest_of(route.title)[:8]
 
 
 def token_for(route: Ref, *parts: str) -> str:
-    """Return the token by which the register remembers that `parts` of a route were approved."""
+    """Return the token by which the register remembers that `parts` of a route were approved.
+
+    It reads `namespace/name@hash`, after the kind unless that is Ingress. The hash covers `parts`,
+    such as paths or a filter's content, so the approval ends when they change.
+    """
     kind = "" if route.kind == INGRESS else f"{route.kind}/"
     return f"{kind}{route}@{digest_of(*parts)[:8]}"
 
@@ -84,7 +92,11 @@ class RouteFilter:
 
     @property
     def may_protect(self) -> bool:
-        """Whether the filter may keep out visitors who come through the tunnel."""
+        """Whether the filter may keep out visitors who come through the tunnel.
+
+        An address list that may not apply (`doubt`) does not count. Neither does an `UNLISTED`
+        filter, which is an annotation that pic does not know, or a login that the proxy may ignore.
+        """
         return not self.doubt and self.filter.kind is not FilterKind.UNLISTED
 
     @property
@@ -121,14 +133,19 @@ class VirtualHost:
     missing_middlewares: Mapping[Ref, str]
 
     def outage(self, source: Ref) -> HostProblem:
-        """Return the remark on why the proxy may not serve an object in `outages`."""
+        """Return the remark that says why the proxy may not serve an object to the tunnel.
+
+        `source` must be a key of `outages`. pic only infers the outage, so the host stays READY,
+        and `may_stop` marks the remark as a possible cause of failing requests. `repeats` names the
+        plan's notice with the same text, so that a report shows the text once.
+        """
         message = f"the tunnel leads to {self.proxy.address}, which {self.outages[source]}"
         advice = self.remedy(source)
         problem = HostProblem(Link.PROXY, ReadyState.READY, message, advice=advice, may_stop=True)
         return replace(problem, repeats=Stop(Reason.TARGET_CANNOT, problem.text))
 
     def remedy(self, source: Ref) -> str:
-        """Return advice on how to end the outage of an object in `outages`."""
+        """Return advice on how to make the proxy serve an object that it may not serve now."""
         if name := self.missing_middlewares.get(source):
             return f"Create the Middleware {name}, or remove it from {source.title}"
         return f"Change the {source.kind}, or the service in {self.proxy.setting}"
@@ -147,14 +164,19 @@ class VirtualHost:
         return self.open_to_strangers(FilterKind.ADDRESS_LIST, policy)
 
     def unknown(self, policy: AccessPolicy) -> list[RouteFilter]:
-        """Return the filters for which pic cannot tell whether they keep strangers out."""
+        """Return the filters for which pic cannot tell whether they keep strangers out.
+
+        These are the unknown filters that strangers can reach, the address lists that they can
+        reach and that may not apply (`doubt`), and the address lists that only Pangolin's rules for
+        paths shield, since a crafted path can get past such a rule.
+        """
         if not self.filters or not strangers.can_enter(policy):
             return []
         found = self.open_to_strangers(FilterKind.UNKNOWN, policy)
         found += [it for it in self.filters if it.doubt and strangers.can_reach(it.paths, policy)]
         for it in self.of_kind(FilterKind.ADDRESS_LIST):
             if not strangers.can_reach(it.paths, policy):
-                found.append(replace(it, doubt=_BY_PATH))
+                found.append(replace(it, doubt=_DENIED_BY_PATH_DOUBT))
         return found
 
 
@@ -178,7 +200,12 @@ class VirtualHosts:
         return self._virtual_host(resource.host, proxy) if proxy else None
 
     def with_former(self, virtual_host: VirtualHost, ingresses: Collection[Ref]) -> VirtualHost:
-        """Return a virtual host plus the filters of Ingresses that have left the proxy's class."""
+        """Return a virtual host plus the filters of Ingresses that have left the proxy's class.
+
+        If one of `ingresses` changes its class, the live host still leads to the old proxy. So its
+        routes are read as if they had that proxy's class, to find the filters that visitors passed
+        there. A proxy without ingress classes is left as it is.
+        """
         proxy = virtual_host.proxy
         if not proxy.classes:
             return virtual_host
@@ -194,33 +221,42 @@ class VirtualHosts:
         )
 
     def _find(self, host: str, proxy: Proxy) -> VirtualHost:
-        """Build the virtual host that a proxy has for a host."""
+        """Build the virtual host that a proxy has for a host.
+
+        Its filters are those of the routes that this proxy serves, plus two kinds of address lists
+        that may not apply: those of routes that another proxy probably serves, and those in
+        annotations that this proxy ignores.
+        """
         routes = self._reachable(host, proxy)
-        here = [it for it in routes if self._served_by(it, proxy) is ServedBy.THIS_PROXY]
-        served = _by_object(here)
-        present = {it.about for it in served}
-        absent = [it for it in routes if it.about not in present]
+        served_routes = [it for it in routes if self._served_by(it, proxy) is ServedBy.THIS_PROXY]
+        served = _by_object(served_routes)
+        served_objects = {it.about for it in served}
+        unserved_routes = [it for it in routes if it.about not in served_objects]
         return VirtualHost(
             host,
             proxy,
             served,
             [
-                *self._route_filters(here, proxy),
-                *self._lists_elsewhere(absent, proxy),
-                *self._ignored_lists(here, proxy),
+                *self._route_filters(served_routes, proxy),
+                *self._lists_elsewhere(unserved_routes, proxy),
+                *self._ignored_lists(served_routes, proxy),
             ],
+            # These three are `outages`, `logins` and `missing_middlewares`. A bare route has no
+            # backend.
             {it.about: why for it in routes if (why := self._outage(it, proxy))},
-            list(self._logins([it for it in here if not it.is_bare], proxy)),
+            list(self._logins([it for it in served_routes if not it.is_bare], proxy)),
             {it.about: name for it in routes if (name := self._missing_middleware_of(it))},
         )
 
     def _reachable(self, host: str, proxy: Proxy) -> list[ProxyRoute]:
         """Return the routes that can get a request for a host.
 
-        If one route takes every path, the fallback routes and default backends get none.
+        If one route of the host takes every path, the routes that always lose to it, such as
+        wildcard routes, get none, and neither do the default backends.
         """
         routes = self._routes.at(host)
         catch_alls = [it for it in routes if it.host == host and self._takes_every_path(it, proxy)]
+        # The priority is 0 if there is no such route, or if pic cannot tell its priority.
         if priority := max(map(_least_priority, catch_alls), default=0):
             return [it for it in routes if not self._is_fallback(it, host, proxy, priority)]
         return [*routes, *self._defaults(proxy)]
@@ -229,6 +265,9 @@ class VirtualHosts:
         """Return the default backends that a proxy may serve.
 
         Every host would list them all, so long groups of similar ones are shortened.
+
+        A default backend that has a filter or an address list, or that another proxy probably
+        serves, is always listed. The others are grouped by class and by pic's annotations.
         """
         found: list[ProxyRoute] = []
         alike: dict[object, list[ProxyRoute]] = defaultdict(list)
@@ -240,8 +279,10 @@ class VirtualHosts:
             if is_doubtful or self._filters_of(route, proxy) or asked_lists(route):
                 found.append(route)
             else:
-                ours = (it for it in route.annotations.items() if it[0].startswith(PREFIX))
-                alike[route.class_name, frozenset(ours)].append(route)
+                pic_annotations = (
+                    it for it in route.annotations.items() if it[0].startswith(PREFIX)
+                )
+                alike[route.class_name, frozenset(pic_annotations)].append(route)
         return [*found, *(route for group in alike.values() for route in _shortened(group))]
 
     def _takes_every_path(self, route: ProxyRoute, proxy: Proxy) -> bool:
@@ -255,10 +296,12 @@ class VirtualHosts:
         has_unread = any(it.is_unread for it in self._filters_of(route, proxy))
         if has_unread or self._is_down(route, proxy):
             return False
+        # A canary or an ACME solver does not get all requests.
         if route.source and selection.ignored(route.source):
             return False
         if route.software.name == TRAEFIK and _has_expressions(route):
             return False
+        # A `conditional` path needs more than the path to match, such as a header.
         return any(
             it.path == "/"
             and not it.conditional
@@ -267,7 +310,11 @@ class VirtualHosts:
         )
 
     def _is_down(self, route: ProxyRoute, proxy: Proxy) -> bool:
-        """Say whether a proxy may drop a route, because of an outage or a missing backend."""
+        """Say whether a proxy may drop a route, because of an outage or a missing backend.
+
+        An *outage* is a fault such as a missing Middleware or a wrong port. A missing backend
+        counts only for Traefik, which then drops the route.
+        """
         if self._outage(route, proxy):
             return True
         return self._outages.lacks_backend(route) and self._assignment.may_be_traefik(proxy)
@@ -276,6 +323,7 @@ class VirtualHosts:
         """Say whether a route always loses to the host's catch-all route, which has `priority`."""
         if self._assignment.may_be_traefik(proxy):
             # Traefik prefers the higher priority, whatever the host of the rule.
+            # A priority of 0 is unset, and that of a nested IngressRoute is not comparable.
             return not route.parents and 0 < route.rule.priority < priority
         # nginx and the Gateway API prefer the exact host.
         return route.host != host and (route.software.name == NGINX or route.listener is not None)
@@ -290,20 +338,28 @@ class VirtualHosts:
             yield RouteFilter(route, it, paths, is_trusted=is_trusted(it, proxy))
 
     def _lists_elsewhere(self, routes: Iterable[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
-        """Yield the address lists of the routes that another proxy probably serves."""
+        """Yield the address lists of the routes that another proxy probably serves.
+
+        This proxy may serve those routes after all, so each list comes with a `doubt`: it needs an
+        approval, but does not close the host.
+        """
         doubtful = [
             it for it in routes if self._served_by(it, proxy) is ServedBy.LIKELY_ANOTHER_PROXY
         ]
         for route_filter in self._route_filters(doubtful, proxy):
             if route_filter.filter.kind is FilterKind.ADDRESS_LIST:
-                yield replace(route_filter, doubt=_ELSEWHERE)
+                yield replace(route_filter, doubt=_SERVED_ELSEWHERE_DOUBT)
 
     def _ignored_lists(self, routes: Iterable[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
-        """Yield the address lists that Ingresses ask for with another proxy's annotations."""
+        """Yield the address lists that Ingresses ask for with another proxy's annotations.
+
+        This proxy ignores them, although the author wanted a protection. Each list comes with that
+        doubt, so it needs an approval, but does not close the host.
+        """
         for route in routes:
             for it in asked_lists(route):
                 if it not in self._filters_of(route, proxy):
-                    yield RouteFilter(route, it, route.rule.paths, _IGNORED)
+                    yield RouteFilter(route, it, route.rule.paths, _OTHER_PROXY_DOUBT)
 
     def _logins(
         self, routes: Sequence[ProxyRoute], proxy: Proxy
@@ -321,6 +377,7 @@ class VirtualHosts:
         without_login = [it for it in routes if it not in with_login and not it.is_default]
         sure = []
         for route in with_login:
+            # Do not rely on a default backend, or on a route that names another class or Gateway.
             if route.is_default or (route.source and not assignment.is_own(route, proxy)):
                 continue
             if not any(_may_replace(it, route) for it in without_login):
@@ -332,6 +389,7 @@ class VirtualHosts:
 def _shortened(defaults: Sequence[ProxyRoute]) -> Sequence[ProxyRoute]:
     """Return the first few default backends, and one route that stands for all the rest."""
     rest = defaults[_MOST_DEFAULTS:]
+    # A stand-in for a single route would shorten nothing.
     if len(rest) < 2:
         return defaults
     # An approval names this object, so it ends when the others change.
@@ -354,11 +412,16 @@ def _has_expressions(route: ProxyRoute) -> bool:
 
 
 def _has_priority(route: ProxyRoute) -> bool:
+    """Say whether a route sets its Traefik priority by annotation."""
     return bool(of_traefik(route.annotations, "router.priority"))
 
 
 def _least_priority(route: ProxyRoute) -> int:
-    """Return the lowest priority that Traefik may give a route; 0 if pic cannot tell."""
+    """Return the lowest priority that Traefik may give a route; 0 if pic cannot tell.
+
+    That is the number in the annotation `router.priority`, or without one a lower bound of
+    Traefik's default.
+    """
     written = ",".join(of_traefik(route.annotations, "router.priority"))
     if route.software.name != TRAEFIK or not written:
         # The default is the length of the rule, which contains the host.
@@ -369,7 +432,12 @@ def _least_priority(route: ProxyRoute) -> int:
 
 
 def _may_replace(other: ProxyRoute, route: ProxyRoute) -> bool:
-    """Say whether the proxy may prefer `other` for requests to the paths of `route`."""
+    """Say whether the proxy may prefer `other` for requests to the paths of `route`.
+
+    It may if it has a regular expression, the same path, or a prefix of the path. A prefix loses
+    where the longer path surely wins: between routes of one program and host that set no priority,
+    unless `other` is an IngressRoute or could not be parsed.
+    """
     is_alike = other.source and (other.software, other.host) == (route.software, route.host)
     longer_wins = is_alike and not (_has_priority(other) or _has_priority(route))
     for theirs in other.rule.paths:
