@@ -141,18 +141,18 @@ def test_only_the_full_sso_false_releases_and_only_from_an_unknown_key(written):
 @pytest.mark.parametrize(
     ("written", "hosts"),
     [
-        ({f"{PREFIX}colour": "red"}, {OLD}),
-        ({f"{PREFIX}colour": "red"} | PUBLIC, {OLD, NEW}),
-        (LOGIN | PUBLIC, {OLD, NEW}),
-        ({f"{PREFIX}resource-id": "7"} | {f"{PREFIX}sso": "true"}, {OLD, NEW}),
-        ({"example.com/colour": "red"}, {OLD, NEW}),
+        ({f"{PREFIX}colour": "red"}, [OLD]),
+        ({f"{PREFIX}colour": "red"} | PUBLIC, [OLD, NEW]),
+        (LOGIN | PUBLIC, [OLD, NEW]),
+        ({f"{PREFIX}resource-id": "7"} | {f"{PREFIX}sso": "true"}, [OLD, NEW]),
+        ({"example.com/colour": "red"}, [OLD, NEW]),
     ],
     ids=str,
 )
 def test_with_hold_a_new_host_waits_for_every_unknown_key(written, hosts):
     planned = plan(ingress(written, OLD, NEW), foreign_protection=ForeignProtection.HOLD)
 
-    assert {it.host for it in planned.resources if not it.held} == hosts
+    assert {it.host for it in planned.resources if not it.held} == set(hosts)
 
 
 @pytest.mark.parametrize(
