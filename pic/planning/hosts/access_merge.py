@@ -22,24 +22,26 @@ from pic.planning.sources.keys import SECRET_REFS, VISIBILITY
 T = TypeVar("T")
 _HEALTH = attrgetter("health")
 # The annotation of each part, and what happens where Ingresses disagree on it.
-_SHARED = "only the entries that all of them list apply"
-_COMMON = "only the authentication methods that all of them have apply"
-_STRICTER = {
-    "roles": ("sso-roles", _SHARED),
-    "users": ("sso-users", _SHARED),
-    "emails": ("whitelist-emails", _SHARED),
+_ONLY_COMMON_ENTRIES = "only the entries that all of them list apply"
+_ONLY_COMMON_METHODS = "only the authentication methods that all of them have apply"
+_ANNOTATION_AND_OUTCOME = {
+    "roles": ("sso-roles", _ONLY_COMMON_ENTRIES),
+    "users": ("sso-users", _ONLY_COMMON_ENTRIES),
+    "emails": ("whitelist-emails", _ONLY_COMMON_ENTRIES),
     "rules": (
         "rules",
         "every deny rule applies, and any other rule applies only if all of them have it",
     ),
-    **{lock: (name, _COMMON) for lock, name in SECRET_REFS.items()},
+    **{lock: (name, _ONLY_COMMON_METHODS) for lock, name in SECRET_REFS.items()},
 }
 
 
 def merged(claims: Sequence[Claim]) -> Access:
     """Return the access that the claims on a host ask for together. The oldest claim is first.
 
-    A lock is an empty string if one claim names it and another claim asks for a different login.
+    Roles, users and emails are those that all claims allow, and every `deny` rule applies. Headers
+    and other options come from the oldest claim that sets them. A lock (password, PIN or basic
+    auth) is an empty string if one claim names it and another claim asks for a different login.
     """
     access = [claim.options.access for claim in claims]
     if all(it is NO_ACCESS for it in access):
@@ -50,7 +52,9 @@ def merged(claims: Sequence[Claim]) -> Access:
         _intersection(_requested(claims, "users")),
         _intersection(_requested(claims, "emails")),
         rules and _behind_login(rules, claims),
-        OptionValues({option: next(iter(_values(claims, option)), None) for option in OPTIONS}),
+        OptionValues(
+            {option: next(iter(_option_values(claims, option)), None) for option in OPTIONS}
+        ),
         headers=_first(it.headers for it in access),
         response_headers=_first(it.response_headers for it in access),
         password=_common_stamp(_requested(claims, "password")),
@@ -61,7 +65,7 @@ def merged(claims: Sequence[Claim]) -> Access:
 
 
 def names_lock(options: IngressOptions) -> bool:
-    """Say whether a source asks for a password, a PIN or basic auth, even if it gets none."""
+    """Say whether a source names a password, a PIN or basic auth, even with an unusable Secret."""
     access = options.access
     return access is not NO_ACCESS and any(getattr(access, it) is not None for it in LOCKS)
 
@@ -72,7 +76,11 @@ def has_other_login(options: IngressOptions) -> bool:
 
 
 def has_sso(options: Sequence[IngressOptions]) -> bool:
-    """Say whether the host gets `sso`. Next to a lock, each source with a login must ask for it."""
+    """Say whether a host gets the login `sso`, given the options of each of its sources.
+
+    One source that asks for `sso` is enough. But if any source asks for a password, a PIN or basic
+    auth, each source with a login must ask for `sso`, which would otherwise bypass that password.
+    """
     if len(options) == 1:
         return options[0].sso
     if not any(it.sso for it in options):
@@ -90,35 +98,49 @@ def _common_stamp(stamps: Sequence[str]) -> str | None:
 
 
 def _requested(claims: Sequence[Claim], part: str) -> list[Any]:
-    """Return the values that claims name for `part`, plus an empty value if a claim excludes it."""
-    naming = [it for it in claims if getattr(it.options.access, part) is not None]
-    named = [getattr(it.options.access, part) for it in naming]
-    if not named:
-        return named
+    """Return the value of each claim that sets `part`, a field of `Access` such as "roles".
+
+    The caller keeps what all values have in common. So `()`, which means nobody, is added if a
+    claim or a namespace asks for a login that does not include this part.
+    """
+    setters = [it for it in claims if getattr(it.options.access, part) is not None]
+    values = [getattr(it.options.access, part) for it in setters]
+    if not values:
+        return values
     # Through a Gateway, namespaces share a host. None of them adds to the login of another.
-    logins = {it.ingress.namespace for it in claims if it.options.sso or names_lock(it.options)}
-    silent_namespaces = logins - {it.ingress.namespace for it in naming}
-    if silent_namespaces or any(_excludes(it.options, part) for it in claims):
-        return [*named, ()]
-    return named
+    login_namespaces = {
+        it.ingress.namespace for it in claims if it.options.sso or names_lock(it.options)
+    }
+    silent_namespaces = login_namespaces - {it.ingress.namespace for it in setters}
+    if silent_namespaces or any(_has_login_without(it.options, part) for it in claims):
+        return [*values, ()]
+    return values
 
 
-def _excludes(options: IngressOptions, part: str) -> bool:
-    """Say whether a source asks for another login, and so lets nobody in through `part`."""
+def _has_login_without(options: IngressOptions, part: str) -> bool:
+    """Say whether a source asks for a login that leaves out `part`, a field of `Access`.
+
+    Such a source lets nobody in through that part. For example, a source with only a password
+    admits no "emails", even if another source of the host lists some.
+    """
     access = options.access
     if getattr(access, part) is not None:
         return False
     if part in ("roles", "users"):
-        # `sso` alone leaves open which members of the organisation pass.
+        # `sso` alone does not say who may log in, so another source may name roles and users.
         is_locked = names_lock(options) and not options.sso
-        # No role is left of `sso-roles: Admin`, which lets only administrators pass.
+        # Empty roles count too: `sso-roles: Admin` is parsed as (), for administrators only.
         return access.roles is not None or bool(access.users or access.emails or is_locked)
     return options.sso or has_other_login(options)
 
 
 def _behind_login(rules: tuple[AccessRule, ...], claims: Sequence[Claim]) -> tuple[AccessRule, ...]:
-    """Return the rules so that none skips the login of a source that has no rules itself."""
-    if not any(_excludes(claim.options, "rules") for claim in claims):
+    """Return the rules, changed so that they do not skip a login that another source asks for.
+
+    If a source has a login and no rules, each `allow`, which skips the login, becomes `pass`, which
+    asks for it. Otherwise the rules are unchanged.
+    """
+    if not any(_has_login_without(claim.options, "rules") for claim in claims):
         return rules
     # An `allow` may be an exception from a `deny` below it, so it cannot just go.
     return tuple(dict.fromkeys(rule.behind_login for rule in rules))
@@ -136,7 +158,11 @@ def _intersection(lists: Iterable[tuple[str, ...]]) -> tuple[str, ...] | None:
 
 
 def _merged_rules(lists: Sequence[tuple[AccessRule, ...]]) -> tuple[AccessRule, ...] | None:
-    """Return every `deny` rule of the lists, followed by the other rules that all lists have."""
+    """Return one list of access rules from the lists of several sources; None without a list.
+
+    Equal lists stay as they are. Otherwise every `deny` rule comes first, followed by the other
+    rules that all lists have.
+    """
     if len(set(lists)) <= 1:
         return lists[0] if lists else None
     denied = dict.fromkeys(rule for listed in lists for rule in listed if rule.action == DENY)
@@ -145,50 +171,57 @@ def _merged_rules(lists: Sequence[tuple[AccessRule, ...]]) -> tuple[AccessRule, 
 
 
 def conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
-    """Yield the annotations on which claims disagree, each with what happens."""
+    """Yield each annotation on which a host's claims disagree, with the outcome in words.
+
+    An example is `("block-access", "true wins")`. The oldest claim is first in `claims`.
+    """
     oldest_decides = f"{claims[0].ingress.precedence} decides"
     options = [claim.options for claim in claims]
     # A private host implies `sso`, and a disagreement on privacy has a notice of its own.
-    ssos = {it.sso for it in options if not it.access.private}
-    for name, values, rule in (
-        ("sso", ssos, "true wins" if has_sso(options) else _COMMON),
+    sso_values = {it.sso for it in options if not it.access.private}
+    for name, values, outcome in (
+        ("sso", sso_values, "true wins" if has_sso(options) else _ONLY_COMMON_METHODS),
         (VISIBILITY, {it.access.private for it in options}, "private wins"),
         ("block-access", {it.block_access for it in options}, "true wins"),
         ("tunnel", set(map(_tunnel, claims)), oldest_decides),
         ("domain", {(it.domain, it.subdomain) for it in claims}, oldest_decides),
     ):
         if len(values) > 1:
-            yield name, rule
-    for part, (name, rule) in _STRICTER.items():
+            yield name, outcome
+    for part, (name, outcome) in _ANNOTATION_AND_OUTCOME.items():
         if _disagree(claims, part):
-            yield name, rule
+            yield name, outcome
     for option in OPTIONS:
-        if len(set(_values(claims, option))) > 1:
+        if len(set(_option_values(claims, option))) > 1:
             yield option.annotation, oldest_decides
 
 
-def _values(claims: Sequence[Claim], option: Option) -> list[Value]:
+def _option_values(claims: Sequence[Claim], option: Option) -> list[Value]:
     """Return the values of the claims that set an option, the oldest first."""
     named = (claim.options.access.pass_through for claim in claims)
     return [values[option] for values in named if values and option in values]
 
 
 def _tunnel(claim: Claim) -> object:
-    """Return what identifies the tunnel of a claim, for a comparison."""
+    """Return a value that is equal for claims with the same tunnel, or the same tunnel problem."""
     return claim.tunnel.ref if isinstance(claim.tunnel, ResolvedTunnel) else claim.tunnel
 
 
 def _disagree(claims: Sequence[Claim], part: str) -> bool:
-    """Say whether the claims ask for different values of one part of the access settings."""
-    opinions = set(_requested(claims, part))
+    """Say whether claims ask for different values of `part`, a field of `Access`."""
+    values = set(_requested(claims, part))
     if part == "rules":
-        named = opinions - {()}
-        return len(named) > 1 or any(_behind_login(it, claims) != it for it in named)
-    return len(opinions) > 1
+        # A source without rules disagrees only if another source's `allow` would skip its login.
+        rule_lists = values - {()}
+        return len(rule_lists) > 1 or any(_behind_login(it, claims) != it for it in rule_lists)
+    return len(values) > 1
 
 
 def without_unshared(access: Access) -> Access:
-    """Return the access settings without the locks on which the claims have not agreed."""
+    """Return the access without each password, PIN or basic auth that the claims do not share.
+
+    `merged` marks such a lock with an empty string, which becomes None here.
+    """
     unshared: dict[str, Any] = {it: None for it in LOCKS if getattr(access, it) == ""}
     return replace(access, **unshared) if unshared else access
 
@@ -196,11 +229,15 @@ def without_unshared(access: Access) -> Access:
 def with_checks(
     access: Access, targets: Sequence[Backend], before: Access
 ) -> tuple[Access, tuple[Backend, ...]]:
-    """Return access and targets so that health checks which no source asks for are turned off.
+    """Return the access and backends to declare, with what pic no longer asks for switched off.
+
+    Pangolin keeps a setting that is merely left out. So each part of access that only `before` sets
+    gets an empty value. Likewise, if pic has switched health checks on before, each backend without
+    a check gets a disabled one. `Access.checked` remembers that a backend has a check.
 
     Args:
         access: What the Ingresses ask for.
-        targets: The targets of the host.
+        targets: The backends of the host.
         before: What pic has set so far.
     """
     if any(map(_HEALTH, targets)):

@@ -38,41 +38,55 @@ def refusal(host: str) -> Problem:
 
 
 def notices(request: PlanRequest) -> Iterator[Notice]:
-    """Yield a warning if this stack has published the host of Pangolin's API."""
+    """Yield a warning if this stack has published the host of Pangolin's API, now or lately.
+
+    The backend of that host may have received the API key, so the key must be replaced.
+    """
     host, memory = of(request.settings), request.memory
     if not host:
         return
     entry = memory.register.hosts.get(host)
-    lives = (it for it in request.snapshot.live if it.host == host)
-    if any(memory.kind_of(live) in _OURS for live in lives):
-        step = (
+    live_resources = (it for it in request.snapshot.live if it.host == host)
+    if any(memory.kind_of(live) in _OURS for live in live_resources):
+        advice = (
             f"{wording.deployer()} deletes the resource. Check in Pangolin's dashboard that the"
             " resource was deleted, or delete it there. Then replace the key"
         )
+    # The resource is not seen, but the register has it, or had it until recently.
     elif entry and (not entry.gone or memory.is_recent(entry.gone)):
-        step = (
+        advice = (
             "If you have not done so yet, delete the resource in the dashboard of Pangolin, and"
             " then replace the key"
         )
     else:
         return
-    yield Notice(Reason.API_HOST_PUBLISHED, _SETTING, f"{_published(host)}. {step}", host)
+    yield Notice(Reason.API_HOST_PUBLISHED, _SETTING, f"{_published(host)}. {advice}", host)
 
 
 def explained(snapshot: Snapshot, settings: Settings) -> Snapshot:
-    """Return the snapshot, with the likely cause added if Pangolin's API did not answer."""
-    silent = snapshot.unread.get(PANGOLIN_API)
-    if silent is None or (error := blamed(silent.error, snapshot, settings)) is silent.error:
+    """Return the snapshot, with the likely cause added if Pangolin's API did not answer.
+
+    The cause is added to the error of that target, and only if a stack has published the API's own
+    host, which sends pic's requests to the wrong backend.
+    """
+    failure = snapshot.unread.get(PANGOLIN_API)
+    if failure is None or (error := blamed(failure.error, snapshot, settings)) is failure.error:
         return snapshot
-    return replace(snapshot, unread={**snapshot.unread, PANGOLIN_API: replace(silent, error=error)})
+    return replace(
+        snapshot, unread={**snapshot.unread, PANGOLIN_API: replace(failure, error=error)}
+    )
 
 
 def blamed(error: TargetError, snapshot: Snapshot, settings: Settings) -> TargetError:
-    """Return the error, with the likely cause added if a stack has published the API's host."""
+    """Return the error, with the likely cause added if a stack has published the API's host.
+
+    Requests to Pangolin's API then reach the backend of that host. The registers and Pulumi's state
+    show whether the host is published. If it is not, the same error is returned.
+    """
     host = of(settings)
     entries = [it.hosts.get(host) for it in (snapshot.registers or {}).values()]
     entries += [it for it in snapshot.state.hosts if it.host == host] if snapshot.state else []
-    # A run may plan several times.
+    # A run may plan several times, so the error may have the cause already.
     if not any(it and not it.gone for it in entries) or isinstance(error, _PublishedError):
         return error
     return _PublishedError(

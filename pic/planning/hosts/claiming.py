@@ -25,7 +25,8 @@ def claims_of(
     # An Ingress with an error may still want its hosts, so its live hosts stay as they are.
     for unreadable in snapshot.unreadable:
         of_hosts += reader.of_unreadable(unreadable)
-    # The routes claim last, because a detached one looks at the hosts that others have claimed.
+    # HTTPRoutes claim last. A route that its Gateway does not accept checks whether another source
+    # of its namespace has claimed the host.
     for planner in reversed(optional_planners(settings)):
         of_hosts += planner.claims_of(request, reader, inventory, notices)
     of_ports: list[Claim] = []
@@ -40,7 +41,7 @@ def optional_planners(settings: Settings) -> list[ModuleType]:
     """Load the modules that plan the sources which `pic:sources` and `pic:controllers` add.
 
     Each module has two functions. `claims_of` returns the claims of its sources. Once each host has
-    an owner, `whole_hosts` blocks the hosts that these sources cannot serve whole.
+    an owner, `whole_hosts` gives an error to the hosts that these sources cannot serve whole.
     """
     planners: list[ModuleType] = []
     if settings.reads(names.HTTP_ROUTE):

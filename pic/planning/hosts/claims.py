@@ -61,7 +61,12 @@ def public_host(domain: str, subdomain: str | None) -> str:
 def split_host(
     host: str, options: IngressOptions, organization: Organization | None, settings: Settings
 ) -> Split:
-    """Return the base domain and the subdomain of a host, after annotations have moved it."""
+    """Return the base domain and the subdomain under which the host of a rule is published.
+
+    `app.example.com` gives `example.com` and `app`. The annotations `domain-name` and `subdomain`
+    replace either half. The result also says what decided the base domain, and whether the Pangolin
+    organisation lacks a verified domain for the host.
+    """
     base, basis = _base_domain(host, organization, settings)
     unverified = organization is not None and basis is not DomainBasis.VERIFIED
     if not options.domain:
@@ -88,7 +93,10 @@ def _base_domain(
 
 
 def _usable_domains(host: str, organization: Organization) -> tuple[str, ...]:
-    """Return the verified domains, except those that are valid only for one other host."""
+    """Return the organisation's verified domains that may serve as the base domain of a host.
+
+    An *exact* domain covers only itself and no subdomain, so it counts only if it is the host.
+    """
     if not organization.exact:
         return organization.verified
     exact = set(organization.exact) - {host}
@@ -106,7 +114,7 @@ class Claim(HostOrPort):
         error: Why pic cannot tell what this Ingress wants for the host; None if it can. A claim
             with an error can only keep a live host as it is.
         rule_host: The host of the rule, before annotations move it.
-        basis: What decided the base domain; None for a blocked claim.
+        basis: What decided the base domain; None for a claim that only keeps a live host.
         by_wildcard: The source is a wildcard route. It only protects the host of another route.
     """
 
@@ -130,7 +138,7 @@ class Claim(HostOrPort):
 
     @property
     def applicant(self) -> Applicant:
-        """The part of this claim that a target needs to explain a conflict."""
+        """The claim's host, namespace and visibility, for the message about a conflict."""
         return Applicant(self.host, self.ingress.home, bool(self.options.access.private))
 
     @property
@@ -140,7 +148,10 @@ class Claim(HostOrPort):
         return names.object_name(owner.namespace, owner.name, self.host)
 
     def is_of(self, namespaces: Collection[str]) -> bool:
-        """Say whether the source is in one of the namespaces, and is no mere wildcard route."""
+        """Say whether the source is in one of the namespaces, and claims the host by its name.
+
+        A wildcard route does not count, because it only protects the host of another route.
+        """
         return self.ingress.namespace in namespaces and not self.by_wildcard
 
 
@@ -202,7 +213,10 @@ class ClaimedHost(HostOrPort):
 
     @property
     def is_plain(self) -> bool:
-        """Whether no claim asks for more than paths, `sso` and a block, as is usual."""
+        """Whether no claim asks for more than paths, `sso` and a block.
+
+        Most hosts are plain, so planning skips the checks of all other options for them.
+        """
         for claim in self.claims:
             it = claim.options
             if (
@@ -235,7 +249,7 @@ class ClaimedHost(HostOrPort):
         return replace(self, claims=claims, refused=(*self.refused, *refused.values()))
 
     def with_error(self, problem: Problem, notices: NoticeLog) -> "ClaimedHost":
-        """Return the host with all claims blocked by a problem, and warn their sources."""
+        """Return the host with `problem` on each claim without an error, and warn its source."""
         problem = replace(problem, host=self.host)
         for claim in self.claims:
             if not claim.error:
@@ -270,7 +284,7 @@ class ClaimReader:
         self.closed_ports: set[Key] = set()
 
     def result(self, of_hosts: Sequence[Claim], of_ports: Sequence[Claim]) -> Claims:
-        """Return the claims together with what was ignored or refused on the way."""
+        """Return the claims, with the ignored and refused sources that this reader has noted."""
         refused, closed_ports = tuple(self.refused), frozenset(self.closed_ports)
         return Claims(of_hosts, of_ports, self.ignored, refused, self.gateways, closed_ports)
 
@@ -290,11 +304,17 @@ class ClaimReader:
         if unreadable.kind in names.SOURCE_KINDS:
             yield from filter(self._is_allowed, self.on_live_hosts(unreadable))
 
-    def on_live_hosts(self, it: Unreadable) -> Iterator[Claim]:
-        """Yield a blocked claim on each live host or port of an unparsable source, unchecked."""
-        ingress = Ingress(it.namespace, it.name, it.uid, it.created, kind=it.kind)
-        problem = Problem(Reason.INVALID_OBJECT, it.problem)
-        return self._held(ingress, annotations.NO_OPTIONS, problem)
+    def on_live_hosts(self, source: Unreadable) -> Iterator[Claim]:
+        """Yield a claim with an error for each live host or port of an unparsable source.
+
+        Such a claim keeps the host as it is. The caller still has to apply `pic:hostPolicy` or
+        `pic:portPolicy`.
+        """
+        ingress = Ingress(
+            source.namespace, source.name, source.uid, source.created, kind=source.kind
+        )
+        problem = Problem(Reason.INVALID_OBJECT, source.problem)
+        return self._keeping_live_hosts(ingress, annotations.NO_OPTIONS, problem)
 
     def holding(self, selected: Selected, host: str, problem: Problem) -> Iterator[Claim]:
         """Yield a claim that keeps a live host as it is, if `pic:hostPolicy` allows it."""
@@ -302,7 +322,11 @@ class ClaimReader:
         return filter(self._is_allowed, [claim])
 
     def _is_allowed(self, claim: Claim) -> bool:
-        """Log a claim. Refuse it and return False if the source may not use the host."""
+        """Say whether a source may use the host that it claims, and refuse the claim if not.
+
+        `pic:hostPolicy` decides, and nobody gets the host of Pangolin's own API.
+        """
+        # The log keeps the claim, so that pic can explain its decision later.
         self._notices.keep(claim.ingress.key, claim)
         problem = selection.policy_refusal(claim.host, claim.ingress.namespace, self._settings)
         if self._api_host and claim.host == self._api_host:
@@ -312,7 +336,7 @@ class ClaimReader:
         return problem is None
 
     def _with_one_tunnel(self, selected: Selected) -> Selected:
-        """Return a source with only the first of its tunnels, and warn of the others."""
+        """Return a source with only the first of its comma-separated tunnels, and warn of that."""
         first = selected.tunnel.strip(", ").partition(",")[0].strip()
         message = (
             f"the Pangolin operator does not support several tunnels, so the host uses only {first}"
@@ -321,32 +345,40 @@ class ClaimReader:
         return replace(selected, options=replace(selected.options, tunnel=first))
 
     def _unchecked_claims(self, selected: Selected) -> Iterator[Claim]:
-        """Yield the claims of a source, before `pic:hostPolicy` is applied."""
+        """Yield a claim for each host of a source, before `pic:hostPolicy` is applied.
+
+        If annotations leave the public hosts unknown, the claims only keep the source's live hosts
+        as they are.
+        """
+        # Only the Integration API, whose tunnels are Pangolin's sites, gives a host several.
         if "," in selected.tunnel and not self._settings.capabilities.named_sites:
             selected = self._with_one_tunnel(selected)
         by_host = self._paths_by_host(selected.ingress)
-        problem = self._hosts_problem(selected, len(by_host))
+        problem = self._why_hosts_unknown(selected, len(by_host))
         if problem is None:
             for host, paths in by_host.items():
                 yield from self._claim(selected, host, tuple(paths))
             return
-        # Without live hosts there is nothing that could stay as it is.
+        # A source without live hosts has nothing to keep, so its hosts are reported as refused.
         if not self._live_objects(selected.ingress):
             self.refused += (RefusedClaim(selected.ingress, host, problem) for host in by_host)
-        yield from self._held(selected.ingress, selected.options, problem)
+        yield from self._keeping_live_hosts(selected.ingress, selected.options, problem)
 
-    def _hosts_problem(self, selected: Selected, count: int) -> Problem | None:
+    def _why_hosts_unknown(self, selected: Selected, host_count: int) -> Problem | None:
         """Return why the public hosts of a source are unknown; None if they are known."""
         options = selected.options
         # One subdomain for several hosts would give all of them the same public host.
-        if options.subdomain and count > 1:
-            problem = _needs_one_host(count)
+        if options.subdomain and host_count > 1:
+            problem = _needs_one_host(host_count)
             self._notices.add(selected.ingress, problem)
             return problem
+        # `unusable` is the problem of the first annotation that pic cannot read.
         return options.unusable if options.hosts_unknown else None
 
-    def _held(self, ingress: Ingress, options: IngressOptions, error: Problem) -> Iterator[Claim]:
-        """Yield a blocked claim on each live host of an Ingress, so that it stays as it is."""
+    def _keeping_live_hosts(
+        self, ingress: Ingress, options: IngressOptions, error: Problem
+    ) -> Iterator[Claim]:
+        """Yield a claim with an error for each live host of a source, which keeps it as it is."""
         for live in self._live_objects(ingress):
             yield Claim(live.host, ingress, options, error=error)
 
@@ -364,7 +396,7 @@ class ClaimReader:
             if host is None:
                 continue
             paths = self._without_solvers(ingress, host, rule)
-            # A rule that has only the path of a challenge does not claim its host.
+            # A rule that has only the path of a cert-manager challenge does not claim its host.
             if paths or not rule.paths:
                 by_host[host] += paths
         if not ingress.rules:
@@ -372,7 +404,7 @@ class ClaimReader:
         return by_host
 
     def _host(self, ingress: Ingress, rule: Rule) -> str | None:
-        """Return the normalised host of a rule; None if it cannot be exposed."""
+        """Return the normalised host of a rule. Refuse an unusable host, and return None."""
         # `_` is how nginx configurations write "any host".
         if rule.host in ("", "_"):
             message = "a rule without a host is skipped. Set the host of the rule"
@@ -401,7 +433,12 @@ class ClaimReader:
     def _claim(
         self, selected: Selected, host: str, paths: tuple[IngressPath, ...]
     ) -> Iterator[Claim]:
-        """Yield the claim for one host of a source's rules, after annotations have moved it."""
+        """Yield the claim for one host of a source's rules.
+
+        The annotations `domain-name` and `subdomain` may *move* the host, which means that it is
+        published under another name. If that name is invalid, the host is refused and nothing is
+        yielded. If the name is uncertain, the claims only keep the source's live hosts as they are.
+        """
         ingress, options = selected.ingress, selected.options
         tunnel = self._tunnel(selected, host)
         domain, subdomain, unverified, basis = self._split(host, options, tunnel)
@@ -416,7 +453,7 @@ class ClaimReader:
             owned = {live.host for live in self._live_objects(ingress)}
             if owned and public not in owned:
                 self._notices.add(ingress, problem)
-                yield from self._held(ingress, options, problem)
+                yield from self._keeping_live_hosts(ingress, options, problem)
                 return
         yield Claim(
             public,
@@ -433,13 +470,18 @@ class ClaimReader:
         )
 
     def _tunnel(self, selected: Selected, host: str) -> ResolvedTunnel | Problem:
-        """Return the tunnel that the live object of a host keeps, else the one of the settings."""
-        ingress, is_moved = selected.ingress, selected.options.moves
+        """Return the tunnel for a host of a source, or why that tunnel cannot be used.
+
+        Where the target allows it (`live_keep`), a live host keeps the tunnel that it has.
+        Otherwise the tunnel is looked up by the name that the source or the settings give.
+        """
+        ingress, is_renamed = selected.ingress, selected.options.moves
         if self._rules.live_keep:
             for ref, live_hosts in self._live_tunnels(selected, host).items():
                 tunnel = self._rules.keep(selected.tunnel, ingress.home, ref)
+                # If annotations rename the host, the tunnel must be that of the new name.
                 if tunnel and (
-                    not is_moved or self._may_move_to(live_hosts, selected, host, tunnel)
+                    not is_renamed or self._may_move_to(live_hosts, selected, host, tunnel)
                 ):
                     return tunnel
         return self._rules.find(selected.tunnel, ingress.home)
@@ -451,7 +493,7 @@ class ClaimReader:
         """
         ingress, options = selected.ingress, selected.options
         candidates = self._inventory.candidates(host, [ingress])
-        # An annotation may move the host. Then its object is one of those of the Ingress.
+        # Annotations may rename the host, so any live object of the source may be this host.
         if options.moves:
             candidates += self._live_objects(ingress)
         by_tunnel: dict[TunnelRef, set[str]] = {}
@@ -471,9 +513,12 @@ class ClaimReader:
         host: str,
         tunnel: ResolvedTunnel | Problem,
     ) -> bool:
-        """Say whether annotations move a host to one of `live_hosts`, given this tunnel."""
+        """Say whether `host` may be one of `live_hosts` once annotations have renamed it.
+
+        The new name depends on the verified domains of the tunnel's organisation.
+        """
         split = self._split(host, selected.options, tunnel)
-        # Without a verified domain, nothing says where an annotation moves the host.
+        # Without a verified domain the new name is uncertain, so it may be any of them.
         if split.unverified or isinstance(tunnel, Problem):
             return True
         try:
@@ -513,7 +558,11 @@ def _needs_one_host(count: int) -> Problem:
 def _domain_doubt(
     host: str, tunnel: ResolvedTunnel | Problem, *, unverified: bool
 ) -> Problem | None:
-    """Return what may give the host a wrong base domain now; None if the domain is certain."""
+    """Return why the base domain of a host is uncertain now; None if it is certain.
+
+    The base domain comes from the verified domains of the tunnel's organisation. So it is uncertain
+    if the tunnel is unusable, or if none of those domains covers the host.
+    """
     if isinstance(tunnel, Problem):
         return tunnel
     if unverified:

@@ -11,34 +11,48 @@ from pic.model.widening import BLOCK, LOGIN, counted
 from pic.planning.sources.access_values import is_possible
 
 # What the JSON of a review, and so the digest of a whole run, calls these losses.
-_FIELDS = {LOGIN: "sso", BLOCK: "blockAccess"}
+_JSON_NAMES = {LOGIN: "sso", BLOCK: "blockAccess"}
 
 
 def found(live: LiveResource) -> AccessPolicy:
-    """Return the access policy of a live host, with which the guard compares a change."""
+    """Return the access policy of a live host, with which the guard compares a change.
+
+    A host that is disabled counts as enabled, unless an administrator has disabled it in Pangolin.
+    """
     policy = live.policy
     if policy.shared:
-        # pic writes nothing there but a block, so only what it would write itself can differ.
+        # The login and rules come from a policy that several resources share in Pangolin. pic
+        # writes nothing but a block to such a host, so it compares only what it has declared.
         own = live.spec.policy
         policy = replace(own, shared=policy.shared, certificate=policy.certificate)
-    # Tenants can edit an operator's object, and pic takes back what it has switched off itself.
+    # pic may enable a host again that it has disabled itself, or whose object a tenant has edited.
     if policy.enabled or live.is_disabled_by_others:
         return policy
     return replace(policy, enabled=True)
 
 
 def surviving(resource: Resource, live: LiveResource | None) -> AccessPolicy:
-    """Return the live policy that a planned resource inherits. A new resource inherits none."""
+    """Return the live policy that stays in Pangolin when a planned resource is written.
+
+    That is `OPEN`, the policy without protection, if the host is new or is replaced, or if pic
+    cannot read what is in force.
+    """
     return found(live) if live and keeps(resource, live) else OPEN
 
 
 def keeps(resource: Resource, live: LiveResource) -> bool:
-    """Say whether pic updates the live resource in Pangolin, and does not replace it."""
+    """Say whether pic updates the live resource in Pangolin, and does not replace it.
+
+    The answer is False if pic has not read the resource from Pangolin itself (`is_observed`).
+    """
     return live.is_observed and not is_replaced(resource, live)
 
 
 def is_replaced(resource: Resource, live: LiveResource) -> bool:
-    """Say whether a host needs another resource in Pangolin, because its visibility changes."""
+    """Say whether a host needs a new resource in Pangolin, as it turns private or public.
+
+    The answer is False if pic has not read the resource from Pangolin itself (`is_observed`).
+    """
     return live.is_observed and live.policy.private != bool(resource.spec.access.private)
 
 
@@ -61,40 +75,48 @@ def approved(
     """
     if not objects:
         return _with_possible_rules(entry.policy)
-    has, own = found(objects[0]), _with_possible_rules(entry.declared)
-    # While pic withholds a host, its live block and login may only replace another protection.
-    others = [] if entry.withheld else [live.spec.policy for live in objects]
-    before = replace(
-        own.filled_from(has),
-        enabled=has.enabled,
-        private=own.private or has.private,
-        sso=own.sso or any(it.sso for it in others),
-        blocked=own.blocked or any(it.blocked for it in others),
+    in_force, set_by_pic = found(objects[0]), _with_possible_rules(entry.declared)
+    # During a hold, pic may have set a block or a login in place of a protection that it cannot
+    # write (`withheld`). Those are temporary, so they do not count.
+    live_specs = [] if entry.withheld else [live.spec.policy for live in objects]
+    widest = replace(
+        set_by_pic.filled_from(in_force),
+        enabled=in_force.enabled,
+        private=set_by_pic.private or in_force.private,
+        sso=set_by_pic.sso or any(it.sso for it in live_specs),
+        blocked=set_by_pic.blocked or any(it.blocked for it in live_specs),
     )
     # The roles, users and addresses that have access now count as approved.
-    for part in own.managed.intersection((*MEMBERS, Part.EMAILS)):
-        before = before.setting(
-            part, tuple(sorted({*getattr(own, part), *(getattr(has, part) or ())}))
+    for part in set_by_pic.managed.intersection((*MEMBERS, Part.EMAILS)):
+        widest = widest.setting(
+            part, tuple(sorted({*getattr(set_by_pic, part), *(getattr(in_force, part) or ())}))
         )
-    if Part.RULES in own.managed and is_confirmed:
-        before = replace(before, rules=_with_denials(own.rules, has.rules))
-    return _approved_for_takeover(has, before) if objects[0].offered else before
+    # After an unconfirmed write, a live `deny` rule may be left over, and not added on purpose.
+    if Part.RULES in set_by_pic.managed and is_confirmed:
+        widest = replace(widest, rules=_with_denials(set_by_pic.rules, in_force.rules))
+    # `offered` means that someone else made the resource, and `pic:takeOver` names its host.
+    return _approved_for_takeover(in_force, widest) if objects[0].offered else widest
 
 
-def _approved_for_takeover(has: AccessPolicy, remembered: AccessPolicy) -> AccessPolicy:
+def _approved_for_takeover(live: AccessPolicy, remembered: AccessPolicy) -> AccessPolicy:
     """Return the approved policy of a resource that pic takes over from someone else.
 
-    What pic remembers was on another resource, so it replaces no protection of this one.
+    What pic remembers was on another resource, so it replaces no protection of this one. A live
+    resource with a login keeps its whole policy. Otherwise the remembered policy counts, with the
+    live rules if there are any or they could not be read. A block from either side stays.
     """
-    blocked = has.blocked or remembered.blocked
-    if has.has_login:
-        return replace(has, blocked=blocked)
-    has_rules = has.rules or has.unread(Part.RULES)
-    return replace(remembered.taking(has, [Part.RULES] if has_rules else []), blocked=blocked)
+    blocked = live.blocked or remembered.blocked
+    if live.has_login:
+        return replace(live, blocked=blocked)
+    has_rules = live.rules or live.unread(Part.RULES)
+    return replace(remembered.taking(live, [Part.RULES] if has_rules else []), blocked=blocked)
 
 
 def _with_possible_rules(policy: AccessPolicy) -> AccessPolicy:
-    """Return a policy without those of pic's rules that an annotation could not have."""
+    """Return a policy without the rules that can match no visitor, such as an unknown country.
+
+    Earlier releases accepted such rules. Rules that pic does not manage are left alone.
+    """
     if Part.RULES not in policy.managed:
         return policy
     return replace(policy, rules=tuple(filter(is_possible, policy.rules)))
@@ -102,19 +124,24 @@ def _with_possible_rules(policy: AccessPolicy) -> AccessPolicy:
 
 def _with_denials(own: Sequence[AccessRule], live: Sequence[AccessRule]) -> tuple[AccessRule, ...]:
     """Return pic's rules with each `deny` rule that someone has added, at its live position."""
-    rules, at = list(own), 0
+    rules, position = list(own), 0
     for rule in live:
         if rule not in rules and rule.action == DENY and is_possible(rule):
-            rules.insert(at, rule)
+            rules.insert(position, rule)
+        # The next added rule belongs after this one, as it does in the live list.
         if rule in rules:
-            at = max(at, rules.index(rule) + 1)
+            position = max(position, rules.index(rule) + 1)
     return tuple(rules)
 
 
 def lost(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:
-    """Yield the name of each protection of the live objects that a resource loses or loosens."""
+    """Yield the name of each protection of the live objects that a resource loses or loosens.
+
+    Each name comes once, as the JSON of a review spells it, such as "sso" or "blockAccess".
+    Widenings that need no approval are left out.
+    """
     names: list[str] = []
     for live in objects:
         widenings = counted(found(live), after(resource, live))
-        names += (_FIELDS.get(it.token, it.token) for it in widenings)
+        names += (_JSON_NAMES.get(it.token, it.token) for it in widenings)
     yield from dict.fromkeys(names)

@@ -1,4 +1,4 @@
-"""Completes the login that the claims on a host ask for, or blocks the claims if that fails.
+"""Completes the login that the claims on a host ask for, or gives each claim an error.
 
 A lock is a password, a PIN or basic authentication. Each lock gets a stamp, which names the version
 of its Secret. A host whose sources say nothing about a login gets that of `pic:defaultLogin`.
@@ -26,26 +26,32 @@ Flaw = tuple[Claim, Problem]
 
 
 def with_default(claimed: ClaimedHost, inventory: Inventory) -> ClaimedHost:
-    """Return the host with the login of `pic:defaultLogin`, unless it is public already."""
+    """Return the host with `sso` added to each claim, as `pic:defaultLogin` asks.
+
+    The host is returned unchanged if a source says anything about a login, if it is a TCP or UDP
+    port, or if it is already deployed without a login.
+    """
     claims, live = claimed.claims, claimed.live
     options = [claim.options for claim in claims]
     is_decided = any(
         it.sso or it.no_sso or it.lock_unreadable or access_merge.has_other_login(it)
         for it in options
     )
-    # A blocked claim may say something else, and its live host keeps what it has.
+    # A claim with an error may say something else, and its live host keeps what it has.
     if is_decided or claimed.port or (live and any(it.error for it in claims)):
         return claimed
     entry = inventory.remembered(claimed.host, claims[0].ingress.home)
+    # The host passes to new owners, so what the old owners had does not count.
     if entry and entry.passes_to(claimed.tenants or (entry.namespace,)):
         entry = None
-    # A creation that failed leaves an entry, and perhaps a resource without targets.
-    has_login = []
+    # Ask the register and the live host whether there was a login. A failed creation leaves an
+    # entry, and perhaps a resource without backends (`is_bare`). Neither proves a public host.
+    had_login = []
     if entry and (entry.declared.has_login or inventory.is_confirmed(entry.host)):
-        has_login.append(entry.declared.has_login)
-    if live and (has_login or not live.is_bare):
-        has_login.append(live.spec.policy.has_login)
-    if has_login and not any(has_login):
+        had_login.append(entry.declared.has_login)
+    if live and (had_login or not live.is_bare):
+        had_login.append(live.spec.policy.has_login)
+    if had_login and not any(had_login):
         return claimed
     asking = (replace(it, options=replace(it.options, sso=True)) for it in claims)
     return replace(claimed, claims=tuple(asking))
@@ -60,7 +66,11 @@ class Logins:
     settings: Settings
 
     def checked(self, claimed: ClaimedHost) -> tuple[ClaimedHost, Sequence[Flaw]]:
-        """Return the host with a stamp for each lock, and the flaws. A flaw blocks all claims."""
+        """Return the host with the version of each Secret filled in, and the flaws of its logins.
+
+        A flaw is a claim with the reason why it cannot get its protection, such as a missing
+        Secret. If there is any flaw, every claim of the host gets an error.
+        """
         if not any(map(_wants_lock_or_privacy, claimed.claims)):
             return claimed, ()
         flaws = [*private.flaws(claimed.claims), *_conflicts(claimed)]
@@ -69,26 +79,29 @@ class Logins:
         if flaws:
             cause, problem = flaws[0]
             message = f"the host waits for the protection of {cause.ingress.about.title}"
-            for at, claim in enumerate(claims):
+            for index, claim in enumerate(claims):
                 if claim.error:
                     continue
-                own = next((why for it, why in flaws if it.ingress == claim.ingress), None)
-                if own is None:
-                    own = Problem(problem.reason, message)
-                    flaws.append((claim, own))
-                claims[at] = replace(claim, error=own)
+                error = next((why for it, why in flaws if it.ingress == claim.ingress), None)
+                if error is None:
+                    error = Problem(problem.reason, message)
+                    flaws.append((claim, error))
+                claims[index] = replace(claim, error=error)
         return replace(claimed, claims=tuple(claims)), flaws
 
     def _stamped(self, claim: Claim, flaws: list[Flaw]) -> Claim:
-        """Return a claim with a stamp for each lock. Add each unusable Secret to `flaws`."""
+        """Return a claim in which each password, PIN or basic auth names its Secret's version.
+
+        If a Secret is unusable, the value becomes empty, and the problem is appended to `flaws`.
+        """
         access, before = claim.options.access, self.inventory.remembered_access(claim.host)
         stamps: dict[str, Any] = {}
-        for lock, name in access.locks.items():
-            if problem := locks.flaw(lock, name, self.secrets, self.settings):
+        for lock, secret_name in access.locks.items():
+            if problem := locks.flaw(lock, secret_name, self.secrets, self.settings):
                 flaws.append((claim, problem))
                 stamps[lock] = ""
             else:
-                stamps[lock] = locks.stamp(lock, name, self.secrets, before)
+                stamps[lock] = locks.stamp(lock, secret_name, self.secrets, before)
         return replace(claim, options=replace(claim.options, access=replace(access, **stamps)))
 
 
@@ -101,7 +114,10 @@ def _wants_lock_or_privacy(claim: Claim) -> bool:
 
 
 def _conflicts(claimed: ClaimedHost) -> Iterator[Flaw]:
-    """Yield a flaw for each claim if the claims share no authentication method."""
+    """Yield each claim with a problem, if the claims share no authentication method.
+
+    That can only happen on a public host for which a claim names a password, a PIN or basic auth.
+    """
     claims = claimed.claims
     options = [claim.options for claim in claims]
     if not any(map(access_merge.names_lock, options)) or any(it.access.private for it in options):
@@ -124,26 +140,33 @@ def report(
     inventory: Inventory,
     notices: NoticeLog,
 ) -> None:
-    """Warn of the flaws, and of a held host that stays more open than its claims ask for."""
+    """Warn the sources of a host whose protection is not in force as they ask.
+
+    Each flaw is a claim with a problem of its login, and its warning says what becomes of the host
+    meanwhile. Without flaws, a held host gets a warning if it stays more open than its claims ask
+    for. Secrets that pic has not read get a notice too.
+    """
     host = claimed.host
-    is_open, still = False, ""
+    is_open, exposure = False, ""
     if resource and resource.held:
-        is_open, still = _remaining_exposure(claimed, resource, inventory)
-    fate = still or (_fate_of_held(claimed, resource) if resource else "is not exposed")
+        is_open, exposure = _remaining_exposure(claimed, resource, inventory)
+    meanwhile = exposure or (_gains_in_words(claimed, resource) if resource else "is not exposed")
     for claim, problem in flaws:
-        told = replace(problem, message=f"{problem.message}. Until then {host} {fate}", host=host)
-        notices.add(claim.ingress, _still_open(host, problem) if is_open else told)
-    if still and not flaws:
+        warning = replace(
+            problem, message=f"{problem.message}. Until then {host} {meanwhile}", host=host
+        )
+        notices.add(claim.ingress, _still_open(host, problem) if is_open else warning)
+    if exposure and not flaws:
         message = (
             f"the protection is not in force yet. Until the other problems are fixed, {host}"
-            f" {still}"
+            f" {exposure}"
         )
-        told = Problem(Reason.PROTECTION_UNSUPPORTED, message, host)
+        warning = Problem(Reason.PROTECTION_UNSUPPORTED, message, host)
         if is_open:
             cause = "the protection waits until the other problems are fixed"
-            told = _still_open(host, replace(told, message=cause))
+            warning = _still_open(host, replace(warning, message=cause))
         for claim in filter(_wants_lock_or_privacy, claimed.claims):
-            notices.add(claim.ingress, told)
+            notices.add(claim.ingress, warning)
     if resource:
         notices.add(claimed.claims[0].ingress, *_unread_secrets(resource))
 
@@ -151,9 +174,9 @@ def report(
 def _still_open(host: str, cause: Problem) -> Problem:
     """Return a problem that first says that the host is public, and then gives the cause."""
     # A cause that begins with an annotation is a sentence of its own.
-    joint = ". " if cause.annotation else ", because "
+    joiner = ". " if cause.annotation else ", because "
     message = (
-        f"{host} is still open to everyone{joint}{cause.message}. To block the host at once, set"
+        f"{host} is still open to everyone{joiner}{cause.message}. To block the host at once, set"
         f" {PREFIX}block-access"
     )
     return replace(cause, message=message, host=host, is_still_open=True)
@@ -162,18 +185,19 @@ def _still_open(host: str, cause: Problem) -> Problem:
 def _unread_secrets(resource: Resource) -> Iterator[Problem]:
     """Yield a notice for each Secret of a resource that pic has not read."""
     for stamp in map(Stamp.of, resource.spec.access.locks.values()):
+        # A stamp has the uid of its Secret only if pic has read the Secret.
         if not stamp.uid:
             message = f"pic has not read {stamp.title}, and assumes that the Secret is usable"
             yield Problem(Reason.SECRET_UNREAD, message, resource.host)
 
 
-def _fate_of_held(claimed: ClaimedHost, resource: Resource) -> str:
-    """Return, for a message, which protection a held host gains while the rest waits."""
-    had, http = (claimed.live or resource).spec, resource.spec.http
+def _gains_in_words(claimed: ClaimedHost, resource: Resource) -> str:
+    """Return what a held host gains, in words like "gets sso, and otherwise stays as it is"."""
+    before, planned_http = (claimed.live or resource).spec, resource.spec.http
     gains = {
-        "sso": http.sso and not had.http.sso,
-        "the block": http.block_access and not had.http.block_access,
-        "another login": _has_other_login(resource.spec) and not _has_other_login(had),
+        "sso": planned_http.sso and not before.http.sso,
+        "the block": planned_http.block_access and not before.http.block_access,
+        "another login": _has_other_login(resource.spec) and not _has_other_login(before),
     }
     gets = " and ".join(name for name, is_new in gains.items() if is_new)
     return f"gets {gets}, and otherwise stays as it is" if gets else "stays as it is"
@@ -187,7 +211,12 @@ def _has_other_login(spec: Spec) -> bool:
 def _remaining_exposure(
     claimed: ClaimedHost, resource: Resource, inventory: Inventory
 ) -> tuple[bool, str]:
-    """Return whether a held host stays public against its claims, and words for its state."""
+    """Return how a held host falls short of the password or privacy that its claims ask for.
+
+    The result is a flag and words for a message, such as `(True, "is still open to everyone")`. The
+    flag says that the host is public and had no login before. The words are empty if nothing falls
+    short, or if the host is blocked.
+    """
     spec = resource.spec
     if spec.http.block_access or not any(map(_wants_lock_or_privacy, claimed.claims)):
         return False, ""

@@ -6,7 +6,8 @@ it again as it is. Or the plan has no resource for the host, and its live object
 
 Holding needs a declaration, because the engine deletes what a program leaves out.
 
-The `head` of a host is its oldest usable claim. That claim decides the tunnel and the base domain.
+The oldest usable claim on a host, called `oldest` here, decides the tunnel and the base domain.
+Behind a Gateway, it is the oldest claim of a namespace that owns the host.
 """
 
 from collections.abc import Iterator, Sequence
@@ -49,7 +50,7 @@ if TYPE_CHECKING:
     from pic.planning.hosts.proxies.exposure import ProxyExposure
 
 _PUBLIC = AccessLevel.PUBLIC
-_BLOCKS = attrgetter("block_access")
+_ASKS_FOR_BLOCK = attrgetter("block_access")
 
 # A host that loses its last path for one of these is deleted; for any other reason it is held.
 DELETING = frozenset({Reason.EXTERNAL_NAME_REFUSED})
@@ -60,13 +61,13 @@ HOLDING = frozenset({Reason.BACKEND_NOT_FOUND, Reason.BACKEND_INVALID, Reason.UN
 
 # Takes a site that cannot reach the backend out within 30 s. It runs in the site, so it does not
 # notice that the site itself has died.
-_OF_SEVERAL_SITES = HealthCheck(interval=10, mode="tcp")
+_SITE_FAILOVER_CHECK = HealthCheck(interval=10, mode="tcp")
 
 # A live object of these kinds that has the wanted name is taken over.
 _TAKEN_OVER = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED, OwnerKind.EARLIER})
 
 # A live object of these kinds that has the wanted name, and that pic does not take over, keeps it.
-_BLOCKING = frozenset(
+_KEEPS_ITS_NAME = frozenset(
     {
         OwnerKind.OTHER_STACK,
         OwnerKind.STRANGER,
@@ -123,7 +124,9 @@ class Merger:
     def merged(self, claimed: ClaimedHost) -> MergedHost:
         """Return the resource that should exist for a host, or why there is none."""
         claimed = unclear_protection.checked(claimed, self.inventory, self.settings, self.notices)
+        # The log keeps the claims, so that pic can explain its decision later.
         self.notices.keep(claimed.host, claimed)
+        # A plain host asks only for paths, `sso` and a block, so it skips most checks.
         is_plain = claimed.is_plain
         if not is_plain:
             claimed = target_limits.TargetLimits(self.schema, self.rules, self.notices).applied(
@@ -139,6 +142,7 @@ class Merger:
         access = NO_ACCESS if is_plain else self._access(claimed)
         resource, obstacles = self._resource_or_held(claimed, access)
         merged = MergedHost(claimed, resource, obstacles, self._requested(claimed, access, flaws))
+        # Only a stack with hosts behind a proxy has this check.
         if self.exposure:
             merged = self.exposure.checked(merged)
         # A plain host that is held may have a password from before.
@@ -157,7 +161,11 @@ class Merger:
     def _requested(
         self, claimed: ClaimedHost, access: Access, flaws: Sequence[logins.Flaw]
     ) -> RequestedAccess | None:
-        """Return what the claims ask of a live host. The resource of a held host does not say."""
+        """Return the protection that the claims ask for, and why pic cannot set some of it.
+
+        The result is None for a host that is not live. A held host is planned in its live form, so
+        its resource does not show what is asked for. `flaws` are the problems with its logins.
+        """
         if claimed.live is None:
             return None
         options = [claim.options for claim in claimed.claims]
@@ -173,11 +181,15 @@ class Merger:
         # An annotation that seems to be gone may be the one that cannot be read.
         if not any(claim.error for claim in claimed.claims):
             access = access.clearing(self._previous_access(claimed, access))
-        policy = declared(access, sso=sso, blocked=any(map(_BLOCKS, options)))
+        policy = declared(access, sso=sso, blocked=any(map(_ASKS_FOR_BLOCK, options)))
         return RequestedAccess(policy, tuple(obstacles))
 
     def _check_foreign_protection(self, merged: MergedHost) -> MergedHost:
-        """Warn if only another controller protects a public host, and hold the host if set so."""
+        """Warn if a public host relies on another controller's protection, and return the host.
+
+        An example is nginx's `auth-url`, which Pangolin does not apply. If `pic:foreignProtection`
+        is `hold` and something new would be exposed, the returned host is held or has no resource.
+        """
         claimed, resource = merged.claimed, merged.resource
         claims = [claim for claim in claimed.claims if claim.options.foreign_protection]
         if resource is None or not claims or resource.spec.policy.level is not _PUBLIC:
@@ -196,16 +208,22 @@ class Merger:
     def _claims_to_hold(
         self, claimed: ClaimedHost, claims: Sequence[Claim], resource: Resource
     ) -> Sequence[Claim]:
-        """Return the claims that would expose a new path without their controller's protection."""
+        """Return those of `claims` that must wait, because they would expose a new path openly.
+
+        `claims` rely on another controller's protection, which Pangolin does not apply. They wait
+        only if `pic:foreignProtection` is `hold`.
+        """
         if self.settings.foreign_protection is not ForeignProtection.HOLD or resource.held:
             return ()
         from pic.planning.hosts.controllers import unprotected_paths  # noqa: PLC0415 - few runs need it
 
+        # The guard holds a host that would bypass its protecting proxy, so no claim has to wait.
         if unprotected_paths.leaves_protecting_proxy(resource, self.inventory):
             return ()
         if claimed.live is None:
             return claims
         entry = self.inventory.remembered(claimed.host, claimed.live.namespace)
+        # The host is planned exactly as it was deployed, so it has no new path.
         if entry and entry.spec_hash == serialise.spec_hash(resource.spec):
             return ()
         serving = [claim for claim in claimed.claims if not _must_wait(claim, claimed.live)]
@@ -215,36 +233,42 @@ class Merger:
     def _resource_or_held(
         self, claimed: ClaimedHost, access: Access
     ) -> tuple[Resource | None, list[Problem]]:
-        """Return the resource of a host, and the problems for which it is held or missing."""
+        """Return the resource of a host, and the problems for which it is held or missing.
+
+        If a problem stops the host, a live host is *held*, which means planned as it is, and a new
+        host gets None. A live host also gets None if all its paths lead to refused ExternalName
+        Services.
+        """
         # This check comes first, so that it is reported even where something else holds the host.
         unsupported: list[Problem] = []
         if access is not NO_ACCESS or not self.schema.protection:
             unsupported += self._unsupported_protection(claimed)
         obstacles = [*unsupported, *self._deletions(claimed)]
         claims = [claim for claim in claimed.claims if not _must_wait(claim, claimed.live)]
-        blocked = [claim.error for claim in claimed.claims if claim.error]
-        # One blocked claim holds a live host, even if other Ingresses of the host can be read. A
+        errors = [claim.error for claim in claimed.claims if claim.error]
+        # One claim with an error holds a live host, even if its other Ingresses can be read. A
         # resource without that claim would lose its paths.
-        if not claims or (blocked and claimed.live):
-            return self._held(claimed), obstacles + blocked
-        head = claims[0]
+        if not claims or (errors and claimed.live):
+            return self._held(claimed), obstacles + errors
+        oldest = claims[0]
         self._report_options(claimed.host, claims)
-        tunnel = self._tunnel(head)
+        tunnel = self._tunnel(oldest)
         routing = self._routes(claimed.host, claims)
-        name = claimed.live.name if claimed.live else head.object_name
-        if isinstance(head.tunnel, Problem):
-            obstacles.append(head.tunnel)
-        problems = self._obstacles(claimed, head, name, access) if tunnel else []
+        name = claimed.live.name if claimed.live else oldest.object_name
+        if isinstance(oldest.tunnel, Problem):
+            obstacles.append(oldest.tunnel)
+        problems = self._obstacles(claimed, oldest, name, access) if tunnel else []
         if tunnel is None or problems or unsupported:
             return self._held(claimed), obstacles + problems
+        # No path is usable, an HTTPRoute would lose a rule, or a live host has a broken backend.
         if not routing.routes or routing.lacks_rule or (claimed.live and routing.flaws & HOLDING):
             resource = None if routing.flaws <= DELETING else self._held(claimed)
             return resource, [*obstacles, _decisive_path_problem(routing)]
-        spec = self._spec(claimed, head, tunnel, routing, access)
+        spec = self._spec(claimed, oldest, tunnel, routing, access)
         if spec.access.private and (
             problem := private.unsupported_backends(spec.access, spec.targets)
         ):
-            self.notices.add(head.ingress, replace(problem, host=claimed.host))
+            self.notices.add(oldest.ingress, replace(problem, host=claimed.host))
             return self._held(claimed), [*obstacles, problem]
         return self._resource(claimed, claims, spec, name), obstacles
 
@@ -261,16 +285,18 @@ class Merger:
         owners = tuple([claim.ingress.owner for claim in claims])
         if len(owners) > 1:
             owners = tuple(dict.fromkeys(owners))
-        head = owners[0]
-        kind = self.inventory.owner_kinds.get((head.namespace, name))
+        first_owner = owners[0]
+        kind = self.inventory.owner_kinds.get((first_owner.namespace, name))
         return Resource(
             host=claimed.host,
-            namespace=head.namespace,
+            namespace=first_owner.namespace,
             name=name,
             owners=owners,
-            labels=head.labels(self.stack, self.settings.stack_id),
+            labels=first_owner.labels(self.stack, self.settings.stack_id),
             spec=spec,
+            # A live object with this name exists, and pic owns it or takes it over.
             adopts=claimed.live is not None or kind in _TAKEN_OVER,
+            # That object was made by the Go controller, which pic replaces.
             inherits=claimed.live is not None and kind is OwnerKind.PREDECESSOR,
             tenants=claimed.tenants,
         )
@@ -288,16 +314,18 @@ class Merger:
         has_login = live.policy.has_login
         entry = self.inventory.remembered(claimed.host, live.namespace)
         if entry and entry.withheld:
-            # The live block and login replace a protection that pic cannot write.
-            # The guard adds them again.
-            own = replace(spec.http, sso=entry.sso, block_access=entry.block_access)
-            spec = replace(spec, http=own)
+            # During a hold, the guard has set a block or a login in place of a protection that pic
+            # cannot write. Start from the values in the register; the guard adds its own again.
+            approved_http = replace(spec.http, sso=entry.sso, block_access=entry.block_access)
+            spec = replace(spec, http=approved_http)
             has_login = spec.policy.filled_from(live.policy).has_login
         http = spec.http
         sso, block = self._sso_and_block(claimed, self._access(claimed))
+        # The target has `sso` and a block. A held host may gain them, and keeps those it has.
         if self.schema.protection:
             sso, block = bool(http.sso) or sso, bool(http.block_access) or block
         http = replace(http, sso=sso, block_access=block)
+        # The target also has roles, users, whitelists, rules and passwords.
         if self.schema.access:
             access = self._held_access(claimed, spec, has_login=has_login)
             spec = replace(spec, access=access.filled_from(spec.access))
@@ -316,7 +344,12 @@ class Merger:
         return self._narrowed(kept, claimed) if self.schema.access else kept
 
     def _narrowed(self, kept: Resource, claimed: ClaimedHost) -> Resource:
-        """Return a held host without the visitors that its claims no longer let in."""
+        """Return a held host without the visitors that its claims no longer let in.
+
+        `kept` is the host in its live form. Only the requested changes that restrict access are
+        applied. `kept` is returned unchanged if the host is to turn private or public, or if the
+        result would let in anyone new.
+        """
         asked, spec = self._access(claimed), kept.spec
         if bool(asked.private) != bool(spec.access.private):
             return kept
@@ -325,7 +358,9 @@ class Merger:
         if not any(claim.error for claim in claimed.claims):
             sso = bool(self._sso_and_block(claimed, asked)[0])
             asked = asked.clearing(self._previous_access(claimed, asked))
+            # An earlier write that is unconfirmed may have failed to clear some parts.
             asked = asked.filled_from(self.inventory.access_to_clear(claimed.host))
+        # Roles or users that the target does not know stay as they are live.
         access = self.rules.known(asked).filled_from(spec.access)
         before = effective_access.after(kept, claimed.live)
         wanted = declared(access, sso=sso, blocked=before.blocked, enabled=before.enabled)
@@ -336,7 +371,13 @@ class Merger:
         )
 
     def _held_access(self, claimed: ClaimedHost, live: Spec, *, has_login: bool) -> Access:
-        """Return the part of the requested access that is safe to apply to a held host."""
+        """Return the part of the requested access that is safe to apply to a held host.
+
+        `has_login` says whether the live host has a login. While a claim has an error, a host with
+        a login gets nothing, and an open host gets only a whitelist and passwords. A host that is
+        or becomes private gets at most roles and users. Any other host gets all that is requested.
+        Roles or users that the target does not know are left out.
+        """
         asked, options = self._access(claimed), [claim.options for claim in claimed.claims]
         if any(claim.error for claim in claimed.claims):
             if has_login:
@@ -344,6 +385,7 @@ class Merger:
             # Any login closes a public host, whatever else is wrong.
             locks: dict[str, Any] = asked.locks
             if not (asked.emails or asked.locks or access_merge.has_sso(options)):
+                # The claims share no login, so take the passwords of the first that has any.
                 locks = next(filter(None, (it.access.locks for it in options)), {})
             return Access(emails=asked.emails, **locks)
         if asked.private or live.access.private:
@@ -354,7 +396,10 @@ class Merger:
     def _sso_and_block(
         self, claimed: ClaimedHost, access: Access
     ) -> tuple[bool | None, bool | None]:
-        """Return whether any claim, blocked or not, asks for `sso` and for a block."""
+        """Return whether a host gets `sso` and a block; twice None if the target has neither.
+
+        Claims with an error count too.
+        """
         # The API server drops fields that the CRD does not have, so they would differ in every run.
         if not self.schema.protection:
             return None, None
@@ -363,57 +408,74 @@ class Merger:
         # them, and a later apply of true is a conflict.
         sso = (
             access_merge.has_sso(options)
-            # The login of a shared policy is not pic's to remove.
+            # pic may not remove the login of a policy that several resources share in Pangolin.
             or bool(claimed.live and claimed.live.policy.shared and claimed.live.spec.http.sso)
-            # Of two whitelists without an address in common, neither opens the host.
+            # Whitelists without an address in common would leave the host with no login at all.
             or (access.emails == () and not any(map(access_merge.names_lock, options)))
         )
-        return sso, any(map(_BLOCKS, options))
+        return sso, any(map(_ASKS_FOR_BLOCK, options))
 
     def _obstacles(
-        self, claimed: ClaimedHost, head: Claim, name: str, access: Access
+        self, claimed: ClaimedHost, oldest: Claim, name: str, access: Access
     ) -> list[Problem]:
-        """Report and return why the target cannot take the host now."""
+        """Report and return why the target cannot take the host now.
+
+        `name` is the name of the host's object. The causes are a conflict with another owner, an
+        unverified domain, an unknown role or user, and a missing subdomain that the CRD requires.
+        """
         checks = (
-            self._claimed_elsewhere(claimed, head, name),
-            self._unverified_domain(claimed, head),
+            self._claimed_elsewhere(claimed, oldest, name),
+            self._unverified_domain(claimed, oldest),
             None if access is NO_ACCESS else self.rules.unknown_member(access, claimed.host),
-            self._unsupported_apex(head),
+            self._unsupported_apex(oldest),
         )
         problems = list(filter(None, checks))
-        self.notices.add(head.ingress, *problems)
+        self.notices.add(oldest.ingress, *problems)
         return problems
 
-    def _claimed_elsewhere(self, claimed: ClaimedHost, head: Claim, name: str) -> Problem | None:
-        """Return the conflict with a resource of another owner that has the host or the name."""
+    def _claimed_elsewhere(self, claimed: ClaimedHost, oldest: Claim, name: str) -> Problem | None:
+        """Return the conflict with another owner's resource; None if there is none.
+
+        That resource either has the same host, or has `name`, which the host's own object needs.
+        The target may also reserve a host that no live resource has.
+        """
         # Pangolin knows each public host once, so two objects for it would overwrite each other.
         host = claimed.host
         if claimed.live is None and (reserved := self.rules.reserved(host)):
             return reserved
         if other := self.inventory.blocking(host, claimed.live):
-            kind, way_out = self.inventory.owner_kinds[other.key], self._adoption_advice(other.key)
-            in_target = self.rules.taken(head.applicant, other, kind, way_out)
-            return in_target or self._object_conflict(f"already exposes {host}", other.key, host)
-        key = (head.ingress.home, name)
-        named = self.inventory.owner_kinds.get(key, OwnerKind.OURS)
-        if named in _BLOCKING and not (claimed.live and claimed.live.key == key):
+            kind, advice = self.inventory.owner_kinds[other.key], self._adoption_advice(other.key)
+            of_target = self.rules.taken(oldest.applicant, other, kind, advice)
+            return of_target or self._object_conflict(f"already exposes {host}", other.key, host)
+        key = (oldest.ingress.home, name)
+        name_owner = self.inventory.owner_kinds.get(key, OwnerKind.OURS)
+        if name_owner in _KEEPS_ITS_NAME and not (claimed.live and claimed.live.key == key):
             return self._object_conflict(f"has the name that {host} needs", key, host)
         return None
 
     def _object_conflict(self, what: str, key: tuple[str, str], host: str) -> Problem:
-        """Return the conflict with the PangolinResource `key`, and what to do about it."""
+        """Return the conflict with the PangolinResource `key`, and what to do about it.
+
+        `key` is its namespace and name, and `what` says how it is in the way, such as "already
+        exposes app.example.com".
+        """
         kind = self.inventory.owner_kinds[key]
-        way_out = self._adoption_advice(key) or _conflict_advice(kind, self.inventory.stack_of(key))
+        advice = self._adoption_advice(key) or _conflict_advice(kind, self.inventory.stack_of(key))
+        # `pic:adopt` is on already, so the usual advice to set it would not help.
         if kind is OwnerKind.PREDECESSOR and self.inventory.adopt:
-            way_out = (
+            advice = (
                 "the Go controller created it for another Ingress. Remove the host from that"
                 " Ingress"
             )
-        message = f"PangolinResource {'/'.join(key)} {what}, and {way_out}"
+        message = f"PangolinResource {'/'.join(key)} {what}, and {advice}"
         return Problem(Reason.HOST_CONFLICT, message, host)
 
     def _adoption_advice(self, key: tuple[str, str]) -> str:
-        """Return how to adopt an object that has an earlier name of this stack; else ""."""
+        """Return how to adopt the object `key`, if it may be from before this stack was renamed.
+
+        Such an object has the id of this stack and the name of another. For any other object the
+        result is empty.
+        """
         name = self.inventory.earlier_name(key)
         if not name:
             return ""
@@ -423,42 +485,46 @@ class Merger:
             " Otherwise remove the host from that stack"
         )
 
-    def _unverified_domain(self, claimed: ClaimedHost, head: Claim) -> Problem | None:
+    def _unverified_domain(self, claimed: ClaimedHost, oldest: Claim) -> Problem | None:
         """Return a problem if the host must wait because no verified domain covers it."""
-        if head.organization is None:
+        if oldest.organization is None:
             return None
         is_live = claimed.live is not None
         placed = DomainPlacement(
-            claimed.host, head.domain, head.organization, head.unverified, is_live
+            claimed.host, oldest.domain, oldest.organization, oldest.unverified, is_live
         )
         problem = self.rules.uncovered(placed)
+        # Some targets try to create a new host anyway, so the problem is only a warning.
         if problem and not is_live and self.rules.tries_uncovered:
-            self.notices.add(head.ingress, problem)
+            self.notices.add(oldest.ingress, problem)
             return None
         return problem
 
-    def _unsupported_apex(self, head: Claim) -> Problem | None:
+    def _unsupported_apex(self, oldest: Claim) -> Problem | None:
         """Return a problem if the host is its own base domain and the CRD needs a subdomain."""
-        if head.subdomain is not None or self.schema.subdomain_optional:
+        if oldest.subdomain is not None or self.schema.subdomain_optional:
             return None
         message = (
-            f"{head.host} is its own base domain, and {self._crd} requires a subdomain. Use a"
+            f"{oldest.host} is its own base domain, and {self._crd} requires a subdomain. Use a"
             " subdomain, name a parent domain in the annotation"
             f" pangolin.ingress.k8s.io/domain-name or in {wording.setting('domains')}, or upgrade"
             " the Pangolin operator"
         )
-        return Problem(Reason.APEX_UNSUPPORTED, message, head.host)
+        return Problem(Reason.APEX_UNSUPPORTED, message, oldest.host)
 
     def _deletions(self, claimed: ClaimedHost) -> Iterator[Problem]:
-        """Report the sources that Kubernetes is deleting, and yield why their claims wait."""
+        """Report each source of a host that Kubernetes is deleting.
+
+        Yield a problem for each of those sources whose claim is therefore not planned.
+        """
         for claim in claimed.claims:
             ingress = claim.ingress
-            if going := ingress.going:
+            if deletion := ingress.going:
                 effect, now = f"pic creates nothing new for {claimed.host}", ""
                 if claimed.live:
                     kind = claimed.claims[0].ingress.kind
                     effect, now = f"{claimed.host} stays until the {kind} is deleted", self.now
-                notice = deletions.source_notice(ingress, going, claimed.host, effect, now)
+                notice = deletions.source_notice(ingress, deletion, claimed.host, effect, now)
                 self.notices.put(notice)
                 if _must_wait(claim, claimed.live):
                     yield Problem(notice.reason, notice.message)
@@ -466,6 +532,7 @@ class Merger:
     def _unsupported_protection(self, claimed: ClaimedHost) -> Iterator[Problem]:
         """Report and yield each protection that a claim asks for and the target cannot set."""
         asking = list(target_limits.unsupported(claimed.claims, self.schema))
+        # An older CRD lacks even `sso` and the block.
         if not self.schema.protection:
             message = (
                 f"{self._crd} has no sso and no blockAccess, so the host would be open to the"
@@ -480,8 +547,8 @@ class Merger:
 
     def _report_options(self, host: str, claims: Sequence[Claim]) -> None:
         """Report where the Ingresses of a host disagree, and which of them block all access."""
-        for option, rule in access_merge.conflicts(claims) if len(claims) > 1 else ():
-            message = f"the Ingresses of {host} disagree on {option}: {rule}"
+        for option, outcome in access_merge.conflicts(claims) if len(claims) > 1 else ():
+            message = f"the Ingresses of {host} disagree on {option}: {outcome}"
             for claim in claims:
                 self.notices.add(claim.ingress, Problem(Reason.ANNOTATION_CONFLICT, message, host))
         message = "block-access blocks all access, even for users who are logged in"
@@ -489,21 +556,26 @@ class Merger:
             if claim.options.block_access:
                 self.notices.add(claim.ingress, Problem(Reason.BLOCK_ACCESS, message))
 
-    def _tunnel(self, head: Claim) -> TunnelRef | None:
-        """Return the tunnel of a claim, or None if it is unusable, and report its problems."""
-        tunnel = head.tunnel
+    def _tunnel(self, claim: Claim) -> TunnelRef | None:
+        """Return the tunnel of a claim, or None if it is unusable, and report its problems.
+
+        A tunnel that is not ready, or that the manifest files lack (`doubt`), gets a notice and is
+        still returned.
+        """
+        tunnel = claim.tunnel
         if isinstance(tunnel, Problem):
-            self.notices.add(head.ingress, tunnel)
+            self.notices.add(claim.ingress, tunnel)
         elif tunnel and tunnel.doubt:
-            self.notices.add(head.ingress, tunnel.doubt)
+            self.notices.add(claim.ingress, tunnel.doubt)
         elif tunnel and tunnel.waiting:
             message = self.rules.not_ready(tunnel)
-            self.notices.add(head.ingress, Problem(Reason.TUNNEL_NOT_READY, message))
+            self.notices.add(claim.ingress, Problem(Reason.TUNNEL_NOT_READY, message))
         return tunnel.ref if isinstance(tunnel, ResolvedTunnel) else None
 
     def _routes(self, host: str, claims: Sequence[Claim]) -> Routes:
         """Return the paths of all claims on a host, each with its resolved backend."""
         routing = Routes(host, self.resolver, self.notices)
+        # The log keeps the routes, so that pic can explain them later.
         self.notices.keep(host, routing)
         for claim in claims:
             routing.add(claim)
@@ -514,20 +586,25 @@ class Merger:
         return routing
 
     def _spec(
-        self, claimed: ClaimedHost, head: Claim, tunnel: TunnelRef, routing: Routes, access: Access
+        self, claimed: ClaimedHost, claim: Claim, tunnel: TunnelRef, routing: Routes, access: Access
     ) -> Spec:
-        """Return the spec of a host whose tunnel and backends are resolved."""
+        """Return the spec of a host whose tunnel and backends are resolved.
+
+        `claim` is the oldest usable claim, which decides the base domain.
+        """
         # A new resource is named after its host, which is stable and unique.
         live_name = claimed.live.kept_name if claimed.live else None
-        http, targets = self._http(claimed, head, access), self._targets(head, routing)
+        http, targets = self._http(claimed, claim, access), self._targets(claim, routing)
+        # With several sites, a health check takes out a site that cannot reach the backend.
         if len(tunnel.sites) > 1 and not access.private and self.rules.checks_health(tunnel):
-            targets = tuple(replace(it, health=it.health or _OF_SEVERAL_SITES) for it in targets)
+            targets = tuple(replace(it, health=it.health or _SITE_FAILOVER_CHECK) for it in targets)
+        # Switch off the health checks and access settings that no source asks for any more.
         access, targets = access_merge.with_checks(
             access, targets, self._previous_access(claimed, access)
         )
         return Spec(
             enabled=True,
-            name=live_name or head.host,
+            name=live_name or claim.host,
             protocol="http",
             tunnel=tunnel,
             http=http,
@@ -546,19 +623,25 @@ class Merger:
         return before
 
     def _access(self, claimed: ClaimedHost) -> Access:
-        """Return the access that the claims ask for together, with the target's user names."""
+        """Return the access that the claims ask for together.
+
+        A password, PIN or basic auth that they do not share is left out, and users are spelt as the
+        target spells them.
+        """
         access = access_merge.merged(claimed.claims)
         return self.rules.canonical(access_merge.without_unshared(access))
 
-    def _http(self, claimed: ClaimedHost, head: Claim, access: Access) -> HttpConfig:
+    def _http(self, claimed: ClaimedHost, oldest: Claim, access: Access) -> HttpConfig:
         """Return the domain, subdomain, `sso` and block of a host."""
-        organization = head.organization
+        organization = oldest.organization
         # The API server drops a field that the CRD does not have.
-        known = organization.domain_ids if organization and self.schema.domain_id else {}
+        domain_ids = organization.domain_ids if organization and self.schema.domain_id else {}
         sso, block = self._sso_and_block(claimed, access)
-        return HttpConfig(head.domain, head.subdomain, sso, block, known.get(head.domain))
+        return HttpConfig(
+            oldest.domain, oldest.subdomain, sso, block, domain_ids.get(oldest.domain)
+        )
 
-    def _targets(self, head: Claim, routing: Routes) -> tuple[Backend, ...]:
+    def _targets(self, oldest: Claim, routing: Routes) -> tuple[Backend, ...]:
         """Return the backends of a host, and warn if the operator may mix up their paths."""
         if self.schema.single_target:
             return (self._single_target(routing),)
@@ -568,15 +651,19 @@ class Merger:
         backends = {(target.ip, target.port, target.method) for target in targets}
         if len(backends) > 1 and self.settings.path_routing is PathRouting.WARN:
             message = (
-                f"{head.host} has {len(backends)} backends on different paths, and an operator"
+                f"{oldest.host} has {len(backends)} backends on different paths, and an operator"
                 " that ignores paths would mix them up. If your operator routes by path, set"
                 f" {wording.setting('pathRouting')} to trusted"
             )
-            self.notices.add(head.ingress, Problem(Reason.PATHS_MAY_MIX, message, head.host))
+            self.notices.add(oldest.ingress, Problem(Reason.PATHS_MAY_MIX, message, oldest.host))
         return targets
 
     def _single_target(self, routing: Routes) -> Backend:
-        """Return the target of the root or of the shortest path, and report the other paths."""
+        """Return the one backend of a host, for an older CRD that allows no more.
+
+        That is the backend of the root or of the shortest path, and it serves the whole host. The
+        other paths are reported as left out.
+        """
         best, *others = sorted(routing.routes, key=_root_first)
         for route in others:
             message = f"{self._crd} allows one target per host, so {route.written} is left out"
@@ -587,7 +674,11 @@ class Merger:
 
 
 def _decisive_path_problem(routing: Routes) -> Problem:
-    """Return the problem of a path for which the whole host is held or removed."""
+    """Return the problem of a path for which the whole host is held or removed.
+
+    If some paths are usable, that is the first problem of a broken backend (`HOLDING`). Otherwise,
+    or without such a problem, it is the first of all.
+    """
     problems = [problem for _, problem in routing.broken]
     for problem in problems:
         if routing.routes and problem.reason in HOLDING:
@@ -622,7 +713,11 @@ def _root_first(route: Route) -> tuple[bool, int, serialise.Order]:
 
 
 def _must_wait(claim: Claim, live: LiveResource | None) -> bool:
-    """Say whether a claim is blocked, or its source is being deleted and gets nothing new."""
+    """Say whether a claim cannot be planned now, because of an error or a deletion.
+
+    A source that Kubernetes is deleting (`going`) gets no new host. Its live host is still planned,
+    unless the deletion is in the foreground.
+    """
     # If an Ingress is deleted in the foreground, Kubernetes first deletes every object that it
     # owns. A new object would only delay that.
     if claim.ingress.going and (claim.ingress.foreground or live is None):

@@ -31,9 +31,9 @@ from pic.planning.ownership.memory import Memory
 
 # For the namespace that a host has left. An offer to move it back would read like a held change.
 FINISH = "The host has moved there from this namespace. Remove the host here to finish the move"
-_OWNS = "its namespace already owns the host"
+_ALREADY_OWNS = "its namespace already owns the host"
 # Digests are made of it.
-_MOVE = "from {} ({}) to {} ({})"
+_MOVE_IN_WORDS = "from {} ({}) to {} ({})"
 
 
 @frozen
@@ -63,7 +63,11 @@ class MoveOffer:
 def _offer(
     entry: HostEntry, claims: Sequence[Claim], memory: Memory, live: LiveResource | None
 ) -> MoveOffer | None:
-    """Return the move of a host to the namespace of `claims`; None if no claim is usable."""
+    """Return the move of a host to the namespace of `claims`, with the digest that approves it.
+
+    `entry` is the register's entry for the present owner. The result is None if every claim has an
+    error or is being deleted.
+    """
     usable = [it for it in claims if not it.error and it.ingress.going is None]
     if not usable:
         return None
@@ -75,12 +79,16 @@ def _offer(
     if live and live.is_observed and before.private == asked.private:
         after = asked.filled_from(unmanaged.of(before, entry.declared))
 
-    old, new = entry.namespace, home
+    old_owners, new_owners = entry.namespace, home
     asking = sorted({it.ingress.namespace for it in usable if not it.by_wildcard})
+    # If the host would lose all its owners, name them, and not the namespace of its object.
     if entry.passes_to(asking):
-        old, new = entry.owners_in_words, " and ".join(asking)
-    change = _MOVE.format(old, protections.shown(before), new, protections.shown(after))
-    earlier_change = _MOVE.format(
+        old_owners, new_owners = entry.owners_in_words, " and ".join(asking)
+    change = _MOVE_IN_WORDS.format(
+        old_owners, protections.shown(before), new_owners, protections.shown(after)
+    )
+    # Releases before 0.3 made the digest from these words, and that digest is still accepted.
+    earlier_change = _MOVE_IN_WORDS.format(
         entry.namespace, protections.token(entry.declared), home, protections.token(asked)
     )
 
@@ -93,10 +101,13 @@ def _offer(
 
 
 def _requested_policy(claims: Sequence[Claim], *, by_default: bool) -> AccessPolicy:
-    """Return the access policy that claims ask for. `by_default` is `pic:defaultLogin`."""
+    """Return the access policy that claims ask for, to describe a move of their host.
+
+    `by_default` is `pic:defaultLogin`, which adds a login unless a claim sets `sso` to false.
+    """
     access, options = access_merge.merged(claims), [claim.options for claim in claims]
     by_default = by_default and not any(it.no_sso for it in options)
-    # Which methods are left is not settled yet, so any login stands for all of them.
+    # Which login methods the claims share is decided later, so `sso` stands for any of them.
     has_login = any(it.sso or access_merge.has_other_login(it) for it in options)
     sso = by_default or has_login or access.emails is not None
     return declared(access, sso=sso, blocked=any(it.block_access for it in options))
@@ -116,15 +127,15 @@ def settle(
         inventory: The live objects.
         memory: Has the register.
         notices: Gets a notice for each claim that loses.
-        detached: Namespace and hostname of each route that its Gateway does not accept.
+        detached: Namespace and hostname of each HTTPRoute that its Gateway does not accept.
     """
     by_host: dict[str, list[Claim]] = defaultdict(list)
     for claim in claims:
         by_host[claim.host].append(claim)
-    made_for = {
+    host_by_object = {
         (claim.ingress.home, claim.object_name): host for host in by_host for claim in by_host[host]
     }
-    settler = _Settler(inventory, memory, notices, detached, made_for)
+    settler = _Settler(inventory, memory, notices, detached, host_by_object)
     for host in sorted(by_host):
         claimed = settler.settled(host, by_host[host])
         for refusal in claimed.refused:
@@ -137,34 +148,37 @@ class _Settler:
     """Settles one host at a time. The other attributes are the arguments of `settle`.
 
     Attributes:
-        made_for: The host of each claim, by the namespace and name that a new object would get.
+        host_by_object: Each claimed host, by the namespace and name that its new object would get.
     """
 
     inventory: Inventory
     memory: Memory
     notices: NoticeLog
     detached: Collection[Key]
-    made_for: Mapping[Key, str]
+    host_by_object: Mapping[Key, str]
 
     def settled(self, host: str, claims: list[Claim]) -> ClaimedHost:
-        """Return a host with the claims that get it, and with its live object."""
+        """Return a host with the claims of the namespace that gets it, and its live object.
+
+        The other claims are listed as refused. No claim is left if another stack has the host.
+        """
         inventory, memory = self.inventory, self.memory
-        if is_shared := len(claims) > 1:
+        if has_several := len(claims) > 1:
             claims.sort(key=lambda claim: claim.ingress.age)
         claimed, entry = ClaimedHost(host, tuple(claims)), memory.entry(host)
-        if is_shared:
+        if has_several:
             claimed = _without_foreign_routes(
                 _without_gateway_namespace(claimed, inventory, memory)
             )
         claimants = [claim.ingress for claim in claimed.claims]
         # Reversed, so that of several objects in a namespace the first one stays: ours come before
-        # those to adopt, and both before those that are going.
+        # those to adopt, and both before those that Kubernetes is deleting (`going`).
         live_by_namespace = {
             live.namespace: live
             for live in reversed(inventory.candidates(host, claimants))
             # The name of an object may show that pic made it for another claimed host. Then a user
             # has edited its host, and the object does not count for this host.
-            if self.made_for.get(live.key, host) == host
+            if self.host_by_object.get(live.key, host) == host
         }
         if memory.other_stacks:
             is_live = any(not live.going for live in live_by_namespace.values())
@@ -174,16 +188,17 @@ class _Settler:
         contenders = claimed.claims
         if not contenders:
             return claimed
-        known = entry if entry and _agrees_with_live(entry, live_by_namespace, inventory) else None
-        if is_shared:
-            claimed = _with_one_namespace(claimed, known, live_by_namespace, memory)
+        valid = entry if entry and _agrees_with_live(entry, live_by_namespace, inventory) else None
+        if has_several:
+            claimed = _with_one_namespace(claimed, valid, live_by_namespace, memory)
         live = live_by_namespace.get(claimed.claims[0].ingress.home)
         if live and not live.going:
             claimed = replace(claimed, live=live)
         if (entry and entry.tenants) or any(it.gateway for it in claimants):
             from pic.planning.hosts.gateway import tenancy  # noqa: PLC0415 - few runs need it
 
-            claimed = tenancy.settled(claimed, known, memory, self.detached, self.notices)
+            claimed = tenancy.settled(claimed, valid, memory, self.detached, self.notices)
+            # A login or a block that an owner asks for counts even if that claim has lost.
             return tenancy.closed_by_owners(claimed, contenders)
         return claimed
 
@@ -203,14 +218,20 @@ def _with_one_namespace(
     live_by_namespace: Mapping[str, LiveResource],
     memory: Memory,
 ) -> ClaimedHost:
-    """Return a host with the claims of the one namespace that gets it."""
+    """Return a host with the claims of the one namespace that gets it.
+
+    The owner in the register (`entry`) keeps the host, unless this run has the digest that approves
+    a move to another namespace. The losing claims are refused, and are told that digest. Without an
+    entry, a namespace with a live object wins, and otherwise the oldest claim.
+    """
     if entry is None:
         return _by_precedence(claimed, live_by_namespace, "", {})
     claims = claimed.claims
     if entry.tenants or any(it.ingress.gateway for it in claims):
         homes = [it.ingress.home for it in claims if it.is_of(entry.owners)]
         if entry.owners and entry.namespace not in homes:
-            # The owners have left the place of the object, so a claim there has no precedence.
+            # No owner needs the object in its present namespace any more, as after a change of the
+            # Gateway. So an owner's claim wins, and the live object gives no precedence.
             return _by_precedence(claimed, (), homes[0] if homes else "", {})
     by_home, live = _by_home(claims), live_by_namespace.get(entry.namespace)
     offers: list[MoveOffer] = []
@@ -218,10 +239,12 @@ def _with_one_namespace(
     if by_home.pop(entry.namespace, None):
         offers += filter(None, (_offer(entry, own, memory, live) for own in by_home.values()))
     advice = {it.namespace: it.advice for it in offers}
+    # Each move has two valid digests: the present one, and that of releases before 0.3.
     for offer in (*offers, *(replace(it, digest=it.earlier) for it in offers)):
         if _is_approved(offer, memory):
             winners = by_home[offer.namespace]
             return replace(_handed_over(claimed, winners, offer), moved_from=entry.namespace)
+    # The previous owner still claims the host. Tell it to stop, and offer no move back.
     if advice and any(claim.ingress.home == entry.moved_from for claim in claims):
         claimed = replace(claimed, moved_from=entry.moved_from)
         advice[entry.moved_from] = ConflictAdvice(FINISH)
@@ -236,7 +259,12 @@ def _is_approved(offer: MoveOffer, memory: Memory) -> bool:
 def _without_gateway_namespace(
     claimed: ClaimedHost, inventory: Inventory, memory: Memory
 ) -> ClaimedHost:
-    """Refuse the Ingresses in a Gateway's namespace that ask for a host of its tenants."""
+    """Return a host without the Ingresses that would take it from a Gateway's tenants.
+
+    The object of a host behind a Gateway is in the Gateway's namespace, but the host belongs to the
+    namespaces of its routes, the *tenants*. So an Ingress in the Gateway's namespace is refused
+    while a tenant claims the host. If the move is approved, that Ingress wins instead.
+    """
     host, claims, entry = claimed.host, claimed.claims, memory.entry(claimed.host)
     if entry is None or not entry.tenants or entry.namespace in entry.tenants:
         return claimed
@@ -250,11 +278,15 @@ def _without_gateway_namespace(
     if offer and _is_approved(offer, memory):
         return _handed_over(claimed, direct, offer)
     advice = {offer.namespace: offer.advice} if offer else {}
-    return claimed.refusing(direct, _belongs(host, owner, _OWNS), advice)
+    return claimed.refusing(direct, _belongs(host, owner, _ALREADY_OWNS), advice)
 
 
 def _without_foreign_routes(claimed: ClaimedHost) -> ClaimedHost:
-    """Refuse routes of other namespaces if the Gateway's own namespace claims the host."""
+    """Return a host without the routes that compete with their Gateway's own namespace.
+
+    If a source in that namespace claims the host directly, without the Gateway, the routes of other
+    namespaces through that Gateway are refused.
+    """
     direct = {it.ingress.namespace: it.ingress for it in claimed.claims if not it.ingress.gateway}
     for home, claims in _by_home(claimed.claims).items():
         intruders = [it for it in claims if it.ingress.namespace != home]
@@ -283,8 +315,8 @@ def _handed_over(claimed: ClaimedHost, winners: Sequence[Claim], offer: MoveOffe
 
 def _by_precedence(
     claimed: ClaimedHost,
-    live_by_namespace: Collection[str],
-    first: str,
+    live_namespaces: Collection[str],
+    registered: str,
     advice: Mapping[str, ConflictAdvice],
 ) -> ClaimedHost:
     """Give the host to the oldest claim of a namespace that has it, else to the oldest of all.
@@ -293,21 +325,22 @@ def _by_precedence(
 
     Args:
         claimed: The host with all its claims, the oldest first.
-        live_by_namespace: The namespaces in which this stack has a live object for the host.
-        first: The namespace that has the host by the register; empty for none.
+        live_namespaces: The namespaces in which this stack has a live object for the host.
+        registered: The namespace that has the host by the register; empty for none.
         advice: What the claims of a namespace that loses can do, by namespace.
     """
     claims = claimed.claims
-    owners = {first, *live_by_namespace}
+    owners = {registered, *live_namespaces}
 
     def rank(ingress: Ingress) -> tuple[bool, bool, bool]:
-        # Nothing is made for an Ingress that is going, so it must not keep a new host from others.
-        return ingress.home != first, ingress.home not in owners, ingress.going is not None
+        # False sorts first. An Ingress that is being deleted (`going`) gets nothing new, so it must
+        # not keep a new host from others.
+        return ingress.home != registered, ingress.home not in owners, ingress.going is not None
 
     # Of several claims with the best rank, `min` returns the first, which is the oldest.
     winner = min((it.ingress for it in claims), key=rank)
     if winner.home in owners:
-        why = _OWNS
+        why = _ALREADY_OWNS
     elif winner.age > min(claim.ingress.age for claim in claims):
         why = "the older Ingress is being deleted"
     elif winner.created:

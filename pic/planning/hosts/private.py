@@ -14,13 +14,19 @@ _PUBLIC_ONLY = ("emails", "rules", *LOCKS)
 
 
 def flaws(claims: Sequence[Claim]) -> Iterator[tuple[Claim, Problem]]:
-    """Yield each claim on a private host, if the host has a setting for public hosts only."""
+    """Yield each claim that asks for a private host, with a problem, if the host cannot be one.
+
+    Only Pangolin's VPN clients reach a private host. It cannot have an email whitelist, rules, a
+    password, a PIN or basic auth, whichever of the claims asks for that.
+    """
     asking = [claim for claim in claims if claim.options.access.private]
     if not asking:
         return
     access = access_merge.merged(claims)
-    if named := [PASSING[it] for it in _PUBLIC_ONLY if getattr(access, it) is not None]:
-        problem = _problem(f"cannot have {', '.join(named)}", "remove what is not supported")
+    if annotation_names := [PASSING[it] for it in _PUBLIC_ONLY if getattr(access, it) is not None]:
+        problem = _problem(
+            f"cannot have {', '.join(annotation_names)}", "remove what is not supported"
+        )
         yield from ((claim, problem) for claim in asking)
 
 

@@ -14,7 +14,11 @@ _WORDS = {
 
 
 def token(policy: AccessPolicy) -> str:
-    """Return the words for a policy in a digest, such as "public". They must never change."""
+    """Return the words for a policy in a digest, such as "public". They must never change.
+
+    The other results are "private" or the word for a login, the word for a block, or both joined by
+    "and".
+    """
     login = "private" if policy.private else LOGIN
     return _with_block(login if policy.has_login else "", policy)
 
@@ -23,13 +27,14 @@ def in_full(policy: AccessPolicy) -> list[object]:
     """Return every part of a policy as plain values, from which a digest is made."""
     # A review reads no Secret, so it knows the name and not the version.
     secrets = [(lock, Stamp.of(stamp).secret) for lock, stamp in policy.locks.items()]
-    members = [sorted(it or ()) for it in (policy.roles, policy.users, policy.emails)]
+    visitors = [sorted(it or ()) for it in (policy.roles, policy.users, policy.emails)]
     switches = [policy.enabled, policy.blocked, policy.private, policy.sso]
-    return [switches, members, secrets, [str(rule) for rule in policy.rules]]
+    return [switches, visitors, secrets, [str(rule) for rule in policy.rules]]
 
 
 def shown(policy: AccessPolicy) -> str:
     """Return the words for a policy in a report, such as "private" or "public"."""
+    # The level of a blocked or disabled host would hide whether it has a login.
     level = replace(policy, enabled=True, blocked=False).level
     return _with_block(_WORDS.get(level, LOGIN), policy)
 

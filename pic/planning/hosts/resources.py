@@ -26,7 +26,11 @@ from pic.planning.sources import deletions
 def desired(
     claims: Claims, request: PlanRequest, rules: HostRules, inventory: Inventory, notices: NoticeLog
 ) -> Desired:
-    """Return one resource for each host and port, sorted by host, and why the others have none."""
+    """Return the desired state, with one resource for each host and port that can have one.
+
+    It also says why the other hosts have none, and why live hosts are removed or lose a protection.
+    Notices about live objects, such as those left behind, go to the log.
+    """
     snapshot, settings = request.snapshot, request.settings
     merger = Merger(
         rules,
@@ -68,14 +72,16 @@ def _services(request: PlanRequest) -> Services | None:
     if request.settings.controllers:
         from pic.planning.hosts.controllers import services  # noqa: PLC0415 - few runs need it
 
+        # Add the Services of ingress controllers in namespaces that pic does not read.
         snapshot = services.with_services(snapshot, request.settings)
     listed = snapshot.services
     return None if listed is None else {(it.namespace, it.name): it for it in listed}
 
 
 def _hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterator[MergedHost]:
-    """Decide who gets each public host, and yield what the winning claims amount to."""
+    """Decide who gets each public host, and yield each host with its resource, if it gets one."""
     notices = merger.notices
+    # Namespace and host of each HTTPRoute that its Gateway does not accept.
     detached = {
         (it.ingress.namespace, it.host)
         for it in claims.refused
@@ -86,6 +92,7 @@ def _hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterator[Mer
     )
     yield from (MergedHost(it) for it in claimed_hosts if not it.claims)
     won: Iterable[ClaimedHost] = (it for it in claimed_hosts if it.claims)
+    # A host gets an error if its Gateway or ingress controller cannot serve all of it.
     for planner in optional_planners(request.settings):
         won = planner.whole_hosts(won, claims.of_hosts, request.snapshot, notices)
     if request.settings.has_proxies:
@@ -96,11 +103,12 @@ def _hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterator[Mer
 
 
 def _ports(claims: Claims, request: PlanRequest, merger: Merger) -> Iterable[MergedHost]:
-    """Return what becomes of each claimed TCP or UDP port."""
+    """Return each claimed TCP or UDP port with its resource, or with the reason why it has none."""
     if not claims.of_ports:
         return ()
     from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - few runs need it
 
+    # `PortMerger` is a subclass of `Merger`, and gets the same attributes.
     shared = {it.name: getattr(merger, it.name) for it in fields(merger)}
     return ports.PortMerger(**shared).ports(claims.of_ports, request.memory)
 
@@ -108,6 +116,7 @@ def _ports(claims: Claims, request: PlanRequest, merger: Merger) -> Iterable[Mer
 def _collected(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
     """Return the results of all hosts as one desired state."""
     claimed_hosts = [it.claimed for it in hosts]
+    # A guest has a route for a host that other namespaces own.
     conflicts = {it.host for it in claimed_hosts if it.refused or it.has_guests}
     obstacles: dict[str, Stop] = {}
     unread = []
@@ -117,7 +126,8 @@ def _collected(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
             if problem.reason is Reason.HOST_CONFLICT:
                 conflicts.add(it.claimed.host)
             if problem.unread:
-                # They are sorted like their notices, so a report names the cause of the first.
+                # The host waits for a list that pic could not read from Pangolin. The tuple sorts
+                # these causes like their notices, so that a report names the first one.
                 source = it.claimed.claims[0].ingress.about
                 unread.append((source, problem.host, problem.message, problem.unread))
     refused_gateways = {it.host: it.refused_gateways for it in claimed_hosts if it.refused_gateways}

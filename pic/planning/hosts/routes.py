@@ -97,7 +97,7 @@ class Resolver:
     def resolve(
         self, backend: IngressBackend | None, namespace: str, scheme: str | None
     ) -> Resolved:
-        """Return the target of a backend, without a path.
+        """Return the address, port and scheme of a backend, perhaps with a remark for the user.
 
         Args:
             backend: The backend as written; None if it names no Service.
@@ -112,6 +112,7 @@ class Resolver:
         if self.services is None:
             return self._of_unread_service(backend, namespace, scheme, "no Services were read")
         service = self.services.get((namespace, backend.service))
+        # Manifest files may be incomplete, so a Service that they lack may still exist.
         if service is None and self.absences.tolerates(SERVICE, namespace, backend.service):
             guess = self._of_unread_service(
                 backend, namespace, scheme, "the Service is not in the files"
@@ -132,8 +133,13 @@ class Resolver:
     def _of_unread_service(
         self, backend: ServiceBackend, namespace: str, scheme: str | None, why: str
     ) -> Resolved:
-        """Return the target for a Service that pic has not read. `why` says why it has not."""
-        # Without the host, a comparison of two commits would miss that it loses its login.
+        """Return the address and port of a Service that pic has not read. `why` says why not.
+
+        A port number is taken as written. A port name cannot be resolved, and raises
+        `BackendError`, except in a review that compares two sets of files, where it gets a
+        placeholder.
+        """
+        # An error would drop the host, and the review would miss that the host loses its login.
         if backend.port and isinstance(backend.port, str) and self.absences.compared:
             address = self._address(backend.service, namespace)
             port = ServicePort(backend.port, UNKNOWN_PORT)
@@ -150,7 +156,7 @@ class Resolver:
                 f"port {backend.port or ''!r} of Service {backend.service} cannot be resolved,"
                 f" because {why}. Add the Service, or use its port number",
             )
-        number = _legal(backend.port, backend.service)
+        number = _checked_port(backend.port, backend.service)
         address = self._address(backend.service, namespace)
         return self._resolved(address, number, backend.service, ServicePort("", number), scheme)
 
@@ -161,7 +167,7 @@ class Resolver:
         port = _find_port(service, backend.port, self.protocol)
         number = _pod_port(service, port) if service.headless else port.port
         address = self._address(service.name, service.namespace)
-        number = _legal(number, service.name)
+        number = _checked_port(number, service.name)
         return self._resolved(address, number, service.name, port, scheme)
 
     def _of_external_name(
@@ -186,7 +192,7 @@ class Resolver:
             port = ServicePort("", backend.port)
         else:
             port = _find_port(service, backend.port, self.protocol)
-        number = _legal(port.port, service.name)
+        number = _checked_port(port.port, service.name)
         return self._resolved(address, number, service.name, port, scheme)
 
     def _address(self, service: str, namespace: str) -> str:
@@ -196,7 +202,11 @@ class Resolver:
     def _resolved(
         self, address: str, number: int, service: str, port: ServicePort, scheme: str | None
     ) -> Resolved:
-        """Return a target with the scheme of the annotation, of the port or of the settings."""
+        """Return a backend at `address` and the port `number`, with its scheme and what decided it.
+
+        `scheme`, from the annotation, comes first, then `appProtocol` of the Service's port, then
+        `pic:backendScheme`. A remark is added if the scheme may be wrong.
+        """
         if scheme:
             return Resolved(Backend(address, number, scheme))
         by_port, remark = None, None
@@ -210,7 +220,7 @@ class Resolver:
 
 
 def _usable(backend: IngressBackend | None) -> ServiceBackend:
-    """Return a backend that can name a Service and a port; raise an error for any other."""
+    """Return the backend if it validly names a Service; otherwise raise `BackendError`."""
     if backend is None:
         raise BackendError(Reason.BACKEND_INVALID, "the backend names no Service")
     if isinstance(backend, ResourceBackend):
@@ -222,6 +232,7 @@ def _usable(backend: IngressBackend | None) -> ServiceBackend:
     is_valid = names.is_label_name(backend.service)
     if is_valid and (not port or port.isalpha()):
         return backend  # the usual case, which needs no search for variables
+    # A manifest file may still have a template variable, such as `${NAME}`.
     if variable := not_filled_in(backend.service) or not_filled_in(port):
         raise BackendError(Reason.BACKEND_INVALID, f"the backend has a {variable}")
     # Objects in manifest files have not passed the API server, and the name becomes part of a
@@ -240,7 +251,7 @@ def _usable(backend: IngressBackend | None) -> ServiceBackend:
 
 
 def _matching(service: Service, wanted: int | str | None) -> list[ServicePort]:
-    """Return the ports with a number or a name."""
+    """Return the ports of a Service whose number or name is `wanted`, of any protocol."""
     return [
         port for port in service.ports if wanted is not None and wanted in (port.port, port.name)
     ]
@@ -291,7 +302,11 @@ def _pod_port(service: Service, port: ServicePort) -> int:
 
 
 def _scheme_of(service: str, port: ServicePort, *, h2c: bool) -> tuple[str | None, Problem | None]:
-    """Return the scheme that `appProtocol` of a port asks for, or a remark that it says nothing."""
+    """Return the scheme that a port's `appProtocol` names, and a remark if it is unknown.
+
+    The scheme is None if the value is empty or unknown. HTTP/2 without TLS raises `BackendError`,
+    unless `h2c` says that the target can forward it.
+    """
     word = port.app_protocol.strip().lower()
     if word in _H2C:
         if h2c:
@@ -325,7 +340,7 @@ def _https_hint(service: str, port: ServicePort) -> Problem | None:
     )
 
 
-def _legal(port: int, service: str) -> int:
+def _checked_port(port: int, service: str) -> int:
     """Return a port number, or raise an error if it is out of range."""
     if not 1 <= port <= _HIGHEST_PORT:
         raise BackendError(
@@ -335,8 +350,8 @@ def _legal(port: int, service: str) -> int:
     return port
 
 
-_MOST_NAMED = 3
-_LEFT_OUT = (
+_MOST_PATHS_NAMED = 3
+_OTHER_PATH_GETS_REQUESTS = (
     "If the host is exposed without this path, any other path that matches, such as /, gets the"
     " requests"
 )
@@ -380,6 +395,7 @@ class Routes:
 
     def add(self, claim: Claim) -> None:
         """Add every path of a claim, except those that an earlier path equals."""
+        # An HTTPRoute claims a host once for each Gateway. Only its first claim reports repeats.
         if claim.ingress.route:
             self._first_claims.setdefault(claim.ingress.key, claim)
         for path in claim.paths:
@@ -391,11 +407,14 @@ class Routes:
             self._leave_out(claim, Problem(Reason.NO_PATHS, message, self.host))
 
     def add_default(self, claim: Claim) -> None:
-        """Add the default backend of a claim's Ingress, if the root path is still free."""
+        """Add the default backend of a claim's Ingress, if the root path is still free.
+
+        If another default backend has taken the root, the Ingress gets a warning.
+        """
         backend = claim.ingress.default_backend
         if backend is None:
             return
-        # This key is the root, such as Prefix `/`. Exact `/` has another key: it matches one path.
+        # A key is a match type and a path. (None, None) is the whole host, such as Prefix `/`.
         if (None, None) not in self._taken:
             self._taken[None, None] = claim.ingress
             self._defaulted = True
@@ -434,7 +453,9 @@ class Routes:
         self._resolve(path, match, written, claim)
 
     def _match(self, path: IngressPath, claim: Claim) -> PangolinMatch:
-        """Return how the proxy should match requests against a path."""
+        """Return how Pangolin should match requests against a path."""
+        # In an HTTPRoute, this type is a regular expression. Its priority follows from its rank,
+        # which is the number of other expressions that came before it.
         if claim.ingress.route and path.kind is PathType.IMPLEMENTATION_SPECIFIC:
             rank = self._expressions.setdefault(path.path, len(self._expressions))
             return paths.whole_expression(path.path, rank)
@@ -452,7 +473,8 @@ class Routes:
             f"{written}, {path.kind}, appears more than once for this host. The first occurrence"
             f" in the oldest {first.kind} wins"
         )
-        # During a migration, two sources say the same. So do all Ingresses of a controller.
+        # A repeat is expected while an Ingress is migrated to an HTTPRoute, and among Ingresses
+        # behind one ingress controller, which all have that controller as their backend.
         may_agree = first.route or claim.ingress.route or first.controller
         if may_agree and self._has_same_backends(path, match, claim):
             return
@@ -465,13 +487,17 @@ class Routes:
 
     def _has_same_backends(self, path: IngressPath, match: PangolinMatch, claim: Claim) -> bool:
         """Say whether a repeated path has the same backends as its first occurrence."""
+        # Resolve the path in a scratch copy, so that it adds no route and no notice.
         alone = Routes(self.host, self.resolver, NoticeLog())
         alone._resolve(path, match, "", claim)
         same_path = (it for it in self.routes if it.match.path == match.path)
         return {it.target for it in alone.routes} == {it.target for it in same_path}
 
     def _resolve(self, path: IngressPath, match: PangolinMatch, where: str, claim: Claim) -> None:
-        """Add a route for each backend of a path, or note why the path is left out."""
+        """Add a route for each backend of a path, or note why the path is left out.
+
+        `where` names the path in messages. Only a rule of an HTTPRoute has several backends.
+        """
         options, namespace = claim.options, claim.ingress.namespace
         backends = (path.backend, *path.others)
         try:
@@ -480,23 +506,26 @@ class Routes:
             problem = self._located(error.problem, where)
             # An HTTPRoute that lacks a rule is not exposed at all.
             if match.path and len(claim.paths) > 1 and not claim.ingress.route:
-                problem = replace(problem, message=f"{problem.message}. {_LEFT_OUT}")
+                problem = replace(
+                    problem, message=f"{problem.message}. {_OTHER_PATH_GETS_REQUESTS}"
+                )
             self._leave_out(claim, problem)
             return
         rewrite = path.rewrite or options.rewrite
         if rewrite and (why := paths.unrewritable(match)):
             self._leave_out(claim, Problem(Reason.INVALID_PATH, f"{where} {why}", self.host))
             return
-        for bare, remark, origin in resolved:
+        for address, remark, origin in resolved:
             if remark:
                 self.notices.add(claim.ingress, self._located(remark, where))
             check = options.health
-            if check and check.port == bare.port:
-                check = replace(check, port=None)  # as a live check is read
+            # A live check on the backend's own port is read without a port, so this must match.
+            if check and check.port == address.port:
+                check = replace(check, port=None)
             target = Backend(
-                bare.ip,
-                bare.port,
-                bare.method,
+                address.ip,
+                address.port,
+                address.method,
                 match.path,
                 match.match,
                 match.priority,
@@ -504,8 +533,8 @@ class Routes:
             )
             if rewrite:
                 target = paths.rewritten(target, match, rewrite)
-            by = _origin_of_proxy(claim.ingress) or origin
-            self.routes.append(Route(target, match, claim.ingress, where, by))
+            scheme_origin = _scheme_origin_behind_proxy(claim.ingress) or origin
+            self.routes.append(Route(target, match, claim.ingress, where, scheme_origin))
 
     def _located(self, problem: Problem, where: str) -> Problem:
         """Return a problem with the host, and with the path at the start of its message."""
@@ -527,7 +556,7 @@ def _variable_problem(written: str, host: str) -> Problem | None:
 
 
 def _syntax_problem(match: PangolinMatch, written: str, host: str) -> Problem | None:
-    """Return a notice if another controller would read a path as a pattern."""
+    """Return a notice if another controller would read a path as a pattern; else None."""
     match match.dialect:
         case PathSyntax.PLAIN:
             return None
@@ -546,11 +575,11 @@ def _syntax_problem(match: PangolinMatch, written: str, host: str) -> Problem | 
 
 
 def targets(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
-    """Return the targets in their order, and report those that the proxy may not serve as asked.
+    """Return a host's backends, sorted, and warn of paths that Pangolin may not serve as asked.
 
     Args:
         routes: The routes of a host.
-        by_path: Whether the target is known to route by path, so that pic knows what it serves.
+        by_path: Whether Pangolin is known to route by path, which an operator may ignore.
     """
     found = [route.target for route in routes.routes]
     # Only paths can get in each other's way, and most hosts have one at most beside the root.
@@ -559,6 +588,7 @@ def targets(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
         _report_ties(routes)
     if by_path:
         _report_tcp_checks(routes)
+        # Rewrite the paths into equivalent ones that Pangolin can match and tell apart.
         found = paths.served(found)
     elif has_several:
         _report_collisions(routes)
@@ -581,8 +611,8 @@ def _report_tcp_checks(routes: Routes) -> None:
 def _report_ties(routes: Routes) -> None:
     """Warn of paths that are so long that they share the highest priority."""
     tied = [route for route in routes.routes if route.target.priority == paths.HIGHEST_PRIORITY]
-    # Two paths of the same type and length always have the same priority. This is about paths that
-    # share one only because of the cap.
+    # A longer path has a higher priority, up to a limit. Equal lengths always tie, which is
+    # harmless. So warn only if the priority of a path was cut down to the limit (`capped`).
     if len(tied) < 2 or not any(route.match.capped for route in tied):
         return
     for route in tied:
@@ -594,19 +624,23 @@ def _report_ties(routes: Routes) -> None:
 
 
 def _report_collisions(routes: Routes) -> None:
-    """Warn of paths that begin so alike that Pangolin gives their routers one name."""
+    """Warn of paths that begin so alike that Pangolin gives their routers one name.
+
+    Pangolin names each router of its proxy after the first characters of the path, and may serve
+    only one of the paths that share a name. A warning lists only a few of the other paths.
+    """
     by_key: dict[str, list[Route]] = defaultdict(list)
     for route in routes.routes:
         if route.target.path is not None:
             by_key[paths.router_key(route.target)].append(route)
     for same_key in by_key.values():
         written = {route.target.path: route.written for route in same_key}
-        first = sorted(written.values())[: _MOST_NAMED + 1]
-        more = len(written) - 1 - _MOST_NAMED
+        first_few = sorted(written.values())[: _MOST_PATHS_NAMED + 1]
+        more = len(written) - 1 - _MOST_PATHS_NAMED
         if len(written) == 1:
             continue
         for route in same_key:
-            named = [it for it in first if it != written[route.target.path]][:_MOST_NAMED]
+            named = [it for it in first_few if it != written[route.target.path]][:_MOST_PATHS_NAMED]
             others = ", ".join(named) + (f" and {more} more" if more > 0 else "")
             message = (
                 f"Pangolin may confuse {route.written} with {others}, and serve only one of them."
@@ -617,7 +651,7 @@ def _report_collisions(routes: Routes) -> None:
             )
 
 
-def _origin_of_proxy(source: Ingress) -> str:
+def _scheme_origin_behind_proxy(source: Ingress) -> str:
     """Return what decides the scheme of a source behind a proxy; empty for another source."""
     if source.gateway:
         return f"the Gateway's listener, or {wording.setting('gateways')}"

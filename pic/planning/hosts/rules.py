@@ -92,7 +92,12 @@ class HostRules(ABC):
     def keep(
         self, reference: str, namespace: str, live: TunnelRef
     ) -> ResolvedTunnel | Problem | None:
-        """Return the tunnel of a live host, or why it cannot be used; None to use `find`."""
+        """Return the tunnel that a live host keeps, or why that tunnel cannot be used.
+
+        `reference` is the tunnel that a source in `namespace` names, and `live` is the one that its
+        host has. None tells the caller to look the tunnel up with `find`. That is the default,
+        which a target may override.
+        """
         del reference, namespace, live
         return None
 
@@ -101,7 +106,7 @@ class HostRules(ABC):
         """Return the message for the hosts of a tunnel that is not ready."""
 
     def checks_health(self, tunnel: TunnelRef) -> bool:
-        """Say whether a tunnel can check backends, where the schema has health checks."""
+        """Say whether a tunnel can run health checks on backends. A target may override this."""
         del tunnel
         return True
 
@@ -112,19 +117,24 @@ class HostRules(ABC):
         """Return a problem if the organisation has no verified domain for a host."""
 
     def reserved(self, host: str) -> Problem | None:
-        """Return why a new host cannot be created, although no live resource has the name."""
+        """Return why a new host cannot be created, although no live resource has the name.
+
+        By default no name is reserved, and the result is None. A target may override this.
+        """
         del host
         return None
 
     def taken(
         self, applicant: Applicant, other: LiveResource, kind: OwnerKind, way_out: str
     ) -> Problem | None:
-        """Return the conflict with another owner's resource; None to let planning word it.
+        """Return the target's own message that another owner's resource has a host.
+
+        By default the result is None, and planning writes a general message.
 
         Args:
             applicant: Who asks for the host.
             other: The resource that has the host.
-            kind: Whose that is.
+            kind: Who owns that resource.
             way_out: What to do about it; empty to say what is usual for the kind.
         """
         del applicant, other, kind, way_out
@@ -133,19 +143,27 @@ class HostRules(ABC):
     # Roles and users
 
     def unknown_member(self, access: Access, host: str) -> Problem | None:
-        """Return a problem if a role or user of `access` does not exist in the target."""
+        """Return a problem if a role or user of `access` does not exist in the target.
+
+        By default every name is accepted. A target that has roles and users overrides this.
+        """
         del access, host
         return None
 
     def known(self, access: Access) -> Access:
-        """Return `access` without its roles if one is unknown, and likewise without its users."""
+        """Return `access` without the roles or the users that pic cannot set.
+
+        If one role does not exist in the target, all roles become None, which leaves the live roles
+        as they are. The same holds for users.
+        """
+        # The empty host would only appear in the message, which is not used.
         if self.unknown_member(Access(roles=access.roles), ""):
             access = replace(access, roles=None)
         is_unknown = self.unknown_member(Access(users=access.users), "")
         return replace(access, users=None) if is_unknown else access
 
     def canonical(self, access: Access) -> Access:
-        """Return `access` with each user named as the target names that user."""
+        """Return `access` with each user spelt as the target does; unchanged by default."""
         return access
 
 

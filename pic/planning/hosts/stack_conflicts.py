@@ -24,18 +24,24 @@ def remaining(
     *,
     is_live: bool,
 ) -> ClaimedHost:
-    """Return a host with only the claims that other stacks leave to this stack."""
+    """Return a host with only the claims that other stacks leave to this stack.
+
+    `is_live` says whether this stack has a live resource for the host. If both stacks have created
+    the host, the one that was first keeps it. If only another stack has the host, the claims are
+    refused, except those of a namespace that owns the host already.
+    """
     host, claims = claimed.host, claimed.claims
-    others, own = memory.other_entries(host), memory.stored.hosts.get(host)
-    if not others:
+    other_entries, own = memory.other_entries(host), memory.stored.hosts.get(host)
+    if not other_entries:
         return claimed
     if is_live:
         return _after_double_creation(claimed, own, inventory, memory, notices) if own else claimed
-    holder = conflicts.holder(others)
-    # Merging reports a resource that is in the way, and names it.
+    holder = conflicts.holder(other_entries)
+    # No other stack has the host now, or its resource is live, which `merge` reports by name.
     if holder is None or inventory.of_other_stacks(host):
         return claimed
-    # The namespace of the host may have come to this stack, and left no resource behind.
+    # The owner may have switched to this stack. That is safe to assume only if this stack would see
+    # a resource of the other stack (`lists`), and there is none.
     entries = [holder.entry] if memory.other_stacks and memory.other_stacks.lists(holder) else []
     if own and conflicts.was_first(own, holder, memory):
         entries.append(own)
@@ -51,17 +57,19 @@ def remaining(
 
 
 def conflict_over(host: str, inventory: Inventory, memory: Memory) -> Conflict[HostEntry] | None:
-    """Return the conflict over a host that both this stack and another one expose."""
+    """Return which stack keeps a host that this stack and another both expose; else None."""
     other_stacks, own = memory.other_stacks, memory.stored.hosts.get(host)
     if other_stacks is None or own is None or not inventory.ours_for(host):
         return None
-    lives = inventory.of_other_stacks(host)
+    their_resources = inventory.of_other_stacks(host)
 
     def is_live(it: OtherStackEntry[HostEntry]) -> bool:
-        # One object may be in both registers, if one stack has taken the other over.
+        # A resource that this stack cannot see is assumed to exist, unless both entries name one
+        # object, as they do after one stack has taken the other over.
         is_unseen = not other_stacks.lists(it) and it.entry.key != own.key
+        # A resource in Pangolin itself (`moves_in_place`) has no namespace to compare.
         return is_unseen or any(
-            live.kind.moves_in_place or live.key == it.entry.key for live in lives
+            live.kind.moves_in_place or live.key == it.entry.key for live in their_resources
         )
 
     return conflicts.current(own, other_stacks.hosts(host), memory, is_live)
@@ -74,7 +82,11 @@ def _after_double_creation(
     memory: Memory,
     notices: NoticeLog,
 ) -> ClaimedHost:
-    """Return a host that two stacks created at once, without claims if this stack has lost."""
+    """Return a live host, with its claims refused if another stack created the host first.
+
+    If this stack was first, its sources get a warning, also for a while after the other stack has
+    removed its copy. Without such a conflict, the host is unchanged.
+    """
     host = own.host
     conflict = conflict_over(host, inventory, memory)
     conflict = conflict or conflicts.recent(own, memory.other_entries(host), memory)
@@ -98,6 +110,7 @@ def _created_twice(conflict: Conflict[HostEntry]) -> str:
         f" {conflict.other.stack} created it for {theirs.namespace} ({shown(theirs.policy)})."
         f" {conflict.resolution}"
     )
+    # Say so if the copy that stays lacks the login or the block of the copy that goes.
     if any(it.token in (LOGIN, BLOCK) for it in widenings(goes.policy, stays.policy)):
         message += (
             f". The host does not have the {shown(goes.policy)} that {goes.namespace} asks for. If"

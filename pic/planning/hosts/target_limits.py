@@ -19,7 +19,7 @@ from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import NAMES, PASSING, PREFIX
 
 # The options that apply to single paths, each with its annotations.
-_PATHS = {
+_PATH_OPTIONS = {
     "health": tuple(name for name in NAMES if name.startswith("health-check-")),
     "rewrite": ("rewrite-path", "rewrite-type"),
 }
@@ -33,6 +33,7 @@ _NO_NEWT = Problem(
 def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim, str]]:
     """Yield each claim that asks for a protection which the operator lacks, with a message."""
     for claim in claims:
+        # Only the Integration API has roles, users, whitelists, rules, passwords and privacy.
         if not schema.access and claim.options.access.protects:
             access = claim.options.access
             names = [name for part, name in PASSING.items() if getattr(access, part) is not None]
@@ -45,9 +46,13 @@ def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim
 
 
 def with_rule_warnings(plan: Plan, desired: Desired, notices: NoticeLog) -> Plan:
-    """Warn of rules that let visitors past, and return a plan whose holds promise no such login."""
-    skipped = list(_skipped_logins(plan.resources, desired))
-    notices.put(*_evadable(plan.resources, desired), *skipped)
+    """Warn of access rules that let visitors bypass a protection, and return the plan.
+
+    A held widening normally tells the user that the host keeps its protection meanwhile. If a rule
+    skips the host's login, the returned plan says so instead.
+    """
+    skipped = list(_skipped_login_notices(plan.resources, desired))
+    notices.put(*_evadable_rule_notices(plan.resources, desired), *skipped)
     hosts, held = {it.host for it in skipped}, []
     for it in plan.held:
         if it.host in hosts and it.verdict is Verdict.WEAKENED:
@@ -57,8 +62,12 @@ def with_rule_warnings(plan: Plan, desired: Desired, notices: NoticeLog) -> Plan
     return replace(plan, held=tuple(held))
 
 
-def _evadable(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
-    """Yield a warning for each host that relies on a rule which Pangolin does not always apply."""
+def _evadable_rule_notices(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
+    """Yield a warning for each host that relies on a rule which Pangolin does not always apply.
+
+    That rule is `deny path /*`. It may come from an annotation, or from Pangolin's dashboard
+    (`unmanaged`).
+    """
     for it in resources:
         if (it.spec.access.rules or it.unmanaged.rules) and is_evadable(it.policy):
             add = "Add" if it.spec.access.rules else "If the rule is intended, add"
@@ -70,13 +79,15 @@ def _evadable(resources: Sequence[Resource], desired: Desired) -> Iterator[Notic
             yield Notice(Reason.PATH_RULE_EVADABLE, _source(it, desired), message, it.host)
 
 
-def _skipped_logins(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
+def _skipped_login_notices(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
     """Yield a warning for each host whose login a rule from the dashboard skips."""
     for it in resources:
-        # A shared policy has a warning of its own.
+        # `unmanaged` is what others have set. A policy that several resources share in Pangolin has
+        # a warning of its own.
         if not it.unmanaged.rules or it.unmanaged.shared:
             continue
         own = it.spec.policy
+        # `reached` drops the rules that follow one which matches every request.
         rules = [rule for rule in reached(it.unmanaged.rules) if rule.action == ALLOW]
         if rules and own.has_login and own.enabled and not own.blocked:
             message = (
@@ -89,13 +100,17 @@ def _skipped_logins(resources: Sequence[Resource], desired: Desired) -> Iterator
 def advice_on_skipping(rules: Sequence[AccessRule]) -> str:
     """Return what to do about rules from the dashboard that skip a login."""
     advice = "Delete the rule in Pangolin's dashboard"
+    # A rule that allows everyone cancels the login, so keeping it is no option.
     if any(it.concerns_everyone for it in rules):
         return advice
     return f"{advice}, or add it to the annotation {PREFIX}rules"
 
 
 def _source(resource: Resource, desired: Desired) -> Ref:
-    """Return the source at which a notice about a resource is reported."""
+    """Return the object at which a notice about a resource is reported.
+
+    That is its first source behind a proxy, else its first owner, else the host itself.
+    """
     sources = [*desired.behind_proxy.get(resource.host, ()), *(it.about for it in resource.owners)]
     return sources[0] if sources else Ref("Host", "", resource.host)
 
@@ -109,7 +124,11 @@ class TargetLimits:
     notices: NoticeLog
 
     def applied(self, claimed: ClaimedHost) -> ClaimedHost:
-        """Return a host whose claims have only the options that the target supports."""
+        """Return a host whose claims have only the options that the target supports.
+
+        A private host needs sites that run newt, Pangolin's tunnel client. A claim with other sites
+        gets a problem in place of its tunnel.
+        """
         is_private = any(claim.options.access.private for claim in claimed.claims)
         claims = tuple(self._supported(claim, is_private=is_private) for claim in claimed.claims)
         if is_private and self.schema.access:
@@ -119,12 +138,19 @@ class TargetLimits:
         return replace(claimed, claims=claims)
 
     def _supported(self, claim: Claim, *, is_private: bool) -> Claim:
-        """Return a claim without the options that the target lacks, and warn of those."""
+        """Return a claim without the options that the target lacks, and warn of those.
+
+        The options are health checks, rewrites and those that pic passes through to Pangolin. The
+        operator has none of them. With the Integration API (`schema.access`), a private host has
+        none, and a public host lacks only health checks, if its sites do not run newt. A `deny`
+        rule that misses private addresses gets a warning too.
+        """
         left_out: list[Option | str] = [*claim.options.access.pass_through]
-        left_out += (it for it in _PATHS if getattr(claim.options, it) is not None)
+        left_out += (it for it in _PATH_OPTIONS if getattr(claim.options, it) is not None)
         who = "the Pangolin operator"
         if self.schema.access and is_private:
-            # What a filter or a Gateway needs cannot be left out. The module `private` refuses it.
+            # Only options from annotations are left out. What a route's filter or a Gateway needs
+            # stays, so that the module `private` refuses the host.
             who = "a private host"
             left_out = [it for it in left_out if _annotations_of(claim, it)]
         elif self.schema.access:
@@ -146,13 +172,20 @@ class TargetLimits:
         return replace(claim, options=_without(claim.options, left_out))
 
     def _has_newt_sites(self, claim: Claim) -> bool:
-        """Say whether the claim's sites can check health, as only those of the kind newt can."""
+        """Say whether the claim's sites run newt, Pangolin's tunnel client; True if unknown.
+
+        Only such sites can check health, so that is what the target is asked.
+        """
         tunnel = claim.tunnel
         return not isinstance(tunnel, ResolvedTunnel) or self.rules.checks_health(tunnel.ref)
 
 
 def _deny_all_with_gap(rules: Sequence[AccessRule]) -> AccessRule | None:
-    """Return a rule `deny … ALL`, which misses private addresses, unless another rule has them."""
+    """Return a rule such as `deny country ALL`, if it leaves private addresses unrefused.
+
+    The result is None without such a rule, or if another rule denies every path or every IPv4
+    address.
+    """
     denied = [rule for rule in rules if rule.action == DENY]
     if any(rule.value in ("/*", "0.0.0.0/0") for rule in denied):
         return None
@@ -161,7 +194,7 @@ def _deny_all_with_gap(rules: Sequence[AccessRule]) -> AccessRule | None:
 
 def _annotations_of(claim: Claim, part: Option | str) -> list[str]:
     """Return the names of the annotations by which a claim's source sets an option."""
-    names = (part.annotation,) if isinstance(part, Option) else _PATHS[part]
+    names = (part.annotation,) if isinstance(part, Option) else _PATH_OPTIONS[part]
     written = claim.ingress.annotations
     return [name for name in names if f"{PREFIX}{name}" in written]
 

@@ -18,15 +18,20 @@ from pic.settings.parse import ForeignProtection, Settings
 def checked(
     claimed: ClaimedHost, inventory: Inventory, settings: Settings, notices: NoticeLog
 ) -> ClaimedHost:
-    """Return the host, with all claims blocked if one of them has an unclear protection."""
+    """Return the host, with an error on all claims if one has an unclear protection.
+
+    A protection is unclear if its annotation cannot be read. For a new host it is also unclear if
+    an annotation lacks pic's prefix, or is unknown and may be meant as a protection.
+    """
     # A host that changes its namespace or its Gateway is not new. To wait would remove it.
     lives = [claimed.live] if claimed.live else inventory.ours_for(claimed.host)
+    # A live resource without backends (`is_bare`) exposes nothing yet.
     is_new = all(live.is_bare for live in lives)
     for claim in claimed.claims:
         if claim.error and claim.options.protection_unreadable:
             message = f"the host waits for the protection of {claim.ingress.about.title}"
             return claimed.with_error(Problem(claim.error.reason, message), notices)
-        # A bare or unknown key is too weak a sign to stop the changes of a live host.
+        # An unprefixed or unknown key is too weak a sign to stop the changes of a live host.
         if is_new and (why := _why_waiting(claim, settings)):
             message = f"{claimed.host} is not exposed, because {why}"
             return claimed.with_error(Problem(Reason.UNKNOWN_ANNOTATION, message), notices)
@@ -39,11 +44,12 @@ def _why_waiting(claim: Claim, settings: Settings) -> str:
     if claim.ingress.route:
         source += " or its Gateway"
     for key, value in sorted(written.items()):
-        right = f"{PREFIX}{key}"
-        if key in annotations.RESTRICTING and annotations.asks_for_protection(right, value):
+        full_key = f"{PREFIX}{key}"
+        # The key is a protection, such as `sso`, but lacks pic's prefix.
+        if key in annotations.RESTRICTING and annotations.asks_for_protection(full_key, value):
             # If the full key says the same, the protection is in place.
-            if (right, value) not in written.items():
-                return f"{source} has the annotation {key}. Rename it to {right}"
+            if (full_key, value) not in written.items():
+                return f"{source} has the annotation {key}. Rename it to {full_key}"
         elif not claim.options.no_sso and _is_doubtful(key, value, settings):
             return (
                 f"{source} has the unknown annotation {key[:MOST_SHOWN]}, which may ask for"
@@ -54,7 +60,11 @@ def _why_waiting(claim: Claim, settings: Settings) -> str:
 
 
 def _is_doubtful(key: str, value: str | None, settings: Settings) -> bool:
-    """Say whether a key has our prefix, is unknown, and may be meant as a protection."""
+    """Say whether a key has our prefix, is unknown, and may be meant as a protection.
+
+    If `pic:foreignProtection` is `hold`, every unknown key counts. Otherwise the key must look like
+    a protection of another controller, or like a misspelt one of pic.
+    """
     if not annotations.is_unknown(key):
         return False
     if settings.foreign_protection is ForeignProtection.HOLD:

@@ -14,8 +14,8 @@ from pic.model.notices import Problem, Reason
 from pic.model.ports import Port
 from pic.planning.sources.annotations import LONGEST_VALUE, PREFIX
 
-_HOLDS = "any open port that the entry may refer to stays as it is"
-_HIGHEST = 65535
+_PORTS_STAY = "any open port that the entry may refer to stays as it is"
+_HIGHEST_PORT = 65535
 # Each port is a resource in Pangolin, and an entry point of its Traefik.
 MOST_IN_RANGES = 1000
 _NUMBERS = re.compile(r"[0-9]{1,9}(?:-[0-9]{1,9})?")
@@ -38,42 +38,52 @@ class PortEntry(NamedTuple):
 
 
 def read(annotations: Mapping[str, str | None]) -> list[PortEntry]:
-    """Return the entries of `tcp-ports` and `udp-ports`, with each public port once."""
+    """Return the entries of `tcp-ports` and `udp-ports`, with each public port once.
+
+    A port that is listed twice with different backends gets a problem. Entries that are too broken
+    to name a port come last.
+    """
     ports: dict[str, PortEntry] = {}
-    unknown = []
+    without_port = []
     for key in sorted(filter(names.is_port_list, annotations)):
         for entry in _entries(key, annotations[key] or ""):
             if not entry.host:
-                unknown.append(entry)
+                without_port.append(entry)
             elif (first := ports.setdefault(entry.host, entry)) != entry and not first.problem:
                 what = (
                     f"lists {entry.host} twice, with different ports of the Service. Remove one of"
                     " the entries"
                 )
                 ports[entry.host] = first._replace(problem=_invalid(key, what, entry.host))
-    return [*ports.values(), *unknown]
+    return [*ports.values(), *without_port]
 
 
 def _entries(key: str, value: str) -> Iterator[PortEntry]:
-    """Yield the ports of one annotation, or one entry with a problem if it is unreadable."""
+    """Yield the ports of one annotation, or one entry with a problem if it is unreadable.
+
+    `key` is `tcp-ports` or `udp-ports` with its prefix, or a misspelling of one.
+    """
+    # The first three letters after the prefix are "tcp" or "udp".
     protocol = key.partition("/")[2][:3].lower()
     if key != (right := f"{PREFIX}{protocol}-ports"):
-        message = f"{key} is not a known annotation; did you mean {right}? Until then {_HOLDS}"
+        message = f"{key} is not a known annotation; did you mean {right}? Until then {_PORTS_STAY}"
         yield PortEntry(protocol, problem=Problem(Reason.UNKNOWN_ANNOTATION, message))
     elif len(value) > LONGEST_VALUE:
         yield PortEntry(protocol, problem=_invalid(key, f"is over {LONGEST_VALUE} characters long"))
     elif variable := not_filled_in(value):
         yield PortEntry(protocol, problem=_invalid(key, f"has a {variable}"))
     else:
-        room = MOST_IN_RANGES
+        ports_left = MOST_IN_RANGES
         for item in _items(value):
-            entries = _of_item(key, protocol, item, room)
-            room -= len(entries) if len(entries) > 1 else 0
+            entries = _of_item(key, protocol, item, ports_left)
+            # Only ranges count towards the limit, and single ports do not.
+            ports_left -= len(entries) if len(entries) > 1 else 0
             yield from entries
 
 
 def _items(value: str) -> Iterator[str]:
     """Yield the items of a list that is written with commas, in lines, or in the syntax of YAML."""
+    # Drop comments, quotes and brackets.
     bare = re.sub(r"""#.*|["'\[\]{}]""", "", value).replace(";", ",")
     # Blanks alone separate nothing: `15432 5432` would open a port that was meant as a backend.
     for written in lists.items(bare):
@@ -82,7 +92,11 @@ def _items(value: str) -> Iterator[str]:
 
 
 def _of_item(key: str, protocol: str, item: str, room: int) -> list[PortEntry]:
-    """Return the ports of one item, such as `2222:ssh`. A range may have at most `room` ports."""
+    """Return the ports of one item of the annotation `key`, or one entry with a problem.
+
+    An item is `PUBLIC[:BACKEND][/PROTOCOL]`, such as `2222:ssh` or `2456-2458/udp`. The backend
+    defaults to the public port. A range may have at most `room` ports.
+    """
     match, shown = _ENTRY.fullmatch(item), f"has the entry {item[:80]!r}"
     if match is None:
         what = (
@@ -99,7 +113,7 @@ def _of_item(key: str, protocol: str, item: str, room: int) -> list[PortEntry]:
         what = f"{shown}, which belongs in {PREFIX}{written}-ports"
         host = hosts[0] if len(hosts) == 1 else ""
         return [PortEntry(protocol, host, problem=_invalid(key, what, host or None))]
-    return [PortEntry(protocol, host, backends[at]) for at, host in enumerate(hosts)]
+    return [PortEntry(protocol, host, backends[index]) for index, host in enumerate(hosts)]
 
 
 def _span(numbers: str) -> range:
@@ -109,11 +123,14 @@ def _span(numbers: str) -> range:
 
 
 def _flaw(public: range, backends: Sequence[int | str], room: int) -> str:
-    """Return what is wrong with the public ports and backend ports of an item; else empty."""
+    """Return what is wrong with the public ports and backend ports of an item; else empty.
+
+    `room` is how many ports the ranges of the list may still have. A single port always fits.
+    """
     if not (public and backends):
         return "a range must begin with its lower port"
-    if public[0] < 1 or public[-1] > _HIGHEST:
-        return f"a public port must be from 1 to {_HIGHEST}"
+    if public[0] < 1 or public[-1] > _HIGHEST_PORT:
+        return f"a public port must be from 1 to {_HIGHEST_PORT}"
     if len(public) != len(backends):
         return "both sides must have the same number of ports, such as 3456-3458:2456-2458"
     if len(public) > max(room, 1):
@@ -122,4 +139,5 @@ def _flaw(public: range, backends: Sequence[int | str], room: int) -> str:
 
 
 def _invalid(key: str, what: str, host: str | None = None) -> Problem:
-    return Problem(Reason.INVALID_ANNOTATION, f"{key} {what}. Until then {_HOLDS}", host, key)
+    """Return the problem of the annotation `key`. `what` says what is wrong with its value."""
+    return Problem(Reason.INVALID_ANNOTATION, f"{key} {what}. Until then {_PORTS_STAY}", host, key)

@@ -35,9 +35,9 @@ from pic.planning.sources.selection import Selected
 from pic.settings.parse import ForeignProtection, Settings
 from pic.settings.ports import allows
 
-_READ = ("enabled", "tunnel-name")
-_OPEN = HttpConfig(sso=False, block_access=False)
-_OPERATOR = Problem(
+_PORT_ANNOTATIONS = ("enabled", "tunnel-name")
+_NO_LOGIN = HttpConfig(sso=False, block_access=False)
+_NOT_BY_OPERATOR = Problem(
     Reason.TARGET_CANNOT,
     "pic cannot open a TCP or UDP port through the Pangolin operator. Use the target pangolin-api",
 )
@@ -55,7 +55,10 @@ class PortClaims:
     notices: NoticeLog
 
     def all(self) -> list[Claim]:
-        """Return the claims that `pic:portPolicy` allows."""
+        """Return the claims of all Services on ports, as far as `pic:portPolicy` allows them.
+
+        A Service that cannot be parsed claims its live ports, so that they stay as they are.
+        """
         services = (it for it in self.snapshot.ingresses if it.kind == names.SERVICE)
         allowed = [it for service in services for it in self._allowed(self._claims(service))]
         for unreadable in self.snapshot.unreadable:
@@ -64,22 +67,27 @@ class PortClaims:
         return allowed
 
     def _claims(self, service: Ingress) -> Iterator[Claim]:
-        """Yield a claim for each port that a Service lists, unless it is disabled or refused."""
+        """Yield a claim for each port that a Service lists, unless it is disabled or refused.
+
+        A Service is refused if it asks for a protection, which a port cannot have, or if the target
+        is the operator. The ports of a disabled or refused Service are noted as closed on purpose.
+        """
         options = options_of(service, self.settings)
         if options.enabled is Switch.OFF:
             self.reader.ignored[service.key] = selection.DISABLED
-            closed = ((service.namespace, host) for host in self._owned(service))
+            closed = ((service.namespace, host) for host in self._live_ports(service))
             self.reader.closed_ports.update(closed)
             return
         selected = Selected(
             service, options, self.settings.default_tunnel, "", wording.setting("defaultTunnel")
         )
         self.notices.keep(selected.ingress.key, selected)
-        refusal = _protected(service) if self.snapshot.schema.access else _OPERATOR
+        refusal = _protection_refusal(service) if self.snapshot.schema.access else _NOT_BY_OPERATOR
         if refusal:
             self.notices.add(service, refusal)
-            ports = list(dict.fromkeys((*service.hosts, *self._owned(service))))
-            for host in self._accounted(ports, service) or [""]:
+            ports = list(dict.fromkeys((*service.hosts, *self._live_ports(service))))
+            # A Service without a readable port is still reported, under an empty name.
+            for host in self._reported_ports(ports, service) or [""]:
                 self.reader.refused.append(RefusedClaim(service, host, refusal))
                 self.reader.closed_ports.add((service.namespace, host))
             return
@@ -87,7 +95,7 @@ class PortClaims:
         broken = filter(None, (entry.problem for entry in entries))
         self.notices.add(service, *options.problems, *annotations.yaml_problems(service), *broken)
         yield from (self._claim(selected, entry) for entry in entries if entry.host)
-        yield from self._perhaps_meant(service, [it for it in entries if not it.host])
+        yield from self._kept_for_broken_entries(service, [it for it in entries if not it.host])
 
     def _claim(self, selected: Selected, entry: PortEntry) -> Claim:
         """Return the claim of a Service on one public port."""
@@ -106,8 +114,16 @@ class PortClaims:
             rule_host=entry.host,
         )
 
-    def _perhaps_meant(self, service: Ingress, unread: Sequence[PortEntry]) -> Iterator[Claim]:
-        """Yield a holding claim for each unlisted live port that a broken entry may mean."""
+    def _kept_for_broken_entries(
+        self, service: Ingress, unread: Sequence[PortEntry]
+    ) -> Iterator[Claim]:
+        """Yield a claim with an error for each live port that a broken entry may mean.
+
+        Such a claim keeps the port as it is. An entry in `unread` names no readable port, so it may
+        mean any live port of its protocol that the Service no longer lists. If there is no such
+        port, the entries are noted as refused.
+        """
+        # Reversed, so that the first problem of each protocol wins.
         problems = {it.protocol: it.problem for it in reversed(unread) if it.problem}
         listed = set(service.hosts) if problems else set()
         unlisted = (it for it in self.inventory.owned_by(service.key) if it.host not in listed)
@@ -116,12 +132,15 @@ class PortClaims:
         if not any(held.values()):
             self.reader.refused.extend(RefusedClaim(service, "", it) for it in problems.values())
 
-    def _owned(self, service: Ingress) -> list[str]:
+    def _live_ports(self, service: Ingress) -> list[str]:
         """Return the names of the live ports of a Service, such as `tcp:15432`."""
         return [live.host for live in self.inventory.owned_by(service.key)]
 
     def _allowed(self, claims: Iterable[Claim]) -> Iterator[Claim]:
-        """Yield the claims that `pic:portPolicy` allows, and give each Service one notice."""
+        """Yield the claims that `pic:portPolicy` allows, and note the others as refused.
+
+        A Service gets one notice for all its refused ports.
+        """
         refused: dict[Ref, dict[str, Claim]] = {}
         for claim in claims:
             if claim.port and allows(
@@ -135,7 +154,7 @@ class PortClaims:
             ports = list(by_port)
             service = by_port[ports[0]].ingress
             self.notices.add(service, self._not_allowed(ports, service.namespace))
-            for host in self._accounted(ports, service):
+            for host in self._reported_ports(ports, service):
                 self.notices.keep(service.key, by_port[host])
                 problem = self._not_allowed([host], service.namespace)
                 self.reader.refused.append(RefusedClaim(service, host, problem))
@@ -152,10 +171,10 @@ class PortClaims:
         )
         return Problem(Reason.PORT_NOT_ALLOWED, message, ports[0])
 
-    def _accounted(self, refused: Sequence[str], service: Ingress) -> list[str]:
+    def _reported_ports(self, refused: Sequence[str], service: Ingress) -> list[str]:
         """Return the refused ports that get a row in reports: the first ones, and live ones."""
-        live = set(self._owned(service))
-        return [it for at, it in enumerate(refused) if at < MOST_PORTS or it in live]
+        live = set(self._live_ports(service))
+        return [it for index, it in enumerate(refused) if index < MOST_PORTS or it in live]
 
 
 class PortMerger(Merger):
@@ -172,14 +191,17 @@ class PortMerger(Merger):
             yield replace(merged, resource=resource)
 
     def _with_one_winner(self, claimed: ClaimedHost) -> ClaimedHost:
-        """Return a port with one claim: that of its present owner, or else the oldest."""
-        having = {owner.about for owner in claimed.live.sources} if claimed.live else set()
+        """Return a port with one claim: that of its present owner, or else the oldest.
+
+        A Service that is being deleted (`going`) comes last. The other claims are refused.
+        """
+        owners = {owner.about for owner in claimed.live.sources} if claimed.live else set()
         winner = min(
             claimed.claims,
-            key=lambda it: (it.ingress.going is not None, it.ingress.about not in having),
+            key=lambda it: (it.ingress.going is not None, it.ingress.about not in owners),
         )
         about, host = winner.ingress.about, claimed.host
-        why = "already owns the port" if about in having else f"is {winner.ingress.precedence}"
+        why = "already owns the port" if about in owners else f"is {winner.ingress.precedence}"
         message = f"{host} belongs to {about.title}, which {why}. Use another public port"
         losers = [claim for claim in claimed.claims if claim is not winner]
         for claim in losers:
@@ -206,15 +228,21 @@ class PortMerger(Merger):
 
 
 def _protocol(value: HostOrPort) -> str:
+    """Return "tcp" or "udp" for a port, and an empty string for a host name."""
     return value.port.protocol if value.port else ""
 
 
 def options_of(service: Ingress, settings: Settings) -> IngressOptions:
-    """Return the options of a Service with ports, and a warning for those that a port lacks."""
+    """Return the options from the annotations of a Service that lists public ports.
+
+    Annotations that a port does not support are left out, and named in one of the options'
+    problems. A protection that is written in the wrong place makes the options unusable.
+    Protections of other controllers, which pic does not apply, are noted too.
+    """
     written = {key: it for key, it in service.annotations.items() if not names.is_port_list(key)}
     # A port can do `sso: "false"`, which says that everyone may connect.
     is_public = annotations.switch(written, f"{PREFIX}sso") is Switch.OFF
-    usable = (*_READ, "sso") if is_public else _READ
+    usable = (*_PORT_ANNOTATIONS, "sso") if is_public else _PORT_ANNOTATIONS
     known = (name for name in annotations.NAMES if name not in usable)
     unsupported = [name for name in known if f"{PREFIX}{name}" in written]
     read = {key: it for key, it in written.items() if key.removeprefix(PREFIX) not in unsupported}
@@ -237,8 +265,11 @@ def options_of(service: Ingress, settings: Settings) -> IngressOptions:
     return replace(options, problems=(*options.problems, cannot))
 
 
-def _protected(service: Ingress) -> Problem | None:
-    """Return a problem if a Service asks for a protection, since a port cannot have any."""
+def _protection_refusal(service: Ingress) -> Problem | None:
+    """Return a problem if a Service asks for a protection, since a port cannot have any.
+
+    Labels and misspelt keys count too. The result is None if the Service asks for none.
+    """
     keys = [
         key[: annotations.MOST_SHOWN]
         for key, value in sorted({**service.labels, **service.annotations}.items())
@@ -246,10 +277,10 @@ def _protected(service: Ingress) -> Problem | None:
         and annotations.LOOK_ALIKES.labelled(key) != "enabled"
     ]
     # Without the prefix, only sso and block-access count as misspelt.
-    bare = sorted(annotations.PROTECTING & service.annotations.keys())
+    unprefixed = sorted(annotations.PROTECTING & service.annotations.keys())
     keys += (
         it
-        for it in bare
+        for it in unprefixed
         if annotations.asks_for_protection(f"{PREFIX}{it}", service.annotations[it])
     )
     if not keys:
@@ -266,7 +297,7 @@ def _without_http_options(resource: Resource) -> Resource:
     spec = replace(
         resource.spec,
         protocol=_protocol(resource),
-        http=_OPEN,
+        http=_NO_LOGIN,
         targets=tuple(Backend(it.ip, it.port) for it in resource.spec.targets),
         access=NO_ACCESS,
     )
