@@ -6,20 +6,19 @@ from pic.backend.state import StackState
 from pic.core import envelope, wording
 from pic.core.errors import FailureClass, SettingsError, TargetError
 from pic.engine.outcome.events import target_of
+from pic.run import readers
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
+from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
 
 
 def probed(config: StackConfig, environment: Mapping[str, str]) -> dict[str, TargetError]:
     """Return the active targets that do not answer, without reading the cluster."""
     settings = config.settings
-    errors = {
-        str(target.name): target.probe(settings, environment, settings.cluster_id)
-        for target in targets.active(settings)
-    }
-    return {name: error for name, error in errors.items() if error}
+    raw = readers.read_targets(RawSnapshot(cluster_id=settings.cluster_id), settings, environment)
+    return {str(name): why.error for name, why in raw.unread.items()}
 
 
 def reasons(settings: Settings, errors: Mapping[str, TargetError]) -> dict[str, str]:

@@ -1,7 +1,7 @@
 """Defines the interface of a target, a system that pic deploys a part of the plan to.
 
 A target is a package below `pic/targets`. `registry` loads it when a setting names it. All
-other code uses targets only through this interface and imports none. Four methods are abstract,
+other code uses targets only through this interface and imports none. Three methods are abstract,
 and the others have a default that fits a target without contents of its own. A target declares its
 resources as values, because only `pic/engine` may import Pulumi.
 """
@@ -12,7 +12,6 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any, ClassVar, Protocol
 
 from pic.backend.state import StackState, StateResource
-from pic.core.errors import TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw
 from pic.model.plan import LiveRecord, LiveResource, Plan, Resource, Snapshot
@@ -243,16 +242,6 @@ class Target(ABC):
         del state, settings
         return snapshot
 
-    def probe(
-        self, settings: Settings, environment: Mapping[str, str], cluster_id: str
-    ) -> TargetError | None:
-        """Try to read the target alone, and return why that failed; None if it succeeded.
-
-        A plain `pulumi destroy` needs this, because it does not read the cluster.
-        """
-        why = self.read(RawSnapshot(cluster_id=cluster_id), settings, environment).unread
-        return why[self.name].error if why else None
-
     def ping(self, settings: Settings, timeouts: ReadTimeouts) -> bool:
         """Ask without a login whether the target is there; False if it was not asked.
 
@@ -295,10 +284,6 @@ class Target(ABC):
         """
         del request, desired, notices
         return plan
-
-    @abstractmethod
-    def hosts(self, plan: Plan) -> Mapping[str, bool]:
-        """Return the hosts of this target in a plan. The value says whether the host is held."""
 
     # Settings and permissions
 

@@ -64,10 +64,6 @@ class OperatorTarget(Target):
         notices.put(*rules.edit_notices(request.snapshot.live, plan.resources))
         return plan
 
-    def hosts(self, plan: Plan) -> Mapping[str, bool]:
-        """Return the public hosts of a plan, each with whether it is held."""
-        return {resource.host: resource.held for resource in plan.resources}
-
     def status(self, request: StatusRequest) -> Iterator["StatusRow"]:
         """Yield what the operator has written into each of our objects."""
         from pic.cluster import status  # noqa: PLC0415 - the watcher saves the reports

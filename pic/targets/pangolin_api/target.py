@@ -188,10 +188,6 @@ class PangolinApi(Target):
         after = known.after(memory.stored, request.snapshot.published, request.settings, memory.now)
         return replace(plan, register=replace(plan.register, known=after))
 
-    def hosts(self, plan: Plan) -> Mapping[str, bool]:
-        """Return the public hosts of a plan, each with whether it is held."""
-        return {resource.host: resource.held for resource in plan.resources}
-
     def problems(self, settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
         """Return which of URL, organisation, key and register are missing."""
         needed = (

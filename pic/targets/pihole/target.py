@@ -78,10 +78,6 @@ class PiholeTarget(Target):
         notices.put(*markers.notices(live, desired.records, url))
         return replace(desired, removal_reasons=change_reasons.of_records(request, desired))
 
-    def hosts(self, plan: Plan) -> Mapping[str, bool]:
-        """Return the DNS names of a plan, each with whether it is held."""
-        return {record.host: record.held for record in plan.records}
-
     def problems(self, settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
         """Return which of URL, address and password are missing."""
         or_url, or_address = ", or PIHOLE_URL", ", or DEFAULT_TARGET_IP,"

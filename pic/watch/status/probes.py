@@ -7,7 +7,7 @@ from datetime import timedelta
 from pic.core.frozen import frozen
 from pic.model.notices import Level, Notice
 from pic.model.plan import Plan
-from pic.targets import registry as all_targets
+from pic.settings.targets import CAPABILITIES
 from pic.watch.runner.faults import RUN, Fault
 
 # The longest wait after a failed run, in seconds, as in `schedule.Intervals`.
@@ -159,7 +159,10 @@ def host_counts(
     A host is refused if a warning names it and no target has it. A notice does not say which target
     it is about, so a refused host counts for each target.
     """
-    states = {str(target.name): target.hosts(plan) for target in map(all_targets.load, targets)}
+    states = {}  # For each target, whether each of its hosts is held.
+    for target in targets:
+        planned = plan.resources if CAPABILITIES[target].hosts else plan.records
+        states[target] = {it.host: it.held for it in planned}
     # The notice of a held DNS record names it with its family, as in `a.example.com/A`.
     warned = {it.host.partition("/")[0] for it in notices if it.level is Level.WARNING and it.host}
     refused = warned.difference(*states.values())

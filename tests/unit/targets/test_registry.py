@@ -52,7 +52,6 @@ def test_a_target_plans_nothing_for_an_empty_cluster(target: Target) -> None:
     request = PlanRequest(Snapshot(), ALL, "pic.prod", forgetful(Ownership("pic.prod")))
 
     assert target.plan(request, NoticeLog()) == Desired()
-    assert target.hosts(Plan()) == {}
 
 
 @every_target
@@ -103,7 +102,6 @@ def test_a_target_without_contents_of_its_own_reads_nothing() -> None:
     raw = RawSnapshot(cluster_id="cluster-1")
 
     assert pangolin.read(raw, ALL, {}) is raw
-    assert pangolin.probe(ALL, {}, "cluster-1") is None
     assert (pangolin.problems(ALL, {}), pangolin.conditions(ALL)) == ((), {})
 
 

@@ -73,9 +73,6 @@ class Relay(Target):
             notices.put(Notice(Reason.TARGET_CANNOT, Ref("Relay", "", "relay"), held.host))
         return replace(plan, next_change="soon")
 
-    def hosts(self, plan):
-        return {resource.host: resource.held for resource in plan.resources}
-
     def permissions(self, _settings):
         return iter(())
 

@@ -73,7 +73,7 @@ def test_a_probe_says_why_pangolin_does_not_answer(publisher: Publisher) -> None
     settings = settings_for(publisher.server.url)
     timeouts = ReadTimeouts(1.0, 1.0, 1.0)
 
-    assert TARGET.probe(settings, publisher.environment, "cluster-1") is None
+    assert TARGET.read(RawSnapshot(), settings, publisher.environment).unread == {}
     wrong = TARGET.read(RawSnapshot(), settings, {KEY: "id.secret"}, timeouts).unread.get(
         TARGET.name
     )
@@ -85,7 +85,7 @@ def test_an_organisation_without_anything_does_not_exist(publisher: Publisher) -
     publisher.server.allow("root.key", None)
     settings = settings_for(publisher.server.url, pangolin_org="elsewhere")
 
-    error = TARGET.probe(settings, {KEY: "root.key"}, "cluster-1")
+    error = TARGET.read(RawSnapshot(), settings, {KEY: "root.key"}).unread[TARGET.name].error
 
     assert says(error, "elsewhere", "pic:pangolinOrg")
 
