@@ -25,13 +25,13 @@ class Engine(Stack):
         Raises:
             PicError: The program refused, the stack is locked, or the engine could not start.
         """
-        return self._run("up", program=program, **self._told)
+        return self._run("up", program=program, message=self.message)
 
     def up_targeted(self, program: Program, urns: Collection[str]) -> Outcome:
         """Deploy only these resources, and keep all others in the state; raises as `up` does."""
         # Without any target, the engine would delete all that the program leaves out.
         targets = sorted(urns) or [NO_RESOURCE]
-        return self._run("up", program=program, target=targets, **self._told)
+        return self._run("up", program=program, target=targets, message=self.message)
 
     def preview(self, program: Program) -> Outcome:
         """Run the program and return what `up` would do; raises as `up` does."""
@@ -48,11 +48,7 @@ class Engine(Stack):
 
     def destroy(self, program: Program) -> Outcome:
         """Delete everything in the state; raises as `up` does. The program registers the hooks."""
-        return self._run("destroy", program=program, run_program=True, **self._told)
-
-    @property
-    def _told(self) -> dict[str, str]:
-        return {"message": self.message} if self.message else {}
+        return self._run("destroy", program=program, run_program=True, message=self.message)
 
     def _run(self, operation: str, **arguments: object) -> Outcome:
         from pic.engine.drive.operation import Runner  # noqa: PLC0415 - a fifth of a second, for Pulumi

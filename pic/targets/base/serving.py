@@ -78,23 +78,20 @@ async def _with_plain_error(
         await context.abort(grpc.StatusCode.UNKNOWN, envelope.of_error(cause), trailing)
 
 
-async def serve(provider: Provider, announce: Callable[[int], None], parent: int) -> None:
-    """Serve until a signal arrives or the engine ends, then cancel the provider.
-
-    Args:
-        provider: The provider to serve.
-        announce: Receives the port.
-        parent: The pid of the engine.
-    """
-    await _serve(Servicer([], installed_version(), provider, ""), provider.cancel, announce, parent)
-
-
-async def _serve(
+async def serve(
     servicer: Any,
     cancel: Callable[[], Awaitable[None]],
     announce: Callable[[int], None],
     parent: int,
 ) -> None:
+    """Serve until a signal arrives or the engine ends, then cancel the provider.
+
+    Args:
+        servicer: Answers the calls of the engine.
+        cancel: Lets the provider finish the calls that have begun.
+        announce: Receives the port.
+        parent: The pid of the engine.
+    """
     stopped, loop = asyncio.Event(), asyncio.get_running_loop()
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         loop.add_signal_handler(number, stopped.set)
@@ -136,4 +133,4 @@ def run_servicer(servicer: Any, cancel: Callable[[], Awaitable[None]]) -> None:
     # The engine waits for this process to end, and Python would first collect all its modules.
     gc.freeze()
     gc.enable()
-    asyncio.run(_serve(servicer, cancel, announce, os.getppid()))
+    asyncio.run(serve(servicer, cancel, announce, os.getppid()))

@@ -1,7 +1,6 @@
 """Checks a PangolinResource before the engine writes or deletes it, and words its Events."""
 
 import asyncio
-from collections.abc import Awaitable, Callable
 from functools import partial
 
 from pic.cluster.listing import PANGOLIN, StatusError, Transport
@@ -31,8 +30,6 @@ LONGEST_SECONDS = 60.0
 PAUSE_SECONDS = 0.5
 _BLOCK = {"spec": {"httpConfig": {"blockAccess": True}}}
 
-RunInThread = Callable[[Callable[[], Raw | None]], Awaitable[Raw | None]]
-
 
 @frozen
 class Unpublisher:
@@ -52,8 +49,8 @@ class Unpublisher:
     transport: Transport
     path: str
     name: str
-    run_in_thread: RunInThread
-    seconds: float = LONGEST_SECONDS
+    run_in_thread: InThread
+    seconds: float
 
     async def block(self, live: Raw) -> None:
         """Block the host of an object, and wait until the operator has processed that.

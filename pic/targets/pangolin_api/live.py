@@ -6,7 +6,7 @@ pic only remembers those of a resource that it has not read on its own. No I/O.
 """
 
 from collections import Counter
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.core.frozen import frozen
@@ -25,6 +25,7 @@ from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 from pic.targets.pangolin_api import owners, specs
 from pic.targets.pangolin_api.client import naming
+from pic.targets.pangolin_api.declaration import marker
 from pic.targets.pangolin_api.host import PangolinHost
 from pic.targets.pangolin_api.rules import is_usual
 
@@ -42,20 +43,16 @@ class Markers:
     Attributes:
         own: Of those of this stack.
         earlier: Of those of the stack in `pic:adoptFrom`; empty if it has none.
-        any: Of those of any stack.
         migrates: Whether the stack takes over what an operator made for its objects.
     """
 
     own: str
     earlier: str = ""
-    any: str = MARK
     migrates: bool = False
 
 
-def observed(
-    snapshot: Snapshot, memory: Memory, settings: Settings, marker: Callable[[str, str], str]
-) -> Snapshot:
-    """Do `with_live` for this stack; `marker` makes a marker of a stack's label and id."""
+def observed(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
+    """Return a snapshot with the resources in Pangolin, judged by the markers of this stack."""
     ownership = memory.ownership
     earlier = (snapshot.registers or {}).get(ownership.earlier)
     ids = sorted({it.stack_id for it in earlier.buckets.values()} - {""}) if earlier else []
@@ -258,7 +255,7 @@ class _Conversion:
 
     def _moves(self, row: PublicResource) -> bool:
         """Say whether an operator made it for an object of ours, whose host moves."""
-        is_marked = row.nice_id.startswith(self.markers.any)
+        is_marked = row.nice_id.startswith(MARK)
         is_ours = any(live.host == row.host for live in self.snapshot.operated)
         return self.markers.migrates and is_ours and not is_marked and is_usual(row)
 
@@ -266,7 +263,7 @@ class _Conversion:
         """Say whether a run of ours was killed that had made it, but not marked it."""
         # The register is written before. Without targets, it is not public.
         is_bare = row.name == row.host and not row.targets and is_usual(row)
-        is_marked = row.nice_id.startswith(self.markers.any)
+        is_marked = row.nice_id.startswith(MARK)
         return is_bare and not is_marked and row.host in self.memory.register.hosts
 
     def _entry(self, row: PublicResource) -> HostEntry:
@@ -292,7 +289,7 @@ class _Conversion:
         return of_row(self.published, row, entry, labels)
 
     def _foreign(self, row: PublicResource) -> LiveResource:
-        is_stack = row.nice_id.startswith(self.markers.any)
+        is_stack = row.nice_id.startswith(MARK)
         # The label of another stack, whose name nothing here says.
         labels = {names.STACK_LABEL: row.nice_id} if is_stack else {}
         if other_id := self._other_id(row):

@@ -134,7 +134,7 @@ class PangolinApi(Target):
 
     def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         """Add what Pangolin has to the live resources, with labels on those of this stack."""
-        snapshot = publishing.observed(snapshot, memory, settings, declaration.marker)
+        snapshot = publishing.observed(snapshot, memory, settings)
         if not settings.take_over:
             return snapshot
         return take_over.offered(snapshot, memory, settings)

@@ -37,15 +37,10 @@ T = TypeVar("T")
 class PangolinProvider(sdk.Provider):
     """The provider of the public hosts of one organisation."""
 
-    def __init__(
-        self,
-        connect: Connect,
-        calls: int = _CALLS,
-        secrets: OpenSecrets | None = None,
-    ) -> None:
+    def __init__(self, connect: Connect, secrets: OpenSecrets | None = None) -> None:
         self._connect, self._secrets = connect, secrets
         self._link: SharedClient | None = None
-        self._threads = ThreadPoolExecutor(calls, thread_name_prefix="pangolin")
+        self._threads = ThreadPoolExecutor(_CALLS, thread_name_prefix="pangolin")
         self._is_cancelled = False
 
     async def get_schema(self, request: sdk.GetSchemaRequest) -> sdk.GetSchemaResponse:

@@ -29,17 +29,10 @@ _GONE = (ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError)
 class Session:
     """Sends requests with a session id, and logs in again if Pi-hole has forgotten the session."""
 
-    def __init__(
-        self,
-        client: PiholeClient,
-        password: str,
-        sleep: Callable[[float], None],
-        pause: float = PAUSE,
-    ) -> None:
+    def __init__(self, client: PiholeClient, password: str, sleep: Callable[[float], None]) -> None:
         self._client = client
         self._password = password
         self._sleep = sleep
-        self._pause = pause
         # None before the login. It stays None if Pi-hole has no password: then it has no sessions.
         self._sid: str | None = None
         self._may_restart = False
@@ -93,7 +86,7 @@ class Session:
                 # A proxy answers so for a server that is away.
                 if answer.status != 502:
                     return answer
-                self._sleep(self._pause)
+                self._sleep(PAUSE)
         return self._send(method, path, body)
 
     def get(self, path: str, action: str) -> Raw:
@@ -114,7 +107,7 @@ class Session:
     def _send(self, method: str, path: str, body: Raw | None = None) -> PiholeResponse:
         if not self._client.settled:
             # Pi-hole may still work on a request that got no answer, and two at once can crash it.
-            self._sleep(self._pause)
+            self._sleep(PAUSE)
         headers = {} if self._sid is None else {"X-FTL-SID": self._sid}
         return self._client.send(method, path, body, headers)
 
@@ -138,7 +131,7 @@ class Session:
             limited = answers.error_key(answer) == "rate_limiting"
             if not limited and not (answer.status == 401 and attempt == 1):
                 break
-            self._sleep(self._pause)
+            self._sleep(PAUSE)
             answer = self._send("POST", "/api/auth", {"password": self._password})
         return answer
 

@@ -35,7 +35,10 @@ def test_a_cancel_refuses_what_comes_later() -> None:
         assert says(message, INTERRUPTED, "[temporary]")
 
 
-def test_a_cancel_refuses_what_waits_and_finishes_what_has_begun() -> None:
+def test_a_cancel_refuses_what_waits_and_finishes_what_has_begun(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr("pic.targets.pangolin_api.provider.provider._CALLS", 32)
     begun, release = threading.Event(), threading.Event()
 
     def connect(_: ApiServer) -> Client:
@@ -44,7 +47,7 @@ def test_a_cancel_refuses_what_waits_and_finishes_what_has_begun() -> None:
         raise PangolinError("it was tried")
 
     async def act() -> list[BaseException | sdk.ReadResponse]:
-        provider = Provider(connect, calls=32)
+        provider = Provider(connect)
         args = values.wrapped({"url": "http://127.0.0.1:9", "org": "home"})
         await provider.configure(
             sdk.ConfigureRequest({}, args, accept_secrets=True, accept_resources=True)
