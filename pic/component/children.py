@@ -85,7 +85,7 @@ class Children:
         self._check_moved(past, ())
         final, record = await asyncio.to_thread(self.reader.plan, request)
         plan = final.context.plan
-        asked = {it.host for it in plan.resources} | {it.host for it in plan.records}
+        asked = plan.hosts | {it.host for it in plan.records}
         asked |= {it.host for it in plan.notices if it.host}
         self._check_moved(past, asked)
         outputs = await self._register(final, request)
@@ -98,11 +98,10 @@ class Children:
         outside, hooks = self._program.outside, self._program.hooks
         changes = final.context.changes
         writes_hosts = bool(stack_outputs.written(changes))
+        is_selective = selection.may_skip(outside.command_line(), outside.environment)
         # A run that writes nothing keeps its outputs, also if it targets other resources.
         may_skip = (
-            not request.is_preview
-            and (writes_hosts or bool(changes.register))
-            and selection.may_skip(outside.command_line(), outside.environment)
+            not request.is_preview and (writes_hosts or bool(changes.register)) and is_selective
         )
         if request.is_preview:
             engine_pass = EnginePass.deploying(final)
@@ -112,7 +111,7 @@ class Children:
         declared = repairing.counted(scope.declarations(context), context, request.past)
         outputs = {**stack_outputs.of(context), **stack_outputs.hosts(context, ())}
         view = PlanView(
-            may_skip=selection.may_skip(outside.command_line(), outside.environment),
+            may_skip=is_selective,
             details=not any(it.has_secret for it in (*request.objects, *request.awaited)),
         )
         checks = stack_resources.Checks(

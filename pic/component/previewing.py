@@ -75,7 +75,7 @@ class PreviewReader:
         if snapshot.services is None:
             return snapshot
         refs, ports = {it.ref for it in self.objects}, dict[tuple[str, str], set[int]]()
-        live = {(it.namespace, it.name) for it in snapshot.services}
+        live = snapshot.services_by_key()
         for source in (it for it in snapshot.ingresses if it.about in refs):
             for backend in _backends(source):
                 key = backend.namespace or source.namespace, backend.service

@@ -10,7 +10,7 @@ from enum import StrEnum
 from pic.backend.state import StackState
 from pic.core.frozen import frozen
 from pic.engine.outcome.events import owner_of, target_of
-from pic.engine.prepare import repair, unread
+from pic.engine.prepare import repair
 from pic.model.access import NAMES
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.plan import Family, FieldChange, LiveRecord, LiveResource, Resource
@@ -95,7 +95,7 @@ class Drift:
 def find(state: StackState, context: RunContext) -> Drift:
     """Compare the objects and the records of the last deployment with what is live."""
     snapshot = context.snapshot
-    silent, is_blind = context.unread_targets, bool(unread.private_hosts(context))
+    silent, is_blind = context.unread_targets, bool(snapshot.private_unread)
     compared = {
         name: it
         for name, it in state.resources.items()

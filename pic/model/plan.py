@@ -560,6 +560,11 @@ class Snapshot:
         """The same for the DNS records."""
         return self.unread.get(PIHOLE)
 
+    @property
+    def private_unread(self) -> str:
+        """Why Pangolin did not list its private resources; empty if nothing is missing."""
+        return self.published.private_unread if self.published else ""
+
 
 @frozen
 class Resource(HostOrPort):
@@ -672,6 +677,11 @@ class Plan:
     unread: tuple[ReadFailure, ...] = field(default=(), compare=False)
     asked: Mapping[str, Access] = field(default_factory=dict, compare=False)
     held_earlier: tuple[Held, ...] = field(default=(), compare=False)
+
+    @property
+    def hosts(self) -> set[str]:
+        """The hosts of `resources`, as a new set."""
+        return {resource.host for resource in self.resources}
 
 
 class _RecordKey(Protocol):

@@ -259,13 +259,12 @@ def _of_hosts(changes: Changes) -> Iterator[tuple[str, str]]:
     """Yield the namespace and the Pulumi name of each Event of a PangolinResource."""
     for resource in changes.created:
         yield resource.namespace, resource.host
-    for update in changes.updated:
-        yield update.resource.namespace, update.resource.host
+    for change in changes.rewritten:
+        yield change.resource.namespace, change.resource.host
     for live in changes.removed:
         yield live.namespace, live.host
     for move in changes.moved:
         yield move.live.namespace, move.live.host
-        yield move.resource.namespace, move.resource.host
 
 
 def _of_records(changes: RecordChanges, owners: Owners) -> Iterator[tuple[str, str]]:

@@ -77,7 +77,7 @@ def _of_changes(context: RunContext, final: FinalPlan, view: PlanView) -> Messag
 
 def _without_waiting(context: RunContext) -> Changes:
     """Return the changes without the hosts that this run leaves out of its plan."""
-    planned = {it.host for it in context.plan.resources}
+    planned = context.plan.hosts
     return context.changes.filter_writes(lambda host: host in planned)
 
 

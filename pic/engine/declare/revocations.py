@@ -23,7 +23,8 @@ def undone(context: RunContext) -> str:
     """Return the error about these hosts; empty if there is none."""
     snapshot, published = context.snapshot, context.snapshot.published
     lists = [*published.members.unread.values()] if published and published.members else []
-    lists += [published.private_unread] if published and published.private_unread else []
+    if snapshot.private_unread:
+        lists.append(snapshot.private_unread)
     if not published or not lists:
         return ""
     # Without members, planning takes each name for granted, as it does for files.

@@ -313,7 +313,7 @@ def _end(context: RunContext, failed: Collection[str], checks: Checks) -> None:
     """Confirm the hosts that the engine has written. It tells a program no reason of a failure."""
     reasons = dict.fromkeys(failed, write_record.unexplained())
     # What it may have skipped stays unconfirmed, until a later run has read it.
-    declared = () if checks.may_skip else (it.host for it in context.plan.resources)
+    declared = () if checks.may_skip else context.plan.hosts
     done = stack_outputs.written(context.changes).intersection(declared)
     write_record.end(context, reasons, done, checks.warn, is_whole=not checks.may_skip)
     write_record.post_events(context, reasons, checks.warn)

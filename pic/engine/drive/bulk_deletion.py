@@ -11,8 +11,9 @@ from contextlib import suppress
 from dataclasses import replace
 
 from pic.backend.state import StackState
+from pic.cluster.deletions import path_of
 from pic.cluster.events import EVENTS_A_RUN
-from pic.cluster.listing import PANGOLIN, Listing, StatusError, Transport, list_objects
+from pic.cluster.listing import Listing, StatusError, Transport, list_objects
 from pic.core.errors import ClusterError, EngineError
 from pic.core.json_values import Raw, mapping, text
 from pic.engine.drive.engine import Engine
@@ -20,7 +21,7 @@ from pic.engine.outcome.events import Outcome
 from pic.model.plan import KIND, LiveResource
 from pic.planning.changes import Changes
 from pic.run.run_context import RunContext
-from pic.settings.kinds import KINDS
+from pic.settings.kinds import BY_NAME
 from pic.settings.parse import Unpublish
 
 WORKERS = 4
@@ -59,9 +60,8 @@ def delete(
 
 
 def _metadata(transport: Transport, namespaces: Iterable[str]) -> Iterator[tuple[str, Raw]]:
-    kind = next(it for it in KINDS if it.name == KIND)
     for namespace in namespaces:
-        for body in list_objects(transport, Listing(kind, namespace)):
+        for body in list_objects(transport, Listing(BY_NAME[KIND], namespace)):
             metadata = mapping(body.get("metadata"), "metadata")
             yield text(metadata.get("uid")), metadata
 
@@ -76,7 +76,7 @@ def _delete(transport: Transport, live: LiveResource, metadata: Raw) -> bool:
     """Say whether an object is gone, or no longer ours."""
     # A deletion by label would also take the objects of tenants who have copied our labels.
     same = {"uid": live.uid, "resourceVersion": metadata.get("resourceVersion")}
-    path = f"{PANGOLIN}/namespaces/{live.namespace}/pangolinresources/{live.name}"
+    path = path_of(live)
     with suppress(StatusError, ClusterError):
         transport.request(
             "DELETE", path, {"preconditions": same, "propagationPolicy": "Background"}

@@ -144,7 +144,7 @@ class Passes:
         self, context: RunContext, state: StackState, only: Scope | None = None
     ) -> Outcome:
         """Run one pass that declares the plan of a context, or only a scope of it."""
-        names = {resource.host for resource in context.plan.resources} - state.resources.keys()
+        names = context.plan.hosts - state.resources.keys()
         names |= set(map(record_id, context.plan.records)) - state.records.keys()
         engine_pass = replace(self.whole, context=context, unrecorded=frozenset(names), scope=only)
         if only:

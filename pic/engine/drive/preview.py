@@ -99,7 +99,7 @@ class _Attempts:
 
     def _new_hosts(self) -> set[tuple[str, str]]:
         context = self.whole.context
-        new = {it.host for it in context.plan.resources} - self.whole.state.resources.keys()
+        new = context.plan.hosts - self.whole.state.resources.keys()
         groups = scope.declarations(context)
         return {
             (group.token, it.name) for group in groups for it in group.resources if it.name in new

@@ -52,7 +52,7 @@ def compare(context: RunContext, preview: Preview, later: Collection[str]) -> Ag
     planned = changes.names - failed
     unchecked = planned & {*preview.skipped, *later, *context.withheld}
 
-    wanted = {it.host for it in context.plan.resources}
+    wanted = context.plan.hosts
     wanted.update(map(record_id, context.plan.records))
     deleted = _names(outcome, "delete")
     missed = (planned & wanted) - _names(outcome, *_WRITING)

@@ -74,7 +74,7 @@ def with_unplanned(context: RunContext, state: StackState) -> RunContext:
     With a wrong `pic:namespaces`, the state has hosts that the run has not even listed.
     """
     plan = context.plan
-    planned = {it.host for it in plan.resources} | set(map(record_id, plan.records))
+    planned = plan.hosts | set(map(record_id, plan.records))
     return _keeping(context, state, {*state.resources, *state.records} - planned)
 
 
@@ -110,7 +110,7 @@ def _was_relabelled(live: LiveResource, entry: StateResource) -> bool:
 
 def _without_private(context: RunContext, state: StackState) -> RunContext:
     """Keep the private hosts as the state has them, if Pangolin does not list those."""
-    if not unread.private_hosts(context):
+    if not context.snapshot.private_unread:
         return context
     names = {name for name, resource in state.resources.items() if resource.pangolin_id.private}
     # The declaration leaves out those that are planned as private. No other may take their place.
@@ -128,7 +128,7 @@ def _disowned(context: RunContext, state: StackState) -> Mapping[str, LiveResour
         for live in context.snapshot.live
         if not live.going and context.config.ownership.of(live) not in _OURS
     }
-    planned = {resource.host for resource in context.plan.resources}
+    planned = context.plan.hosts
     return {
         name: others[entry.identity]
         for name, entry in state.resources.items()

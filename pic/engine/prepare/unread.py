@@ -30,12 +30,6 @@ def reasons(settings: Settings, errors: Mapping[str, TargetError]) -> dict[str, 
     return {**inactive, **{name: envelope.of_error(error) for name, error in errors.items()}}
 
 
-def private_hosts(context: RunContext) -> str:
-    """Return why Pangolin did not list its private resources; empty if nothing is missing."""
-    published = context.snapshot.published
-    return published.private_unread if published else ""
-
-
 def refuse_private(context: RunContext) -> None:
     """Refuse a destroy that would leave private hosts, and delete the register that knows them.
 
@@ -43,7 +37,7 @@ def refuse_private(context: RunContext) -> None:
         TargetError: There are some, and their list was not read.
     """
     entries = context.memory.register.hosts.values()
-    why = private_hosts(context)
+    why = context.snapshot.private_unread
     if why and any(it.access.private and not it.gone for it in entries):
         raise TargetError(
             f"the private resources were not read: {why}\nNothing was deleted. Correct that, and"

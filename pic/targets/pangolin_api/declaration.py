@@ -46,7 +46,7 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarat
     live = {it.key: it for it in snapshot.live if it.pangolin_id}
     pausing = sum(_switches(it, live[it.key]) for it in plan.resources if it.key in live)
     # While their list is unread, private hosts stay as the state has them.
-    is_blind = bool(rows.published.private_unread)
+    is_blind = bool(snapshot.private_unread)
     declared = (it for it in plan.resources if not (is_blind and it.spec.access.private))
     return Declarations(
         PUBLIC_TYPE,

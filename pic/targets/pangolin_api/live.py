@@ -92,7 +92,7 @@ def taken_over(snapshot: Snapshot, resources: Iterable[Resource]) -> Mapping[str
 
 def with_unlisted(snapshot: Snapshot, planned: tuple[Resource, ...]) -> tuple[Resource, ...]:
     """Return a plan in which each private host stays as it is while pic cannot list them."""
-    if not (snapshot.published and snapshot.published.private_unread):
+    if not snapshot.private_unread:
         return planned
     by_host = {it.host: it for it in planned}
     for live in snapshot.live:

@@ -134,7 +134,7 @@ class ApiRules(HostRules):
         return Problem(Reason.HOST_CONFLICT, message, host)
 
     def _maybe_private(self, host: str) -> Problem | None:
-        why = self._published.private_unread if self._published else ""
+        why = self._snapshot.private_unread
         if not why or Port.named(host):
             return None
         message = (
@@ -209,7 +209,7 @@ class ApiRules(HostRules):
 
     def unknown_member(self, access: Access, host: str) -> Problem | None:
         """Return which role or user the organisation does not have, or that pic cannot tell."""
-        if access.private and self._published and (why := self._published.private_unread):
+        if access.private and (why := self._snapshot.private_unread):
             message = (
                 f"{host} cannot be private, since pic cannot list the private resources: {why}"
             )

@@ -62,6 +62,8 @@ def _named(snapshot: Snapshot, settings: Settings) -> list[PublicResource]:
     Without its register, only the name tells that stack, and a stack of another cluster may have
     the same. So `pic:adoptFrom` alone takes none of these.
     """
+    if not settings.take_over:
+        return []
     hosts, earlier = frozenset(settings.take_over), short_name(settings.adopt_from)
     ids = {
         it.pangolin_id

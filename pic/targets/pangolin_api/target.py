@@ -135,8 +135,6 @@ class PangolinApi(Target):
     def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         """Add what Pangolin has to the live resources, with labels on those of this stack."""
         snapshot = publishing.observed(snapshot, memory, settings)
-        if not settings.take_over:
-            return snapshot
         return take_over.offered(snapshot, memory, settings)
 
     def status(self, request: StatusRequest) -> Iterator["StatusRow"]:
@@ -153,18 +151,16 @@ class PangolinApi(Target):
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Desired:
         """Return one resource for each public host."""
-        unmoved = publishing.unmoved(request.snapshot, request.memory, request.settings)
-        answers = rules.ApiRules(request.snapshot, unmoved, _untaken(request), request.memory)
+        snapshot, memory, settings = request.snapshot, request.memory, request.settings
+        unmoved = publishing.unmoved(snapshot, memory, settings)
+        untaken = take_over.ways_out(snapshot, memory, settings)
+        answers = rules.ApiRules(snapshot, unmoved, untaken, memory)
         desired = desired_hosts(request, answers, notices)
-        asked = desired.resources
-        planned = publishing.with_unlisted(
-            request.snapshot,
-            tuple(unconfirmed_writes.with_access_cleared(asked, request.snapshot, request.memory)),
-        )
-        moving = publishing.taken_over(request.snapshot, planned)
-        lives = request.snapshot.live
+        asked = unconfirmed_writes.with_access_cleared(desired.resources, snapshot, memory)
+        planned = publishing.with_unlisted(snapshot, tuple(asked))
+        moving = publishing.taken_over(snapshot, planned)
         unmanaged = {
-            it.key: it for it in lives if it.policy.shared or it.access.why or it.ambiguity
+            it.key: it for it in snapshot.live if it.policy.shared or it.access.why or it.ambiguity
         }
         for resource in planned:
             if live := unmanaged.get(resource.key):
@@ -180,8 +176,7 @@ class PangolinApi(Target):
         self, request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog
     ) -> Plan:
         """Report what is taken over, and add the time of the last deep read to the register."""
-        if request.settings.take_over:
-            notices.put(*take_over.notices(request, plan, desired.conflicts))
+        notices.put(*take_over.notices(request, plan, desired.conflicts))
         if plan.register is None:
             return plan
         memory = request.memory
@@ -294,12 +289,6 @@ def _reader(
     timeouts: ReadTimeouts | None,
 ) -> Reader:
     return reading.connect(settings, environment, timeouts, Dialect(published.word)).reader
-
-
-def _untaken(request: PlanRequest) -> Mapping[ResourceId, str]:
-    if not request.settings.take_over:
-        return {}
-    return take_over.ways_out(request.snapshot, request.memory, request.settings)
 
 
 def _remembered(raw: RawSnapshot, settings: Settings) -> Known | None:
