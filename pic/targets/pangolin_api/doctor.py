@@ -69,10 +69,8 @@ def examine(
         raw: The objects of the cluster, whose features need more.
     """
     yield from run_check(PLUGIN, lambda: plugin_check.examine(context, "pangolin", PLUGIN))
-    server = ApiServer(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
-    timeouts = PangolinTimeouts(connect=CONNECT_SECONDS, read=context.seconds, retries=0)
     try:
-        connected = client.connect(server, context.environment, timeouts)
+        connected = connect(context, settings)
     except PangolinError as error:
         snapshot = assemble.snapshot(raw or RawSnapshot())
         yield _failed(REACHED, api_host.blamed(error, snapshot, settings))
@@ -84,6 +82,13 @@ def examine(
     yield from _organisation(connected.reader, settings, raw or RawSnapshot())
     if context.self_test:
         yield from _self_test(connected, settings, raw or RawSnapshot())
+
+
+def connect(context: DoctorContext, settings: Settings) -> Client:
+    """Connect to the organisation of a stack without retries; raises as `client.connect` does."""
+    server = ApiServer(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
+    timeouts = PangolinTimeouts(connect=CONNECT_SECONDS, read=context.seconds, retries=0)
+    return client.connect(server, context.environment, timeouts)
 
 
 def _self_test(connected: Client, settings: Settings, raw: RawSnapshot) -> Iterator[Finding]:

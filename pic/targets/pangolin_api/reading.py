@@ -16,7 +16,7 @@ from pic.model.published import (
 from pic.settings.parse import Settings
 from pic.targets.base.interface import ReadTimeouts
 from pic.targets.pangolin_api.client import client, private
-from pic.targets.pangolin_api.client.client import ApiServer, Client
+from pic.targets.pangolin_api.client.client import ApiServer
 from pic.targets.pangolin_api.client.connection import PangolinTimeouts
 from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
 from pic.targets.pangolin_api.client.openapi import Dialect
@@ -27,10 +27,10 @@ from pic.targets.pangolin_api.needs import NOTHING, Needs
 def connect(
     settings: Settings,
     environment: Mapping[str, str],
-    timeouts: ReadTimeouts | None = None,
-    dialect: Dialect | None = None,
-) -> Client:
-    """Connect to the organisation of a stack.
+    timeouts: ReadTimeouts | None,
+    word: str = "",
+) -> Reader:
+    """Return a reader of the organisation of a stack. The arguments are those of `read`.
 
     Raises:
         PangolinError: The key is malformed, or the server is unreachable, no Pangolin or too old.
@@ -40,7 +40,8 @@ def connect(
     if timeouts:
         # With more retries, one request that hangs would outlast the watcher's Lease.
         waits = PangolinTimeouts(connect=timeouts.connect, read=timeouts.answer, retries=1)
-    return client.connect(server, environment, waits, dialect)
+    known = Dialect(word) if word else None
+    return client.connect(server, environment, waits, known).reader
 
 
 def read(
@@ -109,9 +110,9 @@ def _resources(
     if word:
         # An update of Pangolin may have changed the word.
         with contextlib.suppress(NoRouteError):
-            reader = connect(settings, environment, timeouts, Dialect(word)).reader
+            reader = connect(settings, environment, timeouts, word)
             return reader, reader.resources()
-    reader = connect(settings, environment, timeouts).reader
+    reader = connect(settings, environment, timeouts)
     return reader, reader.resources()
 
 
@@ -128,9 +129,7 @@ def listed(
     Raises:
         PangolinError: They cannot be read completely.
     """
-    reader = connect(
-        settings, environment, None, Dialect(before.word) if before.word else None
-    ).reader
+    reader = connect(settings, environment, None, before.word)
     more = _private(reader) if any(row.private for row in before.resources) else ()
     return (*reader.resources(), *more)
 

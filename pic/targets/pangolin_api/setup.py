@@ -15,8 +15,7 @@ from pic.settings.stack_file import StackFile
 from pic.targets.base.doctor_context import DoctorContext
 from pic.targets.base.setup import NEEDED, Ask, Line, Rerun, SetupResult, checked
 from pic.targets.pangolin_api import doctor, doctor_audit
-from pic.targets.pangolin_api.client import client
-from pic.targets.pangolin_api.client.connection import KEY, PangolinTimeouts
+from pic.targets.pangolin_api.client.connection import KEY
 
 SITE_QUESTION = "Name of the site in Pangolin that reaches this cluster: "
 
@@ -86,10 +85,8 @@ def _unchecked(*, lacks_site: bool) -> Iterator[Line]:
 
 
 def _sites(context: DoctorContext, settings: Settings) -> Sequence[Site]:
-    server = client.ApiServer(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
-    timeouts = PangolinTimeouts(connect=doctor.CONNECT_SECONDS, read=context.seconds, retries=0)
     try:
-        return client.connect(server, context.environment, timeouts).reader.sites()
+        return doctor.connect(context, settings).reader.sites()
     except PangolinError:
         # The doctor's checks say why.
         return ()

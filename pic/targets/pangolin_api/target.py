@@ -55,8 +55,6 @@ from pic.targets.pangolin_api import (
 )
 from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api.client.connection import api_key
-from pic.targets.pangolin_api.client.openapi import Dialect
-from pic.targets.pangolin_api.client.reading import Reader
 from pic.targets.pangolin_api.hooks import HOOKS
 from pic.targets.pangolin_api.host import PangolinHost
 from pic.targets.pangolin_api.provider.resource import differences
@@ -107,7 +105,9 @@ class PangolinApi(Target):
         if lists == needs.NOTHING and not questions:
             return snapshot
         try:
-            reader = _reader(published, settings, request.environment, request.timeouts)
+            reader = reading.connect(
+                settings, request.environment, request.timeouts, published.word
+            )
             if lists != needs.NOTHING:
                 more = reading.with_needs(reader, published, lists)
             else:
@@ -128,9 +128,8 @@ class PangolinApi(Target):
         timeouts: ReadTimeouts | None,
     ) -> host_reading.ApiHostReader:
         """Connect, in order to read single resources."""
-        return host_reading.ApiHostReader(
-            _reader(published, settings, environment, timeouts), published.members
-        )
+        reader = reading.connect(settings, environment, timeouts, published.word)
+        return host_reading.ApiHostReader(reader, published.members)
 
     def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         """Add what Pangolin has to the live resources, with labels on those of this stack."""
@@ -280,15 +279,6 @@ class PangolinApi(Target):
         from pic.targets.pangolin_api import doctor, doctor_features  # noqa: PLC0415 - as above
 
         yield from doctor.examine(context, settings, doctor_features.sources(context, settings))
-
-
-def _reader(
-    published: Published,
-    settings: Settings,
-    environment: Mapping[str, str],
-    timeouts: ReadTimeouts | None,
-) -> Reader:
-    return reading.connect(settings, environment, timeouts, Dialect(published.word)).reader
 
 
 def _remembered(raw: RawSnapshot, settings: Settings) -> Known | None:
