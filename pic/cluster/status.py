@@ -12,7 +12,7 @@ from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource
 from pic.model.ports import HostOrPort
 from pic.model.problems import HostProblem, Link, ReadyState, Risk, worst
-from pic.planning.ownership.memory import OwnerKind, Ownership
+from pic.planning.ownership.memory import OWN_KINDS, Ownership
 from pic.planning.sources.paths import served_path
 from pic.snapshot import pangolin
 from pic.snapshot.operator_object import OperatorObject
@@ -24,8 +24,6 @@ VERSION = 1
 LONGEST_MESSAGE = 160
 NONE_LIVE = "This stack has no live host."
 _UNCHECKED = "ACCESS is what pic asked the operator for. It was not checked in Pangolin."
-
-_OURS = (OwnerKind.OURS, OwnerKind.STRIPPED)
 
 
 @frozen
@@ -166,7 +164,7 @@ def _missing(key: tuple[str, str]) -> StatusRow:
 def _row(raw: Raw, ownership: Ownership) -> StatusRow | None:
     try:
         live = pangolin.live_resource(raw)
-        return object_row(live, raw) if ownership.of(live) in _OURS else None
+        return object_row(live, raw) if ownership.of(live) in OWN_KINDS else None
     except MalformedError as error:
         return _unreadable(raw, ownership, error)
 
@@ -179,7 +177,7 @@ def _unreadable(raw: Raw, ownership: Ownership, error: MalformedError) -> Status
         labels = string_map(metadata.get("labels"), "metadata.labels")
     except MalformedError:
         return None
-    if ownership.of(LiveResource(namespace, name, uid="", host="", labels=labels)) not in _OURS:
+    if ownership.of(LiveResource(namespace, name, uid="", host="", labels=labels)) not in OWN_KINDS:
         return None
     problem = HostProblem(Link.RESOURCE, ReadyState.ERROR, f"cannot be read: {error}")
     return StatusRow("", namespace, name, ReadyState.READY).having(problem)

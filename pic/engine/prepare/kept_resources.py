@@ -22,13 +22,11 @@ from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord, LiveResource, record_id
 from pic.planning.ownership.markers import UNPROVEN
-from pic.planning.ownership.memory import OwnerKind
+from pic.planning.ownership.memory import OWN_KINDS, OwnerKind
 from pic.planning.sources.deletions import description
 from pic.report import hosts_output
 from pic.run.run_context import RunContext
 from pic.targets.base.interface import Declaration
-
-_OURS = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED})
 
 
 def withhold(context: RunContext, state: StackState, *, refreshes: bool = False) -> RunContext:
@@ -126,7 +124,7 @@ def _disowned(context: RunContext, state: StackState) -> Mapping[str, LiveResour
     others = {
         live.identity: live
         for live in context.snapshot.live
-        if not live.going and context.config.ownership.of(live) not in _OURS
+        if not live.going and context.config.ownership.of(live) not in OWN_KINDS
     }
     planned = context.plan.hosts
     return {

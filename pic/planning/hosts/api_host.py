@@ -12,11 +12,10 @@ from pic.core.errors import PangolinError, TargetError
 from pic.model import servers
 from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.model.plan import PANGOLIN_API, Snapshot
-from pic.planning.ownership.memory import OwnerKind, PlanRequest
+from pic.planning.ownership.memory import OWN_KINDS, PlanRequest
 from pic.settings.parse import Settings
 
 _SETTING = Ref("Setting", "", "pangolinUrl")
-_OURS = (OwnerKind.OURS, OwnerKind.STRIPPED)
 
 
 class _PublishedError(PangolinError):
@@ -47,7 +46,7 @@ def notices(request: PlanRequest) -> Iterator[Notice]:
         return
     entry = memory.register.hosts.get(host)
     live_resources = (it for it in request.snapshot.live if it.host == host)
-    if any(memory.kind_of(live) in _OURS for live in live_resources):
+    if any(memory.kind_of(live) in OWN_KINDS for live in live_resources):
         advice = (
             f"{wording.deployer()} deletes the resource. Check in Pangolin's dashboard that the"
             " resource was deleted, or delete it there. Then replace the key"

@@ -12,10 +12,9 @@ from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Resource, TunnelRef
 from pic.model.register import HostEntry
-from pic.planning.ownership.memory import USABLE, Memory, OwnerKind
+from pic.planning.ownership.memory import OWN_KINDS, USABLE, Memory, OwnerKind
 
 _KEY = attrgetter("namespace", "name")
-_OURS = (OwnerKind.OURS, OwnerKind.STRIPPED)
 
 
 class Inventory:
@@ -58,7 +57,7 @@ class Inventory:
             self._with_owners.append(live)
             return
         self.owner_kinds[live.key] = kind
-        if kind in _OURS:
+        if kind in OWN_KINDS:
             self._ours[live.host].append(live)
             self._with_owners.append(live)
         elif kind is OwnerKind.EARLIER:

@@ -79,8 +79,10 @@ class OwnerKind(StrEnum):
     FOREIGN = "foreign"
 
 
+# An object of these kinds is ours, with or without its labels.
+OWN_KINDS = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED})
 # An object of these kinds is ours, or becomes ours.
-USABLE = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED, OwnerKind.EARLIER})
+USABLE = OWN_KINDS | {OwnerKind.EARLIER}
 
 
 @frozen

@@ -11,7 +11,7 @@ from pic.core.json_values import Raw, integer, mapping, text
 from pic.model.ingress import Owner
 from pic.model.names import INGRESS, KIND_LABEL, NAME_LABEL, UID_LABEL
 from pic.model.plan import FIELD_MANAGER
-from pic.planning.ownership.memory import OwnerKind
+from pic.planning.ownership.memory import OWN_KINDS, OwnerKind
 from pic.snapshot.pangolin import live_resource
 from pic.targets.base.hooks import (
     EngineStep,
@@ -186,7 +186,7 @@ def _check(context: HookContext, namespace: str, name: str) -> Raw | None:
         if error.status == 404:
             return None
         raise
-    if owner not in (OwnerKind.OURS, OwnerKind.STRIPPED):
+    if owner not in OWN_KINDS:
         message = (
             f"PangolinResource {namespace}/{name} is no longer ours ({owner}), so pic did not"
             " delete it. To remove it from the state, run `pulumi state delete` on its URN"
@@ -198,7 +198,7 @@ def _check(context: HookContext, namespace: str, name: str) -> Raw | None:
 def _take_over(context: HookContext, namespace: str, name: str) -> None:
     for _ in range(ATTEMPTS):
         live, owner = _live(context, namespace, name)
-        if owner not in (OwnerKind.PREDECESSOR, OwnerKind.OURS, OwnerKind.STRIPPED):
+        if owner not in (OwnerKind.PREDECESSOR, *OWN_KINDS):
             raise RuntimeError(
                 f"PangolinResource {namespace}/{name} belongs to another owner ({owner}), so pic"
                 " did not take it over"

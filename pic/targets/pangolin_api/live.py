@@ -19,7 +19,7 @@ from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
 from pic.planning.ownership.inventory import live_form
-from pic.planning.ownership.memory import Memory, OwnerKind
+from pic.planning.ownership.memory import OWN_KINDS, Memory
 from pic.planning.sources import annotations
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
@@ -33,7 +33,6 @@ from pic.targets.pangolin_api.rules import is_usual
 MARK = "pic-"
 # In place of the id of a private resource whose list Pangolin withholds.
 UNLISTED = ResourceId.of_private(2**31)
-_OURS = (OwnerKind.OURS, OwnerKind.STRIPPED)
 
 
 @frozen
@@ -67,7 +66,7 @@ def observed(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot
 def with_live(snapshot: Snapshot, memory: Memory, markers: Markers) -> Snapshot:
     """Return a snapshot whose live resources include those in Pangolin."""
     objects = [live for live in snapshot.live if not live.pangolin_id]
-    ours = {live.key: live for live in objects if memory.kind_of(live) in _OURS}
+    ours = {live.key: live for live in objects if memory.kind_of(live) in OWN_KINDS}
     operated = {live.key: live for live in snapshot.operated} | ours
     others = tuple(live for live in objects if live.key not in ours)
     snapshot = replace(snapshot, live=others, operated=tuple(operated.values()))
