@@ -61,12 +61,17 @@ class Statuses:
         return sorted({it.host for it in self._attachments(route)})
 
     def _of_ingress(self, ingress: Ingress) -> ProxyAddresses:
-        """Return the addresses that the ingress controller has written into an Ingress's status."""
+        """Return the addresses that the ingress controller has written into an Ingress's status.
+
+        An Ingress that only a file has gets the addresses of the other Ingresses of its class. An
+        address is `trusted` if an Ingress of another namespace has it too. If there is no such
+        address, all are trusted. Without any address, this raises a `NoAddressError`.
+        """
         name = selection.class_of(ingress)
         # Such a status has the address of Pangolin, or that of a former controller.
         if ingress.has_own_address or selection.is_ours(name, self._settings):
             raise NoAddressError("pic knows no ingress controller that serves this Ingress")
-        reported = self._reported.get(name, {})
+        reported = self._namespaces_by_address.get(name, {})
         listed = tuple(sorted(ingress.addresses))
         if not listed and not ingress.created and name:
             # A review shows the record that a new Ingress gets once its controller has seen it.
@@ -81,8 +86,11 @@ class Statuses:
         return ProxyAddresses(listed, "the status", f"IngressClass {name}".strip(), trusted)
 
     @cached_property
-    def _reported(self) -> Mapping[str, Mapping[str, set[str]]]:
-        """The namespaces whose Ingresses have an address, by class and by address."""
+    def _namespaces_by_address(self) -> Mapping[str, Mapping[str, set[str]]]:
+        """For each ingress class and each address in a status, the namespaces that report it.
+
+        Ingresses that are no sources (`unchosen`) count too, but no status that pic has written.
+        """
         reported: dict[str, dict[str, set[str]]] = {}
         for ingress in (*self._snapshot.ingresses, *self._snapshot.unchosen):
             if ingress.kind != INGRESS or ingress.has_own_address:
@@ -93,7 +101,12 @@ class Statuses:
         return reported
 
     def _of_route(self, route: Ingress, host: str) -> ProxyAddresses:
-        """Return the addresses that all Gateways which serve a host of a route have in common."""
+        """Return the addresses that all Gateways which serve a host of a route have in common.
+
+        The addresses are `trusted` only if one of the Gateways belongs to the platform, since a
+        tenant's own could claim any address. Without a common address, this raises a
+        `NoAddressError`.
+        """
         gateways = self._gateways(route, host)
         for title, gateway in gateways.items():
             if not gateway.addresses:
@@ -107,21 +120,30 @@ class Statuses:
         return ProxyAddresses(tuple(sorted(common)), f"the status of {titles}", titles, trusted)
 
     def _gateways(self, route: Ingress, host: str) -> Mapping[str, Gateway]:
-        """Return the Gateways that serve a host in the local network, by their titles."""
-        from pic.planning.hosts.gateway.attachment import covers  # noqa: PLC0415 - as in _parents
+        """Return the Gateways that serve a route's host in the local network, by kind and name.
+
+        These have a listener for the host. A Gateway of `pic:gateways` without an address is left
+        out, unless no other remains. If no listener takes one of the route's own hostnames, this
+        raises a `NoAddressError`.
+        """
+        from pic.planning.hosts.gateway.attachment import covers  # noqa: PLC0415 - for routes
 
         attachments = self._attachments(route)
         serving = [it.listener.gateway for it in attachments if covers(it.host, host)]
         if not serving and host in map(normalised, route.hosts):
             raise NoAddressError(f"no listener of the route's Gateways takes {host}")
-        # The annotation `hosts` may have names that the route has not.
+        # A name that only the annotation `pihole.io/hosts` lists gets all Gateways of the route.
         serving = serving or [it.listener.gateway for it in attachments]
         # A Gateway that only the tunnel leads to needs no address.
         local = [it for it in serving if it.addresses or not self._is_listed(it)]
         return {it.source.about.title: it for it in local or serving}
 
     def _is_of_platform(self, gateway: Gateway, route: Ingress) -> bool:
-        """Say whether a Gateway belongs to the platform. A tenant's own could claim any address."""
+        """Say whether a Gateway belongs to the platform. A tenant's own could claim any address.
+
+        It does if the cluster has only one tenant, if `pic:gateways` names it, or if it is outside
+        the route's namespace.
+        """
         if self._settings.tenants is Tenants.ONE or self._is_listed(gateway):
             return True
         return gateway.source.namespace != route.namespace
@@ -137,11 +159,12 @@ class Statuses:
         if route is None:
             return ()
         for parent in route.parents:
-            if parent.kind in (GATEWAY, LISTENER_SET) and parent.key not in self._read:
+            if parent.kind in (GATEWAY, LISTENER_SET) and parent.key not in self._known_parents:
                 raise NoAddressError(
                     f"pic has not found {parent} (to find it, pic needs the permission to list"
                     f" {parent.kind.lower()}s in all namespaces)"
                 )
+        # A route without hostnames takes any host, which is written as "".
         hostnames = [normalised(it) for it in source.hosts] or [""]
         attachments, exclusions = self._parents.attach(route, source.namespace, hostnames)
         if not attachments:
@@ -150,13 +173,14 @@ class Statuses:
         return attachments
 
     @cached_property
-    def _read(self) -> frozenset[tuple[str, str, str]]:
+    def _known_parents(self) -> frozenset[tuple[str, str, str]]:
         """Kind, namespace and name of each Gateway and ListenerSet that pic has read."""
         gateways = (it.source for it in self._snapshot.gateways)
         return frozenset((it.kind, it.namespace, it.name) for it in gateways)
 
     @cached_property
     def _parents(self) -> "Parents":
+        """The lookup that attaches routes to listeners, over all Gateways (`*/*`)."""
         # Only a stack with routes loads the code for the Gateway API.
         from pic.planning.hosts.gateway.attachment import Parents  # noqa: PLC0415
 

@@ -33,7 +33,7 @@ from pic.planning.sources import deletions
 from pic.settings.field import TakeOver
 from pic.settings.parse import Settings
 
-_MADE = {
+_MAKER_IN_WORDS = {
     Maker.UNKNOWN: "which pic did not create",
     Maker.OTHER_STACK: "which pic created for another stack of this cluster",
     Maker.OTHER_CLUSTER: "which pic created in another cluster",
@@ -43,10 +43,13 @@ _MADE = {
 def may_take_over(mode: TakeOver, maker: Maker, *, alone: bool) -> bool:
     """Say whether `pic:piholeTakeOver` lets pic replace a record of another owner.
 
+    `NONE` allows no replacement. `PIC` allows it for a record that any other pic made. `ALL` allows
+    it for every record except those of another stack of this cluster.
+
     Args:
         mode: The setting.
-        maker: Which other pic made it.
-        alone: Whether its line has no other name: replacing the line would change all of them.
+        maker: Who made the record; `UNKNOWN` if no pic did.
+        alone: Whether its line in Pi-hole has no other name, which a replacement would change too.
     """
     match mode:
         case TakeOver.NONE:
@@ -70,6 +73,9 @@ def foreign_problem(  # noqa: PLR0913 - the last two are optional
 ) -> Problem:
     """Return what to report where other owners have a record of the same host and family.
 
+    The reason is `RECORD_EXISTS` if another record has the planned address, `RECORD_TAKEN_OVER` if
+    pic may replace all the others, and else `RECORD_CONFLICT`.
+
     Args:
         record: The planned record.
         others: The records of others, sorted by address.
@@ -79,10 +85,11 @@ def foreign_problem(  # noqa: PLR0913 - the last two are optional
         stack: The other stack whose register has the record; empty if none has.
     """
     addresses = ", ".join(other.ip for other in others)
-    # A record of another pic is the one to look after: with it, two programs want one host.
+    # A `legacy` marker is shared by all stacks of a cluster, so it counts as another stack's. `max`
+    # prefers a pic to an unknown maker, because then two programs want one host.
     makers = [Maker.OTHER_STACK if other.legacy else other.maker for other in others]
     maker = max(makers)
-    made = _MADE[maker]
+    made = _MAKER_IN_WORDS[maker]
     if stack and maker is Maker.OTHER_STACK:
         made = f"which pic created for stack {stack}"
     message = f"Pi-hole has {record.host} with {addresses}, {made}"
@@ -122,6 +129,7 @@ def plan(
 
     While a request cannot be read, the live record of ours is held: declared again as it is.
     """
+    # `unanswered` is set if the request to Pi-hole has failed.
     if snapshot.unanswered:
         url, error = snapshot.unanswered.url, snapshot.unanswered.error
         message = f"pic could not read the records of Pi-hole, so it changes none of them: {error}"
@@ -133,7 +141,13 @@ def plan(
 
 
 def perhaps_wanted(snapshot: Snapshot, memory: Memory | None) -> Iterator[LiveRecord]:
-    """Yield the live records that may belong to a source whose hosts pic cannot read."""
+    """Yield the live records that may belong to a source whose hosts pic cannot read.
+
+    pic must not delete these records. If a source could not be parsed at all, they are all records.
+    Otherwise a source may have misspelt the annotation `hosts`, or be a route whose listeners are
+    unknown. Then they are the records of that namespace or route, and those that the register
+    lacks.
+    """
     records = snapshot.records or ()
     if any(unreadable.kind in SOURCE_KINDS for unreadable in snapshot.unreadable):
         yield from records
@@ -153,7 +167,10 @@ def perhaps_wanted(snapshot: Snapshot, memory: Memory | None) -> Iterator[LiveRe
 
 
 def _without_listeners(snapshot: Snapshot, memory: Memory) -> set[tuple[str, str]]:
-    """Return namespace and source of each route whose listeners pic cannot find."""
+    """Return the routes that want DNS records for listeners which pic cannot find.
+
+    Each is given as in the register: its namespace, and its name there (`owner.entry`).
+    """
     statuses = Statuses(snapshot, memory.limits.settings)
     routes = (it for it in snapshot.ingresses if lacks_listeners(it, statuses))
     return {(it.namespace, it.owner.entry) for it in routes}
@@ -180,6 +197,11 @@ class _RecordPlanner:
     def __init__(
         self, snapshot: Snapshot, settings: Settings, notices: NoticeLog, memory: Memory | None
     ) -> None:
+        """Sort the live records into this stack's and those of other owners.
+
+        A record's `key` is its host and address family. The records are None if Pi-hole was not
+        read.
+        """
         self._snapshot, self._settings = snapshot, settings
         self._notices, self._memory = notices, memory
         self._is_read = snapshot.records is not None
@@ -192,46 +214,58 @@ class _RecordPlanner:
             else:
                 self._others.setdefault(record.key, []).append(record)
         self._refused: list[RefusedClaim] = []
-        self._foreign: set[str] = set()
+        self._hosts_with_foreign_record: set[str] = set()
 
     def desired(self, requests: DnsRequests) -> Desired:
-        """Return the records, with those live ones that an unreadable source may still want."""
+        """Return the DNS records that should exist, and the requests that are refused.
+
+        A live record that nobody requests is kept (`held`) if a source with unreadable hosts may
+        still want it, unless there is `doubt` that the record is this stack's.
+        """
         by_host: dict[str, list[DnsRequest]] = {}
         for request in requests.requests:
             by_host.setdefault(request.host, []).append(request)
         records: list[Record] = []
         for of_host in by_host.values():
             records += self._records(_owners_first(of_host, self._memory))
-        wanted = set(map(record_id, perhaps_wanted(self._snapshot, self._memory)))
+        maybe_wanted = set(map(record_id, perhaps_wanted(self._snapshot, self._memory)))
         for host in self._ours.keys() - by_host.keys():
             for live in self._ours[host].values():
-                if record_id(live) in wanted and not live.doubt:
+                if record_id(live) in maybe_wanted and not live.doubt:
                     records.append(Record(host, live.ip, (), held=True))
-        lost = (it.host for it in self._refused if it.problem.reason is Reason.HOST_CONFLICT)
+        conflicting_hosts = (
+            it.host for it in self._refused if it.problem.reason is Reason.HOST_CONFLICT
+        )
         return Desired(
             records=tuple(sorted(records, key=_order)),
             refused_records=(*requests.refused, *self._refused),
-            conflicts=frozenset(lost),
-            foreign_records=frozenset(self._foreign),
-            perhaps_wanted=frozenset(wanted),
+            conflicts=frozenset(conflicting_hosts),
+            foreign_records=frozenset(self._hosts_with_foreign_record),
+            perhaps_wanted=frozenset(maybe_wanted),
         )
 
     def _records(self, requests: Sequence[DnsRequest]) -> Iterator[Record]:
-        """Yield the records of a host. The first request with usable addresses decides."""
+        """Yield the records of a host. The first request with usable addresses decides.
+
+        `requests` are those for one host, in order of precedence. One whose `addresses` are None is
+        unreadable. It decides only if this stack has live records, which then stay as they are
+        (`held`). A request for other addresses is refused, and a source that is being deleted gets
+        no new record.
+        """
         host = requests[0].host
-        ours = [it.ip for it in self._ours.get(host, {}).values()]
-        if self._is_read and not ours:
+        live_addresses = [it.ip for it in self._ours.get(host, {}).values()]
+        if self._is_read and not live_addresses:
             requests = list(self._without_deleted(requests))
         self._refused += (
             RefusedClaim(it.ingress, host, it.problem) for it in requests if it.problem
         )
-        first = next((it for it in requests if it.addresses is not None or ours), None)
+        first = next((it for it in requests if it.addresses is not None or live_addresses), None)
         if first is None:
             return
         # A record keeps its address while the proxy has it, so a node that returns changes nothing.
-        first = first.preferring(ours or self._remembered_addresses(host))
+        first = first.preferring(live_addresses or self._remembered_addresses(host))
         held = first.addresses is None
-        addresses = tuple(ours) if first.addresses is None else first.addresses
+        addresses = tuple(live_addresses) if first.addresses is None else first.addresses
         requests = [request.preferring(addresses) for request in requests]
         # Several Ingresses own a record together if they request the same addresses.
         agreeing = [it for it in requests if it.addresses in (first.addresses, addresses)]
@@ -239,6 +273,7 @@ class _RecordPlanner:
         for request in requests:
             if request.addresses is not None and request not in agreeing:
                 self._refuse(request.ingress, host, _conflict(request, first.ingress))
+        # A shadow is something that Pi-hole prefers to the record, such as a CNAME.
         if shadow := self._snapshot.shadows.get(host):
             message = f"Pi-hole answers {host} with {shadow}, so pic's record has no effect"
             self._notices.add(first.ingress, Problem(Reason.RECORD_SHADOWED, message, host))
@@ -274,16 +309,21 @@ class _RecordPlanner:
                 yield request
 
     def _may_declare(self, record: Record, ingress: Ingress) -> bool:
-        """Say whether a record can be declared, and report the records that other clients made."""
+        """Say whether a record can be declared, and report the records that other clients made.
+
+        A record that another stack had first is refused. A record of another client for the same
+        host and family also refuses it, unless pic may take that over or this stack has a live
+        record too.
+        """
         others = self._others.get(record.key, [])
-        ours, memory = record.key in self._ours.get(record.host, {}), self._memory
+        is_live, memory = record.key in self._ours.get(record.host, {}), self._memory
         if memory and memory.other_stacks and self._is_read:
-            of_stack = stack_conflicts.problem(record, others, memory, is_live=ours)
-            if of_stack and of_stack.reason is Reason.HOST_CONFLICT:
-                self._refuse(ingress, record.host, of_stack)
+            stack_problem = stack_conflicts.problem(record, others, memory, is_live=is_live)
+            if stack_problem and stack_problem.reason is Reason.HOST_CONFLICT:
+                self._refuse(ingress, record.host, stack_problem)
                 return False
-            if of_stack:
-                self._notices.add(ingress, of_stack)
+            if stack_problem:
+                self._notices.add(ingress, stack_problem)
                 return True
         if record.held or not others:
             return True
@@ -293,15 +333,15 @@ class _RecordPlanner:
         holder = conflicts.holder(memory.other_records(record_id(record))) if memory else None
         stack = holder.stack if holder else ""
         problem = foreign_problem(
-            record, others, self._settings, ours=ours, shadowed=shadowed, stack=stack
+            record, others, self._settings, ours=is_live, shadowed=shadowed, stack=stack
         )
         self._notices.add(ingress, problem)
         if problem.reason is Reason.RECORD_TAKEN_OVER:
             return True
-        self._foreign.add(record.host)
-        if not ours:
+        self._hosts_with_foreign_record.add(record.host)
+        if not is_live:
             self._refused.append(RefusedClaim(ingress, record.host, problem))
-        return ours
+        return is_live
 
 
 def _conflict(request: DnsRequest, older: Ingress) -> Problem:
@@ -314,7 +354,12 @@ def _conflict(request: DnsRequest, older: Ingress) -> Problem:
 
 
 def _had_other_id(record: Record, others: Sequence[LiveRecord], memory: Memory) -> bool:
-    """Say whether the records in the way are those that this stack wrote under its former id."""
+    """Say whether the records in the way are those that this stack wrote under its former id.
+
+    That needs `pic:adoptFrom` to name this stack (`has_new_id`), `pic:piholeTakeOver` to be pic,
+    and more proof of ownership than a marker (`is_inferred`). Each of the `others` must then have
+    another stack's marker, and be alone on its line in Pi-hole.
+    """
     mode = memory.limits.settings.pihole_take_over
     if not memory.has_new_id or mode is not TakeOver.PIC or memory.is_inferred(record_id(record)):
         return False
@@ -326,6 +371,9 @@ def report_lost(request: PlanRequest, planned: Iterable[Record], notices: Notice
 
     A Pi-hole whose pihole.toml is mounted as a file accepts each write and loses it when it starts
     again: it replaces the file, which a mount does not allow. No answer of its API shows that.
+
+    Records whose write failed, or that the register marks as removed (`gone`), do not count. Lines
+    that a user has edited in Pi-hole are reported too.
     """
     memory, snapshot = request.memory, request.snapshot
     if snapshot.records is None or memory.stored.status is not RegisterStatus.READ:
@@ -347,7 +395,11 @@ def report_lost(request: PlanRequest, planned: Iterable[Record], notices: Notice
 
 
 def _report_edited(request: PlanRequest, live: Sequence[LiveRecord], notices: NoticeLog) -> None:
-    """Report the records of the register that are on a line with names that pic did not write."""
+    """Report the records of the register that are on a line with names that pic did not write.
+
+    A line in Pi-hole has one address and its names. Once a user adds a name, the record is not
+    `alone` and its maker is unknown, so pic no longer manages it.
+    """
     ours = {record_id(it) for it in live if it.ours}
     made = {(it.record, it.ip) for it in request.memory.stored.records.values() if not it.gone}
     shared = (it for it in live if not it.alone and it.maker is Maker.UNKNOWN)

@@ -39,7 +39,7 @@ HELD = "existing records stay unchanged, and new records are not created"
 
 _LOOK_ALIKES = LookAlikes(PREFIX, NAMES, ("pi.hole", "pihole.ingress.k8s.io"))
 _Address = ipaddress.IPv4Address | ipaddress.IPv6Address
-_HIDING = frozenset({"hosts", "target-ip"})
+_DECIDING_NAMES = frozenset({"hosts", "target-ip"})
 
 # Other words for the address and for the hosts, as `simplified` returns them.
 _ADDRESS_WORDS = frozenset({"ip", "ips", "ipv4", "ipv6", "address", "addresses", "addr"})
@@ -82,7 +82,7 @@ def report_look_alikes(ingress: Ingress, notices: NoticeLog, *, registered: bool
     hidden: set[str] = set()
     for key, name in _recognised(ingress.annotations, meant):
         effect = ""
-        if registered and name in _HIDING:
+        if registered and name in _DECIDING_NAMES:
             hidden.add(name)
             effect = f" Until it is corrected, {HELD}"
         message = f"{key[:MOST_SHOWN]} is not a known annotation; {_hint(name)}{effect}"
@@ -96,7 +96,7 @@ def report_look_alikes(ingress: Ingress, notices: NoticeLog, *, registered: bool
 
 
 def report_misplaced(parent: Ingress, notices: NoticeLog) -> None:
-    """Report our annotations on a Gateway or a ListenerSet: its routes do not inherit them."""
+    """Report DNS annotations on a Gateway or a ListenerSet: its routes do not inherit them."""
     for key in sorted(parent.annotations):
         if key.startswith(PREFIX):
             message = f"{key[:MOST_SHOWN]} has no effect on a {parent.kind}. Put it on each route"
@@ -126,7 +126,7 @@ def _hint(name: str) -> str:
 
 
 def _nearest(name: str) -> str:
-    """Return the annotation that a name reads like; empty for none."""
+    """Return the DNS annotation that an unknown name reads like, without prefix; else ""."""
     word = simplified(name)
     if word in _ADDRESS_WORDS or word.startswith(("target", "ipaddr")):
         return "target-ip"
@@ -143,7 +143,7 @@ TARGET_IP = f"{PREFIX}target-ip"
 MANAGED_HOSTS = names.DNS_MANAGED_HOSTS
 
 # The notice about the annotation that reads like one of ours says which.
-_HIDDEN = Problem(
+_MISSPELT_PROBLEM = Problem(
     Reason.UNKNOWN_ANNOTATION, "an unknown annotation hides which records it requests"
 )
 
@@ -194,11 +194,16 @@ class DnsRequest:
 
     @property
     def acceptable(self) -> tuple[str, ...] | None:
-        """All addresses that would satisfy the request."""
+        """All addresses of the proxy's status, or else the named ones; None if unreadable."""
         return self.status.listed if self.status else self.addresses
 
     def preferring(self, preferred: Collection[str]) -> "DnsRequest":
-        """Return the request with the `preferred` addresses, as far as its proxy has them."""
+        """Return the request with the `preferred` addresses, as far as its proxy has them.
+
+        Each address is replaced by a preferred one of its family (IPv4 or IPv6) that the proxy's
+        `status` lists. A request that names its addresses itself, or is unreadable, stays
+        unchanged.
+        """
         if self.status is None or self.addresses is None:
             return self
         by_family = {Family.of(it): it for it in preferred if it in self.status.listed}
@@ -206,7 +211,10 @@ class DnsRequest:
         return replace(self, addresses=addresses)
 
     def proxy_at(self, address: str) -> str:
-        """Return the proxy that is known to have an address; empty for none."""
+        """Return the name of the request's proxy if `address` is surely the proxy's; else "".
+
+        An address is `trusted` if the source's own namespace cannot have chosen it.
+        """
         return self.status.proxy if self.status and address in self.status.trusted else ""
 
 
@@ -227,15 +235,19 @@ class AnnotatedRequests(NamedTuple):
     addresses: Mapping[str, Sequence[tuple[str, ...] | None]]
 
     def agree_on(self, record: LiveRecord) -> bool:
-        """Say whether every request for a record's host accepts the record's address."""
+        """Say whether every request for a record's host accepts the record's address.
+
+        An unreadable request (None) accepts any address. Without a request, the answer is False.
+        """
         requests = self.addresses.get(record.host, ())
         return bool(requests) and all(it is None or record.ip in it for it in requests)
 
 
 def annotated_requests(snapshot: Snapshot, settings: Settings) -> AnnotatedRequests:
-    """Return the requests for the hosts that the annotations of Ingresses list.
+    """Return the addresses that sources request for the hosts that pic has marked as registered.
 
-    Without `pic:piholeAnnotate` there are no annotations, and every requested host counts.
+    With `pic:piholeAnnotate`, pic lists those hosts in the annotation `managed-hosts` of each
+    Ingress. Without that setting, every requested host counts.
     """
     annotated = managed_hosts(snapshot.ingresses)
     addresses: dict[str, list[tuple[str, ...] | None]] = {}
@@ -276,28 +288,36 @@ def requests_of_all(snapshot: Snapshot, settings: Settings, notices: NoticeLog) 
 def _requests_of(
     ingress: Ingress, statuses: Statuses, settings: Settings, notices: NoticeLog
 ) -> Iterator[DnsRequest | RefusedClaim]:
-    """Yield a request or a refusal for each host for which a source wants DNS records."""
+    """Yield a request or a refusal for each host for which a source wants DNS records.
+
+    A source opts in with the annotation `register`. If that is unreadable, or `hosts` or
+    `target-ip` is misspelt, each request has a problem in place of addresses. Otherwise the
+    addresses come from `target-ip` or the setting, or else from the status of the source's proxy.
+    """
     register = annotations.switch(ingress.annotations, REGISTER)
-    unreadable = _report_unreadable(ingress, notices) if register is Switch.UNREADABLE else _HIDDEN
+    why_unclear = (
+        _report_unreadable(ingress, notices) if register is Switch.UNREADABLE else _MISSPELT_PROBLEM
+    )
+    # Solvers of cert-manager and canaries only repeat the host of another Ingress.
     if selection.ignored(ingress):
         return
-    hidden = report_look_alikes(ingress, notices, registered=register is Switch.ON)
+    misspelt = report_look_alikes(ingress, notices, registered=register is Switch.ON)
     if register not in (Switch.ON, Switch.UNREADABLE):
         return
     notices.add(ingress, *annotations.yaml_problems(ingress))
     hosts, refused = _hosts(ingress, statuses, settings)
     # Problems with its hosts do not matter while it is unclear which records it requests.
-    wanted: tuple[str, ...] | Problem | None = unreadable
-    if register is Switch.ON and not hidden:
-        wanted = _addresses(ingress, settings, notices)
+    addresses: tuple[str, ...] | Problem | None = why_unclear
+    if register is Switch.ON and not misspelt:
+        addresses = _addresses(ingress, settings, notices)
         yield from refused
     for host in hosts:
         if forbidden := selection.policy_refusal(host, ingress.namespace, settings):
             yield RefusedClaim(ingress, host, forbidden)
-        elif isinstance(wanted, Problem):
-            yield DnsRequest(host, None, ingress, wanted)
-        elif wanted:
-            yield DnsRequest(host, wanted, ingress)
+        elif isinstance(addresses, Problem):
+            yield DnsRequest(host, None, ingress, addresses)
+        elif addresses:
+            yield DnsRequest(host, addresses, ingress)
         else:
             yield _from_status(host, ingress, statuses, settings, notices)
 
@@ -352,6 +372,7 @@ def _hosts(
         return (), [RefusedClaim(ingress, "", Problem(Reason.NO_HOSTS, message))]
     hosts, refused = [], []
     for name in map(str.strip, written):
+        # `_` is nginx's name for any host.
         if name in ("", "_"):
             continue
         try:
@@ -376,6 +397,7 @@ def _hosts(
             f" {HOSTS}"
         )
         refused.append(RefusedClaim(ingress, "", Problem(Reason.NO_HOSTS, message)))
+    # The keys are the hosts in their order, without duplicates.
     return dict.fromkeys(hosts), refused
 
 
@@ -384,7 +406,8 @@ def _addresses(
 ) -> tuple[str, ...] | Problem | None:
     """Return a source's IPv4 address and perhaps an IPv6 address, or why they are unusable.
 
-    It is None if neither the annotation nor the setting names an address.
+    They come from the annotation `target-ip`, or else from `pic:piholeTargetIp`. The result is None
+    if neither names an address, so that the proxy's status decides.
     """
     source, text = TARGET_IP, ingress.annotations.get(TARGET_IP)
     if text is None:
@@ -427,7 +450,11 @@ def _why_forbidden(addresses: Iterable[_Address], settings: Settings) -> str:
 def _from_status(
     host: str, ingress: Ingress, statuses: Statuses, settings: Settings, notices: NoticeLog
 ) -> DnsRequest:
-    """Return a request for the proxy's first usable address of each family."""
+    """Return a request for the proxy's first usable address of each family.
+
+    The addresses come from the status of the Ingress or of the route's Gateways. If there is no
+    usable IPv4 address, the problem is logged, and the request has it in place of addresses.
+    """
     try:
         status = _with_usable_addresses(statuses.addresses(ingress, host), settings)
     except NoAddressError as error:

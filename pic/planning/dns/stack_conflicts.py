@@ -14,6 +14,9 @@ def problem(
 ) -> Problem | None:
     """Return a record's conflict with another stack, if any. `HOST_CONFLICT` forbids the record.
 
+    A record that is not live yet conflicts if another stack's register has it (the `holder`),
+    unless this stack registered it first or the same namespace owns it in both stacks.
+
     Args:
         record: The planned record.
         foreign: The live records with its id that are not ours.
@@ -37,10 +40,16 @@ def problem(
 
 
 def _created_twice(name: str, foreign: Sequence[LiveRecord], memory: Memory) -> Problem | None:
-    """Return the problem if this stack and another one have both created a DNS record."""
+    """Return the problem if this stack and another one have both created a DNS record.
+
+    `name` is the record's id, and `foreign` are the live records with that id that are not this
+    stack's. The stack that has lost gets `HOST_CONFLICT`, which forbids its record. The winner gets
+    only `CREATED_TWICE`, also if the other stack has lately removed its copy.
+    """
     conflict, own = conflicts.of_record(name, foreign, memory), memory.stored.records.get(name)
     if own and not own.gone and not foreign:
-        # With pic:piholeTakeOver, two entries also overlap where no record was there twice.
+        # Only one record is left. A takeover also leaves two entries, so look only at the stacks
+        # that removed their record because they lost.
         losers = (it for it in memory.other_records(name) if lost_conflict(it.entry))
         conflict = conflicts.recent(own, losers, memory)
     if conflict is None:

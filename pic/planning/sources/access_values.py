@@ -87,7 +87,11 @@ def emails(text: str) -> tuple[str, ...]:
 
 
 def rules(text: str) -> tuple[AccessRule, ...]:
-    """Return the rules of a list, in their order; each of them once."""
+    """Parse the annotation `rules` into access rules, in their order and without duplicates.
+
+    The text is a YAML list, or a string with commas, of rules such as `allow cidr 10.0.0.0/8`.
+    Anything else raises an `UnusableError` that says what the value must be.
+    """
     try:
         _check_size(text)
         listed = yaml.load(text, Loader=_LOADER)  # noqa: S506 - it makes only text
@@ -103,7 +107,7 @@ def rules(text: str) -> tuple[AccessRule, ...]:
 
 
 def _check_size(text: str) -> None:
-    """Stop at the first sign that a text is far larger or deeper than any list of rules."""
+    """Raise an `UnusableError` if a YAML text is far larger or deeper than any list of rules."""
     # The scanner looks ahead over open brackets, in a time that grows with their square.
     if text.count("[") + text.count("{") > _DEEPEST * MOST_RULES:
         raise UnusableError(_LIST)
@@ -117,38 +121,47 @@ def _check_size(text: str) -> None:
             raise UnusableError(f"at most {MOST_RULES} rules")
 
 
-def _rule(at: int, item: object) -> AccessRule:
-    """Return the rule that item number `at` of the list stands for, or raise an error."""
+def _rule(number: int, item: object) -> AccessRule:
+    """Parse one item of the list of rules: three words, as a string or as a list.
+
+    `number` is the item's position, for the `UnusableError` that anything else raises.
+    """
     if isinstance(item, dict):
         raise UnusableError(
-            f"a list of rules. Rule {at} is a map. Write its action, match and value as three"
+            f"a list of rules. Rule {number} is a map. Write its action, match and value as three"
             " words, such as '- allow cidr 10.0.0.0/8'"
         )
     words = item.split() if isinstance(item, str) else item
     if not isinstance(words, list) or not all(isinstance(word, str) for word in words):
-        raise UnusableError(f"a list of rules. Rule {at} is not a string")
+        raise UnusableError(f"a list of rules. Rule {number} is not a string")
     try:
         action, match, value = words
     except ValueError:
         shown = " ".join(words)[:_MOST_SHOWN]
         raise UnusableError(
-            f"a list of rules. Rule {at}, {shown!r}, is not three words (an action, what to"
+            f"a list of rules. Rule {number}, {shown!r}, is not three words (an action, what to"
             " match, and a value)"
         ) from None
-    return _checked(at, action.lower(), match.lower(), value)
+    return _checked(number, action.lower(), match.lower(), value)
 
 
-def _checked(at: int, action: str, match: str, value: str) -> AccessRule:
-    """Return rule number `at` with its value in normal form, or raise an error."""
-    where = f"a list of valid rules. In rule {at}"
+def _checked(number: int, action: str, match: str, value: str) -> AccessRule:
+    """Return an access rule with its value in normal form, or raise an `UnusableError`.
+
+    In `allow cidr 10.0.0.0/8`, the words are `action`, `match` and `value`. `number` is the rule's
+    position in its list, for the message.
+    """
+    where = f"a list of valid rules. In rule {number}"
     if action not in _ACTIONS:
         raise UnusableError(f"{where}, {action[:_MOST_SHOWN]!r} is not {_either(_ACTIONS)}")
-    if match not in _VALUES:
-        raise UnusableError(f"{where}, {match[:_MOST_SHOWN]!r} is not {_either(tuple(_VALUES))}")
+    if match not in _PARSER_BY_MATCH:
+        raise UnusableError(
+            f"{where}, {match[:_MOST_SHOWN]!r} is not {_either(tuple(_PARSER_BY_MATCH))}"
+        )
     if match in ("ip", "cidr") and "%" in value:
         raise UnusableError(f"{where}, {value[:_MOST_SHOWN]!r} has an IPv6 zone. Remove the zone")
     try:
-        return AccessRule(action, match, _VALUES[match](value))
+        return AccessRule(action, match, _PARSER_BY_MATCH[match](value))
     except ValueError as error:
         raise UnusableError(f"{where}, {value[:_MOST_SHOWN]!r} is {error}") from None
 
@@ -174,6 +187,7 @@ def _cidr(value: str) -> str:
 
 
 def _ip(value: str) -> str:
+    """Return an IP address in normal form, or raise a ValueError."""
     try:
         return str(ip_address(value))
     except ValueError:
@@ -191,6 +205,7 @@ def _glob(value: str) -> str:
 
 
 def _country(value: str) -> str:
+    """Return a country code, or ALL, in upper case, or raise a ValueError."""
     if value.upper() not in COUNTRIES:
         raise ValueError("not a country code. Write an ISO 3166 code such as DE or GB, or ALL")
     return value.upper()
@@ -206,7 +221,7 @@ def _asn(value: str) -> str:
     return f"AS{int(found[1])}"
 
 
-_VALUES: Mapping[str, Callable[[str], str]] = {
+_PARSER_BY_MATCH: Mapping[str, Callable[[str], str]] = {
     "cidr": _cidr,
     "ip": _ip,
     "path": _glob,
@@ -216,7 +231,11 @@ _VALUES: Mapping[str, Callable[[str], str]] = {
 
 
 def is_possible(rule: AccessRule) -> bool:
-    """Say whether a rule can match any visitor. Earlier releases accepted some that cannot."""
+    """Say whether a rule can match any visitor. Earlier releases accepted some that cannot.
+
+    These cannot: a path with `?`, `//` or a broken percent escape, an unknown country, and an
+    address with an IPv6 zone such as `%eth0`.
+    """
     if rule.match == "path":
         return not re.search(r"\?|//|%(?![0-9A-Fa-f]{2})", rule.value)
     return rule.value in COUNTRIES if rule.match == "country" else "%" not in rule.value
@@ -225,6 +244,9 @@ def is_possible(rule: AccessRule) -> bool:
 def secret(text: str, namespace: str, inherited: str = "") -> str:
     """Return the Secret that a lock names, as `namespace/name`.
 
+    An invalid name raises an `UnusableError`. So does a Secret of another namespace, unless it is
+    the `inherited` one.
+
     Args:
         text: `name` or `namespace/name`.
         namespace: That of the object with the annotation; empty for any.
@@ -232,12 +254,16 @@ def secret(text: str, namespace: str, inherited: str = "") -> str:
     """
     if inherited and text in (inherited, inherited.partition("/")[2]):
         return inherited
-    named, slash, name = text.rpartition("/")
-    if len(name) > 253 or not _SECRET.fullmatch(name) or (slash and not _SECRET.fullmatch(named)):
+    written_namespace, slash, name = text.rpartition("/")
+    if (
+        len(name) > 253
+        or not _SECRET.fullmatch(name)
+        or (slash and not _SECRET.fullmatch(written_namespace))
+    ):
         raise UnusableError(SECRET_NAME)
-    if slash and namespace and named != namespace:
+    if slash and namespace and written_namespace != namespace:
         raise UnusableError(f"a Secret of namespace {namespace}, so copy it there")
-    return f"{namespace or named}/{name}"
+    return f"{namespace or written_namespace}/{name}"
 
 
 def is_private(text: str) -> bool:
@@ -262,7 +288,7 @@ def status(text: str) -> int:
 
 
 def typed(text: str, value_type: ValueType) -> Value:
-    """Return the text or the number of a pass-through option."""
+    """Parse the value of an annotation that pic passes on to Pangolin, or raise an error."""
     value = value_type.parse(text)
     if value is None:
         raise UnusableError(value_type.allowed)

@@ -59,13 +59,13 @@ CANARY = "nginx.ingress.kubernetes.io/canary"
 
 PROTECTING = frozenset({"sso", "block-access"})
 # Keys that decide the public hosts.
-_MOVING = frozenset({"domain-name", "subdomain"})
+_HOST_NAME_KEYS = frozenset({"domain-name", "subdomain"})
 # Keys that close a host by something else than a login, so that pic has nothing to fall back on.
-_CLOSING = frozenset({*SECRET_REFS.values(), VISIBILITY})
+_LOCK_OR_PRIVATE_KEYS = frozenset({*SECRET_REFS.values(), VISIBILITY})
 # Keys that keep visitors out of a host that stays.
 RESTRICTING = PROTECTING.union(WHO_PASSES)
-# The similarity of a name with two mistakes, such as `blok-acess`, to the right one.
-_ALMOST = 0.85
+# The similarity of a name with two typos, such as `blok-acess`, to the right one.
+_TWO_TYPOS_SIMILARITY = 0.85
 
 # How much of a key, and how many keys, a message shows.
 MOST_SHOWN = 120
@@ -128,12 +128,15 @@ class IngressOptions:
 
     @property
     def moves(self) -> bool:
-        """Whether the public hosts may differ from those of the rules."""
+        """Whether `domain-name` or `subdomain` is set, and so may rename the rules' hosts."""
         return bool(self.domain or self.subdomain)
 
     @property
     def restricts(self) -> bool:
-        """Whether the annotations keep some visitors out."""
+        """Whether the annotations keep some visitors out.
+
+        That is so if the access policy that they declare is anything but public.
+        """
         policy = declared(self.access, sso=self.sso, blocked=self.block_access)
         return policy.level is not AccessLevel.PUBLIC
 
@@ -166,7 +169,10 @@ def read(
     namespace: str = "",
     inherited: Access = NO_ACCESS,
 ) -> IngressOptions:
-    """Read all annotations with our prefix, and report the ones that cannot be used.
+    """Return what pic's annotations on a source ask for, and the problems found in them.
+
+    A look-alike is a key that seems meant as one of pic's: it is misspelt, lacks the prefix, or is
+    a label. Without pic's keys and look-alikes, the result is `NO_OPTIONS`.
 
     Args:
         values: The annotations of an Ingress.
@@ -179,22 +185,31 @@ def read(
     ours = {
         key.removeprefix(PREFIX): value for key, value in values.items() if key.startswith(PREFIX)
     }
-    bare = (LookAlike(key, key, values[key]) for key in sorted(values) if key in NAMES)
-    alikes = (*bare, *LOOK_ALIKES.of(values, labels or {}))
-    return _Reader(ours, alikes).options(namespace, inherited) if ours or alikes else NO_OPTIONS
+    without_prefix = (LookAlike(key, key, values[key]) for key in sorted(values) if key in NAMES)
+    look_alikes = (*without_prefix, *LOOK_ALIKES.of(values, labels or {}))
+    return (
+        _Reader(ours, look_alikes).options(namespace, inherited)
+        if ours or look_alikes
+        else NO_OPTIONS
+    )
 
 
 def asks_for_protection(key: str, value: str | None) -> bool:
     """Say whether an annotation is, or looks like, one of pic's that asks for protection."""
+    # The name of pic's annotation that the key is or misspells, such as `sso`.
     name = LOOK_ALIKES.labelled(key)
     if name is None:
         return False
     alike = LookAlike(key, name, value)
+    # `PROTECTING` has the two switches `sso` and `block-access`.
     return _holds_hosts(alike) or (name in PROTECTING and _is_not_false(alike))
 
 
 def is_unknown(key: str) -> bool:
-    """Say whether a key has our prefix, and is neither ours nor that of another controller."""
+    """Say whether a key has pic's prefix, but is no annotation that pic knows.
+
+    The keys of other controllers for Pangolin, the `peers`, count as known. One shares the prefix.
+    """
     name = key.removeprefix(PREFIX)
     return name != key and name not in NAMES and key not in peers.KEYS
 
@@ -204,14 +219,20 @@ def resembles_protection(key: str, value: str | None) -> bool:
 
     That is too vague to apply the protection, but clear enough not to publish without it.
     """
-    near = get_close_matches(key.removeprefix(PREFIX), RESTRICTING, cutoff=_ALMOST)
+    near = get_close_matches(key.removeprefix(PREFIX), RESTRICTING, cutoff=_TWO_TYPOS_SIMILARITY)
+    # A key that `meant` recognises as a plain typo is handled as that annotation instead.
     return bool(near) and not LOOK_ALIKES.meant(key) and switch({key: value}, key) is not Switch.OFF
 
 
 def with_misplaced(
     options: IngressOptions, keys: Sequence[Misplaced], place: str
 ) -> IngressOptions:
-    """Return options that hold a source's hosts, because a protection is in the wrong place."""
+    """Return `options` with the error that annotations for protection are in the wrong place.
+
+    The error keeps the source's live hosts as they are and its new hosts unexposed (`holds`).
+    `keys` are the misplaced annotations, and `place` says where they belong, such as "in
+    metadata.annotations".
+    """
     shown = tuple(keys[:MOST_KEYS])
     message = (
         f"pic does not read {', '.join(map(str, shown))}. Write it {place}. Until then {HOLDS}"
@@ -224,7 +245,7 @@ def with_misplaced(
         holds=True,
         unusable=options.unusable or problem,
         problems=problems,
-        lock_unreadable=options.lock_unreadable or not _CLOSING.isdisjoint(meant),
+        lock_unreadable=options.lock_unreadable or not _LOCK_OR_PRIVATE_KEYS.isdisjoint(meant),
         protection_unreadable=options.protection_unreadable or not RESTRICTING.isdisjoint(meant),
     )
 
@@ -258,7 +279,11 @@ class _Reader:
         self.unreadable: dict[str, Problem] = {}
 
     def options(self, namespace: str, inherited: Access) -> IngressOptions:
-        """Return what all annotations ask for. The arguments are those of `read`."""
+        """Return what all of pic's annotations on the source ask for, with the problems found.
+
+        Any unreadable value sets `holds`, which keeps the source's hosts as they are. `namespace`
+        is the source's, and `inherited` is the access that the Gateway of a route asks for.
+        """
         self.report_unknown()
         enabled = switch(self.values, "enabled")
         if enabled is Switch.UNREADABLE:
@@ -267,7 +292,7 @@ class _Reader:
             enabled=enabled,
             tunnel=self.value("tunnel-name", lists.with_commas, "the name of a tunnel"),
             domain=self.value("domain-name", names.public, "a domain"),
-            subdomain=self.value("subdomain", _labels, "one or more DNS labels"),
+            subdomain=self.value("subdomain", _subdomain, "one or more DNS labels"),
             sso=self.login(),
             block_access=self.protection("block-access", "pic blocks all access"),
             path_regex=self.flag("path-regex"),
@@ -277,19 +302,24 @@ class _Reader:
             rewrite=self.rewrite(),
             no_sso=switch(self.values, "sso") is Switch.OFF,
         )
-        moving = [it for name, it in self.unreadable.items() if name in _MOVING]
+        # The reads above have put each unusable value into `self.unreadable`.
+        name_errors = [it for name, it in self.unreadable.items() if name in _HOST_NAME_KEYS]
         return replace(
             options,
             holds=bool(self.unreadable),
-            hosts_unknown=bool(moving),
-            lock_unreadable=not _CLOSING.isdisjoint(self.unreadable),
+            hosts_unknown=bool(name_errors),
+            lock_unreadable=not _LOCK_OR_PRIVATE_KEYS.isdisjoint(self.unreadable),
             protection_unreadable=not RESTRICTING.isdisjoint(self.unreadable),
-            unusable=next(iter([*moving, *self.unreadable.values()]), None),
+            unusable=next(iter([*name_errors, *self.unreadable.values()]), None),
             problems=tuple(self.problems),
         )
 
     def report_unknown(self) -> None:
-        """Report the misspelt and the unknown keys, and hold the hosts if one may protect."""
+        """Report the misspelt keys (`alikes`), and then the other unknown keys with pic's prefix.
+
+        A key that may be meant as a protection also goes into `self.unreadable`, which keeps the
+        source's hosts as they are.
+        """
         for alike in self.alikes:
             problem = Problem(Reason.UNKNOWN_ANNOTATION, _alike_message(alike))
             self.problems.append(problem)
@@ -317,12 +347,18 @@ class _Reader:
             self.problems.append(problem)
 
     def report(self, name: str, allowed: str, effect: str = HOLDS) -> None:
-        """Report a value that is not `allowed`. By default, that holds the hosts of the source."""
+        """Record the problem that the annotation `name` has an unusable value.
+
+        `allowed` says what the value must be, and `effect` what pic does until then. With the
+        default effect the annotation also counts as unreadable, which keeps the source's hosts as
+        they are.
+        """
         value = self.values[name]
         shown = "null" if value is None else repr(value[:80])[:80]
         if value and allowed == access_values.SECRET_NAME:
             # Its author may have written the password itself.
             shown = "a value that pic does not show"
+        # The value may be a template variable that no tool has replaced.
         if variable := not_filled_in((value or "")[:1024]):
             shown = f"{shown} ({variable})"
         message = (
@@ -334,7 +370,11 @@ class _Reader:
             self.unreadable[name] = problem
 
     def protection(self, name: str, effect: str) -> bool:
-        """Say whether a switch such as `sso` is on. An unreadable value or a typo counts as on."""
+        """Say whether the switch `name`, `sso` or `block-access`, is on.
+
+        An unreadable value counts as on, and is reported with `effect`, the words for what pic does
+        meanwhile. A misspelt key (one of `alikes`) counts as on unless its value is false.
+        """
         # Only a manifest file can have a null: `sso:` without a value. Its author seems to want
         # protection, so the null counts as unreadable, and an unreadable value protects.
         state = switch(self.values, name, null=Switch.UNREADABLE)
@@ -345,27 +385,36 @@ class _Reader:
         )
 
     def login(self) -> bool:
-        """Say whether the source asks for `sso`, directly or by roles, users or a private host."""
-        is_locked = not self.values.keys().isdisjoint(SECRET_REFS.values())
-        if is_locked and switch(self.values, "sso", null=Switch.UNREADABLE) is Switch.UNREADABLE:
+        """Say whether the source asks for `sso`, directly or by roles, users or a private host.
+
+        `MEMBERS` are the annotations `sso-roles` and `sso-users`. Either requires a login, even if
+        its key is misspelt or `sso` is false. An unreadable `sso` requires one too, except beside a
+        password, a PIN or basic authentication.
+        """
+        has_lock = not self.values.keys().isdisjoint(SECRET_REFS.values())
+        if has_lock and switch(self.values, "sso", null=Switch.UNREADABLE) is Switch.UNREADABLE:
             # Beside a lock, a login of members would be one more way in.
             self.report("sso", "true or false")
             return False
         asked = self.protection("sso", "pic requires a login")
-        members = [name for name in MEMBERS if name in self.values]
-        if members and switch(self.values, "sso") is Switch.OFF:
-            allowed = f"true or absent when {members[0]} is set"
+        member_keys = [name for name in MEMBERS if name in self.values]
+        if member_keys and switch(self.values, "sso") is Switch.OFF:
+            allowed = f"true or absent when {member_keys[0]} is set"
             self.report("sso", allowed, "pic requires a login")
         is_private = (self.values.get(VISIBILITY) or "").strip().lower() == "private"
         return (
             asked
             or is_private
-            or bool(members)
+            or bool(member_keys)
             or any(alike.name in MEMBERS and _holds_hosts(alike) for alike in self.alikes)
         )
 
     def access(self, namespace: str, inherited: Access) -> Access:
-        """Return the roles, users, rules, locks and pass-through options of the annotations."""
+        """Return the roles, users, rules, locks and pass-through options of the annotations.
+
+        A lock may name a Secret of `namespace`, or the Secret that the route's Gateway names for
+        the same lock in `inherited`.
+        """
 
         def secret(lock: str) -> str | None:
             given = inherited.locks.get(lock, "")
@@ -387,7 +436,11 @@ class _Reader:
         return NO_ACCESS if access == NO_ACCESS else access
 
     def option(self, option: Option) -> Value | None:
-        """Return the value of a pass-through annotation; None if it is absent or unusable."""
+        """Return the value of an annotation that pic passes on to Pangolin unchanged.
+
+        The result is None if the annotation is absent. An unusable value is reported, and gives
+        False for a boolean and None otherwise.
+        """
         name = option.annotation
         if name not in self.values:
             return None
@@ -415,6 +468,7 @@ class _Reader:
         """Return the path rewrite of the annotations; None if there is none, or it is unusable."""
         path = self.parsed("rewrite-path", access_values.replacement)
         kind = self.parsed("rewrite-type", access_values.rewrite_type)
+        # Only the type stripPrefix needs no replacement path.
         if path is None and kind not in (None, access_values.STRIP):
             self.report("rewrite-type", f"{access_values.STRIP}, or used with rewrite-path")
             return None
@@ -424,7 +478,7 @@ class _Reader:
         return Rewrite(path or "/", kind or "prefix") if path or kind else None
 
     def parsed(self, name: str, parse: Callable[[str], T]) -> T | None:
-        """Return the value of an annotation; None if it is absent or cannot be used."""
+        """Return an annotation's value after `parse`; None if absent, or unusable and reported."""
         if name not in self.values or self.is_too_long(name):
             return None
         try:
@@ -450,7 +504,11 @@ class _Reader:
         return state is Switch.ON
 
     def value(self, name: str, parse: Callable[[str], str], allowed: str) -> str | None:
-        """Return a parsed text annotation; None if it is absent, or unusable and so reported."""
+        """Return a parsed text annotation; None if it is absent, or unusable and so reported.
+
+        `parse` refuses a value by raising a ValueError or by returning "". `allowed` tells the user
+        what the value must be.
+        """
         text = self.values.get(name)
         if text is None or self.is_too_long(name):
             return None
@@ -469,8 +527,13 @@ def _is_not_false(alike: LookAlike) -> bool:
 
 
 def _holds_hosts(alike: LookAlike) -> bool:
-    """Say whether a misspelt annotation may keep visitors out, so that its hosts must wait."""
-    # Another tool may own a name without a prefix, so only new hosts wait (`unclear_protection`).
+    """Say whether a misspelt annotation is so risky that its source's hosts must stay unchanged.
+
+    That is so if it may mean `enabled: "false"`, a private host, or one of `WHO_PASSES`: roles,
+    users, emails, rules and locks. `alike.key` is the key as written, and `alike.name` is the
+    annotation that is meant, without pic's prefix.
+    """
+    # Another tool may own a name without a prefix, so existing hosts may still change.
     if alike.key == alike.name:
         return False
     # To take it for `enabled: "false"` would delete a live host.
@@ -482,7 +545,12 @@ def _holds_hosts(alike: LookAlike) -> bool:
 
 
 def _alike_message(alike: LookAlike) -> str:
-    """Return the message about a misspelt annotation: the right key, and what pic does now."""
+    """Return the message about a misspelt annotation: the right key, and what pic does now.
+
+    `alike.name` is the annotation that is meant, without pic's prefix. A key that equals it only
+    lacks the prefix. pic applies `sso` and `block-access` (`PROTECTING`) even if misspelt. Without
+    the prefix, any key that restricts access makes new hosts wait.
+    """
     key, right = alike.key[:MOST_SHOWN], f"{PREFIX}{alike.name}"
     message = f"{key} is not a known annotation; did you mean {right}?"
     if key == alike.name:
@@ -503,7 +571,7 @@ def _alike_message(alike: LookAlike) -> str:
     return f"{message} Until then pic applies it anyway, and {effect}"
 
 
-def _labels(value: str) -> str:
+def _subdomain(value: str) -> str:
     """Return a subdomain in its normal form, or raise a ValueError."""
     # A subdomain need not be a host name of its own: "v1.2" would count as an address.
     return names.normalise(f"{value}.example").removesuffix(".example")

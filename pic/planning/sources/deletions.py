@@ -30,7 +30,7 @@ def is_overdue(deletion: Deletion, now: str) -> bool:
 
 
 def description(deletion: Deletion) -> str:
-    """Return since when Kubernetes is deleting an object and what it waits for, in brackets."""
+    """Return, in brackets, since when an object is being deleted and its finalizers; or ""."""
     listed = ", ".join(operators.described(deletion.finalizers))
     plural = "" if len(deletion.finalizers) == 1 else "s"
     parts = [f"since {deletion.since}"] if deletion.since else []
@@ -64,7 +64,11 @@ def source_notice(ingress: Ingress, going: Deletion, host: str, effect: str, now
 def object_notices(
     going: Sequence[LiveResource], planned: Sequence[Resource], now: str
 ) -> Iterator[Notice]:
-    """Yield a notice for each PangolinResource of ours whose deletion waits for a finalizer."""
+    """Yield a notice for each PangolinResource of ours whose deletion waits for a finalizer.
+
+    `going` are the live objects that Kubernetes is deleting, and `live.going` is the deletion of
+    each. The notice is urgent once that has taken too long by `now`.
+    """
     wanted = {resource.host for resource in planned}
     for live in going:
         # Without a finalizer, Kubernetes is about to remove the object.

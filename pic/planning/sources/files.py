@@ -13,7 +13,7 @@ from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.settings.kinds import INGRESS_CLASS, ORGANIZATION, SERVICE, TUNNEL
 
 # What pic does where it cannot look at an object.
-_ASSUMED: Mapping[str, str] = {
+_ASSUMPTION_BY_KIND: Mapping[str, str] = {
     INGRESS_CLASS: "so pic assumes that Ingresses without a class are its own",
     SERVICE: "so pic does not check their port numbers",
     TUNNEL: "so pic does not check their names",
@@ -24,8 +24,8 @@ DEFAULT_CLASS = "(default)"
 _NAMED = 3
 _MOST_NAMED = 10
 _LONGEST = 120
-_RECIPE = "review-a-pull-request#helm-kustomize-argo-cd-and-flux"
-_DEEDS = {
+_RENDERING_HELP = "review-a-pull-request#helm-kustomize-argo-cd-and-flux"
+_VERBS = {
     ProducerChange.ADDED: "adds",
     ProducerChange.CHANGED: "changes",
     ProducerChange.REMOVED: "removes",
@@ -41,14 +41,22 @@ class Absences:
     """
 
     def __init__(self, files: FilesRead | None = None) -> None:
+        """Start without absent objects. `files` is what manifest files gave; None without any.
+
+        A missing object is tolerated only if the files are `partial`, so that it may exist anyway.
+        """
         self.tolerated = files is not None and files.partial
         self.compared = files is not None and files.compared
-        self._created = files.namespaces if files else frozenset()
+        self._created_namespaces = files.namespaces if files else frozenset()
         self._known_absent = files.absent if files else frozenset()
         self._absent: dict[str, set[Ref]] = {}
 
     def tolerates(self, kind: str, namespace: str, name: str) -> bool:
-        """Say whether planning goes on without an object, and remember that it was absent."""
+        """Say whether planning may assume that an object exists which pic has not read.
+
+        It may if the manifest files are only a part of the cluster, unless the object is known not
+        to exist. An assumed object is remembered for a later notice.
+        """
         if Ref(kind, namespace, name) in self._known_absent:
             return False
         if self.tolerated:
@@ -56,13 +64,13 @@ class Absences:
         return self.tolerated
 
     def doubt(self, reason: Reason, kind: str, namespace: str, name: str) -> Problem | None:
-        """Return a warning about an absent object, if the files create its namespace.
+        """Return a warning about an assumed object if the files create its namespace; else None.
 
-        Such files most likely have all of it, so the name is a mistake. The host is planned all
-        the same: a review must not hide what may become public.
+        Such files most likely have all objects of that namespace, so the name is probably a
+        mistake. The host is planned all the same: a review must not hide what may become public.
         """
         is_absent = Ref(kind, namespace, name) in self._absent.get(kind, ())
-        if not (is_absent and namespace in self._created):
+        if not (is_absent and namespace in self._created_namespaces):
             return None
         return Problem(
             reason,
@@ -76,7 +84,7 @@ class Absences:
             names = sorted(absent)
             message = (
                 f"{_absent_in_words(kind, names)} not in the files, which have others of this kind,"
-                f" {_ASSUMED[kind]}. Pass --complete if the files hold everything"
+                f" {_ASSUMPTION_BY_KIND[kind]}. Pass --complete if the files hold everything"
             )
             yield Notice(Reason.NOT_IN_FILES, names[0], message)
 
@@ -93,7 +101,7 @@ def _absent_in_words(kind: str, names: Sequence[Ref]) -> str:
 
 
 def notices(files: FilesRead | None) -> Iterator[Notice]:
-    """Yield the notices about the files of a plan."""
+    """Yield notices on what pic has assumed, left out or not rendered in manifest files."""
     if files is None:
         return
     if files.assumed:
@@ -111,6 +119,8 @@ def notices(files: FilesRead | None) -> Iterator[Notice]:
 
 def _skipped(file: SkippedFile) -> Notice:
     """Return the notice about a file that pic could not parse and has left out."""
+    # Only a file that is skipped because the compared commit has it too has a digest. Any other
+    # file was skipped by the flag.
     if file.digest:
         message = f"pic leaves this out, and the branch does not change it: {file.problem}"
         return Notice(Reason.FILE_SKIPPED, Ref("File", "", file.where), message)
@@ -137,7 +147,11 @@ def _of_variables(files: FilesRead) -> Iterator[Notice]:
 
 
 def _unrendered(found: Sequence[Unrendered]) -> Iterator[Notice]:
-    """Yield the notices about charts and other generators whose output pic has not seen."""
+    """Yield the notices about charts and other generators whose output pic has not seen.
+
+    An object gets its own notice if the review lacks a setting to read it (`setting`), or if the
+    reviewed branch may change it. All unchanged generators share one notice.
+    """
     for it in found:
         if it.setting:
             message = (
@@ -150,24 +164,26 @@ def _unrendered(found: Sequence[Unrendered]) -> Iterator[Notice]:
             yield Notice(
                 Reason.NOT_RENDERED,
                 it.about,
-                f"{_unrendered_message(it)}: see {wording.command('help', _RECIPE)}",
+                f"{_unrendered_message(it)}: see {wording.command('help', _RENDERING_HELP)}",
             )
     # One notice for these, or those that a branch changes would be lost among them.
     if names := [it.about.title for it in found if it.change is ProducerChange.UNCHANGED]:
         message = (
             f"these are not rendered, and the branch does not change them: {_listed(names)};"
-            f" see {wording.command('help', _RECIPE)}"
+            f" see {wording.command('help', _RENDERING_HELP)}"
         )
         yield Notice(Reason.NOT_RENDERED, Ref("Flag", "", "--base"), message)
 
 
 def _unrendered_message(it: Unrendered) -> str:
     """Return what a report cannot show because a chart or another generator is not rendered."""
+    # The change is unknown if there is no base branch to compare with.
     if it.change is ProducerChange.UNKNOWN:
         return "this source is not rendered, so this report does not show its hosts"
+    # `through` lists the generator's inputs that the branch changes.
     what = f"its input {_listed(it.through)}" if it.through else "it"
     return (
-        f"the branch {_DEEDS[it.change]} {what}, but it is not rendered, so this report does not"
+        f"the branch {_VERBS[it.change]} {what}, but it is not rendered, so this report does not"
         " show whether hosts are added, are removed or lose their login"
     )
 
@@ -204,6 +220,7 @@ def _not_rendered(files: FilesRead) -> Notice:
         f" its patches are missing{also}. Pass --render kustomize with its folder, or run"
         f" {kustomize_command(first)}"
     )
+    # A review that compares two sets of files has a message of its own.
     if files.compared:
         message = (
             f"this kustomization{also} is not rendered, so its prefixes and patches are missing,"

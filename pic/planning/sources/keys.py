@@ -156,9 +156,9 @@ PASSING = {
 WHO_PASSES = tuple(PASSING.values())
 # Those that may take protection away from a host if they are misspelt, or a file has them twice.
 SENSITIVE = ("enabled", "sso", "block-access", *WHO_PASSES)
-_GUARDS = {simplified(name): name for name in SENSITIVE}
-# Pangolin's own words, which are no mistakes of the key that is one letter away, and short forms.
-_WORDS = {
+_SENSITIVE_BY_SIMPLIFIED = {simplified(name): name for name in SENSITIVE}
+# Pangolin's own words, which are no typos of the key that is one letter away, and short forms.
+_KNOWN_WORDS = {
     "ssoenabled": "sso",
     "roles": "sso-roles",
     "users": "sso-users",
@@ -173,13 +173,19 @@ _WORDS = {
 }
 
 
-def _slip(word: str) -> str | None:
-    """Return the protecting annotation that a simplified name is one letter away from."""
-    if word in _WORDS:
-        return _WORDS[word]
-    return next((name for right, name in _GUARDS.items() if is_one_edit(word, right)), None)
+def _meant_annotation(word: str) -> str | None:
+    """Return the annotation about access that `word` is a typo or a short form of; else None.
+
+    `word` is a name in lower case without separators, such as `blockacess`. A known word decides
+    first: `roles` means `sso-roles`, and `ssl` is no typo of `sso`.
+    """
+    if word in _KNOWN_WORDS:
+        return _KNOWN_WORDS[word]
+    return next(
+        (name for right, name in _SENSITIVE_BY_SIMPLIFIED.items() if is_one_edit(word, right)), None
+    )
 
 
 # Other prefixes that people write for ours. The last one is that of the labels of our objects.
 _NEIGHBOURS = ("pangolin.kubernetes.io", "pangolin.io", "pic.ingress.k8s.io")
-LOOK_ALIKES = LookAlikes(PREFIX, NAMES, _NEIGHBOURS, _slip, peers.KEYS)
+LOOK_ALIKES = LookAlikes(PREFIX, NAMES, _NEIGHBOURS, _meant_annotation, peers.KEYS)

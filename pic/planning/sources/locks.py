@@ -20,47 +20,61 @@ from pic.planning.sources.keys import PREFIX, SECRET_REFS
 from pic.settings.parse import Settings
 
 Secrets = Mapping[tuple[str, str], Secret]
-_KEYS = frozenset(f"{PREFIX}{name}" for name in SECRET_REFS.values())
+_LOCK_ANNOTATIONS = frozenset(f"{PREFIX}{name}" for name in SECRET_REFS.values())
 
 
 def named(snapshot: Snapshot, settings: Settings) -> tuple[tuple[str, str], ...]:
-    """Return namespace and name of each Secret that a run has to get, sorted.
+    """Return namespace and name of each Secret that a source names for a lock, sorted.
 
-    Each is in the namespace of the object that names it. Without `pic:readSecrets` there is none.
+    The run has to read these Secrets. There are none without `pic:readSecrets`, or if the target
+    cannot set locks (`schema.access`).
     """
     if not (settings.read_secrets and snapshot.schema.access):
         return ()
     found = set()
     for source in _sources(snapshot, settings):
         options = annotations.read(source.annotations, namespace=source.namespace)
+        # The first two fields of a stamp are the Secret's namespace and name.
         found |= {Stamp.of(it)[:2] for it in options.access.locks.values()}
     return tuple(sorted(found))
 
 
 def _sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:
-    """Yield the sources and Gateways whose Secrets a run may need."""
-    asking = [it for it in snapshot.ingresses if not _KEYS.isdisjoint(it.annotations)]
-    exposed, _ = selection.select(asking, snapshot.classes, settings, NoticeLog())
+    """Yield the sources and Gateways whose Secrets a run may need.
+
+    Of the sources that name a Secret, those are the selected Ingresses, those that opt in behind a
+    controller, and, unless disabled, routes and owners of live hosts. Every Gateway follows, but no
+    ListenerSet (which has a `parent`). A source may occur twice.
+    """
+    with_locks = [
+        it for it in snapshot.ingresses if not _LOCK_ANNOTATIONS.isdisjoint(it.annotations)
+    ]
+    exposed, _ = selection.select(with_locks, snapshot.classes, settings, NoticeLog())
     for selected in exposed:
         yield selected.ingress
     # An Ingress that has lost its class can still give a password to the host that it had.
-    ours = (it for it in snapshot.live if it.labels.get(STACK_ID_LABEL) == settings.stack_id)
-    owning = {owner.about for live in ours for owner in live.sources}
-    for source in asking:
+    our_live_hosts = (
+        it for it in snapshot.live if it.labels.get(STACK_ID_LABEL) == settings.stack_id
+    )
+    owners = {owner.about for live in our_live_hosts for owner in live.sources}
+    for source in with_locks:
         enabled = annotations.switch(source.annotations, f"{PREFIX}enabled")
         opts_in = selection.controller_of(source, settings) and selection.opts_in(source)
-        if opts_in or ((source.route or source.about in owning) and enabled is not Switch.OFF):
+        if opts_in or ((source.route or source.about in owners) and enabled is not Switch.OFF):
             yield source
     yield from (it.source for it in snapshot.gateways if not it.parent)
 
 
 def stamp(lock: str, name: str, secrets: Secrets, before: Access) -> str:
-    """Return the stamp of a lock. A Secret that the run has not read counts as unchanged.
+    """Return the stamp of a lock: the text that names its Secret and that Secret's version.
+
+    A Secret that the run has not read counts as unchanged, so the lock keeps its stamp from
+    `before`. If that stamp is of another Secret, or there is none, the result is just `name`.
 
     Args:
-        lock: One of `LOCKS`.
+        lock: `password`, `pincode` or `basic_auth`.
         name: Namespace and name of its Secret.
-        secrets: What the run has read.
+        secrets: The Secrets that the run has read, by namespace and name.
         before: What pic has set so far.
     """
     asked = Stamp.of(name)
@@ -72,7 +86,11 @@ def stamp(lock: str, name: str, secrets: Secrets, before: Access) -> str:
 
 
 def flaw(lock: str, name: str, secrets: Secrets, settings: Settings) -> Problem | None:
-    """Return why a Secret cannot be used for a lock; None if it can, or if it was not read."""
+    """Return why a Secret cannot be used for a lock; None if it can, or if it was not read.
+
+    `lock` is `password`, `pincode` or `basic_auth`, and `name` is the Secret's `namespace/name`.
+    Without `pic:readSecrets`, no Secret can be used.
+    """
     key = f"{PREFIX}{SECRET_REFS[lock]}"
     if not settings.read_secrets:
         why = (
@@ -81,6 +99,7 @@ def flaw(lock: str, name: str, secrets: Secrets, settings: Settings) -> Problem 
         )
     else:
         secret = secrets.get(Stamp.of(name)[:2], Secret())
+        # A `problem` concerns the whole Secret, and a flaw only its use for one lock.
         why = secret.problem or secret.flaws.get(lock, "")
     return Problem(Reason.SECRET_UNUSABLE, f"{key}: {why}", annotation=key) if why else None
 
@@ -88,6 +107,7 @@ def flaw(lock: str, name: str, secrets: Secrets, settings: Settings) -> Problem 
 def warnings(access: Access, secrets: Secrets, host: str) -> Iterator[Problem]:
     """Yield a warning for each lock whose value has an invisible character."""
     for lock, name in access.locks.items():
+        # The first two fields of a stamp are the Secret's namespace and name.
         secret = secrets.get(Stamp.of(name)[:2])
         if secret and lock in secret.warnings:
             yield Problem(Reason.INVISIBLE_CHARACTER, secret.warnings[lock], host)

@@ -14,17 +14,18 @@ _SEPARATORS = str.maketrans("", "", "-_. ")
 
 
 def simplified(text: str) -> str:
-    """Return a word in lower case without separators, so that `blockAccess` is `block-access`."""
+    """Return a text in lower case without separators: `Block-Access` gives `blockaccess`."""
     return text.lower().translate(_SEPARATORS)
 
 
 def is_one_edit(text: str, other: str) -> bool:
-    """Say whether two texts are equal, or become equal by one character more, less or other.
+    """Say whether two texts differ by at most one inserted, deleted or replaced character.
 
     Two neighbouring characters that changed places count as one edit as well.
     """
     if abs(len(text) - len(other)) > 1:
         return False
+    # The index of the first difference; None if one text begins with the other.
     at = next((at for at, (a, b) in enumerate(zip(text, other, strict=False)) if a != b), None)
     if at is None:
         return True
@@ -70,17 +71,22 @@ class LookAlikes:
             foreign: Keys of other tools, which are no typos however near they are.
         """
         self._prefix = prefix.removesuffix("/")
-        self._names = {simplified(name): name for name in names}
-        self._right = {f"{prefix}{name}": name for name in self._names.values()}
+        self._name_by_simplified = {simplified(name): name for name in names}
+        self._name_by_right_key = {
+            f"{prefix}{name}": name for name in self._name_by_simplified.values()
+        }
         self._neighbours = (self._prefix, *neighbours)
-        self._word = prefix.partition(".")[0]
-        self._slips, self._foreign = mistakes, foreign
+        self._first_word = prefix.partition(".")[0]
+        self._typo_for, self._foreign = mistakes, foreign
         self.meant = lru_cache(maxsize=4096)(self._meant)
 
     def of(
         self, annotations: Mapping[str, str | None], labels: Mapping[str, str]
     ) -> Iterator[LookAlike]:
-        """Yield the look-alikes among some annotations and labels, each by key."""
+        """Yield each annotation that misspells one of pic's, and each label that is or does so.
+
+        The annotations come first, and each group is sorted by key.
+        """
         for key in sorted(annotations):
             if name := self.meant(key):
                 yield LookAlike(key, name, annotations[key])
@@ -90,24 +96,29 @@ class LookAlikes:
 
     def labelled(self, key: str) -> str | None:
         """Return the annotation that a key is or misspells, without its prefix; else None."""
-        return self._right.get(key) or self.meant(key)
+        return self._name_by_right_key.get(key) or self.meant(key)
 
     def is_near(self, prefix: str) -> bool:
-        """Say whether a prefix, without its slash, is ours or may be meant for it."""
+        """Say whether a key's prefix, without its slash, is pic's or may be meant as pic's.
+
+        It may if it is within one typo of pic's prefix or of a known variant (`_neighbours`), or if
+        a part of it is within one typo of the first word of pic's, such as `pangolin`.
+        """
         text = prefix.lower().rstrip("/")
         parts = text.split(".")
         return any(is_one_edit(text, near) for near in self._neighbours) or any(
-            is_one_edit(part, self._word) for part in parts
+            is_one_edit(part, self._first_word) for part in parts
         )
 
     def _meant(self, key: str) -> str | None:
         """Return the annotation that a key misspells; None if the key is right or not pic's."""
-        if key in self._right or key in self._foreign:
+        if key in self._name_by_right_key or key in self._foreign:
             return None
         prefix, slash, name = key.strip().rpartition("/")
         if slash:
             meant = self._named(name)
             return meant if meant and self.is_near(prefix) else None
+        # The slash itself may be missing, or be written as a dot or a colon.
         text = key.lower()
         if not text.startswith(self._prefix):
             return None
@@ -116,4 +127,4 @@ class LookAlikes:
     def _named(self, name: str) -> str | None:
         """Return the annotation that a name without prefix is or misspells; else None."""
         word = simplified(name)
-        return self._names.get(word) or self._slips(word)
+        return self._name_by_simplified.get(word) or self._typo_for(word)

@@ -38,15 +38,15 @@ _PRINTABLE = re.compile(r"[!-_a-~]*")
 _NAMES = {"`": "a backtick", " ": "a space", "\t": "a tab", "\n": "a line break"}
 # The API server refuses these sequences in Exact and Prefix paths, except `?` and `#`. Those two
 # end the path of a URL, so no request could match.
-_UNCLEAR = re.compile(r"//|[?#]|%2f|/\.\.?(/|$)", re.IGNORECASE)
+_UNMATCHABLE = re.compile(r"//|[?#]|%2f|/\.\.?(/|$)", re.IGNORECASE)
 
 
 # These characters are rare in paths, and each means something in a pattern.
-_PATTERN = re.compile(r"[()\[\]*+|^${}]")
-_BELOW = "/*"
+_PATTERN_CHARACTER = re.compile(r"[()\[\]*+|^${}]")
+_SLASH_STAR = "/*"
 
 _EXACT, _PREFIX, _REGEX = "exact", "prefix", "regex"
-_SLASH_OR_END, _ALL = "(/|$)", "(/.*)?$"
+_SLASH_OR_END, _REST_OF_PATH = "(/|$)", "(/.*)?$"
 
 
 class PathSyntax(Enum):
@@ -97,9 +97,11 @@ ROOT = PangolinMatch()
 
 @lru_cache(maxsize=256)  # most hosts have the same few paths
 def translate(path: str, kind: PathType, *, regex: bool) -> PangolinMatch:
-    """Return how the proxy matches a path.
+    """Return how Pangolin's proxy matches a path of an Ingress.
 
-    A Prefix matches whole path elements, as Kubernetes defines it.
+    A Prefix matches whole path elements, as Kubernetes defines it, so `/foo` becomes the regular
+    expression `^/foo(/|$)`. An ImplementationSpecific path is read as a Prefix without a final
+    `/*`, unless `regex` is set. The Prefix `/` gives `ROOT`, the whole host.
 
     Args:
         path: As written; an empty string means the root.
@@ -111,28 +113,35 @@ def translate(path: str, kind: PathType, *, regex: bool) -> PangolinMatch:
     """
     path = path or "/"
     _check_text(path)
-    free = kind is PathType.IMPLEMENTATION_SPECIFIC
-    if regex and free and path != "/":
+    is_specific = kind is PathType.IMPLEMENTATION_SPECIFIC
+    if regex and is_specific and path != "/":
         return _expression(path)
     _check_literal(path)
-    written = dialect(path, free=free)
+    syntax = dialect(path, free=is_specific)
     if kind is PathType.EXACT:
-        return replace(_with_priority(path, "exact", path, exact=True), dialect=written)
-    stem = path.removesuffix(_BELOW) if written is PathSyntax.BELOW else path.rstrip("/")
+        return replace(_with_priority(path, "exact", path, exact=True), dialect=syntax)
+    stem = path.removesuffix(_SLASH_STAR) if syntax is PathSyntax.BELOW else path.rstrip("/")
     match = _with_priority(f"^{quote(stem)}(/|$)", "regex", stem) if stem else ROOT
-    return replace(match, dialect=written, below=bool(stem))
+    return replace(match, dialect=syntax, below=bool(stem))
 
 
 def dialect(path: str, *, free: bool) -> PathSyntax:
-    """Return whether a path uses another controller's pattern syntax.
+    """Return which pattern syntax of other controllers a path uses, if any.
+
+    `BELOW` is a plain path with a final `/*`, which means all below it. `PATTERN` is any other path
+    with a character such as `*` or `(`. The rest is `PLAIN`.
 
     Args:
         path: The path.
-        free: Its type leaves the meaning to the controller.
+        free: Whether its type is ImplementationSpecific. Only then can it be `BELOW`.
     """
-    if free and path.endswith(_BELOW) and not _PATTERN.search(path.removesuffix(_BELOW)):
+    if (
+        free
+        and path.endswith(_SLASH_STAR)
+        and not _PATTERN_CHARACTER.search(path.removesuffix(_SLASH_STAR))
+    ):
         return PathSyntax.BELOW
-    return PathSyntax.PATTERN if _PATTERN.search(path) else PathSyntax.PLAIN
+    return PathSyntax.PATTERN if _PATTERN_CHARACTER.search(path) else PathSyntax.PLAIN
 
 
 def quote(text: str) -> str:
@@ -144,14 +153,18 @@ def quote(text: str) -> str:
 
 
 def shown(path: IngressPath) -> str:
-    """Return a path as the Ingress has it, with its place there, for a message."""
+    """Return a path for a message, shortened, with its place in the Ingress if that is known."""
     text = path.path or "/"
     text = text if len(text) <= MOST_SHOWN else f"{text[:MOST_SHOWN]}…"
     return f"path {text} ({path.where})" if path.where else f"path {text}"
 
 
 def _with_priority(path: str, match: str, normalised: str, *, exact: bool = False) -> PangolinMatch:
-    """Return a match whose priority grows with the length of the normalised path."""
+    """Return a match whose priority grows with the length of the normalised path.
+
+    `path` and `match` are what the proxy gets, such as `^/foo(/|$)` and `regex`. `normalised` is
+    the path without what pic adds to it, here `/foo`.
+    """
     # As in Kubernetes, the longest path wins, and Exact wins over a Prefix of the same length. The
     # proxy takes priority 100 for "not given", so the priorities of paths begin above it.
     priority = 102 + 2 * len(normalised) + exact
@@ -169,7 +182,10 @@ def _expression(text: str) -> PangolinMatch:
 
 
 def whole_expression(text: str, rank: int) -> PangolinMatch:
-    """Return how the proxy matches a RegularExpression of a route, which is about a whole path.
+    """Return the match for a RegularExpression path of an HTTPRoute, anchored at both ends.
+
+    Such expressions take one of the few priorities in `_EXPRESSIONS`, which are below every Exact
+    and Prefix path.
 
     Args:
         text: The expression.
@@ -180,6 +196,7 @@ def whole_expression(text: str, rank: int) -> PangolinMatch:
     """
     whole = f"^(?:{text})$"
     _check_text(text)
+    # Both are checked, since a text such as `a)(b` is valid only inside the group.
     for expression in (text, whole):
         _check_syntax(expression)
     if rank >= len(_EXPRESSIONS):
@@ -215,7 +232,7 @@ def _check_text(path: str) -> None:
     """Raise an `UnusablePathError` if a path is too long or has a forbidden character."""
     if len(path) > LONGEST:
         raise UnusablePathError(f"it is longer than {LONGEST} characters")
-    # The first character that no path may have.
+    # Without the allowed start, the rest begins with the first forbidden character.
     rest = _PRINTABLE.sub("", path, count=1)
     if rest:
         raise UnusablePathError(f"it contains {_character_name(rest[0])}")
@@ -233,16 +250,16 @@ def _check_literal(path: str) -> None:
     """Raise an `UnusablePathError` unless a plain path is absolute and a request can match it."""
     if not path.startswith("/"):
         raise UnusablePathError("it must begin with /")
-    if unclear := _UNCLEAR.search(path):
+    if unclear := _UNMATCHABLE.search(path):
         raise UnusablePathError(f"it contains {unclear[0]}")
 
 
 def rewritten(target: Backend, match: PangolinMatch, rewrite: Rewrite | None) -> Backend:
-    """Return a target whose requests get another path.
+    """Return a backend with the fields that make Pangolin rewrite the paths of its requests.
 
-    pic sends a Prefix as a regular expression, whose only group is the slash after it. For one,
-    Pangolin replaces what it matches, whatever the type of the rewrite is. So what a user means by
-    the type is written into the replacement.
+    pic sends a Prefix (`match.below`) as a regular expression. For an expression, Pangolin replaces
+    the matched text whatever the type of the rewrite is. So pic expresses the requested type in the
+    replacement.
 
     Args:
         target: The target with its path.
@@ -255,13 +272,17 @@ def rewritten(target: Backend, match: PangolinMatch, rewrite: Rewrite | None) ->
         return _rewritten_root(target, rewrite)
     if match.below:
         return _rewritten_prefix(target, rewrite)
-    # Of one path, and of an expression, there is no rest that a prefix could keep.
+    # An Exact path or a user's expression has no remainder to keep, so the match is replaced.
     kind = _EXACT if target.match == _EXACT and rewrite.kind != _REGEX else _REGEX
     return replace(target, rewrite=rewrite.path, rewrite_type=kind)
 
 
 def _rewritten_root(target: Backend, rewrite: Rewrite) -> Backend:
-    """Rewrite every request of a host. The proxy does it only for a target with a path."""
+    """Return the backend of a whole host with a rewrite of every request.
+
+    The proxy rewrites only for a backend with a path, so the backend gets the prefix `/`. The types
+    exact and regex are sent as a regex rewrite. Any other type puts the new path in front.
+    """
     target = replace(target, path="/", match=_PREFIX)
     if rewrite.kind in (_EXACT, _REGEX):
         return replace(target, rewrite=rewrite.path, rewrite_type=_REGEX)
@@ -270,13 +291,17 @@ def _rewritten_root(target: Backend, rewrite: Rewrite) -> Backend:
 
 
 def _rewritten_prefix(target: Backend, rewrite: Rewrite) -> Backend:
-    """Rewrite a Prefix, whose expression ends with the slash or with the end of the path."""
+    """Return the backend of a Prefix path, such as `^/foo(/|$)`, with a rewrite.
+
+    The type regex uses the replacement as written, and exact replaces the whole path. Any other
+    type replaces only `/foo`, and `$1` keeps the slash after it.
+    """
     path, kind = target.path or "", rewrite.kind
     if kind == _REGEX:
         return replace(target, rewrite=rewrite.path, rewrite_type=_REGEX)
     if kind == _EXACT:
         # This expression matches the same paths, and all of each.
-        path = f"{path.removesuffix(_SLASH_OR_END)}{_ALL}"
+        path = f"{path.removesuffix(_SLASH_OR_END)}{_REST_OF_PATH}"
         return replace(target, path=path, rewrite=rewrite.path, rewrite_type=_REGEX)
     stem = rewrite.path.rstrip("/")
     return replace(target, rewrite=f"{stem}$1" if stem else "/", rewrite_type=_REGEX)
@@ -289,53 +314,72 @@ def _rewritten_prefix(target: Backend, rewrite: Rewrite) -> Backend:
 
 # What is left of the 50 characters beside a hyphen and an id, which a new host does not have yet.
 _KEY_LENGTH = 43
-_ENCODED = {code: f"{code:x}" for code in range(128) if not chr(code).isalnum()}
-_ESCAPES = re.compile(r"(?:%[0-9A-Fa-f]{2})+")
+_PUNCTUATION_AS_HEX = {code: f"{code:x}" for code in range(128) if not chr(code).isalnum()}
+_PERCENT_ESCAPES = re.compile(r"(?:%[0-9A-Fa-f]{2})+")
 # The proxy leaves these encoded.
 _RESERVED = "%:/?#[]@!$&'()*+,;="
 _NAMED_GROUP = re.compile(r"(\\.)|\(\?P<")
-_ADDED = re.compile(r"\(\?:[0-9a-f]{8}\)\{0\}|\(\?:\\x[0-9a-f{}]+\|([%0-9A-F]+)\)")
-_FLAGS = re.compile(r"\\.|(\(\?[-imsU]+[):])")
+_ADDED_GROUP = re.compile(r"\(\?:[0-9a-f]{8}\)\{0\}|\(\?:\\x[0-9a-f{}]+\|([%0-9A-F]+)\)")
+_INLINE_FLAGS = re.compile(r"\\.|(\(\?[-imsU]+[):])")
 
 
 def router_key(target: Backend) -> str:
-    """Return the start of the name that Pangolin gives a target's router in its proxy."""
-    path = (target.path or "").translate(_ENCODED)
+    """Return the start of the name that Pangolin gives a target's router in its proxy.
+
+    Pangolin builds the name from path, match and rewrite, and cuts it short. Of two routers with
+    one name the proxy gets only one, so different paths must have different keys.
+    """
+    path = (target.path or "").translate(_PUNCTUATION_AS_HEX)
     name = "-".join(filter(None, (path, target.match, target.rewrite, target.rewrite_type)))
     return re.sub("[^a-zA-Z0-9]+", "-", name[:_KEY_LENGTH]).strip("-")
 
 
 def unrewritable(match: PangolinMatch) -> str:
     """Return why Pangolin would drop the route of a path with a rewrite; empty if it keeps it."""
-    found = _FLAGS.findall(match.path or "") if match.match == "regex" else []
+    # Pangolin checks the expression in JavaScript, which cannot read flags such as `(?i)`.
+    found = _INLINE_FLAGS.findall(match.path or "") if match.match == "regex" else []
     if flags := next(filter(None, found), ""):
         return f"cannot be rewritten: Pangolin drops a rewrite with flags such as {flags}"
     return ""
 
 
 def served(targets: Sequence[Backend]) -> list[Backend]:
-    """Return equivalent targets with paths that the proxy can match, and unique router names."""
-    readable = [*map(_readable, targets)]
+    """Return a host's backends with equivalent paths that Pangolin's proxy can serve.
+
+    Percent escapes and named groups are respelt. Different paths whose routers would get the same
+    name (`router_key`) are made unique, because the proxy would get only one of them.
+    """
+    usable = [*map(_with_usable_path, targets)]
     # The key of the whole host is empty, unlike that of any path.
-    if sum(it.path is not None for it in readable) < 2:
-        return readable
-    paths: defaultdict[str, set[str | None]] = defaultdict(set)
-    for target in readable:
-        paths[router_key(target)].add(target.path)
-    return [_distinct(it) if len(paths[router_key(it)]) > 1 else it for it in readable]
+    if sum(it.path is not None for it in usable) < 2:
+        return usable
+    paths_by_key: defaultdict[str, set[str | None]] = defaultdict(set)
+    for target in usable:
+        paths_by_key[router_key(target)].add(target.path)
+    return [
+        _with_unique_router(it) if len(paths_by_key[router_key(it)]) > 1 else it for it in usable
+    ]
 
 
 def unmarked(expression: str) -> str:
-    """Return an expression without what `served` has added to it."""
-    return _ADDED.sub(lambda it: it[1] or "", expression)
+    """Return a path's regular expression without the groups that pic adds for the proxy.
+
+    The group that only makes a router's name unique is dropped. A group for a character in both
+    spellings, decoded and encoded, becomes its percent escape again.
+    """
+    return _ADDED_GROUP.sub(lambda it: it[1] or "", expression)
 
 
-def _readable(target: Backend) -> Backend:
-    """Return a target with its percent escapes and named groups in a form that Pangolin takes."""
+def _with_usable_path(target: Backend) -> Backend:
+    """Return a target with its percent escapes and named groups in a form that Pangolin takes.
+
+    The proxy matches decoded paths, so a path with `%20` becomes an expression that matches the
+    space too. With a rewrite, `(?P<` becomes `(?<`, since Pangolin checks it in JavaScript.
+    """
     path = target.path or ""
-    if "%" in path and _ESCAPES.sub(_decoded, path) != path:
+    if "%" in path and _PERCENT_ESCAPES.sub(_decoded, path) != path:
         target = _as_expression(target)
-        target = replace(target, path=_ESCAPES.sub(_decoded, target.path or ""))
+        target = replace(target, path=_PERCENT_ESCAPES.sub(_decoded, target.path or ""))
     if target.rewrite and target.match == "regex":
         named = _NAMED_GROUP.sub(lambda it: it[1] or "(?<", target.path or "")
         target = replace(target, path=named)
@@ -343,17 +387,18 @@ def _readable(target: Backend) -> Backend:
 
 
 def _decoded(escapes: re.Match[str]) -> str:
-    """Return an expression for the characters that a run of escapes stands for."""
+    """Return an expression for percent escapes such as `%C3%A9`; unchanged if they are no UTF-8."""
     try:
         text = unquote(escapes[0], errors="strict")
     except UnicodeDecodeError:
         return escapes[0]
-    return "".join(map(_character, text))
+    return "".join(map(_character_expression, text))
 
 
-def _character(character: str) -> str:
+def _character_expression(character: str) -> str:
     """Return a regular expression that matches a character, percent-encoded or not."""
     code, encoded = ord(character), "".join(f"%{byte:02X}" for byte in character.encode())
+    # The proxy never decodes the reserved characters of a URL, such as `/` and `?`.
     if character in _RESERVED:
         return encoded
     # A router sees the decoded path, and a rewrite the encoded one.
@@ -361,8 +406,12 @@ def _character(character: str) -> str:
     return f"(?:{decoded}|{encoded})"
 
 
-def _distinct(target: Backend) -> Backend:
-    """Return a target whose router gets a unique name, by a prefix that matches nothing."""
+def _with_unique_router(target: Backend) -> Backend:
+    """Return a target whose router gets a unique name, by a prefix that matches nothing.
+
+    Pangolin names a router by the start of its path. So the path gets `(?:HASH){0}` in front, which
+    is the path's hash repeated zero times.
+    """
     target = _as_expression(target)
     path = target.path or ""
     mark = hashlib.sha256(path.encode()).hexdigest()[:8]
@@ -370,21 +419,21 @@ def _distinct(target: Backend) -> Backend:
 
 
 def _as_expression(target: Backend) -> Backend:
-    """Return a target whose exact path is written as a regular expression."""
+    """Return a backend with its exact path as a regular expression; any other one unchanged."""
     if target.match != "exact":
         return target
     kind = "regex" if target.rewrite else None
     return replace(target, path=f"^{quote(target.path or '')}$", match="regex", rewrite_type=kind)
 
 
-_ESCAPED = re.compile(r"\\(\W)")
+_BACKSLASH_ESCAPE = re.compile(r"\\(\W)")
 _PLAIN = re.compile(r"/[\w/.~%-]*")
 
 
 def served_path(targets: Iterable[Backend]) -> str:
-    """Return a path to request from a host: `/` if it is served, else the first; "" for none.
+    """Return a literal path that a host serves: `/` if it can, else the first; "" for none.
 
-    A regular expression counts only where it is what `paths` makes of a plain path.
+    A regular expression counts only if pic has made it from a plain path.
     """
     paths = [_plain_path(target) for target in targets]
     return "/" if "/" in paths else next(filter(None, paths), "")
@@ -394,8 +443,9 @@ def _plain_path(target: Backend) -> str:
     """Return the literal path that a target serves; "" if its path is a real pattern."""
     path = target.path or "/"
     if target.match == "regex":
+        # pic writes a Prefix as `^/foo(/|$)` and an exact path as `^/foo$`. This undoes that.
         end = next((it for it in (_SLASH_OR_END, "$") if path.endswith(it)), None)
         if end is None:
             return ""
-        path = _ESCAPED.sub(r"\1", unmarked(path).removeprefix("^").removesuffix(end))
+        path = _BACKSLASH_ESCAPE.sub(r"\1", unmarked(path).removeprefix("^").removesuffix(end))
     return path if _PLAIN.fullmatch(path) else ""

@@ -12,12 +12,17 @@ from pic.model.plan import Plan, Snapshot
 from pic.model.secrets import LABEL, Stamp
 
 # What a generator of kustomize adds to a name. A word of ten letters is none.
-_HASH = re.compile(r"-([bcdfghkmt]{10}|(?=[a-z]*\d)[a-z\d]{10})$")
+_KUSTOMIZE_HASH = re.compile(r"-([bcdfghkmt]{10}|(?=[a-z]*\d)[a-z\d]{10})$")
 _Secrets = Mapping[tuple[str, str], bool | None]
 
 
 def notices(snapshot: Snapshot, plan: Plan) -> Iterator[Notice]:
-    """Yield a warning for each planned lock whose Secret a deployment is unlikely to find."""
+    """Yield a warning for each planned lock whose Secret a deployment is unlikely to find.
+
+    Only manifest files that contain Secrets are checked. They may have the Secret without pic's
+    label or under a name that kustomize has changed. A missing Secret counts only if the files are
+    complete and no cluster was read.
+    """
     files = snapshot.files
     if not (files and files.secrets):
         return
@@ -25,10 +30,10 @@ def notices(snapshot: Snapshot, plan: Plan) -> Iterator[Notice]:
         (it, Stamp.of(lock)) for it in plan.resources for lock in it.spec.access.locks.values()
     ]
     named = {(stamp.namespace, stamp.name) for _, stamp in locks}
-    spare = {key: it for key, it in files.secrets.items() if key not in named}
+    unused_secrets = {key: it for key, it in files.secrets.items() if key not in named}
     is_complete = not (files.partial or snapshot.cluster_id)
     for resource, stamp in locks:
-        why = _why_not_found(stamp, files.secrets, spare)
+        why = _why_not_found(stamp, files.secrets, unused_secrets)
         if not why and is_complete and (stamp.namespace, stamp.name) not in files.secrets:
             why = (
                 f"the files have Secrets, but not {stamp.secret}. Add that Secret, or correct the"
@@ -38,14 +43,19 @@ def notices(snapshot: Snapshot, plan: Plan) -> Iterator[Notice]:
             yield Notice(Reason.SECRET_UNUSABLE, resource.owners[0].about, why, resource.host)
 
 
-def _why_not_found(stamp: Stamp, secrets: _Secrets, spare: _Secrets) -> str:
-    """Return why pic would miss a Secret of the files, or "". No lock names those in `spare`."""
+def _why_not_found(stamp: Stamp, secrets: _Secrets, unused_secrets: _Secrets) -> str:
+    """Return why pic would not find a lock's Secret although the files have it; else "".
+
+    Either it lacks pic's label, or kustomize has added a hash, a prefix or a suffix to its name.
+    `secrets` says whether each Secret of the files has the label (None if unknown), and
+    `unused_secrets` are those that no lock names.
+    """
     key = stamp.namespace, stamp.name
     if key in secrets:
         lacking = f"Secret {stamp.secret} in the files lacks pic's label. Add {LABEL}=true"
         return lacking if secrets[key] is False else ""
-    for (namespace, name), is_labelled in sorted(spare.items()):
-        stem = _HASH.sub("", name)
+    for (namespace, name), is_labelled in sorted(unused_secrets.items()):
+        stem = _KUSTOMIZE_HASH.sub("", name)
         is_affixed = is_labelled and f"-{stamp.name}-" in f"-{stem}-"
         if namespace == stamp.namespace and (stem == stamp.name or is_affixed):
             remedy = "set disableNameSuffixHash: true" if stem == stamp.name else "use that name"

@@ -59,7 +59,11 @@ def opts_in(ingress: Ingress) -> bool:
 
 
 def why_other_class(name: str, classes: Classes, settings: Settings) -> Stop:
-    """Return why pic ignores the Ingresses of a class. An empty name stands for no class."""
+    """Return why pic ignores the Ingresses of a class. An empty name stands for no class.
+
+    The reason is `LOCAL` for a class in `pic:controllers`, whose Ingresses stay in the local
+    network unless they opt in. Otherwise the class is missing, misspelt or simply not pic's.
+    """
     ours = ", ".join(filter(None, settings.ingress_classes)) or "none"
     if not name:
         message = f"the Ingress has no class, and pic exposes only the classes {ours}"
@@ -81,7 +85,11 @@ def intended_class(name: str, classes: Classes, settings: Settings) -> str:
 
 
 def _corrected(name: str, pattern: str) -> str:
-    """Return a class name that is one typo away from a pattern, corrected; else ""."""
+    """Return the class `name` with one typo corrected so that it fits `pattern`; else "".
+
+    With the pattern `pangolin-*`, `pangolim-edge` becomes `pangolin-edge`. Only the text before the
+    `*` is compared, and only if it is long enough to tell a typo from another word.
+    """
     # Only a pattern that begins with text can be misspelt.
     stem, star, _ = pattern.partition(_ANY)
     if len(stem) < _SHORTEST:
@@ -130,7 +138,7 @@ class Selected:
 
     @property
     def tunnel(self) -> str:
-        """The tunnel of the annotation, else of the class; perhaps with a namespace."""
+        """The tunnel that the annotation names, else that of the class; perhaps `NS/NAME`."""
         return self.options.tunnel or self.class_tunnel
 
     @property
@@ -148,6 +156,10 @@ def select(
 ) -> tuple[list[Selected], dict[Key, Stop]]:
     """Return the Ingresses that pic exposes, and why it ignores each of the others.
 
+    An Ingress is exposed if its class is pic's, `enabled` is not false, and it is neither a solver
+    of cert-manager nor a canary. HTTPRoutes, and Ingresses that opt in behind another controller,
+    are in neither result, because later steps select them.
+
     Args:
         ingresses: All Ingresses, of any class.
         classes: The IngressClasses; None if they were not read.
@@ -156,20 +168,22 @@ def select(
         absences: Decides what it means that no default class was read; None for a whole cluster.
     """
     # Only an Ingress without a class needs the default class, so only that one misses it.
-    default = cache(partial(_default_class, classes, settings, absences or Absences()))
+    default_class = cache(partial(_default_class, classes, settings, absences or Absences()))
     why_ignored = cache(partial(why_other_class, classes=classes, settings=settings))
     exposed, left_out = [], {}
-    our_class = cache(partial(_our_class, default=default, settings=settings))
-    known: dict[object, IngressOptions] = {}
+    our_class = cache(partial(_our_class, default=default_class, settings=settings))
+    options_cache: dict[object, IngressOptions] = {}
     for ingress in (it for it in ingresses if not it.route):
-        name = our_class(class_of(ingress))
-        if not name:
+        class_name = our_class(class_of(ingress))
+        if not class_name:
             # `pic.planning.hosts.controllers` selects those that opt in.
             if not (settings.controllers and opts_in(ingress) and controller_of(ingress, settings)):
                 left_out[ingress.key] = why_ignored(class_of(ingress))
             continue
-        inputs = _cache_key(ingress)
-        options = known.get(inputs) or known.setdefault(inputs, options_of(ingress, settings))
+        cache_key = _cache_key(ingress)
+        options = options_cache.get(cache_key) or options_cache.setdefault(
+            cache_key, options_of(ingress, settings)
+        )
         if options.enabled is Switch.OFF:
             left_out[ingress.key] = DISABLED
             continue
@@ -177,17 +191,21 @@ def select(
             left_out[ingress.key] = Stop(reason, WHY_IGNORED[reason])
             notices.add(ingress, Problem(reason, WHY_IGNORED[reason]))
             continue
-        stale = _stale_address(ingress, name, settings)
+        stale = _stale_address(ingress, class_name, settings)
         notices.add(ingress, *options.problems, *annotations.yaml_problems(ingress), *stale)
-        tunnel, origin = _class_tunnel(name, settings)
-        selected = Selected(ingress, options, tunnel, name, origin)
+        tunnel, origin = _class_tunnel(class_name, settings)
+        selected = Selected(ingress, options, tunnel, class_name, origin)
         notices.keep(ingress.key, selected)
         exposed.append(selected)
     return exposed, left_out
 
 
 def _stale_address(ingress: Ingress, name: str, settings: Settings) -> Iterator[Problem]:
-    """Yield a problem if the status of an Ingress of our class has the address of someone else."""
+    """Yield a problem if an Ingress's status has an address that pic has not written.
+
+    `name` is the Ingress's class. `settings.ingress_status` is the address that pic writes into
+    statuses, if any.
+    """
     others = sorted(it for it in ingress.addresses if it not in ("", settings.ingress_status))
     if not others or ingress.has_own_address:
         return
@@ -204,7 +222,11 @@ def _stale_address(ingress: Ingress, name: str, settings: Settings) -> Iterator[
 
 
 def _cache_key(ingress: Ingress) -> object:
-    """Return all that `options_of` reads, as a key. Many Ingresses of a namespace are alike."""
+    """Return a key that is equal for Ingresses whose annotations parse to the same options.
+
+    It has every field that `options_of` reads. Many Ingresses of a namespace are alike, so they are
+    parsed only once.
+    """
     written = tuple(ingress.annotations.items()), tuple(ingress.labels.items())
     elsewhere = ingress.mistakes.outside_annotations, ingress.misplaced, ingress.foreign_protections
     return ingress.kind, ingress.namespace, written, elsewhere
@@ -214,6 +236,11 @@ def options_of(
     ingress: Ingress, settings: Settings, inherited: Access = NO_ACCESS
 ) -> IngressOptions:
     """Return what the annotations of an Ingress ask for, those of other controllers included.
+
+    pic's protections count as errors if they are outside `metadata.annotations`. So do those on
+    another object such as a Service (`misplaced`), unless the source itself says who gets in.
+    Protections of other controllers that pic would lose go into `foreign_protection`, and their
+    other annotations give one remark.
 
     Args:
         ingress: A source; a route has the defaults of its Gateway among its annotations.
@@ -227,15 +254,18 @@ def options_of(
         return options
     if ingress.misplaced and not foreign_annotations.is_decided(options, ingress.annotations):
         options = annotations.with_misplaced(options, ingress.misplaced, f"on the {ingress.kind}")
-    others = foreign_annotations.read(ingress.annotations)
+    foreign = foreign_annotations.read(ingress.annotations)
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
-    unguarded = () if ignoring else foreign_annotations.unguarded(ingress, options, others)
-    problem = foreign_annotations.without_effect(others, [it.key for it in unguarded if not it.on])
-    problems = (*options.problems, *([problem] if problem else []), *_stray_ports(ingress))
-    return replace(options, foreign_protection=unguarded, problems=problems)
+    lost_protections = () if ignoring else foreign_annotations.unguarded(ingress, options, foreign)
+    # The source's own lost protections (`on` is None) get a warning later, so leave them out.
+    problem = foreign_annotations.without_effect(
+        foreign, [it.key for it in lost_protections if not it.on]
+    )
+    problems = (*options.problems, *([problem] if problem else []), *_misplaced_ports(ingress))
+    return replace(options, foreign_protection=lost_protections, problems=problems)
 
 
-def _stray_ports(source: Ingress) -> Iterator[Problem]:
+def _misplaced_ports(source: Ingress) -> Iterator[Problem]:
     """Yield a problem for each annotation for ports on an object that is no Service."""
     for key in _PORTS:
         if key in source.annotations and source.kind != names.SERVICE:
@@ -258,6 +288,7 @@ def class_origin(ingress: Ingress) -> str:
 
 def any_ours(ingresses: Iterable[Ingress], classes: Classes, settings: Settings) -> bool:
     """Say whether any source in manifest files is a Service or has a class that pic exposes."""
+    # Files may lack the default IngressClass, so its absence proves nothing.
     default = cache(partial(_default_class, classes, settings, Absences(FilesRead(partial=True))))
     return any(
         it.kind == names.SERVICE
@@ -268,14 +299,18 @@ def any_ours(ingresses: Iterable[Ingress], classes: Classes, settings: Settings)
 
 
 def _our_class(name: str, default: Callable[[], str], settings: Settings) -> str:
-    """Return the class that makes an Ingress ours; an empty string if it is not ours."""
+    """Return an Ingress's class `name` if pic exposes it, else "". No name gives `default()`."""
     if not name:
         return default()
     return name if is_ours(name, settings) else ""
 
 
 def _default_class(classes: Classes, settings: Settings, absences: Absences) -> str:
-    """Return the class of pic that Ingresses without a class get; "" if they are not pic's."""
+    """Return the class of pic that Ingresses without a class get; "" if they are not pic's.
+
+    Such Ingresses count only if `pic:ingressClasses` has the empty name. They get the cluster's
+    default class if that is pic's, or `pangolin` (`OWN_CLASS`) if the default is unknown.
+    """
     if "" not in settings.ingress_classes:
         return ""
     # A plan from files need not include the classes. Then the setting alone decides.
@@ -289,7 +324,11 @@ def _default_class(classes: Classes, settings: Settings, absences: Absences) -> 
 
 
 def _class_tunnel(name: str, settings: Settings) -> tuple[str, str]:
-    """Return the tunnel of an ingress class, and the setting or class that names the tunnel."""
+    """Return the tunnel of an ingress class, and the setting or class that names the tunnel.
+
+    The class `pangolin-edge` has the tunnel that `pic:tunnelClassMapping` gives for `edge`, or else
+    the tunnel `edge`. A class without `pangolin-` has the default tunnel.
+    """
     suffix = name.removeprefix(f"{OWN_CLASS}-")
     if suffix == name:
         return settings.default_tunnel, wording.setting("defaultTunnel")
@@ -340,7 +379,7 @@ def _is_solver(ingress: Ingress) -> bool:
 
 
 def policy_refusal(host: str, namespace: str, settings: Settings) -> Problem | None:
-    """Return why a namespace may not use a host; None if it may."""
+    """Return why `pic:hostPolicy` forbids a namespace to use a host; None if it does not."""
     if settings.host_policy is None:
         return None
     patterns = settings.host_policy.get(namespace, ())

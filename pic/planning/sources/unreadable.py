@@ -21,34 +21,42 @@ from pic.settings.kinds import (
 )
 from pic.settings.parse import ForeignProtection, Settings
 
-_NO_POLICIES = frozenset({GATEWAY, GATEWAY_CLASS, LISTENER_SET})
+_KINDS_WITHOUT_POLICIES = frozenset({GATEWAY, GATEWAY_CLASS, LISTENER_SET})
 
 
 def with_sources_only(snapshot: Snapshot, settings: Settings) -> Snapshot:
-    """Return a snapshot in which objects that were read only to check a proxy are no sources."""
+    """Return a snapshot in which objects that were read only to check a proxy are no sources.
 
-    def is_apart(kind: str, namespace: str) -> bool:
-        """Say whether pic has read such an object only to check a proxy."""
+    Ingresses and routes of a kind that `pic:sources` lacks move to `unchosen`, or to
+    `unchosen_unreadable` if they are broken. Gateways that were read only for that check lose pic's
+    annotations, and no such object is reported as `unused`.
+    """
+
+    def is_only_for_proxy(kind: str, namespace: str) -> bool:
+        """Say whether objects of this kind and namespace were read only to check a proxy."""
         if kind in (INGRESS, HTTP_ROUTE):
             return not settings.reads(kind)
         if kind in (GATEWAY, LISTENER_SET) and BY_NAME[kind].wanted(settings):
+            # Among the needed namespaces, "" stands for all of them.
             return {"", namespace}.isdisjoint(BY_NAME[kind].needed_namespaces(settings))
         return False
 
     unchosen = (it for it in snapshot.ingresses if not settings.reads(it.kind))
-    broken = (it for it in snapshot.unreadable if is_apart(it.kind, it.namespace))
+    broken = (it for it in snapshot.unreadable if is_only_for_proxy(it.kind, it.namespace))
     return replace(
         snapshot,
         ingresses=tuple(it for it in snapshot.ingresses if settings.reads(it.kind)),
         unchosen=(*snapshot.unchosen, *unchosen),
-        unreadable=tuple(it for it in snapshot.unreadable if not is_apart(it.kind, it.namespace)),
+        unreadable=tuple(
+            it for it in snapshot.unreadable if not is_only_for_proxy(it.kind, it.namespace)
+        ),
         unchosen_unreadable=(*snapshot.unchosen_unreadable, *broken),
         gateways=tuple(
-            _without_our_keys(it) if is_apart(it.source.kind, it.source.namespace) else it
+            _without_our_keys(it) if is_only_for_proxy(it.source.kind, it.source.namespace) else it
             for it in snapshot.gateways
         ),
         unused=tuple(
-            it for it in snapshot.unused if not is_apart(it.about.kind, it.about.namespace)
+            it for it in snapshot.unused if not is_only_for_proxy(it.about.kind, it.about.namespace)
         ),
     )
 
@@ -61,7 +69,11 @@ def _without_our_keys(gateway: Gateway) -> Gateway:
 
 
 def notices(snapshot: Snapshot, settings: Settings, plan: Plan) -> Iterator[Notice]:
-    """Yield a notice for each object that cannot be parsed, and one for all unread kinds."""
+    """Yield a notice for each object that cannot be parsed, and one for all unread kinds.
+
+    An entry with the name `UNLISTED` stands for a whole kind that pic could not list. Optional
+    kinds, which pic reads only if it may, share one notice, and only if they may hide a protection.
+    """
     optional = {it.name for it in optional_kinds(settings)}
     for it in snapshot.unreadable:
         if it.name != UNLISTED or (it.problem and it.kind not in optional):
@@ -74,10 +86,15 @@ def notices(snapshot: Snapshot, settings: Settings, plan: Plan) -> Iterator[Noti
 
 
 def _may_hide_protection(kinds: set[str], settings: Settings, plan: Plan) -> bool:
-    """Say whether the kinds that pic could not list may protect a host of this stack."""
+    """Say whether the kinds that pic could not list may protect a host of this stack.
+
+    They always may if hosts lead through a proxy. Otherwise only policies matter, and
+    `pic:foreignProtection` decides: never with ignore, always with hold, and else if a host comes
+    from an HTTPRoute.
+    """
     if settings.has_proxies and settings.capabilities.hosts:
         return True
-    if settings.foreign_protection is ForeignProtection.IGNORE or kinds <= _NO_POLICIES:
+    if settings.foreign_protection is ForeignProtection.IGNORE or kinds <= _KINDS_WITHOUT_POLICIES:
         return False
     if settings.foreign_protection is ForeignProtection.HOLD:
         return True
@@ -87,6 +104,7 @@ def _may_hide_protection(kinds: set[str], settings: Settings, plan: Plan) -> boo
 def _message(unread: list[Unreadable]) -> str:
     """Return the message that names the unlisted kinds, and how to let pic read them."""
     sentences = ["pic cannot see everything that may protect a host in the cluster"]
+    # A kind has a `problem` if a snapshot file lacks it, and none if listing was forbidden.
     forbidden = [BY_NAME[it.kind] for it in unread if not it.problem]
     if resources := sorted(f"{it.plural}.{group}" for it in forbidden for group in it.groups):
         sentences.append(

@@ -17,9 +17,9 @@ from pic.settings.parse import Settings
 
 _DNS = "pihole.io/"
 _MOST_KEYS = 3
-_OF_PORTS = ("TLSRoute", "TCPRoute", "UDPRoute", "IngressRouteTCP", "IngressRouteUDP")
+_PORT_ROUTE_KINDS = ("TLSRoute", "TCPRoute", "UDPRoute", "IngressRouteTCP", "IngressRouteUDP")
 _ENABLED = f"{PREFIX}enabled"
-_OTHER_STACK = (
+_MAYBE_FOR_OTHER_STACK = (
     Ignored.OTHER_CLASS,
     Ignored.NO_CLASS,
     Ignored.OTHER_GATEWAY,
@@ -41,7 +41,11 @@ def missing_namespaces(snapshot: Snapshot, settings: Settings) -> Iterator[Notic
 def report(
     snapshot: Snapshot, settings: Settings, ignored: Mapping[Key, Stop], log: NoticeLog
 ) -> None:
-    """Log one notice for each unused object, unless an earlier notice explains that object.
+    """Log a notice for each object that seems meant for pic, but that this stack does not use.
+
+    These are ignored sources, objects of other kinds with pic's annotations or class, misspelt
+    opt-ins, sources that ask for a missing target, and a `pic:gateways` without effect. An object
+    that an earlier notice explains is left out.
 
     Args:
         snapshot: What was read.
@@ -51,22 +55,25 @@ def report(
     """
     log.put(*_unknown_default_class(snapshot, ignored))
     sources: Sequence[Ingress] = snapshot.ingresses
+    # `is_chosen` means that a user's program has named the sources, through the component.
     if snapshot.is_chosen and settings.capabilities.hosts:
         # The component warns of an Ingress of another class, unless that has a notice already.
         sources = [it for it in sources if it.route or it.key not in ignored]
     for notice in _of_ignored(sources, ignored, settings):
         log.put_unless(notice, [notice.about])
     for it in _unused_objects(snapshot, settings):
-        if asked := _sign_of_use(it, settings):
+        if sign := _sign_of_use(it, settings):
             # Protection at a Service or a Namespace is reported at the sources that it was for.
-            topics: list[object] = [(it.about, key) for key in it.keys]
+            skip_if_reported: list[object] = [(it.about, key) for key in it.keys]
             if it.about.kind != SERVICE:
-                topics.append((it.about, Reason.UNKNOWN_ANNOTATION))
+                skip_if_reported.append((it.about, Reason.UNKNOWN_ANNOTATION))
             # A stack with other settings may read it.
-            is_elsewhere = it.about.kind in (INGRESS, HTTP_ROUTE, GATEWAY)
-            message = f"{asked}, but {_why_unused(it, settings)}"
-            notice = Notice(Reason.OBJECT_IGNORED, it.about, message, urgent=not is_elsewhere)
-            log.put_unless(notice, topics)
+            may_be_for_other_stack = it.about.kind in (INGRESS, HTTP_ROUTE, GATEWAY)
+            message = f"{sign}, but {_why_unused(it, settings)}"
+            notice = Notice(
+                Reason.OBJECT_IGNORED, it.about, message, urgent=not may_be_for_other_stack
+            )
+            log.put_unless(notice, skip_if_reported)
     log.put(*_misspelt_opt_ins(snapshot.ingresses, ignored), *_without_target(sources, settings))
     if settings.gateways and not settings.reads(HTTP_ROUTE):
         message = (
@@ -80,13 +87,16 @@ def report(
 def _of_ignored(
     sources: Sequence[Ingress], ignored: Mapping[Key, Stop], settings: Settings
 ) -> Iterator[Notice]:
-    """Yield a notice for each ignored source that seems to be meant for pic."""
+    """Yield a notice for each ignored source that seems to be meant for pic.
+
+    Either its class is a typo of pic's, or it has pic's annotations but another class or Gateway.
+    """
     for source in sources:
         stop = ignored.get(source.key, NO_STOP)
         if stop.reason is Ignored.MISSPELT_CLASS:
             message = f"pic ignores this Ingress because of its {stop.message}"
             yield Notice(Reason.OBJECT_IGNORED, source.about, message, urgent=True)
-        elif stop.reason in _OTHER_STACK and _has_pic_annotations(source):
+        elif stop.reason in _MAYBE_FOR_OTHER_STACK and _has_pic_annotations(source):
             way = way_to_expose(source, settings)
             message = (
                 f"this object has pic's annotations, but this stack ignores it. To expose it, {way}"
@@ -95,7 +105,12 @@ def _of_ignored(
 
 
 def way_to_expose(source: Ingress, settings: Settings) -> str:
-    """Return how to expose one ignored source, without exposing the others of its class."""
+    """Return advice on how to expose one ignored source, but not the others of its class.
+
+    A route needs a listed Gateway. An Ingress can opt in behind its own controller (`through`), or
+    take a class of pic (`directly`). If its class begins with `pangolin`, only the second way is
+    offered.
+    """
     if source.route:
         return f"attach it to a Gateway of {wording.setting('gateways')}"
     ours = ", ".join(filter(None, settings.ingress_classes)) or selection.OWN_CLASS
@@ -114,7 +129,11 @@ def way_to_expose(source: Ingress, settings: Settings) -> str:
 
 
 def _unknown_default_class(snapshot: Snapshot, ignored: Mapping[Key, Stop]) -> Iterator[Notice]:
-    """Yield a warning for each new Ingress that an unread default class may expose."""
+    """Yield a warning for each new Ingress that an unread default class may expose.
+
+    This concerns reviews of manifest files. An Ingress without a class counts as ignored there, but
+    the cluster's default class may be pic's. `cluster_id` is set if a cluster was read too.
+    """
     files = snapshot.files
     if files is None or any(it.default for it in snapshot.classes or ()):
         return
@@ -127,6 +146,7 @@ def _unknown_default_class(snapshot: Snapshot, ignored: Mapping[Key, Stop]) -> I
     if not is_unknown:
         return
     for source in snapshot.ingresses:
+        # The Ingress comes from a file (`origin`), and the cluster has not created it yet.
         is_new = source.origin and not source.created
         has_no_class = ignored.get(source.key, NO_STOP).reason is Ignored.NO_CLASS
         # Files alone often have Ingresses that are not meant for pic at all.
@@ -143,14 +163,15 @@ def _misspelt_opt_ins(sources: Sequence[Ingress], ignored: Mapping[Key, Stop]) -
     """Yield a warning for each Ingress of a controller that misspells the annotation `enabled`."""
     for source in sources:
         stop = ignored.get(source.key, NO_STOP)
+        # `LOCAL` means that the class is in `pic:controllers`, but the Ingress has not opted in.
         if stop.reason is not Ignored.LOCAL or _ENABLED in source.annotations:
             continue
-        mistakes = [key[:MOST_SHOWN] for key in source.annotations if _reads_like_opt_in(key)]
+        typos = [key[:MOST_SHOWN] for key in source.annotations if _reads_like_opt_in(key)]
         labels = (it for it in source.labels if annotations.LOOK_ALIKES.labelled(it) == "enabled")
-        mistakes += [f"the label {key[:MOST_SHOWN]}" for key in labels]
-        if mistakes:
+        typos += [f"the label {key[:MOST_SHOWN]}" for key in labels]
+        if typos:
             message = (
-                f"{min(mistakes)} has no effect, so the Ingress stays local. To expose it, set the"
+                f"{min(typos)} has no effect, so the Ingress stays local. To expose it, set the"
                 f' annotation {_ENABLED} to "true"'
             )
             yield Notice(Reason.UNKNOWN_ANNOTATION, source.about, message)
@@ -167,10 +188,14 @@ def _reads_like_opt_in(key: str) -> bool:
 
 
 def rows(snapshot: Snapshot, settings: Settings) -> Iterator[SourceAccount]:
-    """Yield a row of the account of sources for each unused object and each unread route."""
-    sources = {it.about for it in snapshot.ingresses if it.kind == SERVICE}
+    """Yield a row for the report of all sources about each object that pic takes no hosts from.
+
+    An object gets a row, with the reason, if it routes hosts or seems meant for pic. A Service that
+    is a source of ports is left out.
+    """
+    port_services = {it.about for it in snapshot.ingresses if it.kind == SERVICE}
     for it in _unused_objects(snapshot, settings):
-        if it.about not in sources and (it.is_route or _sign_of_use(it, settings)):
+        if it.about not in port_services and (it.is_route or _sign_of_use(it, settings)):
             stop = Stop(Reason.OBJECT_IGNORED, _why_unused(it, settings))
             yield SourceAccount(it.about, Ending.IGNORED, stop, origin=it.origin)
 
@@ -186,7 +211,11 @@ def _unused_objects(snapshot: Snapshot, settings: Settings) -> list[Unused]:
 
 
 def _sign_of_use(it: Unused, settings: Settings) -> str:
-    """Return what shows that an object is meant for pic; "" if nothing does or pic uses it."""
+    """Return, as a clause, what shows that an unused object is meant for pic; "" if nothing.
+
+    That is pic's annotations (`keys`), a class of pic, or a parent in `pic:gateways`. A Gateway
+    that is listed there is in use, so it gives "".
+    """
     kind = it.about.kind
     if kind == GATEWAY and _is_listed(str(it.about), settings):
         return ""
@@ -232,7 +261,7 @@ def _why_unused(it: Unused, settings: Settings) -> str:
                 f" HTTPRoute, with the names in {_DNS}hosts and the address in {_DNS}target-ip"
             )
         return f"a Service gets no host. Write an Ingress for it, or for a port {ports} it"
-    if kind in _OF_PORTS or any(map(is_port_list, it.keys)):
+    if kind in _PORT_ROUTE_KINDS or any(map(is_port_list, it.keys)):
         return f"pic opens no port for the kind {kind[:MOST_SHOWN]}: {ports} the Service"
     return (
         f"pic takes no hosts from the kind {kind[:MOST_SHOWN]}. Write an Ingress or an HTTPRoute,"
@@ -254,6 +283,7 @@ def _wants_dns_record(source: Ingress) -> bool:
 
 def _without_target(sources: Sequence[Ingress], settings: Settings) -> Iterator[Notice]:
     """Yield one notice for all sources that ask for a target which the stack does not have."""
+    # The sources, by the words that say what they ask for and the stack lacks.
     asking_for: dict[str, list[Ingress]] = {}
     targets = wording.setting("targets")
     if not settings.capabilities.records:

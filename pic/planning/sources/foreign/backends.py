@@ -14,7 +14,11 @@ _Guards = Mapping[tuple[str, str], Collection[str]]
 
 
 def with_protections(snapshot: Snapshot) -> Snapshot:
-    """Return a snapshot in which each source's `guards` include the protections on its Services."""
+    """Return a snapshot whose sources also list the protections on their backend Services.
+
+    These are other controllers' annotations that restrict access, which each Service has in
+    `foreign`. They are added to the source's `foreign_protections`.
+    """
     guards = {
         (service.namespace, service.name): keys
         for service in snapshot.services or ()
@@ -45,7 +49,11 @@ def _protecting(annotations: Mapping[str, str]) -> list[str]:
 
 
 def at_backends(source: Ingress, guards: _Guards) -> Iterator[Misplaced]:
-    """Yield each key in `guards` that is on a backend Service of a source, with that Service."""
+    """Yield each protecting annotation on a backend Service of a source, with that Service.
+
+    The second argument has the keys of such annotations, by namespace and name of the Service.
+    `path.others` are the further backends of a route's rule.
+    """
     paths = [path for rule in (source.route or source).rules for path in rule.paths]
     backends = (it for path in paths for it in (path.backend, *path.others))
     for backend in (source.default_backend, *backends):

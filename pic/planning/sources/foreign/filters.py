@@ -14,23 +14,28 @@ from pic.planning.sources.foreign.table import AnnotationRow, Controller, Topic
 
 Annotations = Mapping[str, str | None]
 
-_KINDS = {
+_FILTER_KIND_BY_CHECK = {
     SnippetCheck.LOGIN: FilterKind.LOGIN,
     SnippetCheck.UNLISTED: FilterKind.UNLISTED,
     SnippetCheck.UNKNOWN: FilterKind.UNKNOWN,
     SnippetCheck.ADDRESS: FilterKind.ADDRESS_LIST,
 }
-_FOR_THE_HOST = (
+_WHOLE_HOST_NAMES = (
     *("server-snippet", "frontend-config-snippet", "config-frontend", "cr-frontend"),
     *("auth-tls-", "client-ca", "router.tls.options", "route-acl", "skipper-routes"),
 )
-_NGINX_LISTS = ("whitelist-source-range", "allowlist-source-range")
+_NGINX_ALLOW_LISTS = ("whitelist-source-range", "allowlist-source-range")
 
 
 def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[Filter, ...]:
-    """Return the filters that annotations add, sorted, without harmless ones and Middlewares."""
+    """Return the filters that the proxy of `controllers` makes from annotations, sorted by key.
+
+    Left out are harmless annotations, values that turn nothing on, logins that are not in force,
+    and references to Traefik's Middlewares. `row` is the annotation's entry in pic's table of other
+    controllers' annotations, or a guess if it is not `listed`.
+    """
     found = []
-    for owner, row, value in _read(annotations, controllers):
+    for controller, row, value in _read(annotations, controllers):
         if row.harmless or row.key in (
             foreign_annotations.MIDDLEWARES,
             foreign_annotations.SERVICE_MIDDLEWARES,
@@ -38,18 +43,19 @@ def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[F
             continue
         if row.listed and not foreign_annotations.asks(row.topic, value):
             continue
-        summary = values.summary(owner, row, value)
-        kind = _KINDS.get(summary.check)
+        summary = values.summary(controller, row, value)
+        kind = _FILTER_KIND_BY_CHECK.get(summary.check)
         if kind is None:
             continue
         if kind is FilterKind.LOGIN and not _asks_for_login(row, annotations, controllers):
             continue
         # The minions of F5's nginx inherit from their master.
         is_master = (
-            owner is nginx.F5_NGINX
+            controller is nginx.F5_NGINX
             and _text(annotations, foreign_annotations.MERGEABLE) == "master"
         )
-        whole_host = is_master or summary.escapes or _name(row).startswith(_FOR_THE_HOST)
+        # A snippet `escapes` if it closes its own block, and so reaches the other routes.
+        whole_host = is_master or summary.escapes or _name(row).startswith(_WHOLE_HOST_NAMES)
         detail, content = _detail(row, kind), values.content(value)
         found.append(Filter(kind, row.key, detail, content, summary.ranges, whole_host=whole_host))
     return tuple(found)
@@ -61,7 +67,10 @@ def is_applied(key: str, controllers: Collection[Controller]) -> bool:
 
 
 def aliases(annotations: Annotations, controllers: Collection[Controller]) -> tuple[str, ...]:
-    """Return the extra hosts from the alias annotations of an Ingress. "" stands for any host."""
+    """Return the extra hosts from the alias annotations of an Ingress. "" stands for any host.
+
+    An alias annotation, such as `server-alias`, has the topic `HOST` in pic's table.
+    """
     # ingress-nginx drops an alias that is the host of an Ingress. Traefik in its place may not.
     if all(it is nginx.INGRESS_NGINX for it in controllers):
         return ()
@@ -73,16 +82,20 @@ def aliases(annotations: Annotations, controllers: Collection[Controller]) -> tu
 
 
 def has_expressions(annotations: Annotations, controllers: Collection[Controller]) -> bool:
-    """Say whether annotations make a proxy match paths otherwise than `pathType` says."""
-    for owner, row, value in _read(annotations, controllers):
+    """Say whether annotations make a proxy match paths otherwise than `pathType` says.
+
+    Three kinds do so: an annotation that chooses how paths match, a rewrite of ingress-nginx, which
+    makes every path a regular expression, and the v2 rule syntax of Traefik.
+    """
+    for controller, row, value in _read(annotations, controllers):
         text = value.lower()
         if row.topic is Topic.REGEX:
             differs = (
                 foreign_annotations.asks(row.topic, text)
                 or text in foreign_annotations.OTHER_MATCHERS
             )
-        elif owner is nginx.INGRESS_NGINX and row.topic is Topic.REWRITE:
-            differs = owner in controllers and foreign_annotations.asks(row.topic, text)
+        elif controller is nginx.INGRESS_NGINX and row.topic is Topic.REWRITE:
+            differs = controller in controllers and foreign_annotations.asks(row.topic, text)
         else:
             # In that syntax of Traefik, any path may have an expression in braces.
             differs = (_name(row), text) == ("router.rulesyntax", "v2")
@@ -94,7 +107,11 @@ def has_expressions(annotations: Annotations, controllers: Collection[Controller
 def _read(
     annotations: Annotations, controllers: Collection[Controller]
 ) -> Iterator[tuple[Controller, AnnotationRow, str]]:
-    """Yield controller, row and value of each annotation that one of `controllers` may read."""
+    """Yield controller, row and value of each annotation that one of `controllers` may read.
+
+    The row is the annotation's entry in pic's table, and the controller is the one in whose table
+    it stands. Empty values are skipped, and so are annotations that no current proxy reads.
+    """
     for key in sorted(annotations):
         match = foreign_annotations.find(key)
         value = (annotations[key] or "").strip()
@@ -107,7 +124,12 @@ def _read(
 
 @lru_cache(maxsize=4096)
 def _applies(controller: Controller, key: str) -> bool:
-    """Say whether a controller surely applies an annotation to requests from the tunnel."""
+    """Say whether a controller surely applies an annotation to requests from the tunnel.
+
+    It does not if it is another controller for Pangolin (`PEERS`), or reads the key's prefix only
+    in some installations (`doubtful`). Otherwise its table in pic must have the key. A key that no
+    table lists counts if it has the controller's prefix and suggests no protection.
+    """
     match = foreign_annotations.find(key)
     if match is None or controller in peers.PEERS or key.startswith(controller.doubtful):
         return False
@@ -124,14 +146,22 @@ def _applies(controller: Controller, key: str) -> bool:
 def _asks_for_login(
     row: AnnotationRow, annotations: Annotations, controllers: Collection[Controller]
 ) -> bool:
-    """Say whether a login annotation is complete, and no other one lets visitors skip it."""
+    """Say whether a login annotation is complete, and no other one lets visitors skip it.
+
+    `row` is the annotation's entry in pic's table. A login of several annotations counts for only
+    one of them, such as `auth-tls-secret` or `auth-type`. TLS passthrough bypasses every login, and
+    `satisfy: any` lets listed addresses skip it.
+    """
     applying = [it for it in controllers if _applies(it, row.key)]
     name = _name(row)
 
     def beside(other: str) -> str:
+        """Return the value of the annotation `other` with the same prefix; "" if absent."""
         return _text(annotations, f"{row.key.partition('/')[0]}/{other}")
 
     def has(other: str) -> bool:
+        """Say whether the annotation `other` with the same prefix is set and not off."""
+        # The topic `DETAIL` has no special values, so only words such as false are off.
         return foreign_annotations.asks(Topic.DETAIL, beside(other))
 
     if not applying or has("ssl-passthrough"):
@@ -143,16 +173,20 @@ def _asks_for_login(
     if name == "client-ca":
         # HAProxy's controller reads it only in its ConfigMap.
         return False
-    if beside("satisfy") == "any" and any(map(beside, _NGINX_LISTS)):
+    if beside("satisfy") == "any" and any(map(beside, _NGINX_ALLOW_LISTS)):
         return False
-    needs_both = all(it in (nginx.INGRESS_NGINX, proxies.HAPROXY) for it in applying)
-    if row.topic is Topic.BASIC and needs_both:
+    needs_type_and_secret = all(it in (nginx.INGRESS_NGINX, proxies.HAPROXY) for it in applying)
+    if row.topic is Topic.BASIC and needs_type_and_secret:
         return name == "auth-type" and has("auth-secret")
     return beside("auth-on-unauthenticated-request") != "allow"
 
 
 def _detail(row: AnnotationRow, kind: FilterKind) -> str:
-    """Return the end of the sentence "ANNOTATION, which …" for a filter; empty for none."""
+    """Return the end of the sentence "ANNOTATION, which …" for a filter; empty for none.
+
+    `row` is the annotation's entry in pic's table, or a guess if it is not `listed`. A login or a
+    plain list of allowed addresses needs no explanation.
+    """
     if not row.listed:
         return "pic does not know"
     if kind is FilterKind.ADDRESS_LIST and row.topic is not Topic.ALLOWED:
@@ -170,4 +204,5 @@ def _name(row: AnnotationRow) -> str:
 
 
 def _text(annotations: Annotations, key: str) -> str:
+    """Return an annotation's value, trimmed and in lower case; "" if it is absent."""
     return (annotations.get(key) or "").strip().lower()

@@ -69,23 +69,25 @@ OTHER_MATCHERS = frozenset({"exact", "begin", "path"})
 
 _OFF = frozenset({"", "false", "no", "off", "n", "0", "none", "null", "disabled", "[]"})
 # Values that ask for no more than what happens here anyway.
-_DEFAULTS: Mapping[Topic, frozenset[str]] = {
+_DEFAULT_VALUES: Mapping[Topic, frozenset[str]] = {
     Topic.SCHEME: frozenset({"http", "http1", "h1", "auto_http"}),
     Topic.CERTIFICATE: frozenset({"optional", "optional_no_ca"}),
     Topic.REGEX: OTHER_MATCHERS | {"prefix", "pathprefix"},
     Topic.PASSTHROUGH: frozenset({"edge"}),
     Topic.INTERNAL: frozenset({"internet-facing", "internet", "external", "public"}),
 }
-_EVERYBODY = "0.0.0.0/0"
-_PROTECTING = re.compile(
+_ALL_ADDRESSES = "0.0.0.0/0"
+_PROTECTING_WORDS = re.compile(
     r"\b(authn?|authz|authenticat\w*|authoriz\w*|oauth2?|oidc|saml|ldap|jwt|m?tls-client|mtls|"
     r"client-ca|white-?list|allow-?list|deny-?list|black-?list|block-?list|acl|waf|modsecurity|"
     r"firewall|middlewares?|plugins?|login|password|captcha|crowdsec|iap)\b"
 )
 # Below a prefix that names Pangolin, its own words for access protect too.
-_OF_PANGOLIN = re.compile(r"(?<!disable-)\b(sso|roles?|users?|rules?|pin(code)?|policy)\b")
+_PANGOLIN_ACCESS_WORDS = re.compile(
+    r"(?<!disable-)\b(sso|roles?|users?|rules?|pin(code)?|policy)\b"
+)
 # Tools that write blueprints take any prefix, but these names are theirs alone.
-_OF_BLUEPRINTS = re.compile(r"auth-(sso(-roles|-users|-idp)?|whitelist-users)")
+_BLUEPRINT_NAMES = re.compile(r"auth-(sso(-roles|-users|-idp)?|whitelist-users)")
 _GUESSED = "its name suggests that it restricts access"
 _BY_DEFAULT = "that controller gives each host a login unless {} is {}"
 _INTERNAL = "its load balancer is off the internet unless {} says otherwise"
@@ -126,32 +128,45 @@ def read(annotations: Mapping[str, str | None]) -> tuple[ForeignAnnotation, ...]
 def kept(key: str, value: object) -> str | None:
     """Return the value that a snapshot stores for a foreign annotation; None to leave it out.
 
-    The real value may name a Secret, so it is reduced to a form that planning reads alike.
+    The real value may name a Secret, so it is reduced to a form that planning reads alike. A few
+    harmless keys stay verbatim, and a proxy's filter becomes a summary. Any other value that loses
+    its effect under pic becomes "true", or "false" where false is what protects: `enabled`
+    (`OPT_OUT`) and `disable-sso` (`NO_LOGIN`).
     """
     match = find(key)
-    # What another tool wrote cannot be a map, except in a file, where it asks for something.
+    # Only a manifest file can have a value that is no string. Such a value counts as switched on.
     text = value if isinstance(value, str) or value is None else "true"
     if match is None:
         return None
     if text is not None and key.lower() in _VERBATIM:
         return text
     controller, row = match
-    bare = (text or "").strip()
-    if bare and is_of_a_proxy(controller, row) and (stays := _for_filters(*match, bare)):
-        return stays
+    trimmed = (text or "").strip()
+    if (
+        trimmed
+        and is_of_a_proxy(controller, row)
+        and (stored := _stored_for_proxy(*match, trimmed))
+    ):
+        return stored
     if effect(controller, row, text) is not AnnotationEffect.NONE:
         return "false" if row.topic in (Topic.OPT_OUT, Topic.NO_LOGIN) else "true"
     if row.topic is Topic.NO_LOGIN:
         return "true"
-    # The key alone shows whose the source is, and so that it is protected there.
+    # A controller with a `switch` protects hosts by default. Any of its keys shows that it serves
+    # the source, so the key stays.
     return "" if controller.switch else None
 
 
-def _for_filters(controller: Controller, row: AnnotationRow, text: str) -> str:
-    """Return what a snapshot must store for `filters` to judge a value; empty for nothing."""
+def _stored_for_proxy(controller: Controller, row: AnnotationRow, text: str) -> str:
+    """Return what a snapshot stores of a proxy's annotation; empty if its value does not matter.
+
+    A value that turns nothing on is kept only where it still tells something, and an allow list
+    that admits everyone becomes 0.0.0.0/0. Aliases become a list of hosts. A value that may check
+    visitors becomes a summary with a hash. `row` is the annotation's entry in pic's table.
+    """
     if not asks(row.topic, text):
         if row.topic is Topic.ALLOWED:
-            return _EVERYBODY
+            return _ALL_ADDRESSES
         # The text is one of a few known words, such as "optional".
         counts = not row.listed or row.topic in (Topic.CERTIFICATE, Topic.REGEX)
         return text if counts else ""
@@ -166,13 +181,20 @@ def _for_filters(controller: Controller, row: AnnotationRow, text: str) -> str:
 
 
 def is_of_a_proxy(controller: Controller, row: AnnotationRow) -> bool:
-    """Say whether a row is a current annotation of a proxy, unlike a load balancer or a peer."""
+    """Say whether a table row is an annotation that a current ingress proxy reads.
+
+    That excludes the annotations of former releases (`retired`), of load balancers, and of other
+    controllers for Pangolin (`peers`).
+    """
     others = (*peers.PEERS, peers.UNLISTED, balancers.LOAD_BALANCERS)
     return not row.retired and not any(controller is it for it in others)
 
 
 def kept_at_backend(key: str, value: object) -> str | None:
-    """Return what `kept` does, but only for annotations that controllers read on a backend."""
+    """Return the value that a snapshot stores for a foreign annotation of a backend Service.
+
+    The result is None, which leaves it out, if no controller reads it on a Service.
+    """
     return kept(key, value) if _is_read_at_backend(key) else None
 
 
@@ -184,16 +206,21 @@ def _is_read_at_backend(key: str) -> bool:
         return False
     controller, row = match
     # Requests for a host never passed the Service's own load balancer.
+    # `OPT_OUT` is `enabled: "false"`, which only says that the Service itself is not exposed.
     if controller is balancers.LOAD_BALANCERS or row.topic is Topic.OPT_OUT:
         return False
     if controller is proxies.TRAEFIK:
         return "/service." in key.lower()
-    sharing = (it for it in CONTROLLERS if key.startswith(it.prefixes))
-    return any(SERVICE in it.kinds for it in (controller, *sharing))
+    with_same_prefix = (it for it in CONTROLLERS if key.startswith(it.prefixes))
+    return any(SERVICE in it.kinds for it in (controller, *with_same_prefix))
 
 
 def effect(controller: Controller, row: AnnotationRow, value: str | None) -> AnnotationEffect:
-    """Return what is lost because pic does not apply an annotation with this value."""
+    """Return what is lost because pic does not apply an annotation with this value.
+
+    Nothing is lost if the value turns nothing on. Otherwise the annotation's `row` in pic's table
+    says it, except that a snippet or a route's conditions protect if their text checks visitors.
+    """
     text = value or ""
     if not asks(row.topic, text):
         return AnnotationEffect.NONE
@@ -205,7 +232,12 @@ def effect(controller: Controller, row: AnnotationRow, value: str | None) -> Ann
 
 
 def asks(topic: Topic, value: str) -> bool:
-    """Say whether an annotation's value turns something on, unlike "false" or a default."""
+    """Say whether an annotation's value turns something on, unlike "false" or a default.
+
+    `topic` says what the annotation is about. `OPT_OUT` (`enabled`) acts if it is false, and
+    `NO_LOGIN` (`disable-sso`) leaves the login on unless it is exactly true. A list of `ALLOWED`
+    addresses acts unless it admits everyone.
+    """
     text = value.strip().lower()
     if topic is Topic.OPT_OUT:
         return text in FALSE
@@ -217,14 +249,18 @@ def asks(topic: Topic, value: str) -> bool:
     if topic is Topic.ALLOWED:
         parts = text.replace(",", " ").split()
         # HAProxy Ingress takes a range out of the list with "!".
-        admits_all = _EVERYBODY in parts and "!" not in text
+        admits_all = _ALL_ADDRESSES in parts and "!" not in text
         return bool(parts) and not admits_all and text not in _OFF
-    return text not in _OFF and text not in _DEFAULTS.get(topic, ())
+    return text not in _OFF and text not in _DEFAULT_VALUES.get(topic, ())
 
 
 @lru_cache(maxsize=4096)
 def find(key: str) -> tuple[Controller, AnnotationRow] | None:
-    """Return the controller and the row of an annotation; None if no controller has its prefix."""
+    """Return the controller that a foreign annotation belongs to, and its row in pic's table.
+
+    An exact key wins, then a row that ends in `*`, then a guess from the key's words. The result is
+    None for pic's own keys, even if misspelt, and for a key that suggests no controller.
+    """
     index = _index()
     if exact := index.exact.get(key):
         return exact
@@ -243,23 +279,30 @@ def find(key: str) -> tuple[Controller, AnnotationRow] | None:
 
 
 def has_row(controller: Controller, key: str) -> bool:
-    """Say whether one controller's table has a key. `find` only gives the first such controller."""
+    """Say whether pic's table for this controller has a key, under any of its prefixes."""
     return any(fnmatchcase(key, row.key) for row in _rows_with_each_prefix(controller))
 
 
 def _guessed(key: str, owner: Controller | None) -> tuple[Controller, AnnotationRow] | None:
-    """Return a row for a key that no table has, guessed from its prefix and name; else None."""
-    # A boundary is where the name has a dot, a dash or an underscore.
+    """Return a row for a key that no table has, guessed from its prefix and name; else None.
+
+    `owner` is the controller that has the key's prefix, if any. Its key counts as a login if the
+    name suggests protection, and else as unknown. Without an owner, a key counts only if it
+    suggests that a load balancer, or an unlisted controller for Pangolin, restricts access.
+    """
+    # Underscores become dashes, so that the patterns find the word boundaries.
     prefix, _, words = key.lower().replace("_", "-").partition("/")
-    is_peer = "pangolin" in prefix or "newt" in prefix.split(".")[0].split("-")
-    if owner is None and not is_peer and not _OF_BLUEPRINTS.fullmatch(words):
-        is_closed = balancers.restricts(f"{prefix}/{words}")
+    is_for_pangolin = "pangolin" in prefix or "newt" in prefix.split(".")[0].split("-")
+    if owner is None and not is_for_pangolin and not _BLUEPRINT_NAMES.fullmatch(words):
+        restricts = balancers.restricts(f"{prefix}/{words}")
         return (
             (balancers.LOAD_BALANCERS, AnnotationRow(key, Topic.ALLOWED, _GUESSED))
-            if is_closed
+            if restricts
             else None
         )
-    protects = _PROTECTING.search(words) or (is_peer and _OF_PANGOLIN.search(words))
+    protects = _PROTECTING_WORDS.search(words) or (
+        is_for_pangolin and _PANGOLIN_ACCESS_WORDS.search(words)
+    )
     if owner is None:
         return (peers.UNLISTED, AnnotationRow(key, Topic.LOGIN, _GUESSED)) if protects else None
     topic, there = (Topic.LOGIN, _GUESSED) if protects else (Topic.UNKNOWN, "")
@@ -333,6 +376,10 @@ def implied(
 
     These are annotations on its backends, and the defaults of the controller that it comes from.
 
+    A controller with a `switch` protects every host unless that annotation says otherwise. AWS's
+    ALB keeps it off the internet, and some controllers for Pangolin give it a login. An annotation
+    of such a controller shows that the source comes from it.
+
     Args:
         source: An Ingress, a route or a Service.
         others: The source's annotations of other controllers.
@@ -348,31 +395,44 @@ def implied(
         for it in others
         if it.row.topic is not Topic.HEALTH or it.controller is clouds.ALB
     )
-    for peer in dict.fromkeys((*hinted, *([origin] if origin else ()))):
-        switch = peer.switch
-        if not switch or switch in source.annotations or source.kind not in peer.kinds:
-            continue
-        if peer is clouds.ALB:
-            if source.kind != SERVICE:
-                there = _INTERNAL.format(switch)
-                row = AnnotationRow(f"the default scheme of {peer.title}", Topic.INTERNAL, there)
-                yield ForeignAnnotation(peer, row, AnnotationEffect.PROTECTS)
-        elif not any(
-            it.controller is peer and it.effect is AnnotationEffect.PROTECTS for it in others
+    for controller in dict.fromkeys((*hinted, *([origin] if origin else ()))):
+        switch_key = controller.switch
+        if (
+            not switch_key
+            or switch_key in source.annotations
+            or source.kind not in controller.kinds
         ):
-            off = "true" if peer is peers.DXAS90 else "false"
+            continue
+        if controller is clouds.ALB:
+            if source.kind != SERVICE:
+                there = _INTERNAL.format(switch_key)
+                row = AnnotationRow(
+                    f"the default scheme of {controller.title}", Topic.INTERNAL, there
+                )
+                yield ForeignAnnotation(controller, row, AnnotationEffect.PROTECTS)
+        elif not any(
+            it.controller is controller and it.effect is AnnotationEffect.PROTECTS for it in others
+        ):
+            # The switch of the controller by dxas90 is `disable-sso`. That of the others is `sso`.
+            login_off_value = "true" if controller is peers.DXAS90 else "false"
             row = AnnotationRow(
-                f"the default login of {peer.title}", Topic.LOGIN, _BY_DEFAULT.format(switch, off)
+                f"the default login of {controller.title}",
+                Topic.LOGIN,
+                _BY_DEFAULT.format(switch_key, login_off_value),
             )
-            yield ForeignAnnotation(peer, row, AnnotationEffect.PROTECTS)
+            yield ForeignAnnotation(controller, row, AnnotationEffect.PROTECTS)
 
 
 def unguarded(
     source: Ingress, options: IngressOptions, others: Sequence[ForeignAnnotation]
 ) -> tuple[Misplaced, ...]:
-    """Return each protection of another controller that a source loses under pic."""
+    """Return each protection of another controller that a source loses under pic.
+
+    `others` are its annotations of other controllers. Annotations on its backends and the defaults
+    of those controllers count too. What pic's own annotations (`options`) replace is left out.
+    """
     found = (*others, *implied(source, others))
-    # A Service that lists a port has opted in.
+    # A Service that lists a port has opted in, so another tool's `enabled: "false"` is no loss.
     counting = [it for it in found if source.kind != SERVICE or it.row.topic is not Topic.OPT_OUT]
     return protecting(counting, options, source.annotations)
 
@@ -382,12 +442,18 @@ def protecting(
     options: IngressOptions,
     annotations: Mapping[str, str | None],
 ) -> tuple[Misplaced, ...]:
-    """Return the foreign annotations that restrict access, unless pic's own replace them."""
+    """Return the foreign annotations that restrict access, unless pic's own replace them.
+
+    Any restriction in pic's `options` replaces them all. `sso: "false"` declares the host public,
+    and so replaces all but those with pic's own prefix. A deny rule replaces a list of denied
+    addresses. Each result names the key, and the object that has it if that is not the source.
+    """
     if options.restricts:
         return ()
     found = [it for it in others if it.effect is AnnotationEffect.PROTECTS]
     if _SSO in annotations and not options.sso:
-        # A controller with our prefix reads sso too: there, false stands beside a password.
+        # Another controller shares pic's prefix and reads sso too. There, false may stand
+        # beside another protection, so it does not mean that the host is public.
         found = [it for it in found if it.key.startswith(PREFIX) and it.key in peers.KEYS]
     denies = any(rule.action == DENY for rule in options.access.rules or ())
     return tuple(
@@ -404,19 +470,21 @@ def unprotected(
 
     Args:
         host: The public host, or the name of a port.
-        options: Has the other controller's annotations and policies, in `unguarded`.
+        options: Has the other controller's annotations and policies, in `foreign_protection`.
         hold: Whether pic refuses to expose the host for this reason.
         is_live: Whether the host exists already, so that `hold` keeps only new paths out.
     """
     keys = list(map(str, options.foreign_protection))
     lost = f"{_listed(keys)} {'has' if len(keys) == 1 else 'have'} no effect here"
-    shared = [key for key in keys if key.startswith(PREFIX)]
+    # Another controller shares pic's prefix. `sso: "false"` does not override its keys, so the
+    # advice is to remove them.
+    with_our_prefix = [key for key in keys if key.startswith(PREFIX)]
     if Port.named(host):
         effect = "is not opened" if hold else "is open to everyone"
-        remove = f"To fix this, remove {_listed(shared)} if everyone may connect"
-        remedy = remove if shared else FOR_PORTS
+        remove = f"To fix this, remove {_listed(with_our_prefix)} if everyone may connect"
+        remedy = remove if with_our_prefix else FOR_PORTS
         return Problem(Reason.FOREIGN_PROTECTION, f"{lost}, so {host} {effect}. {remedy}", host)
-    public = f"remove {_listed(shared)}" if shared else "to false"
+    public = f"remove {_listed(with_our_prefix)}" if with_our_prefix else "to false"
     effect = "is public"
     if hold:
         effect = "keeps its present paths and backends" if is_live else "is not exposed"
@@ -424,8 +492,9 @@ def unprotected(
         f"{lost}, so the host {effect}. Set {_SSO} to true to"
         f" require a login, or {public} if it should be public"
     )
-    words = filter(None, (find(it.key) for it in options.foreign_protection))
-    for closest in filter(None, dict.fromkeys(row.closest for _, row in words)):
+    matches = filter(None, (find(it.key) for it in options.foreign_protection))
+    # `closest` names a feature of pic that is nearer to the lost protection than a login.
+    for closest in filter(None, dict.fromkeys(row.closest for _, row in matches)):
         message += f". Alternatively, {closest}"
     if options.access.rules:
         message += (
@@ -457,7 +526,8 @@ def without_effect(others: Sequence[ForeignAnnotation], reported: Sequence[str])
 
 def _consequence(found: ForeignAnnotation) -> str:
     """Return what happens under pic in place of a foreign annotation, for a message."""
-    # What protects is reported here only where an annotation of ours decides, or the settings do.
+    # A protection gets here only if pic's own annotations or the settings have overruled it, so the
+    # table's advice to set a login would be out of place.
     protects = found.effect is AnnotationEffect.PROTECTS
     return "its protection does not apply" if protects else found.row.here_in_text
 

@@ -6,7 +6,11 @@ from pic.planning.sources.foreign.table import Controller
 
 
 def without_passed_on(table: str) -> str:
-    """Drop the rows of the annotations that pic passes on, since a move loses nothing of those."""
+    """Return a table of another controller's annotations without those that pic reads too.
+
+    These are the `OPTIONS`, which pic passes on to Pangolin, so a move to pic loses none of them.
+    Each line of the table begins with a key and `|`.
+    """
     ours = {f"pangolin.ingress.k8s.io/{option.annotation}" for option in OPTIONS}
     return "\n".join(row for row in table.splitlines() if row.partition("|")[0].strip() not in ours)
 

@@ -72,7 +72,7 @@ _REQUEST_VARIABLES = _any_of(r"""
     namespace ingress_name service_name service_port location_path
 """)
 # These decide neither whether a request is served nor by whom, whatever their arguments are.
-_PASSIVE = _any_of(r"""
+_HARMLESS_DIRECTIVES = _any_of(r"""
     add_(header|trailer) more_(set|clear)_(input_)?headers expires etag charset\w* default_type
     proxy_(set|hide|pass)_header proxy_ignore_(headers|client_abort) proxy_redirect proxy_method
     proxy_cookie_\w+ proxy_http_version proxy_(connect|read|send)_timeout proxy_socket_keepalive
@@ -120,12 +120,17 @@ class _Nginx:
     """Reads one snippet, and follows the client's address through the variables that it sets."""
 
     def __init__(self) -> None:
-        self._variables: dict[str, SnippetCheck] = {}
+        self._check_by_variable: dict[str, SnippetCheck] = {}
         self._allowed: list[str] = []
         self._depth = 0
 
     def read(self, text: str) -> Summary:
-        """Return the strictest check among the directives of a snippet, and the allowed ranges."""
+        """Return the strictest check among the directives of a snippet, and the allowed ranges.
+
+        `escapes` says that a surplus `}` closes the block around the snippet. That and any other
+        syntax error count as `UNKNOWN`. Ranges are returned only for a plain allow list: `allow`
+        lines, a refusal such as `deny all`, and nothing unknown.
+        """
         checks, escapes = [], False
         names = set[str]()
         for words, end in _statements(text):
@@ -138,17 +143,24 @@ class _Nginx:
             escapes = escapes or self._depth < 0
         if self._depth or escapes:
             checks.append(SnippetCheck.UNKNOWN)
-        # A snippet that only notes the address is no list, but something else may act on the note.
-        if SnippetCheck.ADDRESS in checks and all(map(_PASSIVE.fullmatch, names - {"if", "set"})):
+        # A snippet that tests the address only to set a variable or a header refuses nobody itself.
+        # But other configuration may act on that value, so its effect is unknown.
+        if SnippetCheck.ADDRESS in checks and all(
+            map(_HARMLESS_DIRECTIVES.fullmatch, names - {"if", "set"})
+        ):
             return Summary(SnippetCheck.UNKNOWN, escapes=escapes)
         only_allows = checks.count(SnippetCheck.ADDRESS) == len(self._allowed)
-        is_plain = (
+        is_allow_list = (
             only_allows and SnippetCheck.REQUEST in checks and SnippetCheck.UNKNOWN not in checks
         )
-        return Summary(_strictest(checks), tuple(self._allowed) if is_plain else (), escapes)
+        return Summary(_strictest(checks), tuple(self._allowed) if is_allow_list else (), escapes)
 
     def _directive(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
-        """Return what one directive checks about visitors."""
+        """Return what one directive checks about visitors.
+
+        `REQUEST` means that it refuses requests whoever sends them, as `return 403` does. A
+        directive that is not known to be harmless is `UNKNOWN`.
+        """
         if name in ("allow", "deny"):
             return self._access(name, " ".join(arguments))
         if name == "if":
@@ -158,11 +170,15 @@ class _Nginx:
             return SnippetCheck.REQUEST if refuses else SnippetCheck.NOTHING
         if arguments and (name == "set" or name in _INTERNAL_REDIRECTS or name in _LOGINS):
             return self._with_variables(name, arguments)
-        is_passive = _PASSIVE.fullmatch(name) and "_by_lua" not in name
-        return SnippetCheck.NOTHING if is_passive else SnippetCheck.UNKNOWN
+        is_harmless = _HARMLESS_DIRECTIVES.fullmatch(name) and "_by_lua" not in name
+        return SnippetCheck.NOTHING if is_harmless else SnippetCheck.UNKNOWN
 
     def _access(self, name: str, whom: str) -> SnippetCheck:
-        """Return what an `allow` or `deny` directive checks, and record an allowed range."""
+        """Return what an `allow` or `deny` directive checks, and record an allowed range.
+
+        `whom` is the directive's argument. `deny all` refuses whoever sends the request
+        (`REQUEST`), `allow all` checks nothing, and any other argument checks the address.
+        """
         if name == "deny":
             return SnippetCheck.REQUEST if whom == "all" else SnippetCheck.ADDRESS
         if whom in ("all", "0.0.0.0/0"):
@@ -171,16 +187,23 @@ class _Nginx:
         return SnippetCheck.ADDRESS
 
     def _with_variables(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
-        """Return what a `set`, an internal redirect or a login checks, and track set variables."""
+        """Return what a `set`, an internal redirect or a login checks, and track set variables.
+
+        The result is `UNKNOWN` if the arguments depend on the client's address or on an unknown
+        variable. Otherwise only a login directive that is switched on checks anything. A `set` also
+        records what its variable depends on, for later directives.
+        """
         first = arguments[0]
-        source = self._depends_on(arguments[1:] if name == "set" else arguments)
+        dependency = self._depends_on(arguments[1:] if name == "set" else arguments)
         if name == "set":
             variable = first.removeprefix("$").lower()
-            self._variables[variable] = _strictest([source, self._variables.get(variable, source)])
+            self._check_by_variable[variable] = _strictest(
+                [dependency, self._check_by_variable.get(variable, dependency)]
+            )
             # ingress-nginx chooses the backend by such variables.
             if variable.startswith("proxy_"):
                 return SnippetCheck.UNKNOWN
-        if source is not SnippetCheck.NOTHING:
+        if dependency is not SnippetCheck.NOTHING:
             return SnippetCheck.UNKNOWN
         if name in _LOGINS:
             if first not in ("off", "optional", "optional_no_ca"):
@@ -190,19 +213,23 @@ class _Nginx:
         return SnippetCheck.NOTHING
 
     def _depends_on(self, arguments: Sequence[str]) -> SnippetCheck:
-        """Return whether the variables in arguments hold the client's address, or are unknown."""
+        """Return what the nginx variables in a directive's arguments depend on.
+
+        That is `ADDRESS` if one holds the client's address, else `UNKNOWN` if one is not known,
+        else `NOTHING`. A variable that the snippet has set counts like its value.
+        """
         checks = []
         for name in _VARIABLE.findall(" ".join(arguments).lower()):
             if _ADDRESS_VARIABLES.fullmatch(name):
                 checks.append(SnippetCheck.ADDRESS)
-            elif name in self._variables:
-                checks.append(self._variables[name])
+            elif name in self._check_by_variable:
+                checks.append(self._check_by_variable[name])
             elif not _REQUEST_VARIABLES.fullmatch(name):
                 checks.append(SnippetCheck.UNKNOWN)
         return _strictest(checks)
 
 
-_HAPROXY_PASSIVE = _any_of(r"""
+_HAPROXY_HARMLESS = _any_of(r"""
     timeout retries retry-on balance hash-type compression cookie dynamic-cookie-key fullconn
     http-reuse http-check tcp-check log capture stick-table stick\s(on|match|store-request)
     (no\s)?option\s(forwardfor|httpchk|httplog|httpclose|redispatch|abortonclose|dontlog-normal)
@@ -225,7 +252,11 @@ _NEUTRAL_TERMS = _any_of(r"!* or \|\| TRUE FALSE HTTP METH_[A-Z]+")
 
 
 def haproxy(text: str) -> Summary:
-    """Return what a snippet of HAProxy checks about visitors."""
+    """Return what a snippet of HAProxy checks about visitors.
+
+    Each line has an action and perhaps a condition, and the strictest check of all counts. An `acl`
+    line defines a named condition. A line that cannot be parsed is `UNKNOWN`.
+    """
     checks = []
     acls: dict[str, SnippetCheck] = {}
     for line in text.split("\n"):
@@ -243,17 +274,18 @@ def haproxy(text: str) -> Summary:
         elif words:
             action = _action(" ".join(words))
             condition = _strictest(list(_conditions(words, acls)))
-            only_notes = action is SnippetCheck.NOTHING and "redirect" not in words
-            if only_notes and condition is SnippetCheck.ADDRESS:
+            refuses_nobody = action is SnippetCheck.NOTHING and "redirect" not in words
+            # Such a line may set a header by address, on which something else may act.
+            if refuses_nobody and condition is SnippetCheck.ADDRESS:
                 condition = SnippetCheck.UNKNOWN
             checks += [action, condition]
     return Summary(_strictest(checks))
 
 
 def _action(line: str) -> SnippetCheck:
-    """Return what a line of HAProxy does, apart from its condition."""
+    """Return whether a HAProxy action is harmless, refuses, asks for a login, or is unknown."""
     for pattern, check in (
-        (_HAPROXY_PASSIVE.pattern, SnippetCheck.NOTHING),
+        (_HAPROXY_HARMLESS.pattern, SnippetCheck.NOTHING),
         (_HAPROXY_REFUSING.pattern, SnippetCheck.REQUEST),
         ("http-request auth", SnippetCheck.LOGIN),
     ):
@@ -263,7 +295,11 @@ def _action(line: str) -> SnippetCheck:
 
 
 def _conditions(words: Sequence[str], acls: dict[str, SnippetCheck]) -> Iterator[SnippetCheck]:
-    """Yield what each term after the `if` or `unless` of a line of HAProxy checks."""
+    """Yield what each term after the `if` or `unless` of a line of HAProxy checks.
+
+    A term is an inline test such as `{ src 10.0.0.0/8 }`, or the name of one of `acls`. Operators
+    and harmless built-in names are skipped, and any other name is `UNKNOWN`.
+    """
     rest = iter(words)
     for word in rest:
         if word in ("if", "unless"):
@@ -280,7 +316,11 @@ def _conditions(words: Sequence[str], acls: dict[str, SnippetCheck]) -> Iterator
 
 
 def _fetched(fetch: str) -> SnippetCheck:
-    """Return whether a sample fetch of HAProxy reads the client's address, or is unknown."""
+    """Return what a sample fetch of HAProxy, such as `src` or `path`, checks about visitors.
+
+    That is `ADDRESS` for the client's address, `NOTHING` for a known part of the request, and else
+    `UNKNOWN`.
+    """
     name = fetch.lower()
     if _ADDRESS_FETCHES.fullmatch(name):
         return SnippetCheck.ADDRESS

@@ -114,11 +114,15 @@ class Remedy:
 
 
 def _through_gateway() -> str:
+    """Return the advice to keep a Gateway's protection by sending requests through it."""
     return f"`target: gateway` in `{wording.setting('gateways')}` leads through the Gateway"
 
 
 def _protection(closest: str) -> Remedy:
-    """Return the remedy for a lost protection: the closest feature of pic, or else a login."""
+    """Return the remedy for a lost protection: the closest feature of pic, or else a login.
+
+    `closest` is the advice that names this feature.
+    """
     return Remedy(AnnotationEffect.PROTECTS, f"{closest}; otherwise {_SSO}", closest)
 
 
@@ -320,7 +324,11 @@ class Controller:
 
     @property
     def rows(self) -> tuple[AnnotationRow, ...]:
-        """The controller's annotations, in the order of its table."""
+        """The controller's annotations, in the order of its table.
+
+        Names in `table` and `retired` (those of former releases) get the controller's first prefix.
+        `others` has whole keys.
+        """
         prefix = next(iter(self.prefixes), "")
         retired = (replace(it, retired=True) for it in _rows(self.retired, prefix))
         return (*_rows(self.table, prefix), *retired, *_rows(self.others, ""))

@@ -15,12 +15,12 @@ from pic.planning.sources.foreign.snippets import SnippetCheck, Summary
 from pic.planning.sources.foreign.table import AnnotationRow, Controller, Topic
 
 ANY_HOST = "*"
-_KEPT = re.compile(
+_STORED_FORM = re.compile(
     rf"#pic\|(?P<check>{'|'.join(SnippetCheck)})\|(?P<hash>[0-9a-f]{{32}})(?P<escapes>\|escapes)?"
     r"(?P<ranges>(\|[0-9a-f.:]+/[0-9]+)*)"
 )
 _NO_HASH = "0" * 32
-_LOGINS = frozenset({Topic.LOGIN, Topic.BASIC, Topic.CERTIFICATE})
+_LOGIN_TOPICS = frozenset({Topic.LOGIN, Topic.BASIC, Topic.CERTIFICATE})
 _AUTH_TYPES = {
     nginx.INGRESS_NGINX.prefixes[0]: ("basic", "digest"),
     **dict.fromkeys(proxies.HAPROXY.prefixes[:2], ("basic-auth",)),
@@ -32,7 +32,7 @@ _TESTS_ADDRESS = re.compile(
     | "source-ip" | \A!?src[ ]""",
     re.VERBOSE | re.MULTILINE,
 )
-_NOT_PLAIN = re.compile(
+_RISKY_NAME = re.compile(
     r"(white|allow)[-_]?list|\bacl\b|source-range|snippet|middleware|plugin|\bpolicies\b|^cr-"
 )
 _HOST = re.compile(r"(\*\.)?[a-z0-9][a-z0-9.-]*")
@@ -41,13 +41,17 @@ _HOST = re.compile(r"(\*\.)?[a-z0-9][a-z0-9.-]*")
 def content(value: str) -> str:
     """Return the hash of an annotation's value, or the hash inside its stored form `#pic|…`."""
     text = value.strip()
-    if match := _KEPT.fullmatch(text):
+    if match := _STORED_FORM.fullmatch(text):
         return match["hash"]
     return hashlib.sha256(text.encode(errors="backslashreplace")).hexdigest()[:32]
 
 
 def kept(controller: Controller, row: AnnotationRow, value: str) -> str:
-    """Return the form `#pic|CHECK|HASH|…` that a snapshot stores in place of a value."""
+    """Return the form `#pic|CHECK|HASH|…` that a snapshot stores in place of a value.
+
+    The value may hold a secret. The form has only what the value checks about visitors, a hash,
+    whether a snippet closes its own block (`escapes`), and the allowed address ranges.
+    """
     found = summary(controller, row, value)
     # Nobody approves a harmless snippet, and a hash would let a reader test guesses at its secrets.
     is_harmless = found.check in (SnippetCheck.NOTHING, SnippetCheck.REQUEST)
@@ -58,40 +62,56 @@ def kept(controller: Controller, row: AnnotationRow, value: str) -> str:
 
 
 def summary(controller: Controller, row: AnnotationRow, value: str) -> Summary:
-    """Return what an annotation checks about visitors, from its value or its stored form."""
+    """Return what an annotation checks about visitors, from its value or its stored form.
+
+    `row` is the annotation's entry in pic's table. The stored form `#pic|…` is what a snapshot
+    keeps in place of a value. A key that the table lacks is `UNLISTED`, or `UNKNOWN` if its name or
+    value suggests a filter. Otherwise the topic decides: a list of allowed addresses, a snippet of
+    configuration, a login, or else unknown unless the text plainly tests an address.
+    """
     text = value.strip()
-    match = _KEPT.fullmatch(text)
-    if match and match["check"] in _possible(row):
+    match = _STORED_FORM.fullmatch(text)
+    if match and match["check"] in _possible_checks(row):
         ranges = _ranges(match["ranges"].split("|"))
         return Summary(SnippetCheck(match["check"]), ranges, bool(match["escapes"]))
     if not row.listed:
         name = row.key.partition("/")[2].lower()
-        holds_more = _NOT_PLAIN.search(name) or "\n" in text or _ranges(_parts(text))
-        return Summary(SnippetCheck.UNKNOWN if holds_more else SnippetCheck.UNLISTED)
+        may_filter = _RISKY_NAME.search(name) or "\n" in text or _ranges(_parts(text))
+        return Summary(SnippetCheck.UNKNOWN if may_filter else SnippetCheck.UNLISTED)
     if row.topic is Topic.ALLOWED:
         return Summary(SnippetCheck.ADDRESS, _ranges(_parts(text)))
     if row.topic is Topic.SNIPPET:
         is_nginx = controller in (nginx.INGRESS_NGINX, nginx.F5_NGINX)
         found = snippets.nginx(text) if is_nginx else snippets.haproxy(text)
         return replace(found, ranges=_ranges(found.ranges))
-    if row.topic in _LOGINS:
-        types = _AUTH_TYPES.get(row.key.removesuffix("auth-type"))
+    if row.topic in _LOGIN_TOPICS:
+        # Only `auth-type` has a list of valid values, by the prefix of its controller.
+        valid_types = _AUTH_TYPES.get(row.key.removesuffix("auth-type"))
         return Summary(
-            SnippetCheck.LOGIN if types is None or text in types else SnippetCheck.UNKNOWN
+            SnippetCheck.LOGIN
+            if valid_types is None or text in valid_types
+            else SnippetCheck.UNKNOWN
         )
     return Summary(SnippetCheck.ADDRESS if _TESTS_ADDRESS.search(text) else SnippetCheck.UNKNOWN)
 
 
 def protects(controller: Controller, row: AnnotationRow, value: str) -> bool:
-    """Say whether a snippet or a route's conditions may keep visitors out."""
+    """Say whether a snippet or a route's conditions may keep visitors out.
+
+    A snippet may if it checks anything, and conditions only if they test the visitor's address.
+    """
     check = summary(controller, row, value).check
     if row.topic is Topic.SNIPPET:
         return check is not SnippetCheck.NOTHING
     return check is SnippetCheck.ADDRESS
 
 
-def _possible(row: AnnotationRow) -> tuple[SnippetCheck, ...]:
-    """Return the checks that an annotation can make. A stored form with another one is forged."""
+def _possible_checks(row: AnnotationRow) -> tuple[SnippetCheck, ...]:
+    """Return the checks that an annotation can make. A stored form with another one is forged.
+
+    The stored form `#pic|CHECK|…` stands in a snapshot in place of the value, but a user could also
+    write it into an annotation. `row` is the annotation's entry in pic's table.
+    """
     if not row.listed:
         return (SnippetCheck.UNLISTED, SnippetCheck.UNKNOWN)
     if row.topic is Topic.ALLOWED:
@@ -100,16 +120,20 @@ def _possible(row: AnnotationRow) -> tuple[SnippetCheck, ...]:
         return tuple(SnippetCheck)
     return (
         SnippetCheck.UNKNOWN,
-        SnippetCheck.LOGIN if row.topic in _LOGINS else SnippetCheck.ADDRESS,
+        SnippetCheck.LOGIN if row.topic in _LOGIN_TOPICS else SnippetCheck.ADDRESS,
     )
 
 
 def _parts(text: str) -> list[str]:
+    """Split a text at commas and blanks."""
     return text.replace(",", " ").split()
 
 
 def _ranges(parts: Iterable[str]) -> tuple[str, ...]:
-    """Return the coarse ranges of some addresses; empty if a part is no address, such as a file."""
+    """Return the well-known blocks that stand for address ranges; empty if a part is no address.
+
+    The blocks show whether a list can admit the tunnel, without revealing the list's addresses.
+    """
     return coarse_ranges(filter(None, parts))
 
 
