@@ -63,7 +63,7 @@ def stale_addresses(
     only if it knows that no public host of the Ingress is left.
     """
     address = settings.ingress_status
-    if not address or not settings.capabilities.hosts or snapshot.silent:
+    if not address or not settings.capabilities.hosts or snapshot.hosts_unread:
         return ()
     deployed = (it for it in plan.resources if it.host not in unsure and not it.leaves)
     public = _owners(it for it in deployed if not it.spec.access.private)
@@ -245,7 +245,7 @@ def stale(
     ingresses = [ingress for ingress in snapshot.ingresses if ingress.kind == INGRESS]
     missing = [record for record in plan.records if record_id(record) in unsure]
     addresses = stale_addresses(snapshot, plan, settings, removed, unsure)
-    if snapshot.unanswered:
+    if snapshot.records_unread:
         return addresses
     return (*stale_annotations(ingresses, plan, settings, missing), *addresses)
 

@@ -68,7 +68,7 @@ class PreviewReader:
             return frozenset()
         refs = {it.ref for it in self.objects}
         changing = tuple(it for it in snapshot.ingresses if it.about in refs)
-        return frozenset(locks.named(replace(snapshot, ingresses=changing), settings))
+        return frozenset(locks.needed_secrets(replace(snapshot, ingresses=changing), settings))
 
     def _with_services(self, snapshot: Snapshot) -> Snapshot:
         """Add the Services that new backends name: the program need not have given them."""

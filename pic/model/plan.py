@@ -551,12 +551,12 @@ class Snapshot:
         return (*self.unreadable, *self.unchosen_unreadable)
 
     @property
-    def silent(self) -> Unanswered | None:
+    def hosts_unread(self) -> Unanswered | None:
         """Why the live hosts are unknown; None if they were read, or not asked for."""
         return next((why for name, why in self.unread.items() if name != PIHOLE), None)
 
     @property
-    def unanswered(self) -> Unanswered | None:
+    def records_unread(self) -> Unanswered | None:
         """The same for the DNS records."""
         return self.unread.get(PIHOLE)
 

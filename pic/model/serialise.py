@@ -186,7 +186,7 @@ def deployed_hash(text: str) -> str:
     return text if re.fullmatch(f"{_PREFIX}[0-9a-f]{{{_LENGTH}}}", text) else ""
 
 
-def is_unconfirmed(text: str) -> bool:
+def is_of_old_release(text: str) -> bool:
     """Say whether a release wrote a hash and left Pangolin's own login on at a new host."""
     return bool(text) and not text.startswith(_PREFIX)
 

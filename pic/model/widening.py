@@ -48,7 +48,7 @@ def widenings(before: AccessPolicy, after: AccessPolicy) -> list[Widening]:
     return [*_served(before, after), *_logins(before, after), *_rules(before, after)]
 
 
-def counted(before: AccessPolicy, wanted: AccessPolicy) -> list[Widening]:
+def needing_approval(before: AccessPolicy, wanted: AccessPolicy) -> list[Widening]:
     """Return the widenings of a change without those that docs/safety.md names as allowed."""
     return [it for it in widenings(before, wanted) if not _is_allowed(it, before, wanted)]
 

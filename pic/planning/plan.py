@@ -46,7 +46,7 @@ class Planner(Protocol):
 
 def desired_hosts(request: PlanRequest, rules: HostRules, log: NoticeLog) -> Desired:
     """Return the hosts and ports that the sources ask for, as the target with `rules` allows."""
-    if request.snapshot.silent:
+    if request.snapshot.hosts_unread:
         return Desired()  # Pangolin has not answered, so its hosts stay as they are.
     # Each source learns of other controllers' protections on its backend Services.
     request = replace(request, snapshot=backends.with_protections(request.snapshot))

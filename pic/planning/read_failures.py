@@ -17,7 +17,7 @@ def of(snapshot: Snapshot, unread_lists: Sequence[str] = ()) -> tuple[ReadFailur
     """
     failures = [ReadFailure(str(name), it.error) for name, it in sorted(snapshot.unread.items())]
     # Pangolin has answered with its list, but may have refused the details of some hosts.
-    if not snapshot.silent and (published := snapshot.published):
+    if not snapshot.hosts_unread and (published := snapshot.published):
         reasons = [it.problem for it in published.readings.values() if it.problem]
         reasons += unread_lists
         if reasons:

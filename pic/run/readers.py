@@ -96,7 +96,7 @@ class Reading:
             return snapshot
         from pic.cluster import secrets  # noqa: PLC0415 - most stacks never need it
 
-        found = secrets.read_all(self.transport, locks.named(snapshot, settings))
+        found = secrets.read_all(self.transport, locks.needed_secrets(snapshot, settings))
         relevant = {key: it for key, it in found.items() if self._is_relevant(key, it)}
         return replace(snapshot, secrets=relevant)
 

@@ -127,7 +127,7 @@ def end(
     earlier_failures = {} if is_whole and not changes.unread else _earlier_failures(context, done)
     writes = context.memory.writes
     # Hosts can be confirmed only if Pangolin has answered.
-    if not context.snapshot.silent:
+    if not context.snapshot.hosts_unread:
         # The engine gets no host before it has written the register.
         is_registered = is_whole or bool(done) or not changes.register
         writes = _still_unconfirmed(context, done, is_registered=is_registered)

@@ -96,7 +96,9 @@ def with_secrets(snapshot: Snapshot, scenario: Scenario, settings: Settings) -> 
         return snapshot
     bodies = {path_of(it["name"], it["namespace"]): secret(**it) for it in scenario["secrets"]}
     transport = SimpleNamespace(get=lambda path: bodies.get(path, {}))
-    return replace(snapshot, secrets=secrets.read_all(transport, locks.named(snapshot, settings)))
+    return replace(
+        snapshot, secrets=secrets.read_all(transport, locks.needed_secrets(snapshot, settings))
+    )
 
 
 def _files(scenario: Scenario) -> FilesRead | None:

@@ -160,7 +160,7 @@ def _explained(
             raise
         # The target that did not answer may have it.
         return None, []
-    if explainer.snapshot.silent:
+    if explainer.snapshot.hosts_unread:
         source = None  # without an answer of Pangolin, planning has not looked at it
     return source, [explainer.explain(name) for name in names]
 

@@ -59,7 +59,7 @@ def without_unread(context: RunContext, state: StackState) -> RunContext:
     plan = context.plan
     if context.lacks_hosts:
         context = replace(context, last_hosts=state.outputs.get(hosts_output.NAME))
-    if context.snapshot.unanswered:
+    if context.snapshot.records_unread:
         # These say only what the sources ask for. The guard has not judged them.
         context = replace(context, plan=replace(plan, records=()))
     names = map(host_of, unread.urns(state, context.unread_targets))

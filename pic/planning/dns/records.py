@@ -130,8 +130,8 @@ def plan(
     While a request cannot be read, the live record of ours is held: declared again as it is.
     """
     # `unanswered` is set if the request to Pi-hole has failed.
-    if snapshot.unanswered:
-        url, error = snapshot.unanswered.url, snapshot.unanswered.error
+    if snapshot.records_unread:
+        url, error = snapshot.records_unread.url, snapshot.records_unread.error
         message = f"pic could not read the records of Pi-hole, so it changes none of them: {error}"
         notices.put(Notice(Reason.PIHOLE_UNREADABLE, Ref("Pi-hole", "", url), message))
     for gateway in snapshot.gateways:

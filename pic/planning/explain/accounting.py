@@ -42,7 +42,7 @@ def sources(request: PlanRequest, plan: Plan, log: FullDecisionLog) -> tuple[Sou
     have no effect.
     """
     snapshot = request.snapshot
-    if snapshot.silent:
+    if snapshot.hosts_unread:
         return ()  # Pangolin has not answered, so planning has looked at no source.
     accountant = Accountant(plan, log)
     rows = [

@@ -410,7 +410,7 @@ class Explainer:
             self.settings.namespaces,
             self.settings.capabilities.host_kind,
             virtual_host,
-            is_pangolin_unread=self.snapshot.silent is not None,
+            is_pangolin_unread=self.snapshot.hosts_unread is not None,
             unserved_dns_sources=tuple(self._unserved_dns_sources.get(host, ())),
             unoffered=self.unoffered,
         )
@@ -423,7 +423,7 @@ class Explainer:
     def _claimants(self, host: str) -> Iterator[Claimant]:
         """Yield each Ingress that has a rule for a host, with its class and its outcome."""
         for source, fate in self._index.fates.get(host, ()):
-            if self.snapshot.silent and fate.ending is Ending.IGNORED:
+            if self.snapshot.hosts_unread and fate.ending is Ending.IGNORED:
                 continue  # without an answer of Pangolin, planning has not looked at it
             key = source.about.key
             claim = self._claim(host, key)

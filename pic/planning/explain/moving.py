@@ -304,7 +304,7 @@ class _Mover:
         """
         source, options = asked
         # The source loses no protection of another controller.
-        if not foreign_annotations.unguarded(source, options, found):
+        if not foreign_annotations.lost_protections(source, options, found):
             return "an annotation of pic decides who may open the hosts"
         # `holds` says that the value of an annotation is unreadable.
         if options.enabled is Switch.OFF or options.holds:

@@ -171,8 +171,8 @@ class _Guard:
             held=ids_of([*decision.held, *decision.warnings]),
             approved=self._approved_ids(decision),
             # `silent` is set if Pangolin did not answer, and `unanswered` if Pi-hole did not.
-            keeps_hosts=snapshot.silent is not None,
-            keeps_records=snapshot.unanswered is not None,
+            keeps_hosts=snapshot.hosts_unread is not None,
+            keeps_records=snapshot.records_unread is not None,
             keeps_protection=not snapshot.schema.protection,
             pihole="" if snapshot.records is None else request.settings.pihole_url,
             role_ids={role.name: role.id for role in members.roles} if members else {},

@@ -16,7 +16,7 @@ from pic.model.names import GATEWAY, INGRESS
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import KIND, Resource
 from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part
-from pic.model.widening import BLOCK, LOGIN, Widening, counted, restrict
+from pic.model.widening import BLOCK, LOGIN, Widening, needing_approval, restrict
 from pic.planning.guard.subjects import Difference, GuardedChange, HostSubject, HostSubjects
 from pic.planning.hosts import effective_access, protections
 from pic.planning.notice_log import NoticeLog
@@ -64,8 +64,7 @@ def changes(
         before, wanted = host.approved, effective_access.after(resource, host.current)
         if name in moving:
             before = replace(before, private=wanted.private)
-        # `counted` returns the widenings that need an approval.
-        if counted(before, wanted):
+        if needing_approval(before, wanted):
             # If the CRD has no fields for login and block, no hold can keep them.
             holds_loss = name not in moving and request.snapshot.schema.protection
             widened = _WidenedHost(host, resource, wanted, ingresses, holds_loss=holds_loss)
@@ -196,10 +195,10 @@ class _WidenedHost:
         current = self.host.current
         if current and not effective_access.is_replaced(self.resource, current):
             return False
-        # `counted` lists widenings. One that is missing when measured from what pic itself has set
+        # A widening that is missing when measured from what pic itself has set
         # must be the loss of someone else's protection.
-        by_annotations = counted(self.host.entry.declared, self.wanted)
-        return not {*counted(before, self.wanted)} <= {*by_annotations}
+        by_annotations = needing_approval(self.host.entry.declared, self.wanted)
+        return not {*needing_approval(before, self.wanted)} <= {*by_annotations}
 
     def _changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
         """Yield a change for the lost login or block, and another for all other widenings.
@@ -207,7 +206,7 @@ class _WidenedHost:
         A host that becomes private, or stops being private, gets a single change instead.
         """
         # These are the widenings that need an approval. A `token` names each in words.
-        found = counted(before, self.wanted)
+        found = needing_approval(before, self.wanted)
         lost = [it.token for it in found if it.token in _LOGIN_AND_BLOCK_PARTS]
         others = [it for it in found if it.token not in _LOGIN_AND_BLOCK_PARTS]
         lost_parts = frozenset(part for it in lost for part in _LOGIN_AND_BLOCK_PARTS[it])

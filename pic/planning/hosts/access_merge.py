@@ -226,7 +226,7 @@ def without_unshared(access: Access) -> Access:
     return replace(access, **unshared) if unshared else access
 
 
-def with_checks(
+def with_unused_switched_off(
     access: Access, targets: Sequence[Backend], before: Access
 ) -> tuple[Access, tuple[Backend, ...]]:
     """Return the access and backends to declare, with what pic no longer asks for switched off.

@@ -7,7 +7,7 @@ from pic.model.access import DENY, AccessRule
 from pic.model.plan import LiveResource, Resource
 from pic.model.policy import MEMBERS, OPEN, AccessPolicy, Part
 from pic.model.register import HostEntry
-from pic.model.widening import BLOCK, LOGIN, counted
+from pic.model.widening import BLOCK, LOGIN, needing_approval
 from pic.planning.sources.access_values import is_possible
 
 # What the JSON of a review, and so the digest of a whole run, calls these losses.
@@ -142,6 +142,6 @@ def lost(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:
     """
     names: list[str] = []
     for live in objects:
-        widenings = counted(found(live), after(resource, live))
+        widenings = needing_approval(found(live), after(resource, live))
         names += (_JSON_NAMES.get(it.token, it.token) for it in widenings)
     yield from dict.fromkeys(names)

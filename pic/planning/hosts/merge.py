@@ -53,11 +53,13 @@ _PUBLIC = AccessLevel.PUBLIC
 _ASKS_FOR_BLOCK = attrgetter("block_access")
 
 # A host that loses its last path for one of these is deleted; for any other reason it is held.
-DELETING = frozenset({Reason.EXTERNAL_NAME_REFUSED})
+REASONS_TO_DELETE = frozenset({Reason.EXTERNAL_NAME_REFUSED})
 
 # One path with such a backend holds the whole live host, so that the path is not lost while its
 # backend is broken. A new host is declared with its other paths.
-HOLDING = frozenset({Reason.BACKEND_NOT_FOUND, Reason.BACKEND_INVALID, Reason.UNSUPPORTED_PROTOCOL})
+REASONS_TO_HOLD = frozenset(
+    {Reason.BACKEND_NOT_FOUND, Reason.BACKEND_INVALID, Reason.UNSUPPORTED_PROTOCOL}
+)
 
 # Takes a site that cannot reach the backend out within 30 s. It runs in the site, so it does not
 # notice that the site itself has died.
@@ -228,7 +230,9 @@ class Merger:
             return ()
         serving = [claim for claim in claimed.claims if not _must_wait(claim, claimed.live)]
         routing = self._routes(claimed.host, serving)
-        return unprotected_paths.among(claims, routing.routes, resource.spec, claimed.live)
+        return unprotected_paths.claims_adding_paths(
+            claims, routing.routes, resource.spec, claimed.live
+        )
 
     def _resource_or_held(
         self, claimed: ClaimedHost, access: Access
@@ -261,8 +265,12 @@ class Merger:
         if tunnel is None or problems or unsupported:
             return self._held(claimed), obstacles + problems
         # No path is usable, an HTTPRoute would lose a rule, or a live host has a broken backend.
-        if not routing.routes or routing.lacks_rule or (claimed.live and routing.flaws & HOLDING):
-            resource = None if routing.flaws <= DELETING else self._held(claimed)
+        if (
+            not routing.routes
+            or routing.lacks_rule
+            or (claimed.live and routing.flaws & REASONS_TO_HOLD)
+        ):
+            resource = None if routing.flaws <= REASONS_TO_DELETE else self._held(claimed)
             return resource, [*obstacles, _decisive_path_problem(routing)]
         spec = self._spec(claimed, oldest, tunnel, routing, access)
         if spec.access.private and (
@@ -599,7 +607,7 @@ class Merger:
         if len(tunnel.sites) > 1 and not access.private and self.rules.checks_health(tunnel):
             targets = tuple(replace(it, health=it.health or _SITE_FAILOVER_CHECK) for it in targets)
         # Switch off the health checks and access settings that no source asks for any more.
-        access, targets = access_merge.with_checks(
+        access, targets = access_merge.with_unused_switched_off(
             access, targets, self._previous_access(claimed, access)
         )
         return Spec(
@@ -676,12 +684,13 @@ class Merger:
 def _decisive_path_problem(routing: Routes) -> Problem:
     """Return the problem of a path for which the whole host is held or removed.
 
-    If some paths are usable, that is the first problem of a broken backend (`HOLDING`). Otherwise,
+    If some paths are usable, that is the first problem of a broken backend (`REASONS_TO_HOLD`).
+    Otherwise,
     or without such a problem, it is the first of all.
     """
     problems = [problem for _, problem in routing.broken]
     for problem in problems:
-        if routing.routes and problem.reason in HOLDING:
+        if routing.routes and problem.reason in REASONS_TO_HOLD:
             return problem
     return problems[0]
 

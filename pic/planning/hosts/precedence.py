@@ -197,7 +197,7 @@ class _Settler:
         if (entry and entry.tenants) or any(it.gateway for it in claimants):
             from pic.planning.hosts.gateway import tenancy  # noqa: PLC0415 - few runs need it
 
-            claimed = tenancy.settled(claimed, valid, memory, self.detached, self.notices)
+            claimed = tenancy.with_tenants(claimed, valid, memory, self.detached, self.notices)
             # A login or a block that an owner asks for counts even if that claim has lost.
             return tenancy.closed_by_owners(claimed, contenders)
         return claimed

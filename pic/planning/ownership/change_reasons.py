@@ -222,7 +222,7 @@ def dropped(
     owner, *others = resource.owners or (None,)
     if owner is None or others or (owner.namespace, owner.entry) != (entry.namespace, entry.source):
         return ""
-    if serialise.is_unconfirmed(entry.spec_hash):
+    if serialise.is_of_old_release(entry.spec_hash):
         # An old release wrote this entry. It left Pangolin's default login on at new hosts, so the
         # login may never have had an annotation.
         return ""
@@ -245,7 +245,7 @@ def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
     An old release left that default on at the hosts that it created through the Integration API.
     `is_unconfirmed` recognises the entries that it wrote.
     """
-    if live is None or not live.is_observed or not serialise.is_unconfirmed(entry.spec_hash):
+    if live is None or not live.is_observed or not serialise.is_of_old_release(entry.spec_hash):
         return reason
     return (
         f"{reason}. If no Ingress ever asked for a login, this is Pangolin's default login for new"

@@ -29,7 +29,7 @@ from pic.model.register import (
     moment,
     timestamp,
 )
-from pic.model.widening import counted, restrict, widenings
+from pic.model.widening import needing_approval, restrict, widenings
 from pic.model.writes import NO_WRITES, Writes, ended_by
 from pic.planning.ownership.limits import Limits
 from pic.planning.ownership.other_stacks import (
@@ -590,8 +590,8 @@ def _narrowed(stale: HostEntry, deployed: HostEntry) -> HostEntry:
     out.
     """
     policy = deployed.declared
-    # `counted` lists the widenings, and `restrict` undoes them.
-    if counted(stale.declared, policy):
+    # `needing_approval` lists the widenings, and `restrict` undoes them.
+    if needing_approval(stale.declared, policy):
         policy = restrict(stale.declared, policy)
     access = policy.into(stale.access.filled_from(deployed.access)).in_force
     role_ids = stale.role_ids if access.roles == stale.access.roles else ()

@@ -341,7 +341,7 @@ class RegisterBuilder:
         If the host has to be read again in any case, it returns a value that matches no resource.
         """
         old = self.memory.register.hosts.get(resource.host)
-        if old and serialise.is_unconfirmed(old.spec_hash) and resource.host in self.held:
+        if old and serialise.is_of_old_release(old.spec_hash) and resource.host in self.held:
             # The old hash tells the next run why the host is held.
             return old.spec_hash
         lives = self.inventory.ours_for(resource.host)

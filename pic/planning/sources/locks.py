@@ -23,7 +23,7 @@ Secrets = Mapping[tuple[str, str], Secret]
 _LOCK_ANNOTATIONS = frozenset(f"{PREFIX}{name}" for name in SECRET_REFS.values())
 
 
-def named(snapshot: Snapshot, settings: Settings) -> tuple[tuple[str, str], ...]:
+def needed_secrets(snapshot: Snapshot, settings: Settings) -> tuple[tuple[str, str], ...]:
     """Return namespace and name of each Secret that a source names for a lock, sorted.
 
     The run has to read these Secrets. There are none without `pic:readSecrets`, or if the target

@@ -256,7 +256,9 @@ def options_of(
         options = annotations.with_misplaced(options, ingress.misplaced, f"on the {ingress.kind}")
     foreign = foreign_annotations.read(ingress.annotations)
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
-    lost_protections = () if ignoring else foreign_annotations.unguarded(ingress, options, foreign)
+    lost_protections = (
+        () if ignoring else foreign_annotations.lost_protections(ingress, options, foreign)
+    )
     # The source's own lost protections (`on` is None) get a warning later, so leave them out.
     problem = foreign_annotations.without_effect(
         foreign, [it.key for it in lost_protections if not it.on]

@@ -17,7 +17,7 @@ from pic.model.policy import MEMBERS, WORDS, AccessPolicy, Part
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
-from pic.model.widening import counted
+from pic.model.widening import needing_approval
 from pic.planning.hosts import effective_access
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory, PlanRequest
@@ -91,7 +91,7 @@ def _keeps(resource: Resource, live: LiveResource, memory: Memory) -> bool:
     """Say whether a resource would keep its id and its protection."""
     if resource.held or resource.key != live.key or resource.spec.access.private:
         return False
-    opens = counted(effective_access.found(live), effective_access.after(resource, live))
+    opens = needing_approval(effective_access.found(live), effective_access.after(resource, live))
     return not opens or _guard_holds(memory)
 
 

@@ -28,7 +28,7 @@ def leaves_protecting_proxy(planned: Resource, inventory: Inventory) -> bool:
     return False
 
 
-def among(
+def claims_adding_paths(
     claims: Sequence[Claim], routes: Sequence[Route], planned: Spec, live: LiveResource
 ) -> list[Claim]:
     """Return the claims with a path or a backend that a live host does not serve yet.

@@ -22,7 +22,7 @@ from pic.planning.ownership.memory import Memory
 from pic.planning.sources.annotations import IngressOptions
 
 
-def settled(
+def with_tenants(
     claimed: ClaimedHost,
     entry: HostEntry | None,
     memory: Memory,

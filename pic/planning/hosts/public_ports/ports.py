@@ -254,7 +254,8 @@ def options_of(service: Ingress, settings: Settings) -> IngressOptions:
     if settings.foreign_protection is not ForeignProtection.IGNORE:
         others = foreign_annotations.read(service.annotations)
         options = replace(
-            options, foreign_protection=foreign_annotations.unguarded(service, options, others)
+            options,
+            foreign_protection=foreign_annotations.lost_protections(service, options, others),
         )
     if not unsupported:
         return options

@@ -423,7 +423,7 @@ def implied(
             yield ForeignAnnotation(controller, row, AnnotationEffect.PROTECTS)
 
 
-def unguarded(
+def lost_protections(
     source: Ingress, options: IngressOptions, others: Sequence[ForeignAnnotation]
 ) -> tuple[Misplaced, ...]:
     """Return each protection of another controller that a source loses under pic.

@@ -29,8 +29,11 @@ def test_a_run_gets_only_the_secrets_of_its_own_sources_in_their_namespaces():
     ]
     snapshot = replace(cluster(sources), schema=SCHEMA_API)
 
-    assert locks.named(snapshot, settled(read_secrets=True)) == (("prod", "door"), ("prod", "pin"))
-    assert locks.named(snapshot, settled()) == ()
+    assert locks.needed_secrets(snapshot, settled(read_secrets=True)) == (
+        ("prod", "door"),
+        ("prod", "pin"),
+    )
+    assert locks.needed_secrets(snapshot, settled()) == ()
 
 
 @pytest.mark.parametrize(
@@ -101,5 +104,5 @@ def test_the_secret_of_a_gateway_is_in_its_namespace_and_no_route_adds_a_way_in(
 
     specs = [it.spec for it in planned.resources if it.host == HOST]
     assert [(it.http.sso, it.access.password) for it in specs] == logins
-    named = {"/".join(it) for it in locks.named(snapshot, world.config.settings)}
+    named = {"/".join(it) for it in locks.needed_secrets(snapshot, world.config.settings)}
     assert named >= {secret for _, secret in logins if secret}

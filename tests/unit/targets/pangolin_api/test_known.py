@@ -69,7 +69,7 @@ def test_an_organisation_that_is_gone_is_an_error(publisher: Publisher) -> None:
     for table in ("sites", "domains", "resources"):
         getattr(publisher.server.store, table).clear()
 
-    silent = publisher.situation().snapshot.silent
+    silent = publisher.situation().snapshot.hosts_unread
     assert silent is not None
     assert says(silent.error, "pic:pangolinOrg")
 

@@ -118,7 +118,7 @@ def test_a_pangolin_that_stops_to_answer_in_between_changes_nothing(publisher: P
     snapshot, plan = after.snapshot, after.plan
 
     assert (snapshot.published, plan.resources) == (None, ())
-    assert snapshot.silent is not None
+    assert snapshot.hosts_unread is not None
     assert publisher.server.key not in str(detail_reader)
 
 
