@@ -685,8 +685,7 @@ def _decisive_path_problem(routing: Routes) -> Problem:
     """Return the problem of a path for which the whole host is held or removed.
 
     If some paths are usable, that is the first problem of a broken backend (`REASONS_TO_HOLD`).
-    Otherwise,
-    or without such a problem, it is the first of all.
+    Otherwise, or without such a problem, it is the first of all.
     """
     problems = [problem for _, problem in routing.broken]
     for problem in problems:
