@@ -80,7 +80,7 @@ def collected(plan: Plan, before: Register, live: Sequence[LiveResource]) -> tup
     # An object that a finalizer keeps, or that someone has taken over, still exists.
     existing = {it.host for it in live} if gone else set()
     entries = (before.hosts.get(host) for host in gone if host not in existing)
-    # Only a host of the Integration API has a hash. It never had an object.
+    # An entry with a hash is a host of the Integration API, which Kubernetes cannot delete.
     return tuple(entry for entry in entries if entry and not entry.gone and not entry.spec_hash)
 
 
@@ -100,12 +100,13 @@ class _RemovalReasons:
     ) -> None:
         self._namespaces: Collection[str] = request.settings.namespaces
         self._snapshot = request.snapshot
-        self._ignored, self._refusals, self._reads = ignored, refusals, request.settings.reads
+        # By source: why pic ignores all of it, and why pic refuses single hosts of it.
+        self._ignored, self._refusals, self._reads_kind = ignored, refusals, request.settings.reads
         self._ingresses = request.snapshot.sources_by_key()
 
     def reason(self, live: LiveResource) -> Cause:
         """Return why a live object is not planned: what has become of each of its sources."""
-        if outside := self._outside(live.namespace):
+        if outside := self._unlisted_namespace(live.namespace):
             return outside
         owners = [owner.about for owner in live.sources]
         reasons = [self._of_source(it, partial(self._host_change, it.key, live)) for it in owners]
@@ -118,29 +119,29 @@ class _RemovalReasons:
         if entry is None or kind not in names.SOURCE_KINDS:
             return Cause("no Ingress requests the record")
         about = Ref(kind, entry.namespace, name)
-        return self._outside(entry.namespace) or self._of_source(
+        return self._unlisted_namespace(entry.namespace) or self._of_source(
             about, partial(self._record_change, about.key, host)
         )
 
-    def _outside(self, namespace: str) -> Cause | None:
-        """Return the reason that `pic:namespaces` leaves a namespace out; None if it does not."""
+    def _unlisted_namespace(self, namespace: str) -> Cause | None:
+        """Return the cause "`pic:namespaces` does not list it"; None if pic reads the namespace."""
         if not self._namespaces or namespace in self._namespaces:
             return None
         return Cause(f"{wording.setting('namespaces')} does not list {namespace}")
 
-    def _of_source(self, about: Ref, change: Callable[[], str]) -> Cause:
+    def _of_source(self, about: Ref, describe_change: Callable[[], str]) -> Cause:
         """Return what has become of a source, such as "Ingress shop/web was deleted".
 
-        If the source still exists, `change` returns the rest of the sentence, such as "no longer
-        has a rule for the host".
+        If the source still exists, `describe_change` returns the rest of the sentence, such as "no
+        longer has a rule for the host".
         """
-        name, ingress = about.title, self._ingresses.get(about.key)
+        name, source = about.title, self._ingresses.get(about.key)
         if about.kind == names.GATEWAY:
             return Cause(f"no route asks for the host through {name} any more")
-        if not self._reads(about.kind):
+        if not self._reads_kind(about.kind):
             return Cause(f"{wording.setting('sources')} does not list the kind of {name}")
-        if ingress:
-            return Cause(f"{name} {change()}", ingress.origin)
+        if source:
+            return Cause(f"{name} {describe_change()}", source.origin)
         return Cause(f"{name} {self._absence(about)}")
 
     def _absence(self, about: Ref) -> str:
@@ -178,9 +179,9 @@ class _RemovalReasons:
 def unasked(
     resource: Resource, ingresses: Mapping[Key, Ingress], lost_names: Collection[str]
 ) -> Cause:
-    """Return a sentence on how each source of a host fails to ask for a protection.
+    """Return why a host lacks a protection, such as "Ingress shop/web has no annotation ...".
 
-    Its text is empty if pic can read none of the sources.
+    The text has a part for each source of the host. It is empty if none is in `ingresses`.
 
     Args:
         resource: The host as it is planned.
@@ -188,23 +189,23 @@ def unasked(
         lost_names: The annotations that would ask for that protection, such as `SSO` and `BLOCK`.
     """
     keys = [owner.about.key for owner in resource.owners]
-    asking = [ingresses[key] for key in keys if key in ingresses]
-    said = _joined(
+    sources = [ingresses[key] for key in keys if key in ingresses]
+    cause = _joined(
         _annotation_in_words(ingress, name)
         for name in sorted(lost_names, reverse=True)
-        for ingress in asking
+        for ingress in sources
     )
     # pic does not remember whether a route or its Gateway had asked, so it names both.
     # The dict is an ordered set of the Gateways from which a route could inherit the annotations.
     parents = {
         str(parent): None
-        for source in asking
+        for source in sources
         if source.route
         and any(f"{annotations.PREFIX}{name}" not in source.annotations for name in lost_names)
         for parent in source.route.parents
     }
     inherited = f", and inherits none from {', '.join(parents)}" if parents else ""
-    return Cause(f"{said.text}{inherited}", said.origin)
+    return Cause(f"{cause.text}{inherited}", cause.origin)
 
 
 def dropped(
@@ -213,13 +214,14 @@ def dropped(
     lost_names: Sequence[str],
     entry: HostEntry,
 ) -> str:
-    """Return the sentence that a host's only Ingress has lost some annotations; empty if unsure.
+    """Return a sentence such as "Ingress shop/web no longer has the annotation ...".
 
-    pic is unsure if the protection may have had another cause. A route may have inherited it.
-    Roles, users and `pic:defaultLogin` give a login without the annotation. And the register also
-    notes a held block that someone has set by hand.
+    The result is empty unless the host has a single Ingress, which surely had the annotations
+    `lost_names`. A protection can have other causes: a route inherits it, roles, users and
+    `pic:defaultLogin` imply a login, and someone may have set a block by hand.
     """
     owner, *others = resource.owners or (None,)
+    # The source must be the same as in the entry. `owner.entry` is a name like `Ingress/web`.
     if owner is None or others or (owner.namespace, owner.entry) != (entry.namespace, entry.source):
         return ""
     if serialise.is_of_old_release(entry.spec_hash):
@@ -228,7 +230,8 @@ def dropped(
         return ""
     ingress, access = ingresses.get(owner.about.key), entry.access
     is_implied = entry.login_by_default or access.roles or access.users
-    # Whether each annotation was surely there. Any other one, such as that of a lock, was.
+    # Whether the entry proves that an annotation was there. For those not listed, such as a lock's,
+    # it always does.
     surely_had = {SSO: entry.sso and not is_implied, BLOCK: False}
     if ingress is None or ingress.route or not all(surely_had.get(it, True) for it in lost_names):
         return ""
@@ -243,7 +246,7 @@ def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
     """Return the reason for a lost login, with a hint if the login may be Pangolin's default.
 
     An old release left that default on at the hosts that it created through the Integration API.
-    `is_unconfirmed` recognises the entries that it wrote.
+    The format of `spec_hash` shows whether that release wrote the entry.
     """
     if live is None or not live.is_observed or not serialise.is_of_old_release(entry.spec_hash):
         return reason

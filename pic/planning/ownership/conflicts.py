@@ -77,13 +77,13 @@ def current(
 def recent(
     own: Entry, others: Iterable[OtherStackEntry[Entry]], memory: Memory
 ) -> Conflict[Entry] | None:
-    """Return a conflict that another stack has lately ended by removing its copy; else None.
+    """Return a conflict that ended lately, when the other stack removed its copy; else None.
 
-    `own` is this stack's entry of a host or record, and `others` are the other stacks' entries of
-    it.
+    `own` is this stack's entry of a host or record, and `others` are the other stacks' entries for
+    the same name.
     """
-    gone = (it for it in others if memory.is_recent(it.entry.gone))
-    other = next((it for it in gone if _overlapped(it.entry, own)), None)
+    lately_removed = (it for it in others if memory.is_recent(it.entry.gone))
+    other = next((it for it in lately_removed if _overlapped(it.entry, own)), None)
     return Conflict(own, other, Resolution.OVER) if other else None
 
 

@@ -26,26 +26,28 @@ def has_edited_targets(live: LiveResource, entry: HostEntry) -> bool:
     The register has only a hash of the deployed resource, and Pangolin fills in
     defaults. So this tries each declaration that could have led to the live targets.
     """
-    deployed = serialise.deployed_hash(entry.spec_hash)
+    deployed_hash = serialise.deployed_hash(entry.spec_hash)
     # This needs a stored hash, and backends that pic has read in full from Pangolin itself.
-    if not (deployed and live.is_observed and live.routing.is_read):
+    if not (deployed_hash and live.is_observed and live.routing.is_read):
         return False
-    checks = list({it.health for it in live.spec.targets if it.health})
-    if len(checks) > _MOST_CHECKS:
+    live_checks = list({it.health for it in live.spec.targets if it.health})
+    # Each health check multiplies the declarations to try.
+    if len(live_checks) > _MOST_CHECKS:
         return False
-    found = live.spec.targets
-    without_default = [
-        replace(it, priority=None) if it.priority == _DEFAULT_PRIORITY else it for it in found
+    live_targets = live.spec.targets
+    without_default_priority = [
+        replace(it, priority=None) if it.priority == _DEFAULT_PRIORITY else it
+        for it in live_targets
     ]
     for variant, declared_checks in product(
-        (without_default, found), product(*map(_possible_declarations, checks))
+        (without_default_priority, live_targets), product(*map(_possible_declarations, live_checks))
     ):
-        declared_by_live_check = dict(zip(checks, declared_checks, strict=True))
+        declared_by_live_check = dict(zip(live_checks, declared_checks, strict=True))
         targets = [
             replace(it, health=it.health and declared_by_live_check[it.health]) for it in variant
         ]
         spec = replace(live.spec, targets=tuple(targets), access=entry.access)
-        if serialise.spec_hash(spec) == deployed:
+        if serialise.spec_hash(spec) == deployed_hash:
             return False
     return True
 
@@ -65,8 +67,8 @@ def without_added_members(access: Access, deployed: Access) -> Access:
     for part in (*MEMBERS, Part.EMAILS):
         live_members, deployed_members = getattr(access, part), getattr(deployed, part)
         if live_members and deployed_members:
-            # The register takes an empty list for one that pic does not manage.
-            # So if no deployed member is left, the deployed list stays.
+            # If no deployed member is live any more, keep the deployed list. In the register, an
+            # empty list would mean that pic does not manage the list.
             lists[part.value] = (
                 tuple(it for it in live_members if it in deployed_members) or deployed_members
             )

@@ -34,8 +34,9 @@ class Inventory:
         self._memory = memory
         self.adopt = memory.ownership.adopt
         self.owner_kinds: dict[tuple[str, str], OwnerKind] = {}
+        # Each of these dicts is keyed by host, except `_foreign_by_key`. `_add` fills them.
         self._ours: dict[str, list[LiveResource]] = defaultdict(list)
-        self._with_owners: list[LiveResource] = []
+        self._ours_or_adoptable: list[LiveResource] = []
         self._earlier: dict[str, list[LiveResource]] = defaultdict(list)
         self._predecessors: dict[str, list[LiveResource]] = defaultdict(list)
         self._foreign: dict[str, list[LiveResource]] = defaultdict(list)
@@ -43,26 +44,27 @@ class Inventory:
         self._going: dict[str, list[LiveResource]] = defaultdict(list)
         for resource in sorted(live, key=_KEY):
             kind = memory.kind_of(resource)
+            # A tenant may have edited the host of an object that is or becomes ours (`USABLE`).
             self._add(memory.with_registered_host(resource) if kind in USABLE else resource, kind)
 
     def _add(self, live: LiveResource, kind: OwnerKind) -> None:
         """Put a live object into the indexes for its kind of owner.
 
         An object that is being deleted (`going`) is kept apart, if it is ours or could be taken
-        over. `EARLIER` is the stack in `pic:adoptFrom`, and `PREDECESSOR` the Go controller that
-        pic replaces.
+        over. `USABLE` is `OWN_KINDS` plus `EARLIER`, the stack in `pic:adoptFrom`. `PREDECESSOR` is
+        the Go controller that pic replaces, and `self.adopt` allows taking over its objects.
         """
         if live.going and (kind in USABLE or (self.adopt and kind is OwnerKind.PREDECESSOR)):
             self._going[live.host].append(live)
-            self._with_owners.append(live)
+            self._ours_or_adoptable.append(live)
             return
         self.owner_kinds[live.key] = kind
         if kind in OWN_KINDS:
             self._ours[live.host].append(live)
-            self._with_owners.append(live)
+            self._ours_or_adoptable.append(live)
         elif kind is OwnerKind.EARLIER:
             self._earlier[live.host].append(live)
-            self._with_owners.append(live)
+            self._ours_or_adoptable.append(live)
         elif kind is OwnerKind.PREDECESSOR:
             self._predecessors[live.host].append(live)
         else:
@@ -73,14 +75,15 @@ class Inventory:
     def _owned(self) -> Mapping[tuple[str, str], list[LiveResource]]:
         """The live objects by the key of each source that owns them. Few plans need this index."""
         owned = defaultdict(list)
-        for live in (it for it in self._with_owners if it.host):
-            # With pic:ownerReferences false, only the label names an owner: the oldest Ingress.
-            labelled = (
+        for live in (it for it in self._ours_or_adoptable if it.host):
+            # With pic:ownerReferences false, an object has no `owners`. Its labels still name one
+            # source, the oldest.
+            source_in_labels = (
                 live.labels.get(names.KIND_LABEL, names.INGRESS),
                 live.labels.get(names.NAME_LABEL, ""),
             )
             owners = {(owner.kind, names.label_value(owner.name)) for owner in live.owners}
-            for kind, name in owners | {labelled}:
+            for kind, name in owners | {source_in_labels}:
                 owned[names.source_key(kind, live.namespace, name)].append(live)
         return owned
 
@@ -149,11 +152,11 @@ class Inventory:
         return self._owned.get((ingress[0], f"{kind}{slash}{names.label_value(name)}"), [])
 
     def blocking(self, host: str, adopted: LiveResource | None) -> LiveResource | None:
-        """Return an object that has a host and that pic may not change; None if the host is free.
+        """Return an object that is in the way of a host; None if the host is free.
 
-        That is another client's or stack's object, or one of the Go controller (the predecessor)
-        while adoption is off. It may also be an object that pic could take over, other than
-        `adopted`.
+        That is an object of another client or stack, or of the Go controller (the predecessor)
+        while adoption is off. A run takes over only one object for a host, so a second candidate is
+        in the way too.
 
         Args:
             host: The public host.
@@ -233,10 +236,10 @@ class Inventory:
         return [live for live in candidates if live.key == key]
 
     def unadopted_for(self, host: str, adopted: LiveResource | None) -> LiveResource | None:
-        """Return another object than `adopted` that pic should take over for a host, or None.
+        """Return an object for a host that pic could take over but does not; else None.
 
         It comes from the stack in `pic:adoptFrom`, or from the Go controller if adoption is on.
-        `adopted` is the object that the plan takes over already.
+        `adopted` is the object that the plan does take over.
         """
         predecessors = self.predecessors_for(host) if self.adopt else []
         candidates = [*self._earlier.get(host, ()), *predecessors]

@@ -48,8 +48,8 @@ class Limits:
     def weakened(self, count: int) -> int:
         """Return how many of `count` protected hosts may have their access widened in one run.
 
-        Without `pic:maxWeakened`, a single tenant has the limit of removals, and several tenants
-        have 0.
+        `pic:maxWeakened` sets that. The default is the same as for removals if one team owns all
+        namespaces, and otherwise 0.
         """
         if self.settings.max_weakened is not None:
             return self.settings.max_weakened

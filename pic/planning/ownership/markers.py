@@ -25,12 +25,12 @@ _MOST_NAMED = 3
 
 
 def with_doubts(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple[LiveRecord, ...]:
-    """Return the live DNS records, with `doubt` set on each whose marker proves no owner.
+    """Return the live DNS records, with `doubt` set on those that may not be this stack's.
 
-    A marker has only the id of a stack, which a copied stack file shares. So the register or the
-    state must have the record too. `doubt` is `UNPROVEN` if neither has it, and names the other
-    stack if one with the same id has it. If pic cannot read a register, the records stay as they
-    are.
+    A marker has only a stack id, and a copied stack file has the same id. So the register or the
+    state must have the record too. If neither does, `doubt` is `UNPROVEN`. If another stack with
+    this id has the record, `doubt` names that stack. Without a readable register, the records stay
+    as they are.
     """
     records = snapshot.records or ()
     has_register = memory.stored.status in (RegisterStatus.READ, RegisterStatus.ABSENT)
@@ -39,25 +39,27 @@ def with_doubts(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple
     registers, entries, state = snapshot.registers or {}, memory.register.records, snapshot.state
     stacks_with_same_id = records_of_same_id(registers, memory.ownership, settings)
     adopted = registers.get(memory.ownership.earlier, Register()).records
-    own_ids = {it.record for it in (*entries.values(), *adopted.values()) if not it.gone}
-    # pic marks an entry as gone before it deletes the record. Only the state knows if that failed.
-    own_ids |= (
+    own_record_ids = {it.record for it in (*entries.values(), *adopted.values()) if not it.gone}
+    # pic marks an entry as gone before it deletes the record, and the deletion may fail. The state
+    # shows which records remain. Without it, a gone entry counts unless another stack has the
+    # record.
+    own_record_ids |= (
         {it.record for it in state.records}
         if state
         else entries.keys() - stacks_with_same_id.keys()
     )
 
     def with_doubt(record: LiveRecord) -> LiveRecord:
-        """Return a record with this stack's marker, with its doubt as the registers decide."""
+        """Return a record with `doubt` set or cleared, by which registers have the record."""
         name = record_id(record)
         other_stack = stacks_with_same_id.get(name)
         if other_stack is None:
             # Nearly all records are proven, and a copy of each would take time.
-            doubt = "" if name in own_ids else UNPROVEN
+            doubt = "" if name in own_record_ids else UNPROVEN
             return record if doubt == record.doubt else replace(record, doubt=doubt)
-        maker = Maker.UNKNOWN if name in own_ids else Maker.OTHER_STACK
+        maker = Maker.UNKNOWN if name in own_record_ids else Maker.OTHER_STACK
         doubt = f"stack {other_stack} has too, with the same {wording.setting('stackId')}"
-        return replace(record, ours=name in own_ids, maker=maker, doubt=doubt)
+        return replace(record, ours=name in own_record_ids, maker=maker, doubt=doubt)
 
     return tuple(
         with_doubt(it) if it.doubt or (it.ours and not it.legacy) else it for it in records
@@ -89,10 +91,10 @@ def records_of_same_id(
 
 
 def notices(live: Iterable[LiveRecord], planned: Iterable[Record], url: str) -> Iterator[Notice]:
-    """Yield notices for the unwanted DNS records that stay because another stack has them too.
+    """Yield notices for the unplanned DNS records that stay because another stack has them too.
 
-    The `doubt` of such a record names that stack. `UNPROVEN` is another doubt, which only says that
-    the register lacks the record. `url` is that of the Pi-hole.
+    The `doubt` of such a record is the end of the message, and names the other stack. Records whose
+    doubt is `UNPROVEN` are skipped, since no other stack has them. `url` is the Pi-hole's.
     """
     wanted, by_doubt = set(map(record_id, planned)), dict[str, set[str]]()
     for record in live:
@@ -111,9 +113,9 @@ def listed(names: Iterable[str]) -> str:
 
 
 def stack_with_same_marker(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> str:
-    """Return another stack whose resources in Pangolin have this stack's marker; empty if none.
+    """Return another stack that marks its resources in Pangolin as this one does; else empty.
 
-    That marker has the id and the name of the stack, but of the name only the letters and digits.
+    A marker has the stack's id and a simplified name, so `a.b` and `a_b` can have the same one.
     """
     own = _name_in_marker(ownership.stack.removeprefix(f"{PROJECT}."))
     # An operator's objects are in namespaces, and have labels in place of this marker.
@@ -140,10 +142,10 @@ def _other_registers(
 
 
 def is_unclear(record: LiveRecord) -> bool:
-    """Say whether a record has the old marker of all stacks, and no proof of its owner yet.
+    """Say whether pic has yet to find out which stack made a DNS record.
 
-    Earlier releases gave all stacks of a cluster one marker. A record with it is `legacy`, and
-    counts as `ours` only until pic finds out who made it.
+    Earlier releases gave all stacks of a cluster the same marker. A record with that `legacy`
+    marker counts as `ours` for the time being.
     """
     return record.legacy and record.ours
 

@@ -43,7 +43,7 @@ from pic.settings.kinds import register_namespace
 from pic.settings.parse import Settings
 
 # How long pic remembers the protection of a host that is gone.
-_PROTECTED = timedelta(days=30)
+_PROTECTION_REMEMBERED_FOR = timedelta(days=30)
 
 
 # The stack label and the stack id decide. An object that lost its labels may still be ours while
@@ -103,38 +103,41 @@ class Ownership:
 
     def of(self, live: LiveResource) -> OwnerKind:
         """Return who owns an object by its labels alone. `Memory.kind_of` asks the register too."""
-        # `pic:takeOver` names its host, so it is taken over like an object of `pic:adoptFrom`.
+        # `offered` means that `pic:takeOver` names the host. pic then treats the object like one of
+        # the earlier stack, which `pic:adoptFrom` names.
         if live.offered:
             return OwnerKind.EARLIER
         # The label comes before the field manager, since pic is the manager in every stack.
         label = live.labels.get(names.STACK_LABEL)
         if label is not None:
             return self._of_stack(label, live.labels.get(names.STACK_ID_LABEL, ""))
-        # If pic is among its field managers, someone has stripped it of its labels.
+        # Fields that pic wrote, but no stack label, mean that someone has removed the labels.
         return OwnerKind.STRIPPED if live.has_fields_of_pic else self.without_manager(live)
 
     def without_manager(self, live: LiveResource) -> OwnerKind:
-        """Return who owns an object without a stack label, whatever its field managers are.
+        """Return who owns an object that has no stack label, by its other labels alone.
 
-        With the labels that the Go controller sets, `SEED_LABELS`, it belongs to that predecessor
-        of pic. Otherwise another client made it.
+        The labels `SEED_LABELS` show pic's predecessor, the Go controller. Without them, another
+        client made the object.
         """
         if all(key in live.labels for key in names.SEED_LABELS):
             return OwnerKind.PREDECESSOR
         return OwnerKind.FOREIGN
 
     def could_have_made(self, live: LiveResource) -> bool:
-        """Say whether an object with our labels is what pic would write for its Ingress."""
+        """Say whether an object has the stack id, owner uid and name that pic would give it."""
         owner = live.owners[0] if live.owners else None
-        label = live.labels.get(names.NAME_LABEL, "")
+        name_label = live.labels.get(names.NAME_LABEL, "")
         # With pic:ownerReferences false, only the labels name the owner.
-        uid = live.labels.get(names.UID_LABEL, "")
-        name = names.object_name(live.namespace, owner.name if owner else label, live.host)
+        uid_label = live.labels.get(names.UID_LABEL, "")
+        expected_name = names.object_name(
+            live.namespace, owner.name if owner else name_label, live.host
+        )
         return (
             live.labels.get(names.STACK_ID_LABEL, "") == self.stack_id
-            and bool(uid)
-            and (owner is None or names.label_value(owner.uid) == uid)
-            and live.name == name
+            and bool(uid_label)
+            and (owner is None or names.label_value(owner.uid) == uid_label)
+            and live.name == expected_name
         )
 
     def _of_stack(self, label: str, stack_id: str) -> OwnerKind:
@@ -196,7 +199,7 @@ class Memory:
         # `is_all` says that too many writes were unconfirmed to name their hosts.
         is_in_write_record = self.writes.is_all or host in self.writes.unconfirmed
         # If pic could not store the record of writes, the entry itself has the mark.
-        return not is_in_write_record and self._cleared_by_entry(host) is None
+        return not is_in_write_record and self._access_to_clear_in_entry(host) is None
 
     def is_inferred(self, name: str) -> bool:
         """Say whether only its marker in the target shows that a host or record is ours.
@@ -206,17 +209,18 @@ class Memory:
         """
         if self.stored.status is RegisterStatus.UNSET:
             return False
-        if host := self.register.hosts.get(name):
-            # `held` has the marks of an entry. `INFERRED` notes that an earlier run had to guess.
-            return INFERRED in host.held or not host.namespace
-        record = self.register.records.get(name)
-        return record is None or INFERRED in record.held
+        if host_entry := self.register.hosts.get(name):
+            # `held` is a tuple of flags here. `INFERRED` says that an earlier run guessed the owner
+            # from the marker.
+            return INFERRED in host_entry.held or not host_entry.namespace
+        record_entry = self.register.records.get(name)
+        return record_entry is None or INFERRED in record_entry.held
 
     def is_awaited(self, name: str) -> bool:
         """Say whether the source of a host or record may still arrive, as in a rebuilt cluster.
 
-        That is so if pic knows it only by its marker, or if its entry came from the old cluster and
-        so has the mark `AWAITED`.
+        That is so if pic knows the host or record only by its marker, or if the entry came from the
+        old cluster. Such an entry has `AWAITED` among its flags, `entry.held`.
         """
         entry = self.register.hosts.get(name) or self.register.records.get(name)
         return self.is_inferred(name) or (entry is not None and AWAITED in entry.held)
@@ -234,15 +238,15 @@ class Memory:
         """
         by_writes, by_entry = (
             self.writes.unconfirmed.get(host, NO_ACCESS),
-            self._cleared_by_entry(host),
+            self._access_to_clear_in_entry(host),
         )
         return by_writes.filled_from(by_entry) if by_entry else by_writes
 
-    def _cleared_by_entry(self, host: str) -> Access | None:
-        """Return the access to clear if a host's entry marks itself as unconfirmed; else None.
+    def _access_to_clear_in_entry(self, host: str) -> Access | None:
+        """Return the access that a host's entry says is still to be removed, or None.
 
-        An entry does so if pic could not store the record of writes. In place of its hash, it then
-        has the parts of access that the write was to remove, which `ended_by` parses.
+        If pic cannot store the record of writes, it notes an unconfirmed write in the entry's
+        `spec_hash` instead. None means that the entry has no such note.
         """
         entry = self.register.hosts.get(host)
         return ended_by(entry.spec_hash) if entry else None
@@ -270,19 +274,19 @@ class Memory:
         return own if own and self.is_unexpired(own) else None
 
     def last_entry(self, host: str) -> HostEntry | None:
-        """Return a host's entry, or else its latest expired one with a protection, or None.
+        """Return a host's entry, even an expired one if the host was protected; else None.
 
-        An expired entry may be another stack's, unless that stack gave the host up in a conflict.
-        It lets the guard notice a host that comes back without its protection.
+        With it, the guard notices a host that comes back without its protection. Of several expired
+        entries, in any stack, the latest counts. An entry that lost a conflict never does.
         """
         if entry := self.entry(host):
             return entry
-        other = self.other_stacks.hosts(host) if self.other_stacks else ()
-        entries = (self.register.hosts.get(host), *(it.entry for it in other))
-        kept = (
+        of_other_stacks = self.other_stacks.hosts(host) if self.other_stacks else ()
+        entries = (self.register.hosts.get(host), *(it.entry for it in of_other_stacks))
+        protected = (
             it for it in entries if it and not lost_conflict(it) and self.remembers_protection(it)
         )
-        return max(kept, key=_recency, default=None)
+        return max(protected, key=_recency, default=None)
 
     def remembers_protection(self, entry: HostEntry | RecordEntry) -> bool:
         """Say whether an entry has a protection that pic still remembers after the removal.
@@ -291,9 +295,10 @@ class Memory:
         """
         return (
             isinstance(entry, HostEntry)
-            and not expired(entry.gone, self.now, _PROTECTED)
+            and not expired(entry.gone, self.now, _PROTECTION_REMEMBERED_FOR)
             and not self.limits.is_of_preview(entry)
-            # The host was protected if `OPEN` would widen its policy, or its proxy had a login.
+            # The host was protected if making it public (`OPEN`) would be a widening, or if its
+            # proxy had a login.
             and bool(widenings(entry.policy, OPEN) or (entry.proxy and entry.proxy.logins))
         )
 
@@ -324,8 +329,8 @@ class Memory:
     def other_entries(self, host: str) -> list[OtherStackEntry[HostEntry]]:
         """Return the other stacks' entries of a host, the oldest first.
 
-        Expired entries are left out, unless they lost a conflict. So are stale copies of this
-        stack's own entry.
+        An entry counts until it expires, and also after that if it lost a conflict. A stale copy of
+        this stack's own entry does not count.
         """
         if self.other_stacks is None:
             return []
@@ -335,18 +340,18 @@ class Memory:
             if self.is_unexpired(it.entry) or lost_conflict(it.entry)
         ]
         own, would_see = self.register.hosts.get(host), self.other_stacks.lists
-        # `pic:adoptFrom` leaves such copies. This stack can be sure of that only where it would see
-        # the other stack's resource.
+        # After `pic:adoptFrom`, the old stack still has copies of the entries. A copy is dropped
+        # only if this stack would see the old stack's resource, in case that exists.
         if own and self.is_unexpired(own):
-            return [it for it in found if not (would_see(it) and _supersedes(own, it.entry))]
+            return [it for it in found if not (would_see(it) and _is_stale_copy(own, it.entry))]
         return found
 
     def for_next_register(self, kept: Iterable[str], lost: Iterable[str]) -> "Memory":
-        """Return this memory with the entries from which the next register continues.
+        """Return a copy of this memory, prepared as the start of the next register.
 
         Args:
-            kept: The hosts of the plan. A host that comes from another stack brings the time and
-                the serial of its entry, since the digest of a held change covers them.
+            kept: The hosts of the plan. If another stack had such a host last, its entry is copied.
+                The digest of a held change depends on that entry's time and serial.
             lost: The hosts that are removed because another stack had them first (`lost_conflict`).
         """
         if self.other_stacks is None:
@@ -379,7 +384,8 @@ class Memory:
         label = self.other_stacks.with_id(ours.stack_id, live.host) if self.other_stacks else ""
         if ours.stack_id and live.labels.get(names.STACK_ID_LABEL) == ours.stack_id:
             label = live.labels.get(names.STACK_LABEL, "")
-        # If this stack remembers the host, it is the one that was replaced, and not the new one.
+        # After a rename, the new stack's register is empty. So a stack that has the host in its
+        # register is not the renamed one.
         if label == ours.stack or live.host in self.stored.hosts:
             return ""
         # A stack label is `<project>.<stack>`.
@@ -406,10 +412,10 @@ class Memory:
         return other.entry if other else self.record(record)
 
     def with_registered_host(self, live: LiveResource) -> LiveResource:
-        """Return a live object with the host that the register has for it.
+        """Return a live object with its host reset to the one that pic made it for.
 
-        The people of its namespace can edit the host of an object of ours. With the edited host it
-        would look as if their namespace owned the host of another namespace.
+        A tenant can edit the host of an object in its namespace. If pic believed the edit, the
+        tenant would seem to own another namespace's host.
         """
         made_for = self.hosts.get(live.key, live.host)
         return live if made_for == live.host else replace(live, host=made_for)
@@ -417,12 +423,13 @@ class Memory:
     def kind_of(self, live: LiveResource) -> OwnerKind:
         """Return who owns a live object, by its labels and by what pic remembers.
 
-        Tenants can write labels, so the register has to confirm them. An object that it does not
-        confirm is a `STRANGER`. `EARLIER` is the stack in `pic:adoptFrom`, and `STRIPPED` an object
-        that pic has written but that has no stack label.
+        Tenants can write labels, so the register has to confirm them. An object with unconfirmed
+        labels gets the kind `STRANGER`. `EARLIER` means the stack in `pic:adoptFrom`, and
+        `STRIPPED` means that pic wrote the object and someone removed its labels.
         """
         kind = self.ownership.of(live)
-        # No tenant writes to Pangolin, so there the marker of the stack is proof enough.
+        # An observed resource was read from Pangolin. No tenant writes there, so its marker is
+        # proof enough.
         if live.is_observed:
             return kind
         if kind is OwnerKind.EARLIER and self.earlier_keys is not None:
@@ -433,23 +440,21 @@ class Memory:
         # `strict` is false until a register has begun. `hosts` has the objects that pic remembers.
         if kind is not OwnerKind.OURS or not self.strict or live.key in self.hosts:
             return kind
-        # The object has our labels, but pic does not remember it. It is ours only if it looks as
-        # pic would make it for an unregistered host, or is the old object of a move.
+        # The object has our labels, but pic does not remember it. If its host has no entry, it must
+        # look like pic's work. Otherwise it must be the object that a move has replaced.
         entry = self.entry(live.host)
         if entry is None:
-            is_made = self.ownership.could_have_made(live)
+            is_ours = self.ownership.could_have_made(live)
         else:
-            is_made = bool(live.uid) and live.uid == entry.former_uid
-        return OwnerKind.OURS if is_made else OwnerKind.STRANGER
+            is_ours = bool(live.uid) and live.uid == entry.former_uid
+        return OwnerKind.OURS if is_ours else OwnerKind.STRANGER
 
 
 def _recency(entry: HostEntry | RecordEntry) -> tuple[bool, bool, datetime, bool, bool]:
     """Return a sort key that is highest for the entry of the stack that had a name last.
 
-    Of two hosts that were removed in the same second, the protected one counts.
-
-    An entry that is not gone ranks highest, then one that lost no conflict, then the latest
-    removal.
+    In this order, it prefers an entry that is not gone, one that lost no conflict, the later
+    removal, a host with a login, and a host with a block.
     """
     order = not entry.gone, not lost_conflict(entry), moment(entry.gone)
     if isinstance(entry, RecordEntry):
@@ -457,11 +462,11 @@ def _recency(entry: HostEntry | RecordEntry) -> tuple[bool, bool, datetime, bool
     return *order, entry.policy.has_login, entry.block_access
 
 
-def _supersedes(own: HostEntry, other: HostEntry) -> bool:
-    """Say whether another stack's entry is a stale copy of ours, left by `pic:adoptFrom`.
+def _is_stale_copy(own: HostEntry, other: HostEntry) -> bool:
+    """Say whether `other` is a stale copy of `own`, left in the stack of `pic:adoptFrom`.
 
-    Both entries then have the same object and start time. The copy is stale once this stack has
-    removed the host, and its entry is the newer one.
+    A copy has the same object and start time. It is stale if this stack has removed the host, and
+    `own` is the newer of the two entries.
     """
     is_newer = own.serial > other.serial or (own.serial == other.serial and not other.gone)
     return bool(own.gone) and is_newer and (own.key, own.since) == (other.key, other.since)
@@ -471,19 +476,20 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
     """Return the `Memory` of a run, from the registers and the state in its snapshot."""
     registers = snapshot.registers
     register = _stored_register(registers, ownership.stack, settings)
-    earlier = (registers or {}).get(ownership.earlier)
-    # The state fills the gaps of the register, and the live hosts correct its visibility.
+    adopted = (registers or {}).get(ownership.earlier)
+    # The state fills the gaps of the register. The live hosts show which entries wrongly say
+    # "private".
     complete = _with_visibility(_with_state(register, snapshot), snapshot, ownership)
     # Once there has been a register, labels alone no longer prove that an object is ours.
     strict = register.status is RegisterStatus.READ or _bears_our_id(snapshot.live, ownership)
     return Memory(
         ownership,
         Limits(settings),
-        _with_role_names(_with_earlier_stack(complete, earlier), snapshot),
+        _with_role_names(_with_earlier_stack(complete, adopted), snapshot),
         register,
         strict=strict and bool(ownership.stack),
         hosts=dict(_hosts_by_object(complete, snapshot)),
-        earlier_keys=frozenset(entry.key for entry in earlier.hosts.values()) if earlier else None,
+        earlier_keys=frozenset(entry.key for entry in adopted.hosts.values()) if adopted else None,
         now=timestamp(moment(snapshot.now)) if snapshot.now else "",
         other_stacks=other_stacks_of(snapshot, (ownership.stack, ownership.earlier), settings),
         # Pangolin's list lacks details, so entries keep a hash of what was deployed.
@@ -513,22 +519,28 @@ def _stored_register(
 
 
 def _with_state(register: Register, snapshot: Snapshot) -> Register:
-    """Return a register completed from Pulumi's state. If they differ, protection wins."""
+    """Return a register with the hosts, records and protections that Pulumi's state adds.
+
+    If both have a host, the result has the protection of both.
+    """
     state = snapshot.state
     if state is None:
         return register
     # `carried` has the state's copies of the buckets that are missing or older in the register.
     hosts = {**register.hosts, **state.carried.hosts}
     buckets = {**register.buckets, **state.carried.buckets}
-    stale = {digit for digit, it in buckets.items() if it.serial < state.serials.get(digit, 0)}
-    for entry in state.hosts:
-        registered = hosts.get(entry.host, entry)
-        # A run that may not list the register deploys without a change to its copy in the state.
-        is_stale = bucket_of(entry.host) in stale or register.status is RegisterStatus.FORBIDDEN
-        if is_stale and registered.key == entry.key:
-            hosts[entry.host] = _narrowed(registered, entry)
+    outdated = {digit for digit, it in buckets.items() if it.serial < state.serials.get(digit, 0)}
+    for deployed in state.hosts:
+        registered = hosts.get(deployed.host, deployed)
+        # The entry may be older than the last deployment: its bucket is stale, or pic may not read
+        # the register. A run without that permission updates no entries.
+        is_stale = (
+            bucket_of(deployed.host) in outdated or register.status is RegisterStatus.FORBIDDEN
+        )
+        if is_stale and registered.key == deployed.key:
+            hosts[deployed.host] = _narrowed(registered, deployed)
         else:
-            hosts[entry.host] = _with_protection_of(registered, entry)
+            hosts[deployed.host] = _with_protection_of(registered, deployed)
     records = {entry.record: entry for entry in state.records}
     records |= {**register.records, **state.carried.records}
     return replace(register, hosts=hosts, records=records)
@@ -583,11 +595,10 @@ def _with_role_names(register: Register, snapshot: Snapshot) -> Register:
 
 
 def _narrowed(stale: HostEntry, deployed: HostEntry) -> HostEntry:
-    """Return a stale entry without the access that a later deployment has taken away.
+    """Return a stale entry, updated with each restriction that was deployed after it.
 
-    `stale` is from a register that is older than Pulumi's state, and `deployed` is from that state.
-    The result has the deployed access, except where that would let in someone whom `stale` keeps
-    out.
+    `stale` is from an outdated register, and `deployed` is from Pulumi's state. A widening in
+    `deployed` that needs an approval is not copied.
     """
     policy = deployed.declared
     # `needing_approval` lists the widenings, and `restrict` undoes them.
@@ -615,7 +626,8 @@ def _hosts_by_object(
 ) -> Iterator[tuple[tuple[str, str], str]]:
     """Yield the key and the host of each object that the register or the state has."""
     yield from ((entry.key, entry.host) for entry in register.hosts.values())
-    # Both may name one host differently, for example after a register of an old backup.
+    # The two can disagree, for example if the register is from an old backup. The state comes last,
+    # so it wins in a dict.
     if snapshot.state:
         yield from ((entry.key, entry.host) for entry in snapshot.state.hosts)
 

@@ -16,8 +16,8 @@ from pic.planning.ownership.memory import Memory
 def changes_owners(entry: HostEntry, resource: Resource) -> bool:
     """Say whether a planned resource would take a host away from all its present owners.
 
-    The owners of a host behind a Gateway are its tenants, and else its namespace. If the entry
-    knows no owners, any change of the object's namespace counts.
+    A host behind a Gateway is owned by its tenants, and any other host by its namespace. If the
+    entry names no owners, the answer is whether the object's namespace changes.
     """
     if resource.held and resource.namespace == entry.namespace:
         return False

@@ -33,7 +33,7 @@ from pic.settings.parse import Settings
 
 _UNREAD_STATUSES = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
 # pic only observes these fields. Their change does not raise the serial, so digests stay valid.
-_OBSERVED = (
+_UNVERSIONED = (
     "role_ids",
     "unmanaged",
     "former_uid",
@@ -46,7 +46,7 @@ _OBSERVED = (
 # Returns the fields of an entry whose change raises its serial.
 _CONTENT_GETTERS = {
     kind: attrgetter(
-        *(it.name for it in fields(kind) if it.name not in ("since", "serial", *_OBSERVED))
+        *(it.name for it in fields(kind) if it.name not in ("since", "serial", *_UNVERSIONED))
     )
     for kind in (HostEntry, RecordEntry)
 }
@@ -127,20 +127,24 @@ class RegisterBuilder:
         old = self.memory.register
         if self.memory.stored.status in _UNREAD_STATUSES or not self.memory.ownership.stack:
             return None
-        # These are the old entries, and made-up ones for removed hosts that have none.
-        known = {**old.hosts, **dict(self._unregistered()), **dict(self._given_up(resources))}
+        # A removed host may have no entry yet. It gets one that is built from its live object.
+        previous = {
+            **old.hosts,
+            **dict(self._entries_of_unregistered()),
+            **dict(self._entries_of_held_moves(resources)),
+        }
         # A removed host keeps its protection in its entry, in case it comes back.
-        for host in known.keys() & self.removed_access:
-            known[host] = _with_access(known[host], self.removed_access[host])
+        for host in previous.keys() & self.removed_access:
+            previous[host] = _with_protection_by_others(previous[host], self.removed_access[host])
         planned = {host: self._host_entry(resource) for host, resource in resources.items()}
         for host, withheld in self.withheld.items():
             planned[host] = self._withheld_entry(withheld, is_live=host in resources)
         hosts = {
-            host: moves.without_idle_write(self._marked(host, entry), known.get(host))
-            for host, entry in self._next_entries(known, planned, reasons)
+            host: moves.without_idle_write(self._with_hold_marks(host, entry), previous.get(host))
+            for host, entry in self._next_entries(previous, planned, reasons)
         }
         next_records = self._next_entries(old.records, dict(self._record_entries(records)), reasons)
-        record_entries = {name: self._marked(name, entry) for name, entry in next_records}
+        record_entries = {name: self._with_hold_marks(name, entry) for name, entry in next_records}
         # A target that did not answer keeps its entries: the stored ones, or the newer copies that
         # are `carried` in Pulumi's state.
         stored, carried = self.memory.stored, self.memory.carried
@@ -150,23 +154,28 @@ class RegisterBuilder:
             record_entries = {**stored.records, **carried.records}
         return self._with_buckets(hosts, record_entries)
 
-    def _marked(self, name: str, entry: Entry) -> Entry:
-        """Return an entry with the marks that keep its changes held, such as `weakened:5`."""
+    def _with_hold_marks(self, name: str, entry: Entry) -> Entry:
+        """Return an entry whose field `held` has this run's marks for a host or record.
+
+        A mark, such as `weakened:5`, makes later runs go on holding a change that exceeded a limit.
+        """
         marks = self.marks.get(name, ())
         return entry if marks == entry.held else replace(entry, held=marks)
 
-    def _given_up(self, resources: Mapping[str, Resource]) -> Iterator[tuple[str, HostEntry]]:
-        """Yield an entry for each unregistered host that is removed while its move is held.
+    def _entries_of_held_moves(
+        self, resources: Mapping[str, Resource]
+    ) -> Iterator[tuple[str, HostEntry]]:
+        """Yield an entry for each host that has none, and is between two namespaces.
 
-        Without an entry nothing would reserve the host, and the other namespace would get it in the
-        next run.
+        This run removes the host from its old namespace, and holds its move to the new one. Without
+        an entry to reserve the host, the new namespace would get it in the next run.
         """
         for live in self.inventory.ours if self.held else ():
             old = self._unexpired(self.memory.register.hosts.get(live.host))
             if old is None and live.host in self.held and live.host not in resources:
                 yield live.host, entry_of_live(live)
 
-    def _unregistered(self) -> Iterator[tuple[str, HostEntry]]:
+    def _entries_of_unregistered(self) -> Iterator[tuple[str, HostEntry]]:
         """Yield an entry for each removed host that has none, because the register was lost."""
         for host in self.removed_access.keys() - self.memory.register.hosts.keys():
             if (entry := entry_of_live(self.inventory.ours_for(host)[0])).namespace:
@@ -175,26 +184,27 @@ class RegisterBuilder:
     def _host_entry(self, resource: Resource) -> HostEntry:
         """Return the entry for a planned host, still without its time and its serial."""
         host, spec = resource.host, resource.spec
-        # The old entry matters only for a host that is kept as it is.
+        # The old entry matters only for a held host, which is declared as it is live.
         old = self.memory.register.hosts.get(host) if resource.held else None
         sso, block = self._login_and_block(resource)
         set_by_others, moved_from = resource.unmanaged, self.moved_from.get(host, "")
-        # Entries have hashes only with the Integration API. There, pic also notes a disabled host.
+        # `keeps_hashes` is true only with the Integration API. There, a disabled host is noted
+        # among the protection that others have set.
         is_disabled = spec.enabled is False and self.memory.keeps_hashes
         entry = HostEntry(
             host,
             resource.namespace,
             resource.name,
-            # A resource in Pangolin has no owners, and a held one keeps its source.
-            _source(resource) or (old.source if old and self.memory.keeps_hashes else ""),
-            # A held host declares only the fields that pic owns, but keeps its tunnel.
+            # A held resource in Pangolin may name no source. The old entry then supplies it.
+            _first_source(resource) or (old.source if old and self.memory.keeps_hashes else ""),
+            # The declaration of a held host may lack the tunnel, so the old entry supplies it.
             old.tunnel if old else tunnel_of(resource),
             sso,
             block,
             spec_hash=self._spec_hash(resource) if self.memory.keeps_hashes else "",
             access=spec.access.in_force,
             tenants=self._tenants(resource, old),
-            # A move may fail, and then the host stays.
+            # After a failed move, the host is still in the namespace that it was to leave.
             moved_from="" if moved_from == resource.namespace else moved_from,
             role_ids=self._role_ids(host, spec.access.roles or ()),
             unmanaged=replace(set_by_others, enabled=False) if is_disabled else set_by_others,
@@ -205,7 +215,7 @@ class RegisterBuilder:
             gateways=self._gateways(resource),
             last_move=moves.recorded(resource, self.inventory.ours_for(host), self.memory),
         )
-        # If both entries have a real hash, pic can tell whether someone has edited the kept host.
+        # If both entries have a hash and no placeholder, pic can detect edits of the held host.
         if (
             old
             and serialise.deployed_hash(old.spec_hash)
@@ -217,60 +227,61 @@ class RegisterBuilder:
     def _login_and_block(self, resource: Resource) -> tuple[bool, bool]:
         """Return whether the entry of a planned host has a login, and whether it has a block."""
         sso, block = bool(resource.spec.http.sso), bool(resource.spec.http.block_access)
-        # An operator's object that is kept as it is keeps its login and its block. With the
-        # Integration API, a host may lose them while only its new backends are held.
+        # A held object of an operator keeps its live login and block. With the Integration API
+        # (`keeps_hashes`), a hold may cover only the backends, so the plan decides.
         if resource.held and not self.memory.keeps_hashes:
             for live in self.inventory.ours_for(resource.host):
                 sso |= bool(live.spec.http.sso)
                 block |= bool(live.spec.http.block_access)
-        # If the CRD cannot store login and block, the entry keeps them until the CRD is restored.
+        # `keeps_protection` means that the installed CRD has no fields for login and block. The
+        # entry then remembers both until the CRD is restored.
         remembered = self.memory.entry(resource.host) if self.keeps_protection else None
         if remembered and not moves.is_move(remembered, resource):
             return sso or remembered.sso, block or remembered.block_access
         return sso, block
 
-    def _without_edits(self, entry: HostEntry, old: HostEntry, held: Resource) -> HostEntry:
-        """Return the entry of a kept host, without what someone has edited in Pangolin.
+    def _without_edits(self, entry: HostEntry, old: HostEntry, resource: Resource) -> HostEntry:
+        """Return the entry of a held host, without what someone has edited in Pangolin.
 
-        A kept host is declared as it is live. Its entry must not record an edit as pic's own work.
-
-        So it keeps the old hash if the backends were edited, and drops the roles, users and emails
-        that someone has added. The suffix `EDITED` on the hash makes later runs read the host
+        A held host is declared as it is live, edits included. Its entry must not record those as
+        pic's own work. So the entry keeps the old hash if the backends were edited, and drops added
+        roles, users and emails. The suffix `EDITED` on the hash makes later runs read the host
         again.
         """
         from pic.planning.ownership import edits  # noqa: PLC0415 - few runs need it
 
-        # With a source, the annotations say who belongs on the lists.
+        # If the host still has a source, the annotations decide its roles, users and emails.
         access = entry.access
-        if not held.owners:
+        if not resource.owners:
             access = edits.without_added_members(access, old.access)
-        lives = [it for it in self.inventory.ours_for(held.host) if it.key == held.key]
+        lives = [it for it in self.inventory.ours_for(resource.host) if it.key == resource.key]
         if any(edits.has_edited_targets(it, old) for it in lives):
             spec_hash = serialise.deployed_hash(old.spec_hash)
         elif access != entry.access:
-            spec_hash = serialise.spec_hash(replace(held.spec, access=access))
+            spec_hash = serialise.spec_hash(replace(resource.spec, access=access))
         else:
             return entry
-        role_ids = self._role_ids(held.host, access.roles or ())
+        role_ids = self._role_ids(resource.host, access.roles or ())
         return replace(
             entry, spec_hash=spec_hash + serialise.EDITED, access=access, role_ids=role_ids
         )
 
-    def _tenants(self, resource: Resource, kept: HostEntry | None) -> tuple[str, ...]:
+    def _tenants(self, resource: Resource, old: HostEntry | None) -> tuple[str, ...]:
         """Return the namespaces that own a host behind a Gateway; empty for other hosts.
 
-        A kept host retains its former owners, and gains those that this run has approved.
+        A held host keeps its former owners, and gains those that this run has approved.
 
         Args:
             resource: The planned host.
-            kept: The old entry if the host stays as it is; else None.
+            old: The host's old entry if the host is held; else None.
         """
-        if resource.tenants or kept is None:
+        if resource.tenants or old is None:
             return resource.tenants
-        # A host whose change to a Gateway is held already has that Gateway as its source.
-        if not kept.tenants and not any(it.kind == GATEWAY for it in resource.owners):
+        # The host was not behind a Gateway, and is not about to be. During a held change to a
+        # Gateway, that Gateway would already be among the sources.
+        if not old.tenants and not any(it.kind == GATEWAY for it in resource.owners):
             return ()
-        return tuple(sorted({*kept.owners, *self.approved_owners.get(resource.host, ())}))
+        return tuple(sorted({*old.owners, *self.approved_owners.get(resource.host, ())}))
 
     def _gateways(self, resource: Resource) -> tuple[str, ...]:
         """Return the Gateways that a host is published through; the old ones for a kept host."""
@@ -282,8 +293,8 @@ class RegisterBuilder:
     def _former_uid(self, resource: Resource) -> str:
         """Return the uid of the object that a host's new object replaces; empty if there is none.
 
-        The register is written before a move, so it has to prove that both objects are this
-        stack's.
+        pic writes the register before a move. From then on the entry names the new object, and only
+        this uid proves that the old one is this stack's too.
         """
         lives = self.inventory.ours_for(resource.host)
         # A resource in Pangolin moves in place. Only an operator's object is replaced.
@@ -293,26 +304,27 @@ class RegisterBuilder:
         return old.former_uid if old and old.key == resource.key else ""
 
     def _withheld_entry(self, withheld: Withheld, *, is_live: bool) -> HostEntry:
-        """Return the entry of a withheld host, with the approved and not the declared access.
+        """Return the entry of a withheld host. It has the approved protection, not the deployed.
 
-        `is_live` says whether the host stays published, with a block. Otherwise no resource has the
-        protection that others had set, so the entry keeps it in `unmanaged`.
+        `is_live` is true if the host stays published with a block, and false if it is unpublished.
+        An unpublished host has no resource, so only the entry's `unmanaged` remembers the
+        protection that others had set.
         """
-        entry, policy = self._host_entry(withheld.resource), withheld.approved
-        access = replace(policy.into(entry.access), private=policy.private or None).in_force
-        # A login or a block that others had set does not become pic's by being remembered.
+        entry, approved = self._host_entry(withheld.resource), withheld.approved
+        access = replace(approved.into(entry.access), private=approved.private or None).in_force
+        # A login or a block that others had set must still count as theirs, and not as pic's.
         last = None if is_live else self.memory.last_entry(entry.host)
         earlier_by_others = last.unmanaged if last else OPEN
         set_by_pic = declared(
             access,
-            sso=policy.sso and not earlier_by_others.sso,
-            blocked=policy.blocked and not earlier_by_others.blocked,
+            sso=approved.sso and not earlier_by_others.sso,
+            blocked=approved.blocked and not earlier_by_others.blocked,
         )
         set_by_others = replace(
-            unmanaged.of(policy, set_by_pic),
-            enabled=policy.enabled,
-            sso=policy.sso and earlier_by_others.sso,
-            blocked=policy.blocked and earlier_by_others.blocked,
+            unmanaged.of(approved, set_by_pic),
+            enabled=approved.enabled,
+            sso=approved.sso and earlier_by_others.sso,
+            blocked=approved.blocked and earlier_by_others.blocked,
         )
         return replace(
             entry,
@@ -321,7 +333,7 @@ class RegisterBuilder:
             access=access,
             # This hash matches no plan, so each run reads the host again.
             spec_hash=entry.spec_hash and serialise.UNSETTLED,
-            role_ids=self._role_ids(entry.host, policy.roles if access.roles else ()),
+            role_ids=self._role_ids(entry.host, approved.roles if access.roles else ()),
             unmanaged=entry.unmanaged if is_live else set_by_others,
             withheld=True,
         )
@@ -338,13 +350,15 @@ class RegisterBuilder:
     def _spec_hash(self, resource: Resource) -> str:
         """Return the hash of a planned resource, by which a later run can skip reading the host.
 
-        If the host has to be read again in any case, it returns a value that matches no resource.
+        If the host must be read in every run, the result is `UNSETTLED`, which matches no resource.
         """
         old = self.memory.register.hosts.get(resource.host)
         if old and serialise.is_of_old_release(old.spec_hash) and resource.host in self.held:
             # The old hash tells the next run why the host is held.
             return old.spec_hash
         lives = self.inventory.ours_for(resource.host)
+        # A hash cannot vouch for a host that uses a shared policy of Pangolin, whose access is
+        # unknown (`why`), or that has a second resource (`ambiguity`).
         if any(live.policy.shared or live.access.why or live.ambiguity for live in lives):
             return serialise.UNSETTLED
         return serialise.spec_hash(resource.spec)
@@ -361,8 +375,9 @@ class RegisterBuilder:
                 namespace, source = "", ""
             # This is the ingress class or the Gateway that the record has its address from.
             proxy = record.proxy
-            # After a change of the class, the status has the former controller's address for a
-            # while. The step to the new controller must not look like one between its nodes.
+            # After an Ingress changes its class, its status has the old controller's address for a
+            # while. Keep the old proxy until the address changes. Otherwise that change would look
+            # like one between the nodes of a single controller.
             if old and old.proxy and old.ip == record.ip and not old.gone:
                 proxy = old.proxy
             yield name, RecordEntry(name, record.ip, namespace, source, proxy=proxy)
@@ -370,23 +385,23 @@ class RegisterBuilder:
     def _next_entries(
         self, old: Mapping[str, Entry], new: Mapping[str, Entry], reasons: Mapping[str, GoneBy]
     ) -> Iterator[tuple[str, Entry]]:
-        """Yield the planned entries with time and serial, and the other old entries as gone.
+        """Yield the entries of the next register: the planned ones, and the removed ones as gone.
 
-        An `untouched` entry stays exactly as it is. An approved one gets a new serial, so that its
-        digest works only once. `reasons` says who has removed a subject, by default pic.
+        A name in `self.untouched` keeps its old entry. A name in `self.approved` gets a new serial,
+        so that its digest works only once. `reasons` says who has removed a name, by default pic.
         """
         for name, entry in new.items():
             if name in self.untouched:
                 continue
             before = self._unexpired(old.get(name))
             if name in self.approved:
-                yield name, self._with_new_serial(self._continued(before, entry), before)
+                yield name, self._with_new_serial(self._with_time_and_serial(before, entry), before)
             elif name in self.held:
                 # The digest that this run prints covers time and serial, so both must stay.
-                known = before or self._expired_entry(entry) or entry
-                yield name, replace(entry, since=known.since, serial=known.serial)
+                dated = before or self._expired_entry(entry) or entry
+                yield name, replace(entry, since=dated.since, serial=dated.serial)
             else:
-                yield name, self._continued(before, entry)
+                yield name, self._with_time_and_serial(before, entry)
         for name, entry in old.items():
             if name in self.untouched:
                 yield name, entry
@@ -402,7 +417,7 @@ class RegisterBuilder:
         """Return an entry, or None if its reservation has ended."""
         return entry if entry and self.memory.is_unexpired(entry) else None
 
-    def _continued(self, old: Entry | None, new: Entry) -> Entry:
+    def _with_time_and_serial(self, old: Entry | None, new: Entry) -> Entry:
         """Return a new entry with the time and serial that follow from the old entry.
 
         The time starts again if the namespace changes. The serial rises if the content changes.
@@ -412,11 +427,11 @@ class RegisterBuilder:
             return replace(new, since=self.memory.now, serial=serial)
         # An entry that was made from the state has no time and no serial yet.
         since, serial = old.since or self.memory.now, old.serial or 1
-        # It returns the fields that count as content. Those that pic only observes, such as role
-        # ids, are stored without a new serial.
-        content = _CONTENT_GETTERS[type(new)]
-        is_same = content(new) == content(old)
-        if is_same and old.since and old.serial and _observed(new) == _observed(old):
+        # Content is every field but the time, the serial and the unversioned ones, such as role
+        # ids.
+        content_of = _CONTENT_GETTERS[type(new)]
+        is_same = content_of(new) == content_of(old)
+        if is_same and old.since and old.serial and _unversioned(new) == _unversioned(old):
             return old
         dated = replace(new, since=since, serial=serial)
         return dated if is_same else self._with_new_serial(dated, dated)
@@ -450,24 +465,24 @@ class RegisterBuilder:
         buckets: dict[str, Bucket] = {}
         for digit in BUCKETS:
             bucket = stored.buckets.get(digit)
-            in_hosts, in_records = new_hosts.get(digit, {}), new_records.get(digit, {})
-            unchanged = (in_hosts, in_records) == (
+            bucket_hosts, bucket_records = new_hosts.get(digit, {}), new_records.get(digit, {})
+            unchanged = (bucket_hosts, bucket_records) == (
                 old_hosts.get(digit, {}),
                 old_records.get(digit, {}),
             )
             # A bucket also notes the URL of the Pi-hole that has its records.
             stored_pihole = bucket.pihole if bucket else ""
-            pihole = (self.pihole or stored_pihole) if in_records else stored_pihole
+            pihole = (self.pihole or stored_pihole) if bucket_records else stored_pihole
             unchanged = unchanged and pihole == stored_pihole
             if bucket is None or not unchanged or not self._is_current(digit, bucket):
-                in_hosts, in_records = (
-                    self._without_expired(in_hosts),
-                    self._without_expired(in_records),
+                bucket_hosts, bucket_records = (
+                    self._without_expired(bucket_hosts),
+                    self._without_expired(bucket_records),
                 )
                 bucket = replace(self._renewed(digit, bucket or Bucket()), pihole=pihole)
-            if in_hosts or in_records:
-                kept_hosts.update(in_hosts)
-                kept_records.update(in_records)
+            if bucket_hosts or bucket_records:
+                kept_hosts.update(bucket_hosts)
+                kept_records.update(bucket_records)
                 buckets[digit] = bucket
         return Register(RegisterStatus.READ, kept_hosts, kept_records, buckets)
 
@@ -492,26 +507,26 @@ class RegisterBuilder:
         }
 
 
-def _observed(entry: HostEntry | RecordEntry) -> object:
-    """Return the fields of an entry whose change is stored without a new serial."""
-    return attrgetter(*_OBSERVED)(entry) if isinstance(entry, HostEntry) else entry.proxy
+def _unversioned(entry: HostEntry | RecordEntry) -> object:
+    """Return the values of the fields that may change without a new serial, such as role ids."""
+    return attrgetter(*_UNVERSIONED)(entry) if isinstance(entry, HostEntry) else entry.proxy
 
 
-def _with_access(entry: HostEntry, policy: AccessPolicy) -> HostEntry:
+def _with_protection_by_others(entry: HostEntry, policy: AccessPolicy) -> HostEntry:
     """Return the entry of a removed host, completed by the protection that others had set.
 
     `policy` is all that protected the host. What pic has not set goes into `unmanaged`, so that the
     guard can hold the host if it comes back without it.
     """
-    others = replace(
+    set_by_others = replace(
         unmanaged.of(policy, entry.declared),
         enabled=policy.enabled,
         sso=policy.sso and not entry.sso,
         blocked=policy.blocked and not entry.block_access,
     )
-    # Someone may have put a `deny` among the rules of pic.
+    # If pic has set rules, store the live ones, since someone may have added a `deny`.
     access = replace(entry.access, rules=policy.rules) if entry.access.rules else entry.access
-    return replace(entry, access=access, unmanaged=OPEN if others == OPEN else others)
+    return replace(entry, access=access, unmanaged=OPEN if set_by_others == OPEN else set_by_others)
 
 
 def _by_bucket(entries: Mapping[str, Entry]) -> dict[str, dict[str, Entry]]:
@@ -523,10 +538,10 @@ def _by_bucket(entries: Mapping[str, Entry]) -> dict[str, dict[str, Entry]]:
 
 
 def with_records_left(plan: Plan, stored: Register, left: Collection[Record]) -> Plan:
-    """Return a plan whose register keeps the entries of the records that the run cannot delete.
+    """Return a plan whose register still has the DNS records that this run cannot delete.
 
-    Without the state, an entry that is marked as gone does not prove that a record is this stack's.
-    So no later run would delete these records.
+    Those records are `left`. If their entries were marked as gone, only Pulumi's state could prove
+    that they are this stack's, and a run without the state would never delete them.
     """
     if plan.register is None:
         return plan
@@ -554,6 +569,7 @@ def changed_buckets(planned: Register | None, stored: Register) -> tuple[str, ..
 def entry_of_live(live: LiveResource) -> HostEntry:
     """Return what pic would remember of a live object that no register has."""
     http = live.spec.http
+    # An owner's `entry` is its kind and name, such as `Ingress/web`.
     source = live.owners[0].entry if live.owners else ""
     return HostEntry(
         live.host,
@@ -577,6 +593,6 @@ def _tunnel(tunnel: TunnelRef | None, namespace: str) -> str:
     return f"{tunnel.namespace or namespace}/{tunnel.name}" if tunnel else ""
 
 
-def _source(resource: Resource) -> str:
+def _first_source(resource: Resource) -> str:
     """Return the first source of a resource, such as `Ingress/web`; empty if it has none."""
     return resource.owners[0].entry if resource.owners else ""

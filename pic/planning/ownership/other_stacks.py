@@ -60,6 +60,7 @@ class OtherStacks:
         own_organisation = self.settings.pangolin_url, self.settings.pangolin_org
         for stack, register in self.registers:
             entry, organisation = register.hosts.get(host), register.known
+            # `_bucket` is None for an entry that was restored from another cluster.
             if not entry or not self._bucket(register, host):
                 continue
             if (
@@ -95,14 +96,14 @@ class OtherStacks:
         return ""
 
     def lists(self, other: OtherStackEntry[HostEntry]) -> bool:
-        """Say whether this stack would see the resource of another stack's entry, if it existed.
+        """Say whether this stack looks where the resource of another stack's entry would be.
 
-        With the Integration API, it sees all resources of its organisation. Otherwise it sees the
-        objects in the namespaces of `pic:namespaces`, or in all of them if that is empty.
+        With the Integration API (`direct`), it sees all resources of its organisation. Otherwise it
+        sees the objects in the namespaces of `pic:namespaces`, or in all if that is empty.
         """
-        listed = self.settings.namespaces
-        in_pangolin = other.is_same_target and self.settings.capabilities.direct
-        return in_pangolin or not listed or other.entry.namespace in listed
+        namespaces = self.settings.namespaces
+        both_use_api = other.is_same_target and self.settings.capabilities.direct
+        return both_use_api or not namespaces or other.entry.namespace in namespaces
 
     def _bucket(self, register: Register, host: str) -> Bucket | None:
         """Return the bucket with a host's entry; None if it was restored from another cluster."""

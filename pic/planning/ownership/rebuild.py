@@ -32,9 +32,11 @@ def advice(settings: Settings, steps: Sequence[Remedy], *, has_records: bool = T
 
 
 def report(request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog) -> None:
-    """Log which settings to change, if this stack may have made a wanted host under another id.
+    """Advise which settings to change if the cluster seems to have been rebuilt.
 
-    The same goes for DNS records, and for records that this stack made in another cluster.
+    One sign is that a wanted host or DNS record has the id of a stack that has no register here.
+    That may be this stack's former id. The other sign is a DNS record that this stack made from
+    another cluster.
     """
     snapshot, settings = request.snapshot, request.settings
     # Sources ask for these hosts, but someone else has the host or its DNS record.
@@ -53,22 +55,23 @@ def report(request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLo
     has_old_records = any(
         it.stack_id == former_id and it.maker is Maker.OTHER_CLUSTER for it in foreign_records
     )
-    # The id is the same, and no record of another cluster waits for `pic:piholeTakeOver`.
+    # Nothing to advise: no former id was found, and no old record needs `pic:piholeTakeOver`.
     if former_id == own_id and not (has_old_records and settings.pihole_take_over is TakeOver.NONE):
         return
     steps: list[Remedy] = []
-    key, found = "piholeTakeOver", "Pi-hole has DNS records of this stack from another cluster."
+    setting = "piholeTakeOver"
+    finding = "Pi-hole has DNS records of this stack from another cluster."
     if former_id != own_id:
-        key = "stackId"
-        found = (
+        setting = "stackId"
+        finding = (
             f"a stack with the id {former_id} has created hosts or DNS records that this stack asks"
             " for. That may be this stack, before its cluster was rebuilt or its id was lost."
         )
         steps.append(Set("stackId", f'"{former_id}"'))
         if plan.register and plan.register.buckets and not wording.is_component():
-            # What the stack has made under its present id has to come along.
+            # After the change of id, the stack must adopt what it has made under its present id.
             steps.append(Adopt(request.stack.partition(".")[2]))
             has_old_records |= bool(plan.records)
     how = advice(settings, steps, has_records=has_old_records)
-    message = f"{found} {how} (docs/state.md#a-new-cluster)"
-    notices.put(Notice(Reason.STACK_REBUILT, Ref("Setting", "", key), message, urgent=True))
+    message = f"{finding} {how} (docs/state.md#a-new-cluster)"
+    notices.put(Notice(Reason.STACK_REBUILT, Ref("Setting", "", setting), message, urgent=True))

@@ -15,8 +15,8 @@ from pic.settings.kinds import register_namespace
 
 def report(request: PlanRequest, notices: NoticeLog) -> None:
     """Add the notices about the register of a run on the cluster."""
-    # Files have no register, and no run on them writes one.
-    # Only a snapshot of a cluster has the API server's time.
+    # A plan from manifest files has no register to report on. Its snapshot has no `now`, which is
+    # the API server's time.
     if request.snapshot.now:
         notices.put(
             *_missing_notices(request), *_stale_notices(request), *_missing_id_notices(request)

@@ -26,20 +26,20 @@ def uncleared_access(resource: Resource, live: LiveResource, memory: Memory) -> 
     to_clear = memory.access_to_clear(resource.host)
     if to_clear is NO_ACCESS:
         return to_clear
-    locks = live.policy.locks
-    # A host with the id of a public resource is no longer private.
-    is_gone = {"private": live.pangolin_id.public, **{it: it not in locks for it in LOCKS}}
-    gone: dict[str, Any] = {name: None for name in is_gone if is_gone[name]}
-    return replace(to_clear, **gone).without_parts_of(resource.spec.access)
+    live_locks = live.policy.locks
+    # The part `private` is removed once the host is a public resource in Pangolin.
+    is_removed = {"private": live.pangolin_id.public, **{it: it not in live_locks for it in LOCKS}}
+    already_removed: dict[str, Any] = {name: None for name in is_removed if is_removed[name]}
+    return replace(to_clear, **already_removed).without_parts_of(resource.spec.access)
 
 
 def with_access_cleared(
     resources: Sequence[Resource], snapshot: Snapshot, memory: Memory
 ) -> Iterator[Resource]:
-    """Yield the planned resources, so changed that they finish the removals of unconfirmed writes.
+    """Yield the planned resources, each with the removals that an unconfirmed write left open.
 
-    pic leaves alone what a resource does not mention. So each part of access that an interrupted
-    write was to remove, such as a password, is declared as empty. Other resources are unchanged.
+    An interrupted write may have been about to remove a password, for example. pic leaves alone
+    what a resource does not mention, so the password has to be declared as empty.
     """
     # Only hosts that were read from Pangolin itself can have such writes.
     lives = {it.key: it for it in snapshot.live if it.is_observed}
@@ -50,7 +50,8 @@ def with_access_cleared(
             yield resource
             continue
         targets = resource.spec.targets
-        # The write was to end health checks, so switch them off where the plan has none.
+        # `checked` is set if the write was to remove health checks. Switch them off on each backend
+        # for which the plan has none.
         if to_clear.checked is not None:
             targets = tuple(it if it.health else replace(it, health=CHECK_OFF) for it in targets)
         access = resource.spec.access.filled_from(to_clear)

@@ -40,8 +40,8 @@ SECRET_NAME = "the name of a Secret"  # noqa: S105 - words
 _MOST_SHOWN = 60
 _LONGEST_EMAIL = 254
 _LONGEST_NUMBER = 20
-_DEEPEST = 4
-_LIST = "a list in YAML, such as '- allow cidr 10.0.0.0/8'"
+_MAX_DEPTH = 4
+_EXPECTED_LIST = "a list in YAML, such as '- allow cidr 10.0.0.0/8'"
 # Every value is text, so that the country NO is not a boolean.
 _LOADER = yaml.CBaseLoader if yaml.__with_libyaml__ else yaml.BaseLoader
 _ACTIONS = (ALLOW, DENY, PASS)
@@ -96,11 +96,11 @@ def rules(text: str) -> tuple[AccessRule, ...]:
         _check_size(text)
         listed = yaml.load(text, Loader=_LOADER)  # noqa: S506 - it makes only text
     except (yaml.YAMLError, UnicodeError):
-        raise UnusableError(_LIST) from None
+        raise UnusableError(_EXPECTED_LIST) from None
     if isinstance(listed, str):
         listed = lists.items(text)
     if not isinstance(listed, list):
-        raise UnusableError(_LIST)
+        raise UnusableError(_EXPECTED_LIST)
     if len(listed) > MOST_RULES:
         raise UnusableError(f"at most {MOST_RULES} rules, not {len(listed)}")
     return tuple(dict.fromkeys(_rule(at, item) for at, item in enumerate(listed, 1)))
@@ -108,15 +108,15 @@ def rules(text: str) -> tuple[AccessRule, ...]:
 
 def _check_size(text: str) -> None:
     """Raise an `UnusableError` if a YAML text is far larger or deeper than any list of rules."""
-    # The scanner looks ahead over open brackets, in a time that grows with their square.
-    if text.count("[") + text.count("{") > _DEEPEST * MOST_RULES:
-        raise UnusableError(_LIST)
+    # The YAML scanner takes quadratic time in the number of open brackets, so count those first.
+    if text.count("[") + text.count("{") > _MAX_DEPTH * MOST_RULES:
+        raise UnusableError(_EXPECTED_LIST)
     depth = 0
     for count, event in enumerate(yaml.parse(text, Loader=_LOADER)):
         depth += isinstance(event, yaml.CollectionStartEvent)
         depth -= isinstance(event, yaml.CollectionEndEvent)
-        if depth > _DEEPEST:
-            raise UnusableError(_LIST)
+        if depth > _MAX_DEPTH:
+            raise UnusableError(_EXPECTED_LIST)
         if count > 10 * MOST_RULES:
             raise UnusableError(f"at most {MOST_RULES} rules")
 

@@ -176,9 +176,10 @@ def read(
 
     Args:
         values: The annotations of an Ingress.
-        labels: Its labels. An annotation of ours among them has no effect, but may protect.
-        namespace: Its namespace, which alone has Secrets for it; empty if they do not matter.
-        inherited: What the Gateway of a route asks for, whose annotations are among the values.
+        labels: Its labels. One with the key of an annotation counts as a misspelt annotation.
+        namespace: Its namespace. Its locks must name Secrets there; empty allows any namespace.
+        inherited: For a route, the access that its Gateway asks for. `values` then includes the
+            Gateway's annotations.
     """
     if not values and not labels:
         return NO_OPTIONS
@@ -202,22 +203,24 @@ def asks_for_protection(key: str, value: str | None) -> bool:
         return False
     alike = LookAlike(key, name, value)
     # `PROTECTING` has the two switches `sso` and `block-access`.
-    return _holds_hosts(alike) or (name in PROTECTING and _is_not_false(alike))
+    return _is_risky_typo(alike) or (name in PROTECTING and _may_mean_on(alike))
 
 
 def is_unknown(key: str) -> bool:
     """Say whether a key has pic's prefix, but is no annotation that pic knows.
 
-    The keys of other controllers for Pangolin, the `peers`, count as known. One shares the prefix.
+    `peers.KEYS` are the annotations of other controllers for Pangolin. They count as known, because
+    one of those controllers uses the same prefix as pic.
     """
     name = key.removeprefix(PREFIX)
     return name != key and name not in NAMES and key not in peers.KEYS
 
 
 def resembles_protection(key: str, value: str | None) -> bool:
-    """Say whether a key is about two typos away from a protection, and its value is not false.
+    """Say whether an annotation may ask for a protection, with about two typos in its key.
 
-    That is too vague to apply the protection, but clear enough not to publish without it.
+    An example is `blok-acess: "true"`. That is too vague to apply the protection, but too close to
+    publish the host without it. An annotation with the value false asks for nothing.
     """
     near = get_close_matches(key.removeprefix(PREFIX), RESTRICTING, cutoff=_TWO_TYPOS_SIMILARITY)
     # A key that `meant` recognises as a plain typo is handled as that annotation instead.
@@ -272,17 +275,19 @@ def yaml_problems(ingress: Ingress) -> Iterator[Problem]:
 class _Reader:
     """Collects problems while it reads the values."""
 
-    def __init__(self, values: Mapping[str, str | None], alikes: Sequence[LookAlike]) -> None:
+    def __init__(self, values: Mapping[str, str | None], look_alikes: Sequence[LookAlike]) -> None:
         self.values = values
-        self.alikes = alikes
+        self.look_alikes = look_alikes
         self.problems: list[Problem] = []
+        # The problems that keep the source's hosts as they are, by annotation.
         self.unreadable: dict[str, Problem] = {}
 
     def options(self, namespace: str, inherited: Access) -> IngressOptions:
         """Return what all of pic's annotations on the source ask for, with the problems found.
 
-        Any unreadable value sets `holds`, which keeps the source's hosts as they are. `namespace`
-        is the source's, and `inherited` is the access that the Gateway of a route asks for.
+        If a value is unreadable, the result has `holds` set, and the source's hosts stay as they
+        are. `namespace` is the source's, and `inherited` is the access that a route's Gateway asks
+        for.
         """
         self.report_unknown()
         enabled = switch(self.values, "enabled")
@@ -302,7 +307,7 @@ class _Reader:
             rewrite=self.rewrite(),
             no_sso=switch(self.values, "sso") is Switch.OFF,
         )
-        # The reads above have put each unusable value into `self.unreadable`.
+        # The calls above have put the problem of each bad value into `self.unreadable`.
         name_errors = [it for name, it in self.unreadable.items() if name in _HOST_NAME_KEYS]
         return replace(
             options,
@@ -315,17 +320,17 @@ class _Reader:
         )
 
     def report_unknown(self) -> None:
-        """Report the misspelt keys (`alikes`), and then the other unknown keys with pic's prefix.
+        """Report the misspelt keys, and then the other unknown keys with pic's prefix.
 
         A key that may be meant as a protection also goes into `self.unreadable`, which keeps the
         source's hosts as they are.
         """
-        for alike in self.alikes:
-            problem = Problem(Reason.UNKNOWN_ANNOTATION, _alike_message(alike))
+        for alike in self.look_alikes:
+            problem = Problem(Reason.UNKNOWN_ANNOTATION, _look_alike_message(alike))
             self.problems.append(problem)
-            if _holds_hosts(alike):
+            if _is_risky_typo(alike):
                 self.unreadable[alike.name] = problem
-        others = self.values.keys() - {alike.key.removeprefix(PREFIX) for alike in self.alikes}
+        others = self.values.keys() - {alike.key.removeprefix(PREFIX) for alike in self.look_alikes}
         unknown = sorted(name for name in others if is_unknown(f"{PREFIX}{name}"))
         if len(unknown) > MOST_KEYS:
             message = (
@@ -349,9 +354,9 @@ class _Reader:
     def report(self, name: str, allowed: str, effect: str = HOLDS) -> None:
         """Record the problem that the annotation `name` has an unusable value.
 
-        `allowed` says what the value must be, and `effect` what pic does until then. With the
-        default effect the annotation also counts as unreadable, which keeps the source's hosts as
-        they are.
+        `allowed` says what the value must be, and `effect` what pic does until it is corrected. The
+        default, `HOLDS`, says that the source's hosts stay as they are. To bring that about, the
+        problem then also goes into `self.unreadable`.
         """
         value = self.values[name]
         shown = "null" if value is None else repr(value[:80])[:80]
@@ -373,7 +378,7 @@ class _Reader:
         """Say whether the switch `name`, `sso` or `block-access`, is on.
 
         An unreadable value counts as on, and is reported with `effect`, the words for what pic does
-        meanwhile. A misspelt key (one of `alikes`) counts as on unless its value is false.
+        meanwhile. A misspelt key (one of `look_alikes`) counts as on unless its value is false.
         """
         # Only a manifest file can have a null: `sso:` without a value. Its author seems to want
         # protection, so the null counts as unreadable, and an unreadable value protects.
@@ -381,7 +386,7 @@ class _Reader:
         if state is Switch.UNREADABLE:
             self.report(name, "true or false", effect)
         return state in (Switch.ON, Switch.UNREADABLE) or any(
-            alike.name == name and _is_not_false(alike) for alike in self.alikes
+            alike.name == name and _may_mean_on(alike) for alike in self.look_alikes
         )
 
     def login(self) -> bool:
@@ -393,7 +398,7 @@ class _Reader:
         """
         has_lock = not self.values.keys().isdisjoint(SECRET_REFS.values())
         if has_lock and switch(self.values, "sso", null=Switch.UNREADABLE) is Switch.UNREADABLE:
-            # Beside a lock, a login of members would be one more way in.
+            # Pangolin accepts either the lock or the login, so a login would let more people in.
             self.report("sso", "true or false")
             return False
         asked = self.protection("sso", "pic requires a login")
@@ -406,7 +411,7 @@ class _Reader:
             asked
             or is_private
             or bool(member_keys)
-            or any(alike.name in MEMBERS and _holds_hosts(alike) for alike in self.alikes)
+            or any(alike.name in MEMBERS and _is_risky_typo(alike) for alike in self.look_alikes)
         )
 
     def access(self, namespace: str, inherited: Access) -> Access:
@@ -482,7 +487,7 @@ class _Reader:
         if name not in self.values or self.is_too_long(name):
             return None
         try:
-            # Its author wants something, so a null of a file is an empty value.
+            # A manifest file can have a key without a value. That is parsed as an empty text.
             return parse((self.values[name] or "").strip())
         except access_values.UnusableError as error:
             self.report(name, str(error))
@@ -521,22 +526,22 @@ class _Reader:
         return value or None
 
 
-def _is_not_false(alike: LookAlike) -> bool:
-    """Say whether a misspelt annotation has any value but false."""
+def _may_mean_on(alike: LookAlike) -> bool:
+    """Say whether a misspelt annotation may be meant as on. Only a clear false rules that out."""
     return switch({alike.key: alike.value}, alike.key, null=Switch.UNREADABLE) is not Switch.OFF
 
 
-def _holds_hosts(alike: LookAlike) -> bool:
+def _is_risky_typo(alike: LookAlike) -> bool:
     """Say whether a misspelt annotation is so risky that its source's hosts must stay unchanged.
 
     That is so if it may mean `enabled: "false"`, a private host, or one of `WHO_PASSES`: roles,
     users, emails, rules and locks. `alike.key` is the key as written, and `alike.name` is the
     annotation that is meant, without pic's prefix.
     """
-    # Another tool may own a name without a prefix, so existing hosts may still change.
+    # A key without any prefix may belong to another tool, so it freezes no existing host.
     if alike.key == alike.name:
         return False
-    # To take it for `enabled: "false"` would delete a live host.
+    # If pic guessed that it means `enabled: "false"`, it would delete a live host.
     if alike.name == "enabled":
         return switch({alike.key: alike.value}, alike.key) is not Switch.ON
     if alike.name == VISIBILITY:
@@ -544,30 +549,31 @@ def _holds_hosts(alike: LookAlike) -> bool:
     return alike.name in WHO_PASSES
 
 
-def _alike_message(alike: LookAlike) -> str:
+def _look_alike_message(alike: LookAlike) -> str:
     """Return the message about a misspelt annotation: the right key, and what pic does now.
 
-    `alike.name` is the annotation that is meant, without pic's prefix. A key that equals it only
-    lacks the prefix. pic applies `sso` and `block-access` (`PROTECTING`) even if misspelt. Without
-    the prefix, any key that restricts access makes new hosts wait.
+    `alike.name` is the annotation that is meant, without pic's prefix. pic applies `sso` and
+    `block-access` (`PROTECTING`) even if they are misspelt. If a key that restricts access only
+    lacks the prefix, new hosts wait.
     """
-    key, right = alike.key[:MOST_SHOWN], f"{PREFIX}{alike.name}"
-    message = f"{key} is not a known annotation; did you mean {right}?"
-    if key == alike.name:
-        message = f"the annotation {key} lacks pic's prefix; did you mean {right}?"
+    key, right_key = alike.key[:MOST_SHOWN], f"{PREFIX}{alike.name}"
+    message = f"{key} is not a known annotation; did you mean {right_key}?"
+    lacks_prefix = key == alike.name
+    if lacks_prefix:
+        message = f"the annotation {key} lacks pic's prefix; did you mean {right_key}?"
     if alike.is_label:
-        message = f"label {key} has no effect. Write it as the annotation {right}."
-    if _holds_hosts(alike):
+        message = f"label {key} has no effect. Write it as the annotation {right_key}."
+    if _is_risky_typo(alike):
         return f"{message} Until then {HOLDS}"
-    waits = f"{message} Until then a new host waits, and for an existing one"
-    if alike.name not in PROTECTING or not _is_not_false(alike):
-        is_ignored = (
-            key == alike.name and key in RESTRICTING and asks_for_protection(right, alike.value)
+    new_hosts_wait = f"{message} Until then a new host waits, and for an existing one"
+    if alike.name not in PROTECTING or not _may_mean_on(alike):
+        stops_only_new_hosts = (
+            lacks_prefix and key in RESTRICTING and asks_for_protection(right_key, alike.value)
         )
-        return f"{waits} it has no effect" if is_ignored else message
+        return f"{new_hosts_wait} it has no effect" if stops_only_new_hosts else message
     effect = "a login is required" if alike.name == "sso" else "all access is blocked"
-    if key == alike.name:
-        return f"{waits} {effect}"
+    if lacks_prefix:
+        return f"{new_hosts_wait} {effect}"
     return f"{message} Until then pic applies it anyway, and {effect}"
 
 
