@@ -199,10 +199,10 @@ class Update:
 
     @property
     def source_move(self) -> str:
-        """A text such as `Ingress a/web → HTTPRoute a/web` if the host's source changes its kind.
+        """A text such as `Ingress a/web → HTTPRoute a/web` if the source changes its kind; else "".
 
-        Otherwise it is empty. It ends with a warning if the live object has none of its planned
-        owners, because Kubernetes deletes an object together with its last owner.
+        It ends with a warning if the update replaces all ownerReferences of the live object. Until
+        that is deployed, Kubernetes would delete the object together with its old source.
         """
         old = Owner.of_labels(self.live.namespace, self.live.labels)
         new = Owner.of_labels(self.resource.namespace, self.resource.labels)
@@ -343,9 +343,9 @@ class Changes:
 
     @property
     def replaced(self) -> set[str]:
-        """The hosts that move by getting a new object in another namespace.
+        """The hosts whose move to another namespace replaces their Kubernetes object.
 
-        A host whose namespace is only noted in the register has no such object, and moves in place.
+        With the Integration API, a move keeps the resource, so those hosts are not among them.
         """
         return {it.resource.host for it in self.moved if not it.live.kind.moves_in_place}
 
@@ -377,12 +377,11 @@ class Changes:
 
     @property
     def digest(self) -> str:
-        """The digest that a user approves to let the guard allow exactly these removals.
+        """The digest with which a user approves exactly these removals.
 
-        It covers the uid of each object and the version of each record, so it does not fit again
-        after they are recreated. If the plan removes all hosts but not all records, it covers only
-        the hosts, and the other way round. Without removals, it is the digest as releases before
-        0.3 computed it.
+        It includes each object's uid and each record's version, so an old approval cannot remove
+        what was created again. If all hosts go but not all records, only the hosts count. If all
+        records go but not all hosts, only the records count.
         """
         hosts = [[live.host, *live.key, live.uid] for live in self.removed]
         records = [
@@ -390,7 +389,7 @@ class Changes:
             for live in self.records.removed
         ]
         if not hosts and not records:
-            return self.earlier_digest
+            return self.earlier_digest  # as releases before 0.3 computed it
         if self.no_host_survives and not self.no_record_survives:
             records = []
         if self.no_record_survives and not self.no_host_survives:
@@ -416,18 +415,22 @@ class Changes:
 
     @property
     def parts(self) -> tuple[PartOfChanges, ...]:
-        """The counts and removals of the hosts, and those of the DNS records.
+        """Two summaries for the guard's limits: one of the hosts, and one of the DNS records.
 
-        They are not counted by target, because two targets may serve the same hosts.
+        Each says how many are live, how many are planned, and which are removed or moved.
         """
-        hosts = [live.host for live in self.removed] + [move.live.host for move in self.moved]
-        addresses = tuple(f"{live.host} ({live.ip})" for live in self.records.removed)
+        removed_or_moved = [it.host for it in self.removed] + [it.live.host for it in self.moved]
+        removed_records = tuple(f"{live.host} ({live.ip})" for live in self.records.removed)
         return (
             PartOfChanges(
-                HOSTS, self.live_count, self.planned_count, tuple(hosts), bool(self.moved)
+                HOSTS,
+                self.live_count,
+                self.planned_count,
+                tuple(removed_or_moved),
+                bool(self.moved),
             ),
             PartOfChanges(
-                DNS_RECORDS, self.records.live_count, self.records.planned_count, addresses
+                DNS_RECORDS, self.records.live_count, self.records.planned_count, removed_records
             ),
         )
 
@@ -465,7 +468,7 @@ def between(
     """
     failures = snapshot.failures.get(stack, {})
     inventory = Inventory(snapshot.live, memory)
-    comparison = _Comparison(snapshot, plan, inventory, memory, has_owners=owner_references)
+    comparison = _Comparison(snapshot, plan, inventory, memory, owner_references=owner_references)
     changes = comparison.changes(stack, snapshot.cluster_id)
     return replace(
         changes,
@@ -515,14 +518,14 @@ class _Comparison:
         inventory: Inventory,
         memory: Memory,
         *,
-        has_owners: bool,
+        owner_references: bool,
     ) -> None:
         """Sort the planned resources into those that are ours, are to be adopted, or are new.
 
-        To adopt is to take over a live object that the stack does not own yet. `has_owners` says
-        whether pic declares objects with ownerReferences.
+        To adopt is to take over a live object that the stack does not own yet. `owner_references`
+        says whether pic declares objects with ownerReferences.
         """
-        self.has_owners = has_owners
+        self.owner_references = owner_references
         self.plan = plan
         self.memory = memory
         self.inventory = inventory
@@ -530,17 +533,17 @@ class _Comparison:
         # This leaves out the objects that Kubernetes is deleting.
         self.ours = {live.key: live for live in inventory.ours}
         not_yet_ours = [it for it in plan.resources if it.key not in self.ours]
-        # If the object to adopt does not exist, the resource is created.
-        adopting = inventory.owner_kinds.keys() & {it.key for it in not_yet_ours if it.adopts}
-        lives = snapshot.live if adopting else ()
-        self.adopted = {live.key: live for live in lives if live.key in adopting}
+        # `owner_kinds` has the key of every live object. Without one, the resource is created.
+        keys_to_adopt = inventory.owner_kinds.keys() & {it.key for it in not_yet_ours if it.adopts}
+        live_objects = snapshot.live if keys_to_adopt else ()
+        self.adopted = {live.key: live for live in live_objects if live.key in keys_to_adopt}
         self.ours_or_adopted = {**self.ours, **self.adopted}
         self.planned = {resource.key for resource in plan.resources}
-        self.new = [self.declared(it) for it in not_yet_ours if it.key not in adopting]
+        self.new = [self.declared(it) for it in not_yet_ours if it.key not in keys_to_adopt]
 
     def declared(self, resource: Resource) -> Resource:
         """Return a resource as pic declares it: without owners if ownerReferences are off."""
-        return resource if self.has_owners else replace(resource, owners=())
+        return resource if self.owner_references else replace(resource, owners=())
 
     def changes(self, stack: str, cluster_id: str) -> Changes:
         """Return the created, updated, moved and removed hosts and DNS records."""
@@ -552,7 +555,7 @@ class _Comparison:
             stack=stack,
             cluster_id=cluster_id,
             # Once pic takes over an object of an earlier stack, the object counts as ours.
-            live_count=len(self.ours) + sum(map(self.is_earlier, self.adopted)),
+            live_count=len(self.ours) + sum(map(self.is_of_earlier_stack, self.adopted)),
             planned_count=len(self.plan.resources),
             created=tuple(it for it in self.new if it.host not in moved_hosts),
             updated=tuple(self.updates()),
@@ -564,20 +567,20 @@ class _Comparison:
             waiting=tuple(self.waiting()),
         )
 
-    def is_earlier(self, key: tuple[str, str]) -> bool:
+    def is_of_earlier_stack(self, key: tuple[str, str]) -> bool:
         """Say whether the live object with this key belongs to the stack in `pic:adoptFrom`."""
         return self.inventory.owner_kinds[key] is OwnerKind.EARLIER
 
     def moves(self) -> Iterator[Move]:
-        """Yield a move for each new resource whose host is served by an unplanned live object.
+        """Yield a move for each new resource that replaces another object of ours for its host.
 
-        The run deletes that object of ours, and creates the new resource in its place.
+        The old object is no longer planned, so the run deletes it.
         """
         for resource in self.new:
             # An object that is planned under its own name stays, even if a user edited its host to
             # this one.
-            lives = self.inventory.ours_for(resource.host)
-            if unplanned := [live for live in lives if live.key not in self.planned]:
+            live_objects = self.inventory.ours_for(resource.host)
+            if unplanned := [live for live in live_objects if live.key not in self.planned]:
                 yield Move(resource, unplanned[0])
 
     def updates(self) -> Iterator[Update]:
@@ -623,14 +626,16 @@ class _Comparison:
                 yield Weakening(resource, protection)
 
     def waiting(self) -> Iterator[Waiting]:
-        """Yield each new resource whose name or host is taken by an object being deleted."""
-        # `going` are the objects that Kubernetes is deleting.
-        by_key = {live.key: live for live in self.inventory.going}
+        """Yield each new resource that must wait until Kubernetes has deleted an old object.
+
+        The old object has the same name or the same host.
+        """
+        being_deleted = {live.key: live for live in self.inventory.going}
         for resource in self.new:
             # When the operator cleans up the old object, it removes the host from Pangolin, even if
             # a new object with another name has the same host.
             same_host = self.inventory.going_for(resource.host)
-            live = by_key.get(resource.key) or next(iter(same_host), None)
+            live = being_deleted.get(resource.key) or next(iter(same_host), None)
             if live:
                 yield Waiting(resource, live)
 

@@ -111,11 +111,10 @@ def newly_public(hosts: Iterable[HostChange]) -> set[str]:
 
 
 def opens_outside(exposure: OutsideExposure) -> bool:
-    """Say whether visitors newly get in without a login through a resource that pic does not own.
+    """Say whether a change of a PangolinResource in a branch lets visitors in without a login.
 
-    `exposure` is a PangolinResource that a branch's own files add, change or remove. A resource
-    that is removed or unreadable opens nothing. One that gets another host name counts as a new
-    host.
+    `exposure` has that resource, which pic does not own, before and after the change. If it is
+    removed or unreadable, it opens nothing. With another host name it counts as new.
     """
     if exposure.resource is None or exposure.change is OutsideChange.REMOVED:
         return False
@@ -126,9 +125,9 @@ def opens_outside(exposure: OutsideExposure) -> bool:
 
 
 def _opens(before: AccessLevel | None, after: AccessLevel) -> bool:
-    """Say whether a host becomes public, or is protected only by its rules from now on.
+    """Say whether a host changes to a level without a login: public, or guarded only by rules.
 
-    `before` is None for a new host. A host that was public, or keeps its level, does not open.
+    `before` is None for a new host. A host that was public is open already.
     """
     if before in (AccessLevel.PUBLIC, after):
         return False

@@ -31,7 +31,7 @@ class DecisionLog(NoticeLog):
         self.desired = Desired()
         self._notices: dict[Notice, None] = {}
         self._topics: set[object] = set()
-        self._of_services: Counter[tuple[Ref, Reason]] = Counter()
+        self._service_notice_counts: Counter[tuple[Ref, Reason]] = Counter()
 
     def put(self, *notices: Notice) -> None:
         """Add notices about any objects, and note their topics for `put_unless`.
@@ -43,8 +43,8 @@ class DecisionLog(NoticeLog):
             topic = notice.about, notice.reason
             if notice.about.kind == names.SERVICE and notice not in self._notices:
                 # One Service can list 2,000 ports that have the same problem.
-                self._of_services[topic] += 1
-                if self._of_services[topic] > MOST_OF_A_SERVICE:
+                self._service_notice_counts[topic] += 1
+                if self._service_notice_counts[topic] > MOST_OF_A_SERVICE:
                     self._notices[Notice(notice.reason, notice.about, _MORE_PORTS)] = None
                     continue
             self._notices[notice] = None

@@ -94,11 +94,13 @@ class _PlannedHosts:
 
     def __init__(self, plan: Plan, memory: Memory) -> None:
         self._plan, self._memory = plan, memory
-        self._parts: dict[Access, Access] = {}
+        self._interned_access: dict[Access, Access] = {}
         self._resources = {it.host: it for it in plan.resources}
-        # The digests of these changes name protection that the list does not show.
-        self._weakened = {it.host for it in plan.held if it.verdict is Verdict.WEAKENED}
-        self._contested = {it.host for it in plan.notices if it.reason is Reason.HOST_CONFLICT}
+        # The digest of a widening covers protection that Pangolin's list does not show.
+        self._held_widenings = {it.host for it in plan.held if it.verdict is Verdict.WEAKENED}
+        self._hosts_in_conflict = {
+            it.host for it in plan.notices if it.reason is Reason.HOST_CONFLICT
+        }
 
     def level_needed(self, live: LiveResource) -> DetailLevel:
         """Return the detail level at which to read a live resource, so that the plan is right.
@@ -109,7 +111,7 @@ class _PlannedHosts:
         """
         planned = self._resources.get(live.host)
         if live.offered:
-            # `pic:takeOver` names this resource of others, and pic reports the settings it keeps.
+            # Others made it, and `pic:takeOver` offers it to pic, which reports what it keeps.
             return DetailLevel.WHOLE
         if planned and _replaces_whitelist_with_sso(planned, live):
             return DetailLevel.WHOLE  # roles and users that others have set begin to count
@@ -131,26 +133,26 @@ class _PlannedHosts:
             parts = entry.access
         if planned := self._resources.get(live.host):
             parts = (
-                # A held change's values come first, then the planned ones, then the deployed ones.
+                # `asked` has the values of a held change. Planned, then deployed values fill gaps.
                 self._plan.asked.get(live.host, NO_ACCESS)
                 .filled_from(planned.spec.access)
                 .filled_from(parts)
             )
         # Many hosts have equal settings, so they share one object to save memory.
-        return self._parts.setdefault(parts, parts)
+        return self._interned_access.setdefault(parts, parts)
 
     def _can_trust_register(self, planned: Resource, live: LiveResource) -> bool:
-        """Say whether the register's entry for a host can stand in for reading the host in detail.
+        """Say whether pic may rely on a host's entry in the register, and not read its details.
 
-        That needs the register, Pangolin's list and the plan to agree. The host must also not be
-        held, wait for the approval of a widening, or be asked for by another owner.
+        The entry, Pangolin's list and the plan must agree. A host that is held, or that another
+        owner asks for, is always read.
         """
         entry = self._memory.register.hosts.get(planned.host)
         if entry is None or entry.spec_hash != spec_hash(planned.spec) or live.key != planned.key:
             return False
         if planned.held:
             return False  # a held host is declared in its live form, so pic must know all of it
-        if planned.host in self._weakened or planned.host in self._contested:
+        if planned.host in self._held_widenings or planned.host in self._hosts_in_conflict:
             return False
         policy = live.policy
         # A policy that several resources share in Pangolin, or a part that pic has failed to read,

@@ -41,7 +41,10 @@ class Planner(Protocol):
     def finish(
         self, request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog
     ) -> Plan:
-        """Return the judged plan with this target's register data, and log its last notices."""
+        """Add this target's data to the plan's register, and log the target's last notices.
+
+        It runs after the guard, and returns the whole plan.
+        """
 
 
 def desired_hosts(request: PlanRequest, rules: HostRules, log: NoticeLog) -> Desired:

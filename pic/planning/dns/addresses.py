@@ -63,27 +63,26 @@ class Statuses:
     def _of_ingress(self, ingress: Ingress) -> ProxyAddresses:
         """Return the addresses that the ingress controller has written into an Ingress's status.
 
-        An Ingress that only a file has gets the addresses of the other Ingresses of its class. An
-        address is `trusted` if an Ingress of another namespace has it too. If there is no such
-        address, all are trusted. Without any address, this raises a `NoAddressError`.
+        Only addresses that Ingresses of this class report in other namespaces are `trusted`. If no
+        other namespace reports any, the Ingress's own are. Raises `NoAddressError` if it has none.
         """
-        name = selection.class_of(ingress)
-        # Such a status has the address of Pangolin, or that of a former controller.
-        if ingress.has_own_address or selection.is_ours(name, self._settings):
+        class_name = selection.class_of(ingress)
+        # If pic wrote the status or serves the class, the address is Pangolin's or an outdated one.
+        if ingress.has_own_address or selection.is_ours(class_name, self._settings):
             raise NoAddressError("pic knows no ingress controller that serves this Ingress")
-        reported = self._namespaces_by_address.get(name, {})
+        reported = self._namespaces_by_address.get(class_name, {})
         listed = tuple(sorted(ingress.addresses))
-        if not listed and not ingress.created and name:
-            # A review shows the record that a new Ingress gets once its controller has seen it.
+        if not listed and not ingress.created and class_name:
+            # The Ingress is only in a file so far. Expect the addresses of the others of its class.
             listed = tuple(sorted(reported))
         if not listed:
             raise NoAddressError("the ingress controller has written no address into the status")
         # A controller writes the same addresses into all its Ingresses. So a tenant that may write
         # statuses cannot pass an address off as the controller's.
         own = {ingress.namespace}
-        elsewhere = frozenset(it for it, namespaces in reported.items() if namespaces != own)
-        trusted = elsewhere or frozenset(listed)
-        return ProxyAddresses(listed, "the status", f"IngressClass {name}".strip(), trusted)
+        confirmed = frozenset(it for it, namespaces in reported.items() if namespaces != own)
+        trusted = confirmed or frozenset(listed)
+        return ProxyAddresses(listed, "the status", f"IngressClass {class_name}".strip(), trusted)
 
     @cached_property
     def _namespaces_by_address(self) -> Mapping[str, Mapping[str, set[str]]]:
@@ -120,11 +119,9 @@ class Statuses:
         return ProxyAddresses(tuple(sorted(common)), f"the status of {titles}", titles, trusted)
 
     def _gateways(self, route: Ingress, host: str) -> Mapping[str, Gateway]:
-        """Return the Gateways that serve a route's host in the local network, by kind and name.
+        """Return the Gateways at which the local network reaches a route's host, by their titles.
 
-        These have a listener for the host. A Gateway of `pic:gateways` without an address is left
-        out, unless no other remains. If no listener takes one of the route's own hostnames, this
-        raises a `NoAddressError`.
+        Raises `NoAddressError` if the host is a hostname of the route, but no listener takes it.
         """
         from pic.planning.hosts.gateway.attachment import covers  # noqa: PLC0415 - for routes
 
@@ -134,8 +131,8 @@ class Statuses:
             raise NoAddressError(f"no listener of the route's Gateways takes {host}")
         # A name that only the annotation `pihole.io/hosts` lists gets all Gateways of the route.
         serving = serving or [it.listener.gateway for it in attachments]
-        # A Gateway that only the tunnel leads to needs no address.
-        local = [it for it in serving if it.addresses or not self._is_listed(it)]
+        # A Gateway in `pic:gateways` may have no address, because only the tunnel leads to it.
+        local = [it for it in serving if it.addresses or not self._is_named_in_settings(it)]
         return {it.source.about.title: it for it in local or serving}
 
     def _is_of_platform(self, gateway: Gateway, route: Ingress) -> bool:
@@ -144,13 +141,15 @@ class Statuses:
         It does if the cluster has only one tenant, if `pic:gateways` names it, or if it is outside
         the route's namespace.
         """
-        if self._settings.tenants is Tenants.ONE or self._is_listed(gateway):
+        if self._settings.tenants is Tenants.ONE or self._is_named_in_settings(gateway):
             return True
         return gateway.source.namespace != route.namespace
 
-    def _is_listed(self, gateway: Gateway) -> bool:
-        """Say whether `pic:gateways` names a Gateway exactly."""
-        # A pattern may also match the Gateways of tenants.
+    def _is_named_in_settings(self, gateway: Gateway) -> bool:
+        """Say whether `pic:gateways` has a Gateway's exact name.
+
+        A pattern does not count, because it could also match a tenant's Gateway.
+        """
         return any(it.gateway == str(gateway.source.about) for it in self._settings.gateways)
 
     def _attachments(self, source: Ingress) -> Sequence["Attachment"]:

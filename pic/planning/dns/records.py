@@ -80,19 +80,18 @@ def foreign_problem(  # noqa: PLR0913 - the last two are optional
         record: The planned record.
         others: The records of others, sorted by address.
         settings: Say what pic may take over.
-        ours: Whether we have a record too.
-        shadowed: Whether Pi-hole answers with neither of them.
+        ours: Whether this stack also has a live record of that host and family.
+        shadowed: Whether something else, such as a CNAME, overrides all these records.
         stack: The other stack whose register has the record; empty if none has.
     """
     addresses = ", ".join(other.ip for other in others)
-    # A `legacy` marker is shared by all stacks of a cluster, so it counts as another stack's. `max`
-    # prefers a pic to an unknown maker, because then two programs want one host.
+    # Earlier releases gave all stacks of a cluster one `legacy` marker, so assume another stack.
     makers = [Maker.OTHER_STACK if other.legacy else other.maker for other in others]
-    maker = max(makers)
-    made = _MAKER_IN_WORDS[maker]
+    maker = max(makers)  # Another pic ranks above an unknown maker, since it wants the host too.
+    made_by = _MAKER_IN_WORDS[maker]
     if stack and maker is Maker.OTHER_STACK:
-        made = f"which pic created for stack {stack}"
-    message = f"Pi-hole has {record.host} with {addresses}, {made}"
+        made_by = f"which pic created for stack {stack}"
+    message = f"Pi-hole has {record.host} with {addresses}, {made_by}"
     if any(other.ip == record.ip for other in others):
         return Problem(Reason.RECORD_EXISTS, f"{message} and leaves unchanged", record.host)
     message = f"{message}, but the Ingress requests {record.ip}"
@@ -125,11 +124,10 @@ HostFamily = tuple[str, Family]
 def plan(
     snapshot: Snapshot, settings: Settings, notices: NoticeLog, memory: Memory | None = None
 ) -> Desired:
-    """Return one record for each host and address family, sorted, and why others are refused.
+    """Return one DNS record for each host and address family, and the refused requests.
 
-    While a request cannot be read, the live record of ours is held: declared again as it is.
+    While a source's request is unreadable, its live record stays as it is.
     """
-    # `unanswered` is set if the request to Pi-hole has failed.
     if snapshot.records_unread:
         url, error = snapshot.records_unread.url, snapshot.records_unread.error
         message = f"pic could not read the records of Pi-hole, so it changes none of them: {error}"
@@ -141,19 +139,18 @@ def plan(
 
 
 def perhaps_wanted(snapshot: Snapshot, memory: Memory | None) -> Iterator[LiveRecord]:
-    """Yield the live records that may belong to a source whose hosts pic cannot read.
+    """Yield the live records that pic must keep, because it cannot read their source's hosts.
 
-    pic must not delete these records. If a source could not be parsed at all, they are all records.
-    Otherwise a source may have misspelt the annotation `hosts`, or be a route whose listeners are
-    unknown. Then they are the records of that namespace or route, and those that the register
-    lacks.
+    If any source could not be parsed, every record is kept. If a source has misspelt the annotation
+    `hosts`, the records of its namespace are kept. If a route's listeners are unknown, the route's
+    records are kept. In both cases, so is each record that the register lacks.
     """
     records = snapshot.records or ()
     if any(unreadable.kind in SOURCE_KINDS for unreadable in snapshot.unreadable):
         yield from records
         return
     namespaces = {ingress.namespace for ingress in snapshot.ingresses if hides_hosts(ingress)}
-    routes = _without_listeners(snapshot, memory) if memory else set()
+    routes = _routes_without_listeners(snapshot, memory) if memory else set()
     if not (namespaces or routes):
         return
     for record in records:
@@ -166,10 +163,10 @@ def perhaps_wanted(snapshot: Snapshot, memory: Memory | None) -> Iterator[LiveRe
             yield record
 
 
-def _without_listeners(snapshot: Snapshot, memory: Memory) -> set[tuple[str, str]]:
-    """Return the routes that want DNS records for listeners which pic cannot find.
+def _routes_without_listeners(snapshot: Snapshot, memory: Memory) -> set[tuple[str, str]]:
+    """Return the routes that want DNS records for the hosts of listeners that pic cannot find.
 
-    Each is given as in the register: its namespace, and its name there (`owner.entry`).
+    Each is spelt as in the register, such as `("apps", "HTTPRoute/web")`.
     """
     statuses = Statuses(snapshot, memory.limits.settings)
     routes = (it for it in snapshot.ingresses if lacks_listeners(it, statuses))
@@ -219,19 +216,20 @@ class _RecordPlanner:
     def desired(self, requests: DnsRequests) -> Desired:
         """Return the DNS records that should exist, and the requests that are refused.
 
-        A live record that nobody requests is kept (`held`) if a source with unreadable hosts may
-        still want it, unless there is `doubt` that the record is this stack's.
+        A live record that nobody requests stays if it may belong to a source whose hosts pic cannot
+        read.
         """
         by_host: dict[str, list[DnsRequest]] = {}
         for request in requests.requests:
             by_host.setdefault(request.host, []).append(request)
         records: list[Record] = []
-        for of_host in by_host.values():
-            records += self._records(_owners_first(of_host, self._memory))
-        maybe_wanted = set(map(record_id, perhaps_wanted(self._snapshot, self._memory)))
+        for host_requests in by_host.values():
+            records += self._records(_owners_first(host_requests, self._memory))
+        perhaps_wanted_ids = set(map(record_id, perhaps_wanted(self._snapshot, self._memory)))
         for host in self._ours.keys() - by_host.keys():
             for live in self._ours[host].values():
-                if record_id(live) in maybe_wanted and not live.doubt:
+                # `doubt` is set if the record's marker does not prove that it is ours.
+                if record_id(live) in perhaps_wanted_ids and not live.doubt:
                     records.append(Record(host, live.ip, (), held=True))
         conflicting_hosts = (
             it.host for it in self._refused if it.problem.reason is Reason.HOST_CONFLICT
@@ -241,45 +239,44 @@ class _RecordPlanner:
             refused_records=(*requests.refused, *self._refused),
             conflicts=frozenset(conflicting_hosts),
             foreign_records=frozenset(self._hosts_with_foreign_record),
-            perhaps_wanted=frozenset(maybe_wanted),
+            perhaps_wanted=frozenset(perhaps_wanted_ids),
         )
 
     def _records(self, requests: Sequence[DnsRequest]) -> Iterator[Record]:
-        """Yield the records of a host. The first request with usable addresses decides.
+        """Yield the DNS records of one host, given its requests in order of precedence.
 
-        `requests` are those for one host, in order of precedence. One whose `addresses` are None is
-        unreadable. It decides only if this stack has live records, which then stay as they are
-        (`held`). A request for other addresses is refused, and a source that is being deleted gets
-        no new record.
+        The first request wins, and requests for other addresses are refused. An unreadable request
+        has None as its `addresses`. It wins only if the host has live records of ours, which then
+        stay as they are. A source that is being deleted gets no new record.
         """
         host = requests[0].host
         live_addresses = [it.ip for it in self._ours.get(host, {}).values()]
         if self._is_read and not live_addresses:
-            requests = list(self._without_deleted(requests))
+            requests = list(self._refuse_sources_being_deleted(requests))
         self._refused += (
             RefusedClaim(it.ingress, host, it.problem) for it in requests if it.problem
         )
-        first = next((it for it in requests if it.addresses is not None or live_addresses), None)
-        if first is None:
+        winner = next((it for it in requests if it.addresses is not None or live_addresses), None)
+        if winner is None:
             return
         # A record keeps its address while the proxy has it, so a node that returns changes nothing.
-        first = first.preferring(live_addresses or self._remembered_addresses(host))
-        held = first.addresses is None
-        addresses = tuple(live_addresses) if first.addresses is None else first.addresses
+        winner = winner.preferring(live_addresses or self._remembered_addresses(host))
+        held = winner.addresses is None
+        addresses = tuple(live_addresses) if winner.addresses is None else winner.addresses
         requests = [request.preferring(addresses) for request in requests]
         # Several Ingresses own a record together if they request the same addresses.
-        agreeing = [it for it in requests if it.addresses in (first.addresses, addresses)]
+        agreeing = [it for it in requests if it.addresses in (winner.addresses, addresses)]
         owners = tuple(dict.fromkeys(request.owner for request in agreeing))
         for request in requests:
             if request.addresses is not None and request not in agreeing:
-                self._refuse(request.ingress, host, _conflict(request, first.ingress))
+                self._refuse(request.ingress, host, _conflict(request, winner.ingress))
         # A shadow is something that Pi-hole prefers to the record, such as a CNAME.
         if shadow := self._snapshot.shadows.get(host):
             message = f"Pi-hole answers {host} with {shadow}, so pic's record has no effect"
-            self._notices.add(first.ingress, Problem(Reason.RECORD_SHADOWED, message, host))
+            self._notices.add(winner.ingress, Problem(Reason.RECORD_SHADOWED, message, host))
         for address in addresses:
-            record = Record(host, address, owners, held=held, proxy=first.proxy_at(address))
-            if self._may_declare(record, first.ingress):
+            record = Record(host, address, owners, held=held, proxy=winner.proxy_at(address))
+            if self._may_declare(record, winner.ingress):
                 yield record
 
     def _refuse(self, ingress: Ingress, host: str, problem: Problem) -> None:
@@ -294,8 +291,8 @@ class _RecordPlanner:
         entries = (self._memory.record(f"{host}/{family}") for family in Family)
         return [entry.ip for entry in entries if entry]
 
-    def _without_deleted(self, requests: Iterable[DnsRequest]) -> Iterator[DnsRequest]:
-        """Yield the requests of sources that Kubernetes is not deleting, and refuse the others."""
+    def _refuse_sources_being_deleted(self, requests: Iterable[DnsRequest]) -> Iterator[DnsRequest]:
+        """Refuse the requests of sources that Kubernetes is deleting, and yield all others."""
         for request in requests:
             ingress, host = request.ingress, request.host
             if ingress.going:
@@ -309,11 +306,10 @@ class _RecordPlanner:
                 yield request
 
     def _may_declare(self, record: Record, ingress: Ingress) -> bool:
-        """Say whether a record can be declared, and report the records that other clients made.
+        """Say whether pic may declare a record, and report conflicts with the records of others.
 
-        A record that another stack had first is refused. A record of another client for the same
-        host and family also refuses it, unless pic may take that over or this stack has a live
-        record too.
+        The answer is no if another stack had the record first. It is also no if the record is new,
+        and someone else has a record of that host and family which pic may not take over.
         """
         others = self._others.get(record.key, [])
         is_live, memory = record.key in self._ours.get(record.host, {}), self._memory
@@ -327,11 +323,11 @@ class _RecordPlanner:
                 return True
         if record.held or not others:
             return True
-        if memory and _had_other_id(record, others, memory):
+        if memory and _are_from_former_id(record, others, memory):
             return True
         shadowed = record.host in self._snapshot.shadows
-        holder = conflicts.holder(memory.other_records(record_id(record))) if memory else None
-        stack = holder.stack if holder else ""
+        other = conflicts.holder(memory.other_records(record_id(record))) if memory else None
+        stack = other.stack if other else ""
         problem = foreign_problem(
             record, others, self._settings, ours=is_live, shadowed=shadowed, stack=stack
         )
@@ -353,14 +349,14 @@ def _conflict(request: DnsRequest, older: Ingress) -> Problem:
     return Problem(Reason.HOST_CONFLICT, message, request.host)
 
 
-def _had_other_id(record: Record, others: Sequence[LiveRecord], memory: Memory) -> bool:
-    """Say whether the records in the way are those that this stack wrote under its former id.
+def _are_from_former_id(record: Record, others: Sequence[LiveRecord], memory: Memory) -> bool:
+    """Say whether this stack itself wrote the conflicting records `others`, under a former id.
 
-    That needs `pic:adoptFrom` to name this stack (`has_new_id`), `pic:piholeTakeOver` to be pic,
-    and more proof of ownership than a marker (`is_inferred`). Each of the `others` must then have
-    another stack's marker, and be alone on its line in Pi-hole.
+    The user says so by naming this stack in `pic:adoptFrom` and setting `pic:piholeTakeOver` to
+    pic. Each record must have another stack's marker and a line of its own in Pi-hole.
     """
     mode = memory.limits.settings.pihole_take_over
+    # An inferred record is known only by its marker, which is too little proof.
     if not memory.has_new_id or mode is not TakeOver.PIC or memory.is_inferred(record_id(record)):
         return False
     return all(it.maker is Maker.OTHER_STACK and it.alone for it in others)
@@ -395,15 +391,16 @@ def report_lost(request: PlanRequest, planned: Iterable[Record], notices: Notice
 
 
 def _report_edited(request: PlanRequest, live: Sequence[LiveRecord], notices: NoticeLog) -> None:
-    """Report the records of the register that are on a line with names that pic did not write.
+    """Report pic's records whose line in Pi-hole now has a name that a user has added.
 
-    A line in Pi-hole has one address and its names. Once a user adds a name, the record is not
-    `alone` and its maker is unknown, so pic no longer manages it.
+    A line has one address and its names. After such an edit, pic no longer manages the record.
     """
     ours = {record_id(it) for it in live if it.ours}
-    made = {(it.record, it.ip) for it in request.memory.stored.records.values() if not it.gone}
+    registered = {
+        (it.record, it.ip) for it in request.memory.stored.records.values() if not it.gone
+    }
     shared = (it for it in live if not it.alone and it.maker is Maker.UNKNOWN)
-    if edited := {record_id(it) for it in shared if (record_id(it), it.ip) in made} - ours:
+    if edited := {record_id(it) for it in shared if (record_id(it), it.ip) in registered} - ours:
         message = (
             f"the line of {markers.listed(edited)} was edited in Pi-hole, so pic no longer changes"
             " or deletes it. Delete the line, put your own names on another line, and"

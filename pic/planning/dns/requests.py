@@ -39,7 +39,7 @@ HELD = "existing records stay unchanged, and new records are not created"
 
 _LOOK_ALIKES = LookAlikes(PREFIX, NAMES, ("pi.hole", "pihole.ingress.k8s.io"))
 _Address = ipaddress.IPv4Address | ipaddress.IPv6Address
-_DECIDING_NAMES = frozenset({"hosts", "target-ip"})
+_HOSTS_AND_TARGET_IP = frozenset({"hosts", "target-ip"})
 
 # Other words for the address and for the hosts, as `simplified` returns them.
 _ADDRESS_WORDS = frozenset({"ip", "ips", "ipv4", "ipv6", "address", "addresses", "addr"})
@@ -48,10 +48,10 @@ _HOST_WORDS = ("host", "domain", "name", "dns")
 
 @lru_cache(maxsize=4096)
 def meant(key: str) -> str | None:
-    """Return the DNS annotation that a misspelt key stands for, without the prefix.
+    """Return the name of the DNS annotation that a misspelt key stands for, such as `hosts`.
 
-    It is empty if the key has our prefix but reads like none of ours. It is None for a key that is
-    right, or has nothing to do with pic.
+    The result is "" for a key with pic's DNS prefix whose name resembles no known one. It is None
+    for a correct key, and for a key that has nothing to do with pic.
     """
     prefix, slash, name = key.rpartition("/")
     if key.startswith(PREFIX):
@@ -77,22 +77,22 @@ def report_look_alikes(ingress: Ingress, notices: NoticeLog, *, registered: bool
         registered: The Ingress requests records.
 
     Returns:
-        Which of `hosts` and `target-ip` an annotation reads like, so that pic cannot know them.
+        Which of `hosts` and `target-ip` are misspelt; empty unless `registered` is true.
     """
-    hidden: set[str] = set()
-    for key, name in _recognised(ingress.annotations, meant):
+    misspelt: set[str] = set()
+    for key, name in _with_meant_names(ingress.annotations, meant):
         effect = ""
-        if registered and name in _DECIDING_NAMES:
-            hidden.add(name)
+        if registered and name in _HOSTS_AND_TARGET_IP:
+            misspelt.add(name)
             effect = f" Until it is corrected, {HELD}"
         message = f"{key[:MOST_SHOWN]} is not a known annotation; {_hint(name)}{effect}"
         _report(ingress, notices, message)
-    for key, name in _recognised(ingress.labels, label_meant):
+    for key, name in _with_meant_names(ingress.labels, label_meant):
         message = (
             f"label {key[:MOST_SHOWN]} has no effect. Write it as the annotation {PREFIX}{name}"
         )
         _report(ingress, notices, message)
-    return frozenset(hidden)
+    return frozenset(misspelt)
 
 
 def report_misplaced(parent: Ingress, notices: NoticeLog) -> None:
@@ -108,12 +108,15 @@ def _report(ingress: Ingress, notices: NoticeLog, message: str) -> None:
     notices.add(ingress, Problem(Reason.UNKNOWN_ANNOTATION, message))
 
 
-def _recognised(
-    keys: Iterable[str], reads_like: Callable[[str], str | None]
+def _with_meant_names(
+    keys: Iterable[str], meant_name: Callable[[str], str | None]
 ) -> Iterator[tuple[str, str]]:
-    """Yield each key for which `reads_like` returns a name, with that name, sorted by key."""
+    """Yield each mistaken key with the annotation that it stands for, sorted by key.
+
+    `meant_name` returns the name of that annotation, or None for a key that is no mistake.
+    """
     for key in sorted(keys):
-        name = reads_like(key)
+        name = meant_name(key)
         if name is not None:
             yield key, name
 
@@ -194,7 +197,10 @@ class DnsRequest:
 
     @property
     def acceptable(self) -> tuple[str, ...] | None:
-        """All addresses of the proxy's status, or else the named ones; None if unreadable."""
+        """The addresses that a live record may have to satisfy this request; None if unreadable.
+
+        These are all addresses of the proxy, unless an annotation or a setting names the addresses.
+        """
         return self.status.listed if self.status else self.addresses
 
     def preferring(self, preferred: Collection[str]) -> "DnsRequest":
@@ -290,12 +296,12 @@ def _requests_of(
 ) -> Iterator[DnsRequest | RefusedClaim]:
     """Yield a request or a refusal for each host for which a source wants DNS records.
 
-    A source opts in with the annotation `register`. If that is unreadable, or `hosts` or
-    `target-ip` is misspelt, each request has a problem in place of addresses. Otherwise the
-    addresses come from `target-ip` or the setting, or else from the status of the source's proxy.
+    A source opts in with the annotation `register`. The addresses come from the annotation
+    `target-ip`, or `pic:piholeTargetIp`, or else the status of the source's proxy. If `register` is
+    unreadable, or `hosts` or `target-ip` is misspelt, each request has a problem and no addresses.
     """
     register = annotations.switch(ingress.annotations, REGISTER)
-    why_unclear = (
+    annotation_problem = (
         _report_unreadable(ingress, notices) if register is Switch.UNREADABLE else _MISSPELT_PROBLEM
     )
     # Solvers of cert-manager and canaries only repeat the host of another Ingress.
@@ -307,7 +313,7 @@ def _requests_of(
     notices.add(ingress, *annotations.yaml_problems(ingress))
     hosts, refused = _hosts(ingress, statuses, settings)
     # Problems with its hosts do not matter while it is unclear which records it requests.
-    addresses: tuple[str, ...] | Problem | None = why_unclear
+    addresses: tuple[str, ...] | Problem | None = annotation_problem
     if register is Switch.ON and not misspelt:
         addresses = _addresses(ingress, settings, notices)
         yield from refused
@@ -476,21 +482,21 @@ def _with_usable_addresses(status: ProxyAddresses, settings: Settings) -> ProxyA
     Raises:
         NoAddressError: No IPv4 address is among them.
     """
-    usable: dict[str, str] = {}
-    why = f"it has {status.listed[0][:80]!r}"
+    canonical: dict[str, str] = {}
+    why_unusable = f"it has {status.listed[0][:80]!r}"
     for text in status.listed:
         try:
             address = ipaddress.ip_address(text)
         except ValueError:
             continue  # the name of a load balancer
         if problem := address_problem(address, settings):
-            why = f"{address} {problem}"
-        elif "%" not in text:
-            usable[text] = str(address)
-    if Family.A not in map(Family.of, usable):
-        raise NoAddressError(f"{status.where} has no usable IPv4 address ({why})")
-    trusted = frozenset(usable[text] for text in usable.keys() & status.trusted)
-    return status._replace(listed=tuple(usable.values()), trusted=trusted)
+            why_unusable = f"{address} {problem}"
+        elif "%" not in text:  # A zone, as in fe80::1%eth0, means nothing to other machines.
+            canonical[text] = str(address)
+    if Family.A not in map(Family.of, canonical):
+        raise NoAddressError(f"{status.where} has no usable IPv4 address ({why_unusable})")
+    trusted = frozenset(canonical[text] for text in canonical.keys() & status.trusted)
+    return status._replace(listed=tuple(canonical.values()), trusted=trusted)
 
 
 def hides_hosts(ingress: Ingress) -> bool:

@@ -14,8 +14,8 @@ def problem(
 ) -> Problem | None:
     """Return a record's conflict with another stack, if any. `HOST_CONFLICT` forbids the record.
 
-    A record that is not live yet conflicts if another stack's register has it (the `holder`),
-    unless this stack registered it first or the same namespace owns it in both stacks.
+    A new record conflicts if another stack's register has it. It does not if this stack registered
+    it first, or if the same namespace owns it in both stacks.
 
     Args:
         record: The planned record.
@@ -27,13 +27,13 @@ def problem(
     if is_live:
         return _created_twice(name, foreign, memory)
     # A live record that is in the way is reported with its address, by `records.foreign_problem`.
-    holder = None if foreign else conflicts.holder(memory.other_records(name))
-    if holder is None or conflicts.was_first(memory.stored.records.get(name), holder, memory):
+    other = None if foreign else conflicts.holder(memory.other_records(name))
+    if other is None or conflicts.was_first(memory.stored.records.get(name), other, memory):
         return None
-    if any(owner.namespace == holder.entry.namespace for owner in record.owners):
+    if any(owner.namespace == other.entry.namespace for owner in record.owners):
         return None
     message = (
-        f"stack {holder.stack} owns the DNS record of {record.host}. Remove the record from that"
+        f"stack {other.stack} owns the DNS record of {record.host}. Remove the record from that"
         " stack, or use another host"
     )
     return Problem(Reason.HOST_CONFLICT, message, record.host)
@@ -42,14 +42,14 @@ def problem(
 def _created_twice(name: str, foreign: Sequence[LiveRecord], memory: Memory) -> Problem | None:
     """Return the problem if this stack and another one have both created a DNS record.
 
-    `name` is the record's id, and `foreign` are the live records with that id that are not this
-    stack's. The stack that has lost gets `HOST_CONFLICT`, which forbids its record. The winner gets
-    only `CREATED_TWICE`, also if the other stack has lately removed its copy.
+    `name` is the record's id, and `foreign` are other owners' live records with that id. If this
+    stack loses, the reason is `HOST_CONFLICT`, which forbids its record. If it wins, the reason is
+    `CREATED_TWICE`, which is still reported for a while after the loser has removed its record.
     """
     conflict, own = conflicts.of_record(name, foreign, memory), memory.stored.records.get(name)
     if own and not own.gone and not foreign:
-        # Only one record is left. A takeover also leaves two entries, so look only at the stacks
-        # that removed their record because they lost.
+        # Only our record is left. Another stack's entry may also stem from a takeover, so count
+        # only the stacks that removed their record because they lost a conflict.
         losers = (it for it in memory.other_records(name) if lost_conflict(it.entry))
         conflict = conflicts.recent(own, losers, memory)
     if conflict is None:

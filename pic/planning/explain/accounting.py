@@ -71,10 +71,10 @@ class Accountant:
             self._records[record.host].append(record)
 
     def row(self, ingress: Ingress) -> SourceAccount:
-        """Return what became of an Ingress: of its public hosts, or else of its DNS records.
+        """Return the account of an Ingress: which hosts are exposed, held, refused or ignored.
 
-        A *fate* is the outcome for one host: exposed, held, refused or ignored. An Ingress that is
-        not selected and asks for no record is ignored, with the reason.
+        If the Ingress is not selected, its DNS records count in place of hosts. If it asks for none
+        either, it is ignored, and the account says why.
         """
         about, key = ingress.about, ingress.key
         if self._log.last(Selected, key):
@@ -135,19 +135,19 @@ class Accountant:
 
     def _fate(self, host: str, ingress: Ingress) -> HostFate:
         """Return whether a host that an Ingress has claimed is exposed, held or refused."""
-        stop = self._desired.obstacles.get(host, NO_STOP)
+        obstacle = self._desired.obstacles.get(host, NO_STOP)
         resource = self._resources.get(host)
         # A change of the host waits for an approval.
-        if held := self._held.get(host):
-            return HostFate(host, Ending.HELD, held.stop)
+        if held_change := self._held.get(host):
+            return HostFate(host, Ending.HELD, held_change.stop)
         if resource is None:
-            return HostFate(host, Ending.REFUSED, stop)
+            return HostFate(host, Ending.REFUSED, obstacle)
         # The host stays as it is live because of a problem, and waits for no approval.
         if resource.held:
-            return HostFate(host, Ending.HELD, stop, is_kept=True)
-        # An Ingress that is being deleted waits, while another one of its namespace has the host.
+            return HostFate(host, Ending.HELD, obstacle, is_kept=True)
+        # The host is planned for other Ingresses only, for example while this one is being deleted.
         if ingress.owner not in resource.owners:
-            return HostFate(host, Ending.REFUSED, stop)
+            return HostFate(host, Ending.REFUSED, obstacle)
         return HostFate(host, Ending.EXPOSED)
 
 

@@ -109,24 +109,24 @@ class Chains:
         for what they do not cover.
         """
         steps: list[LinkResult] = [_with_advice_if_unfinished(it, live) for it in problems]
-        failing = {it.link for it in problems if it.readiness is not ReadyState.READY}
+        failing_links = {it.link for it in problems if it.readiness is not ReadyState.READY}
         if live.policy.private and self._private_unread:
             return [*steps, *_unchecked("pic cannot list the private resources")]
-        if Link.RESOURCE not in failing:
+        if Link.RESOURCE not in failing_links:
             steps += _resource(explained, live)
         steps += _of_notices(explained, tuple(steps))
         steps += _block(explained, live)
-        # The host was read from Pangolin itself and has sites. An operator's has a tunnel.
+        # `is_observed`: pic read the host from Pangolin's API. Otherwise it is an operator's host.
         if live.is_observed:
             steps += self._online_sites(live)
         elif all(it.link is not Link.SITE for it in steps):
             steps.append(self._tunnel(live))
         backends = self._backends(explained, live)
-        # `repeats` is the notice that says the same as a step. It is shown only once.
+        # Skip a step that only repeats a notice which an earlier step shows.
         for step in [it for it in backends if not (it.repeats and is_shown(it.repeats, steps))]:
             if step.state is not State.BROKEN:
                 steps.append(step)
-            elif step.link not in failing:
+            elif step.link not in failing_links:
                 # `pic status` does not fail for this link, for example because the route belongs to
                 # another namespace. So the step is only a possible cause.
                 steps.append(suspect(step.link, step.message, step.advice))
@@ -138,7 +138,8 @@ class Chains:
             site = self._sites.get(number)
             if site is None or not site.online:
                 continue
-            # Only a site that runs newt, Pangolin's tunnel client, reports being online.
+            # `checks` is true for a site that runs newt, Pangolin's tunnel client. Only for such a
+            # site does `online` mean anything.
             if site.checks:
                 yield Step(Link.SITE, State.OK, f"site {site.nice_id} is online")
             else:
@@ -146,7 +147,10 @@ class Chains:
                 yield Step(Link.SITE, State.NOT_CHECKED, message)
 
     def _tunnel(self, live: LiveResource) -> Step:
-        """Return the step for the PangolinTunnel of a host that has no problem at its site."""
+        """Return the step for the link `site` of an operator's host: its PangolinTunnel.
+
+        It is called only if no problem was found at that link.
+        """
         ref = live.spec.tunnel
         if ref is None:
             return Step(Link.SITE, State.NOT_CHECKED, "the PangolinResource names no tunnel")
@@ -243,13 +247,16 @@ def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     """
     # The target's own sentence for a resource that exists.
     message = live.kind.exists
-    # How pic knows each part of the host; `routing` stands for the paths. Share links and machine
-    # clients do not count, because pic plans neither.
-    access = readings.of_access(live)
-    parts = [live.routing, *(access[it] for it in access if it not in (Part.LINKS, Part.CLIENTS))]
-    is_planned = explained.ending is Ending.EXPOSED and not explained.change.action
-    if is_planned and all(it.basis is Basis.READ for it in parts):
-        when = readings.age(parts, explained.now)
+    # Say "as planned" only if pic has read the paths (`routing`) and each part of the access. Share
+    # links and machine clients do not count, because pic plans neither.
+    by_part = readings.of_access(live)
+    knowledge_of_parts = [
+        live.routing,
+        *(by_part[it] for it in by_part if it not in (Part.LINKS, Part.CLIENTS)),
+    ]
+    needs_no_change = explained.ending is Ending.EXPOSED and not explained.change.action
+    if needs_no_change and all(it.basis is Basis.READ for it in knowledge_of_parts):
+        when = readings.age(knowledge_of_parts, explained.now)
         message += f", and was as planned {when}" if when else ", as planned"
     yield Step(Link.RESOURCE, State.OK, message)
     routing = live.routing

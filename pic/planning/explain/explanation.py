@@ -87,11 +87,11 @@ class HostIndex:
     Attributes:
         ingresses: The Ingresses by namespace and name.
         sources: What became of each Ingress, by its namespace and name.
-        rules: For each Ingress, its hosts with the first rule of each, as written.
+        spellings: For each Ingress, its normalised hosts, each with its first spelling.
         fates: What became of a host at each Ingress with a rule for it.
         resources: The planned resource of each host.
         held: The held changes of each host.
-        lives: The live objects, by namespace and name.
+        live_by_key: The live objects, by namespace and name.
         failures: Why the last change of a host, or of one of its records, failed.
         changes: The classified change of each host. Of two changes, the removal counts.
         notices: The notices about each host.
@@ -101,14 +101,14 @@ class HostIndex:
     def __init__(self, snapshot: Snapshot, plan: Plan, changes: Changes) -> None:
         self.ingresses: Mapping[Key, Ingress] = snapshot.sources_by_key()
         self.sources: Mapping[Key, SourceAccount] = {it.about.key: it for it in plan.sources}
-        self.rules: Mapping[Key, Mapping[str, str]] = {
-            it.key: _rules(it) for it in snapshot.ingresses
+        self.spellings: Mapping[Key, Mapping[str, str]] = {
+            it.key: _host_spellings(it) for it in snapshot.ingresses
         }
         self.fates = self._fates(plan.sources)
         self.resources: Mapping[str, Resource] = {it.host: it for it in plan.resources}
-        # What is held of a DNS record has its id, such as `app.example.com/A`.
+        # For a DNS record, holds and failures name an id such as `app.example.com/A`, not a host.
         self.held = _grouped((it.host.partition("/")[0], it) for it in plan.held)
-        self.lives: Mapping[Key, LiveResource] = {it.key: it for it in snapshot.live}
+        self.live_by_key: Mapping[Key, LiveResource] = {it.key: it for it in snapshot.live}
         self.failures = {name.partition("/")[0]: why for name, why in changes.failed.items()}
         self.changes = {it.host: it for it in classify(changes)}
         self.notices = _grouped(
@@ -126,21 +126,24 @@ class HostIndex:
             by_host = {fate.host: fate for fate in reversed(source.hosts)}
             # An ignored Ingress has no outcomes by host, so each host in its rules gets one.
             if source.ending is Ending.IGNORED:
-                for host in self.rules.get(source.about.key, ()):
+                for host in self.spellings.get(source.about.key, ()):
                     by_host.setdefault(host, HostFate(host, Ending.IGNORED, source.stop))
             for host, fate in by_host.items():
                 fates[host].append((source, fate))
         return fates
 
 
-def _rules(ingress: Ingress) -> Mapping[str, str]:
-    """Return the normalised hosts of an Ingress, each with its first spelling in the rules."""
-    rules: dict[str, str] = {}
+def _host_spellings(ingress: Ingress) -> Mapping[str, str]:
+    """Return the hosts of an Ingress, such as `{"app.example.com": "App.Example.com"}`.
+
+    A key is a normalised host, and its value is how the Ingress's first rule for it spells it.
+    """
+    spellings: dict[str, str] = {}
     # A Service may list thousands of ports, and reports show only the first ones.
     most = MOST_PORTS if ingress.kind == SERVICE else None
     for rule in (it for it in islice(ingress.rules, most) if it.host):
-        rules.setdefault(rule.host if rule.port else normalised(rule.host), rule.host)
-    return rules
+        spellings.setdefault(rule.host if rule.port else normalised(rule.host), rule.host)
+    return spellings
 
 
 def _planned_action(change: HostChange | None) -> PlannedAction:
@@ -164,12 +167,12 @@ def _records(plan: Plan, changes: Changes) -> Iterator[tuple[str, RecordFact]]:
         text = f"the next deployment changes it from {update.live.ip}"
         actions[update.record.key] = PlannedAction(Action.UPDATE, text)
     # `compared` says that Pi-hole was read. If not, pic cannot say that a record is unchanged.
-    otherwise = NO_CHANGE if changes.records.compared else UNREAD
+    default_action = NO_CHANGE if changes.records.compared else UNREAD
     for record in plan.records:
-        change = actions.get(record.key, otherwise)
+        change = actions.get(record.key, default_action)
         yield record.host, RecordFact(record.key[1], record.ip, record.held, change)
-    for gone in changes.records.removed:
-        yield gone.host, RecordFact(gone.key[1], gone.ip, change=REMOVED)
+    for removed in changes.records.removed:
+        yield removed.host, RecordFact(removed.key[1], removed.ip, change=REMOVED)
 
 
 def _grouped(pairs: Iterable[tuple[str, T]]) -> Mapping[str, Sequence[T]]:
@@ -271,8 +274,8 @@ class Explanation(HostOrPort):
 
     def approval(self, held: Held) -> str:
         """Return the instruction that approves a held change, without a full stop."""
-        # Only a report that reads more than `pic up` sees this change, so `pic up` would not accept
-        # its digest.
+        # `pic up` reads fewer details than this report. It would not see this change, and would
+        # reject the digest, so the report does not offer it.
         if held.digest in self.unoffered:
             return "pic leaves what was set in Pangolin, so change it there"
         return f"To approve the change, {wording.step(Approve(held.digest))}"
@@ -286,6 +289,7 @@ class Explanation(HostOrPort):
     def is_unknown(self) -> bool:
         """Whether the host has only DNS records, and pic could not read them from Pi-hole."""
         is_unread = any(it.change == UNREAD for it in self.records)
+        # `observed` is false if pic has read only files.
         return self.observed and is_unread and not (self.resource or self.live)
 
 
@@ -321,7 +325,7 @@ class Explainer:
 
     @cached_property
     def _unserved_dns_sources(self) -> Mapping[str, Sequence[Ref]]:
-        """The sources that request a DNS record, by host; empty if the stack manages DNS."""
+        """The sources that ask in vain for a DNS record, by host, if the stack manages no DNS."""
         if self.settings.capabilities.records:
             return {}
         sources = self.snapshot.ingresses
@@ -339,13 +343,13 @@ class Explainer:
         if listed := source.annotations.get(f"{DNS_PREFIX}hosts"):
             return sorted(set(map(normalised, lists.items(listed))))
         claimed = (it.host for it in self.log.every(Claim, source.key))
-        return sorted({*self._index.rules[source.key], *claimed})
+        return sorted({*self._index.spellings[source.key], *claimed})
 
     @cached_property
     def hosts(self) -> frozenset[str]:
         """Every host that the plan, an Ingress, a live object or the register names."""
         index = self._index
-        named = (host for rules in index.rules.values() for host in rules)
+        named = (host for hosts in index.spellings.values() for host in hosts)
         parts = (index.fates, index.resources, index.changes, index.records, self.register)
         return frozenset(chain(named, self._unserved_dns_sources, *parts)) - {""}
 
@@ -358,8 +362,8 @@ class Explainer:
 
         In a stack that manages no DNS, the names for which it asks for a record are added too.
         """
-        accounted = [fate.host for fate in source.hosts if fate.host]
-        hosts = accounted or list(self._index.rules.get(source.about.key, ()))
+        hosts_with_fate = [fate.host for fate in source.hosts if fate.host]
+        hosts = hosts_with_fate or list(self._index.spellings.get(source.about.key, ()))
         if self._unserved_dns_sources and (ingress := self._index.ingresses.get(source.about.key)):
             hosts += [it for it in self._record_names(ingress) if it not in hosts]
         return hosts
@@ -370,23 +374,23 @@ class Explainer:
         # The sources that ask for the host, beginning with the one that gets it.
         claimants = tuple(sorted(self._claimants(host), key=lambda it: _rank(it.fate)))
         resource, change = index.resources.get(host), index.changes.get(host)
-        held = tuple(index.held.get(host, ()))
+        held_changes = tuple(index.held.get(host, ()))
 
         # The outcome for the host, and the reason if it is not exposed.
-        ending, stop = Ending.HELD if held else None, Stop()
+        ending, stop = (Ending.HELD if held_changes else None), Stop()
         if claimants:
             ending, stop = claimants[0].fate.ending, claimants[0].fate.stop
         elif change and change.action is Action.REMOVE:
             stop = Stop("", self.plan.removal_reasons.get(change.subject.key, ""))
 
         live = change.live if change else None
-        claimed = self.log.last(ClaimedHost, host)
-        if live is None and claimed and claimed.live:
+        claimed_host = self.log.last(ClaimedHost, host)
+        if live is None and claimed_host and claimed_host.live:
             # The watcher's audit may have added details to the snapshot since planning read it.
-            live = index.lives.get(claimed.live.key, claimed.live)
+            live = index.live_by_key.get(claimed_host.live.key, claimed_host.live)
         if resource and resource.held:
             # The guard keeps the host, although perhaps no source asks for it any more.
-            live, ending = live or index.lives.get(resource.key), Ending.HELD
+            live, ending = live or index.live_by_key.get(resource.key), Ending.HELD
         virtual_host = None
         if live and self.settings.has_proxies:
             virtual_host = self._virtual_hosts.at(live)
@@ -398,7 +402,7 @@ class Explainer:
             tuple(self._facts(host, resource)),
             tuple(self._paths(host)),
             resource,
-            held,
+            held_changes,
             live,
             _planned_action(change),
             self.register.get(host),
@@ -427,7 +431,7 @@ class Explainer:
                 continue  # without an answer of Pangolin, planning has not looked at it
             key = source.about.key
             claim = self._claim(host, key)
-            rule = claim.rule_host if claim else self._index.rules.get(key, {}).get(host, host)
+            rule = claim.rule_host if claim else self._index.spellings.get(key, {}).get(host, host)
             yield Claimant(source, rule, tuple(self._class_facts(key)), fate)
 
     def _claim(self, host: str, key: Key) -> Claim | None:
@@ -464,7 +468,8 @@ class Explainer:
         selected = self.log.last(Selected, first.ingress.key)
         if selected is None:
             return
-        # `basis` is what decided the base domain. A port and a claim with an error have none.
+        # `basis` says what decided the base domain. It is None for a port, which still has a
+        # tunnel, and for a claim with an error.
         if first.basis or claimed.port:
             yield self._tunnel(first, selected)
         if first.basis is None:
@@ -505,18 +510,18 @@ class Explainer:
         """Yield the values of `sso` and `block-access` for a host, each with where it was set."""
         http = resource.spec.http if resource else None
         by_default = self.settings.default_login and resource and not resource.held
-        logins = [claim for claim in claims if claim.options.sso]
-        blocks = [claim for claim in claims if claim.options.block_access]
+        login_claims = [claim for claim in claims if claim.options.sso]
+        block_claims = [claim for claim in claims if claim.options.block_access]
         # A protection that no source asks for comes from a setting, or from the live object.
         login_origin = wording.setting("defaultLogin") if by_default else LIVE
-        for name, asking, is_on, fallback in (
-            ("sso", logins, http and http.sso, login_origin),
-            ("block-access", blocks, http and http.block_access, LIVE),
+        for name, claims_that_ask, is_on, fallback in (
+            ("sso", login_claims, http and http.sso, login_origin),
+            ("block-access", block_claims, http and http.block_access, LIVE),
         ):
-            origin = self._annotation_origin(name, asking, claims)
+            origin = self._annotation_origin(name, claims_that_ask, claims)
             if not origin:
                 origin = fallback if is_on else DEFAULT
-            yield Fact(name, _true_or_false(bool(is_on or asking)), origin)
+            yield Fact(name, _true_or_false(bool(is_on or claims_that_ask)), origin)
 
     def _annotation_origin(
         self, name: str, asking: Sequence[Claim], claims: Sequence[Claim]
@@ -549,11 +554,11 @@ class Explainer:
             return
         for route in routing.routes:
             target, origin = route.target, route.scheme_origin
-            is_default = self.settings.backend_scheme == _DEFAULTS.backend_scheme
+            is_default_scheme = self.settings.backend_scheme == _DEFAULTS.backend_scheme
             # `method` is the backend's scheme. Without one, no origin of a scheme is shown.
             if not target.method:
                 origin = ""
-            elif is_default and origin == wording.setting("backendScheme"):
+            elif is_default_scheme and origin == wording.setting("backendScheme"):
                 origin = DEFAULT
             yield PathFact(route.written, route.ingress.about, origin, target=target)
         for ingress, problem in routing.broken:
@@ -607,15 +612,15 @@ def _secret(lock: str, claim: Claim, resource: Resource | None) -> str:
     `lock` says which of the three. For an invalid annotation the text is `cannot be used`. Its
     value is never quoted, because it may contain the password itself.
     """
-    asked = claim.options.access.locks.get(lock)
-    if asked is None:
+    requested_lock = claim.options.access.locks.get(lock)
+    if requested_lock is None:
         return "cannot be used"
-    stamp = Stamp.of(asked)
+    requested_stamp = Stamp.of(requested_lock)
     if resource:
-        planned = Stamp.of(resource.spec.access.locks.get(lock, asked))
-        if planned.secret == stamp.secret:
-            return planned.title
-    return stamp.title
+        planned_stamp = Stamp.of(resource.spec.access.locks.get(lock, requested_lock))
+        if planned_stamp.secret == requested_stamp.secret:
+            return planned_stamp.title
+    return requested_stamp.title
 
 
 def _rank(fate: HostFate) -> int:

@@ -67,10 +67,10 @@ class Migration:
         )
 
     def advice(self, found: ForeignAnnotation) -> str:
-        """Return what to do under pic about an annotation of another controller.
+        """Return what a user should do under pic in place of another controller's annotation.
 
-        That is the advice in the table of annotations. A protection of a port gets other advice,
-        because a port cannot have a login.
+        The text is the column `here` of pic's table of annotations. A protected port gets other
+        advice, because a port cannot have a login.
         """
         is_port = self.kind == names.SERVICE and bool(self.hosts)
         if is_port and found.effect is AnnotationEffect.PROTECTS:
@@ -119,18 +119,18 @@ def moves(snapshot: Snapshot, controller: Controller, settings: Settings) -> Mov
     mover = _Mover(snapshot, controller, settings)
     # Each source comes with the protections that are set on its backend Services.
     sources = backends.with_protections(snapshot).ingresses
-    asking = [mover.asked(it) for it in sources if mover.takes(it)]
+    parsed_sources = [mover.parse(it) for it in sources if mover.is_moving(it)]
     # One source with a login protects a host for all sources of its namespace.
     protected_hosts = {
         (it.source.namespace, host)
-        for it in asking
+        for it in parsed_sources
         if it.options.restricts
         for host in it.source.hosts
     }
-    found = [mover.move(it, protected_hosts) for it in asking]
-    found += _of_services(snapshot, controller)
-    ordered = sorted(found, key=lambda it: (it.namespace, it.name, it.kind))
-    others = [it for it in sources if it.kind != names.SERVICE and not mover.takes(it)]
+    migrations = [mover.migration(it, protected_hosts) for it in parsed_sources]
+    migrations += _of_services(snapshot, controller)
+    ordered = sorted(migrations, key=lambda it: (it.namespace, it.name, it.kind))
+    others = [it for it in sources if it.kind != names.SERVICE and not mover.is_moving(it)]
     return Moves(controller, tuple(ordered), len(others), _class_for_pic(settings))
 
 
@@ -165,16 +165,16 @@ def _belongs(source: Ingress, controller: Controller) -> bool:
 
 def _has_annotation_of(keys: Iterable[str], controller: Controller) -> bool:
     """Say whether any of the annotation keys is one that the given controller reads."""
-    # A key counts by its prefix, or by the controller that `find` names for it, because several
-    # controllers share the prefix ingress.kubernetes.io.
+    # Several controllers share the prefix ingress.kubernetes.io, so a prefix is not enough. `find`
+    # looks the key up, and returns its controller and its row in pic's table.
     return any(
         key.startswith(controller.prefixes)
-        or ((it := foreign_annotations.find(key)) and it[0] is controller)
+        or ((match := foreign_annotations.find(key)) and match[0] is controller)
         for key in keys
     )
 
 
-class _Asked(NamedTuple):
+class _ParsedSource(NamedTuple):
     """A source, with the defaults of its Gateway, and what a plan makes of its annotations."""
 
     source: Ingress
@@ -186,7 +186,7 @@ class _Mover:
 
     def __init__(self, snapshot: Snapshot, controller: Controller, settings: Settings) -> None:
         self._controller = controller
-        # Whoever asks what a move changes wants to know of protection.
+        # Always look for lost protections, even if the stack's settings turn that off.
         self._settings = replace(settings, foreign_protection=ForeignProtection.WARN)
         entries = (*settings.gateways, _ANY_GATEWAY)
         self._parents = Parents(snapshot.gateways, snapshot.namespaces or (), entries, partial=True)
@@ -203,7 +203,7 @@ class _Mover:
             if service.foreign
         }
 
-    def takes(self, source: Ingress) -> bool:
+    def is_moving(self, source: Ingress) -> bool:
         """Say whether a source belongs to the controller from which the user moves to pic.
 
         Its class or its annotations show that. For a source without a class, an annotation on one
@@ -220,26 +220,27 @@ class _Mover:
         Protections are not among them. Each key is rewritten so that it also names its Service.
         """
         for place in dict.fromkeys(backends.at_backends(source, self._service_annotations)):
-            if place.on:
+            if place.on:  # the Service that has the annotation
                 found = self._service_annotations[place.on.namespace, place.on.name][place.key]
                 yield replace(found, row=replace(found.row, key=str(place)))
 
-    def asked(self, source: Ingress) -> _Asked:
+    def parse(self, source: Ingress) -> _ParsedSource:
         """Return a source with the options that pic would parse from its annotations.
 
-        An HTTPRoute inherits from each of its Gateways. The worst case is returned: a Gateway at
-        which it loses another controller's protection, and then one at which pic lets everyone in.
+        An HTTPRoute may inherit other options from each of its Gateways. Then the riskiest are
+        returned.
         """
         if source.kind == names.SERVICE:
-            return _Asked(source, ports.options_of(source, self._settings))
-        without_gateway = _Asked(source, selection.options_of(source, self._settings))
+            return _ParsedSource(source, ports.options_of(source, self._settings))
+        without_gateway = _ParsedSource(source, selection.options_of(source, self._settings))
         return min(
             self._at_gateways(source),
+            # Riskiest first: another controller's protection is lost, then everyone gets in.
             key=lambda it: (not it.options.foreign_protection, it.options.restricts),
             default=without_gateway,
         )
 
-    def _at_gateways(self, route: Ingress) -> Iterator[_Asked]:
+    def _at_gateways(self, route: Ingress) -> Iterator[_ParsedSource]:
         """Yield an HTTPRoute with its options, once for each listener that it attaches to.
 
         The route inherits pic's annotations from the listener's Gateway. Any other source yields
@@ -250,28 +251,30 @@ class _Mover:
         hostnames = [names.normalised(host) for host in route.hosts] or [""]
         attached, _ = self._parents.attach(route.route, route.namespace, hostnames)
         for listener in (it.listener for it in attached):
-            head = listener.gateway.source
-            inherited = annotations.read(head.annotations, head.labels, head.namespace)
-            written = {**claiming.gateway_defaults(head), **route.annotations}
-            source = replace(route, annotations=written)
+            gateway = listener.gateway.source
+            inherited = annotations.read(gateway.annotations, gateway.labels, gateway.namespace)
+            merged_annotations = {**claiming.gateway_defaults(gateway), **route.annotations}
+            source = replace(route, annotations=merged_annotations)
             options = claiming.route_options(source, inherited, self._settings)
-            # Requests would go straight to the Services, so the Gateway's filters are lost.
+            # With this target in `pic:gateways`, requests bypass the Gateway and its filters.
             if listener.entry.target is GatewayTarget.ROUTES:
                 options = claiming.with_gateway_protections(
                     options, source, [listener], self._settings
                 )
-            yield _Asked(source, options)
+            yield _ParsedSource(source, options)
 
-    def move(self, asked: _Asked, protected_hosts: Collection[tuple[str, str]]) -> Migration:
+    def migration(
+        self, parsed: _ParsedSource, protected_hosts: Collection[tuple[str, str]]
+    ) -> Migration:
         """Return what changes for a source if it moves from the other controller to pic.
 
         `protected_hosts` has the namespace and name of each host that some source protects under
         pic.
         """
-        source, options = asked
-        foreign = foreign_annotations.read(source.annotations)
+        source, options = parsed
+        on_source = foreign_annotations.read(source.annotations)
         # Protections also come from backends, from the controller's defaults and from Gateways.
-        found = (*foreign, *foreign_annotations.implied(source, foreign, self._controller))
+        found = (*on_source, *foreign_annotations.implied(source, on_source, self._controller))
         found += tuple(_gateway_protection(key) for key in _further_protections(options, found))
         problems = (*options.problems, *annotations.yaml_problems(source))
         messages = [it.message for it in problems if it.reason is not Reason.FOREIGN_ANNOTATION]
@@ -283,7 +286,7 @@ class _Mover:
             selection.class_of(source),
             source.hosts,
             _ordered((*found, *self._of_backends(source))),
-            safeguard=self._safeguard(asked, found, protected_hosts),
+            safeguard=self._safeguard(parsed, found, protected_hosts),
             patterns=() if options.path_regex else tuple(_patterns(source)),
             doubts=(
                 *filter(None, (_host_problem(it, self._settings) for it in hosts)),
@@ -293,7 +296,7 @@ class _Mover:
 
     def _safeguard(
         self,
-        asked: _Asked,
+        parsed: _ParsedSource,
         found: Sequence[ForeignAnnotation],
         protected_hosts: Collection[tuple[str, str]],
     ) -> str:
@@ -302,11 +305,11 @@ class _Mover:
         `found` has what the source asks of other controllers. `protected_hosts` has the namespace
         and name of each host that some source protects under pic.
         """
-        source, options = asked
-        # The source loses no protection of another controller.
+        source, options = parsed
+        # Any protection of the other controller is replaced by pic's own annotations.
         if not foreign_annotations.lost_protections(source, options, found):
             return "an annotation of pic decides who may open the hosts"
-        # `holds` says that the value of an annotation is unreadable.
+        # pic exposes nothing new if the source is disabled, or has an unreadable value (`holds`).
         if options.enabled is Switch.OFF or options.holds:
             return "one of pic's annotations keeps the hosts from being exposed"
         if source.hosts and all(
@@ -338,23 +341,24 @@ def _gateway_protection(key: str) -> ForeignAnnotation:
 
 
 def _of_services(snapshot: Snapshot, controller: Controller) -> Iterator[Migration]:
-    """Yield the Services that another controller exposes by their annotations, and pic does not.
+    """Yield a migration for each Service that only the other controller exposes, by annotations.
 
-    A controller that reads Ingresses has none, because its annotations on a Service are about a
-    backend.
+    Nothing is yielded for a controller that reads Ingresses. Its annotations on a Service only
+    configure a backend.
     """
     pic_sources = {(it.namespace, it.name) for it in snapshot.ingresses if it.kind == names.SERVICE}
     for it in () if names.INGRESS in controller.kinds else snapshot.services or ():
-        written = dict(it.foreign)
-        if (it.namespace, it.name) not in pic_sources and _has_annotation_of(written, controller):
-            found = _ordered(foreign_annotations.read(written))
-            why = (
+        on_service = dict(it.foreign)
+        is_pic_source = (it.namespace, it.name) in pic_sources
+        if not is_pic_source and _has_annotation_of(on_service, controller):
+            found = _ordered(foreign_annotations.read(on_service))
+            safeguard = (
                 "set the protection again on the Ingress or the port that exposes this Service"
                 " with pic"
             )
             # Such a Service has no class, no hosts and no paths.
             yield Migration(
-                names.SERVICE, it.namespace, it.name, "", (), found, why, (), (_NO_SOURCE,)
+                names.SERVICE, it.namespace, it.name, "", (), found, safeguard, (), (_NO_SOURCE,)
             )
 
 
