@@ -55,12 +55,14 @@ class Verdicts:
         self._request, self._desired = request, desired
         self._subjects, self._limits = subjects, request.memory.limits
         self._moves = self._held_by_limit(self._moved(), self._limits.moves)
-        self._given_up = ids_of(it for it in self._moves if it.is_given_up)
         self._changing_namespace = ids_of(
             it for it in self._moves if it.subject.planned_move() and not it.foreign_locks
         )
-        staying = subjects.planned.keys() - self._given_up.difference(approved_moves)
+        # What its old owner no longer asks for is removed while its move waits for an approval.
+        given_up = ids_of(it for it in self._moves if it.is_given_up)
+        staying = subjects.planned.keys() - given_up.difference(approved_moves)
         self.removed: list[Subject] = list(subjects.removed(staying))
+        # Removing everything at once suggests a wrong setting, unless there are signs of intent.
         self.nothing_survives = (
             not all(it.is_awaited or self.is_exempt(it) for it in self.removed)
             and subjects.live_ids.isdisjoint(staying)
@@ -71,9 +73,10 @@ class Verdicts:
         self.changes = self._changes()
 
     def _are_dropped_by_program(self) -> bool:
-        """Say whether the component's `ingresses` no longer ask for any removed host.
+        """Say whether a user's program has taken all removed hosts out of its `ingresses`.
 
-        The removal is then intended: a wrong class or namespace leaves the hosts in `ingresses`.
+        The removal is then intended. After a mistake, such as a wrong class or namespace, the hosts
+        would still be in that argument of the component.
         """
         snapshot = self._request.snapshot
         asked = {host for source in snapshot.ingresses for host in source.hosts}
@@ -95,9 +98,10 @@ class Verdicts:
         ]
 
     def _awaited_removals(self) -> Iterator[GuardedChange]:
-        """Yield the removals of subjects whose source may still arrive. No limit allows those.
+        """Yield the removals of subjects whose source may still arrive, whatever the limit is.
 
-        That is so after the cluster was rebuilt, or pic has lost its register and its state.
+        A source may still arrive after the cluster was rebuilt, or after pic has lost its register
+        and its state.
         """
         for subject in self.removed:
             if subject.is_awaited and not self.is_exempt(subject):
@@ -139,14 +143,14 @@ class Verdicts:
     def _moved(self) -> Iterator[GuardedChange]:
         """Yield each change that takes a subject, its tunnel or its Secret to another namespace.
 
-        With `pic:hostPolicy`, that policy decides which namespace may have a host, and not the
-        guard.
+        If `pic:hostPolicy` is set, it decides which namespace may have a host. The move of a host
+        then yields nothing, unless its old source may still arrive (`is_awaited`).
         """
         for subject in self._subjects.known.values():
             if move := subject.planned_move():
                 difference, for_digest, reason = move
                 if subject.is_awaited:
-                    # Its owner may still arrive, so pic cannot know that it has given the host up.
+                    # The old source may still arrive, so its owner may still want the subject.
                     yield GuardedChange(
                         Verdict.MOVED,
                         subject,
@@ -155,7 +159,7 @@ class Verdicts:
                         difference_0_2=for_digest,
                         ignores_limit=True,
                     )
-                # That policy has no say over ports.
+                # `pic:hostPolicy` does not cover ports.
                 elif self._request.settings.host_policy is None or subject.port:
                     reason = reason if subject.live else f"the name is still reserved, and {reason}"
                     is_given_up = self._subjects.is_given_up(subject.id)
@@ -183,17 +187,18 @@ class Verdicts:
         if not changes:
             return []
         # The limit is a share of the protected hosts: those for which `OPEN` would be a widening.
-        protected = sum(bool(widenings(it.policy, OPEN)) for it in entries)
-        held = self._held_by_limit(changes, self._limits.weakened(protected))
-        # The digest of a move has shown the access in the new namespace.
-        decided = ids_of(held) | self._desired.approved_moves.keys()
-        self.unapproved_widenings = [it for it in changes if it.subject.id not in decided]
+        protected_count = sum(bool(widenings(it.policy, OPEN)) for it in entries)
+        held = self._held_by_limit(changes, self._limits.weakened(protected_count))
+        # The approval of a move also covers the host's access in the new namespace.
+        held_or_approved = ids_of(held) | self._desired.approved_moves.keys()
+        self.unapproved_widenings = [it for it in changes if it.subject.id not in held_or_approved]
         return held
 
     def _held_by_limit(self, changes: Iterable[GuardedChange], limit: float) -> list[GuardedChange]:
-        """Return all changes if they exceed the limit, or else those that are held regardless.
+        """Return the changes to hold, which are all of them if there are more than `limit`.
 
-        Those are the changes that no limit allows, and the ones that an earlier run has held.
+        Within the limit, a change is held only if it always needs an approval (`ignores_limit`), or
+        if an earlier run has held it (`is_marked`).
         """
         listed, memory = list(changes), self._request.memory
         if len(listed) > limit:
@@ -202,26 +207,27 @@ class Verdicts:
 
     def _retargeted(self) -> Iterator[GuardedChange]:
         """Yield a change for each subject that would lose a backend, a site or its address."""
-        # The approval of a move covers the backends of the new namespace.
-        # A change with `foreign_locks` is only about a Secret, and moves no backend.
+        # Skip a subject that moves to another namespace, since that approval covers its backends. A
+        # move with `foreign_locks` only takes a lock from another namespace's Secret, so it covers
+        # no backend.
         moving = ids_of(it for it in self._moves if not it.foreign_locks)
         moving |= self._desired.approved_moves.keys()
         for subject in self._subjects.known.values():
-            if subject.id not in moving and (addresses := subject.other_address()):
-                shown = addresses
+            if subject.id not in moving and (old_and_new := subject.other_address()):
+                for_report = old_and_new
                 if isinstance(subject, HostSubject):
-                    shown = subject.with_tunnels(addresses)
+                    for_report = subject.with_tunnels(old_and_new)
                 reason = self._subjects.why_retargeted()
                 yield GuardedChange(
-                    Verdict.RETARGETED, subject, shown, reason, difference_0_2=addresses
+                    Verdict.RETARGETED, subject, for_report, reason, difference_0_2=old_and_new
                 )
 
     def _held_removals(self) -> Iterator[GuardedChange]:
         """Yield the removals to hold: those outside `pic:namespaces`, and those over the limit."""
-        counted = {}
+        not_exempt = {}
         for subject in self.removed:
-            # A removal whose source may still arrive is held elsewhere. The host of Pangolin's API
-            # and a port that must close are never held.
+            # `_awaited_removals` holds those whose source may still arrive. The host of Pangolin's
+            # API and a port that must close are never held.
             if subject.is_awaited or self._is_api_host(subject) or self._is_closed_port(subject):
                 continue
             namespaces = subject.namespace, *subject.owners
@@ -229,28 +235,29 @@ class Verdicts:
                 reason = f"{wording.setting('namespaces')} does not list {outside[0]}"
                 yield _removal(Verdict.OUTSIDE, subject, reason)
             elif not self.is_exempt(subject):
-                counted[subject.id] = subject
-        if counted:
-            yield from self._removed_over_limit(counted)
+                not_exempt[subject.id] = subject
+        if not_exempt:
+            yield from self._removed_over_limit(not_exempt)
 
-    def _removed_over_limit(self, counted: Mapping[str, Subject]) -> Iterator[GuardedChange]:
-        """Yield the removals among `counted` that the limit holds, now or since an earlier run.
+    def _removed_over_limit(self, to_remove: Mapping[str, Subject]) -> Iterator[GuardedChange]:
+        """Yield the removals that exceed the limit, or that an earlier run has held (`is_marked`).
 
-        `counted` has the subjects to remove that are not exempt, by id. A removal `passes_in_time`
-        if it exceeds the limit only together with the earlier ones in `pic:removalWindow`.
+        `to_remove` has the subjects that count towards the limit, by id. Earlier removals within
+        `pic:removalWindow` count too. If a removal exceeds the limit only because of those, it
+        `passes_in_time`.
         """
         subjects, memory = self._subjects, self._request.memory
-        planned = [Removal(it.id, min(it.owners, default="")) for it in counted.values()]
+        new_removals = [Removal(it.id, min(it.owners, default="")) for it in to_remove.values()]
         over_limit = set(
-            removals.beyond_limits(planned, subjects.entries, memory, subjects.live_counts)
+            removals.beyond_limits(new_removals, subjects.entries, memory, subjects.live_counts)
         )
-        # These exceed the limit on any day, even without the earlier removals of the window.
-        present = [it for it in subjects.entries if not it.gone]
+        # Count again without the earlier removals, to find what waiting would not let through.
+        not_gone = [it for it in subjects.entries if not it.gone]
         over_limit_alone = set(
-            removals.beyond_limits(planned, present, memory, subjects.live_counts)
+            removals.beyond_limits(new_removals, not_gone, memory, subjects.live_counts)
         )
-        for removal in planned:
-            subject, reason = counted[removal.name], subjects.why_removed()
+        for removal in new_removals:
+            subject, reason = to_remove[removal.name], subjects.why_removed()
             if subject.live and (cause := self._desired.removal_reasons.get(subject.live.key)):
                 reason = f"{cause.text}, but {reason}"
             change = _removal(Verdict.REMOVED, subject, reason)

@@ -65,9 +65,11 @@ def changes(
         if name in moving:
             before = replace(before, private=wanted.private)
         if needing_approval(before, wanted):
-            # If the CRD has no fields for login and block, no hold can keep them.
-            holds_loss = name not in moving and request.snapshot.schema.protection
-            widened = _WidenedHost(host, resource, wanted, ingresses, holds_loss=holds_loss)
+            # A move's approval covers the login and the block, and an older CRD cannot keep them.
+            guards_login_and_block = name not in moving and request.snapshot.schema.protection
+            widened = _WidenedHost(
+                host, resource, wanted, ingresses, guards_login_and_block=guards_login_and_block
+            )
             for change in widened.changes(before):
                 reworded = _with_allow_list_reason(request, change, ingresses)
                 yield _with_default_login_reason(request, reworded, host)
@@ -103,7 +105,7 @@ def _lacks_login_annotations(resource: Resource, ingresses: Mapping[Key, Ingress
     """
     keys = {f"{annotations.PREFIX}{it}" for it in (change_reasons.SSO, *annotations.MEMBERS)}
     sources = [ingresses.get(owner.about.key) for owner in resource.owners]
-    # A route may inherit its login from its Gateway.
+    # An HTTPRoute (`it.route`) does not count, since it may inherit a login from its Gateway.
     return bool(sources) and all(
         it and not it.route and keys.isdisjoint(it.annotations) for it in sources
     )
@@ -112,9 +114,12 @@ def _lacks_login_annotations(resource: Resource, ingresses: Mapping[Key, Ingress
 def _with_default_login_reason(
     request: PlanRequest, change: GuardedChange, host: HostSubject
 ) -> GuardedChange:
-    """Return a change, with `pic:defaultLogin` in its reason if turning that off ends the login."""
-    is_off = host.entry.login_by_default and not request.settings.default_login
-    if not (is_off and change.ends_login_or_block and Part.SSO in change.parts):
+    """Return a change, and name `pic:defaultLogin` in its reason if that is the cause.
+
+    It is the cause if the host loses a login that came from this setting, which is now off.
+    """
+    default_has_ended = host.entry.login_by_default and not request.settings.default_login
+    if not (default_has_ended and change.ends_login_or_block and Part.SSO in change.parts):
         return change
     cause = f"the login came from {wording.setting('defaultLogin')}, which is now off"
     return replace(change, reason=f"{cause}, and {change.reason}")
@@ -132,7 +137,8 @@ def _with_allow_list_reason(
     has_proxy = change.subject.about.kind == GATEWAY or (
         source and controller_of(source, request.settings)
     )
-    if change.difference[0] != BLOCK or not has_proxy:
+    what_ends = change.difference[0]
+    if what_ends != BLOCK or not has_proxy:
         return change
     reason = (
         f"neither {change_reasons.BLOCK} nor an address allow list keeps the host blocked any more"
@@ -153,36 +159,37 @@ class _WidenedHost:
     Attributes:
         resource: The host as it is planned.
         wanted: The access that the host would have after the run.
-        holds_loss: Whether the end of its login or its block is a change of its own to approve.
+        guards_login_and_block: Whether the end of its login or its block needs its own approval.
     """
 
     host: HostSubject
     resource: Resource
     wanted: AccessPolicy
     ingresses: Mapping[Key, Ingress]
-    holds_loss: bool
+    guards_login_and_block: bool
 
     def changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
         """Yield the changes to hold, given the access that the host has before the run.
 
-        The run deploys the parts that keep visitors out, so the changes are measured from that
-        result. The next run then finds the same changes and digests. Earlier releases measured from
-        `before`, and their digest counts too.
+        The run deploys at once whatever keeps visitors out (`restrict`). So the changes are
+        measured from that stricter access, and the next run finds the same changes and digests.
         """
+        # Earlier releases measured from `before`, and their digests must still approve a change.
+        # There are at most two changes, and `ends_login_or_block` tells them apart.
         older_differences = {
             it.ends_login_or_block: it.legacy_difference for it in self._changes(before)
         }
-        # No limit lets through the loss of protection that someone has set outside pic.
-        is_unmanaged = self._loses_unmanaged(before)
+        # Losing protection that someone has set outside pic needs an approval whatever the limit.
+        loses_unmanaged = self._loses_unmanaged(before)
         opens = before.level is not AccessLevel.PUBLIC and self.wanted.label == AccessLevel.PUBLIC
         for change in self._changes(restrict(before, self.wanted)):
-            reason = f"{change.reason}. {_UNMANAGED_NOTE}" if is_unmanaged else change.reason
+            reason = f"{change.reason}. {_UNMANAGED_NOTE}" if loses_unmanaged else change.reason
             older = older_differences.get(change.ends_login_or_block)
             yield replace(
                 change,
                 reason=reason,
                 older_difference=older,
-                ignores_limit=is_unmanaged,
+                ignores_limit=loses_unmanaged,
                 opens=opens,
             )
 
@@ -195,10 +202,9 @@ class _WidenedHost:
         current = self.host.current
         if current and not effective_access.is_replaced(self.resource, current):
             return False
-        # A widening that is missing when measured from what pic itself has set
-        # must be the loss of someone else's protection.
+        # Widenings beyond those of pic's own settings are losses of someone else's protection.
         by_annotations = needing_approval(self.host.entry.declared, self.wanted)
-        return not {*needing_approval(before, self.wanted)} <= {*by_annotations}
+        return any(it not in by_annotations for it in needing_approval(before, self.wanted))
 
     def _changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
         """Yield a change for the lost login or block, and another for all other widenings.
@@ -214,11 +220,10 @@ class _WidenedHost:
             # With another visibility it is another resource, so no part can pass on its own.
             yield self._visibility_change(others, lost)
             return
-        if lost and self.holds_loss:
+        if lost and self.guards_login_and_block:
             yield self._lost_login_or_block(lost, lost_parts)
         if others:
-            # Reports and the digests of release 0.2 have the same words here, so it is passed
-            # twice.
+            # One difference serves both the reports and the digests of release 0.2.
             difference = _difference(others)
             yield self._other_widenings(
                 difference, difference, others, frozenset(Part) - lost_parts
@@ -232,23 +237,27 @@ class _WidenedHost:
         for them.
         """
         host, what = self.host, " and ".join(lost)
-        lost_names = [change_reasons.BLOCK] if BLOCK in lost else []
+        lost_annotations = [change_reasons.BLOCK] if BLOCK in lost else []
         if LOGIN in lost:
-            locks = [SECRET_REFS[it] for it in LOCKS if it in host.entry.access.locks]
-            lost_names += [*locks, *([change_reasons.SSO] if host.entry.sso or not locks else [])]
-        why = change_reasons.unasked(self.resource, self.ingresses, lost_names).text
+            lock_annotations = [SECRET_REFS[it] for it in LOCKS if it in host.entry.access.locks]
+            lost_annotations += [
+                *lock_annotations,
+                *([change_reasons.SSO] if host.entry.sso or not lock_annotations else []),
+            ]
+        details = change_reasons.unasked(self.resource, self.ingresses, lost_annotations).text
         kinds = " or ".join(sorted({it.about.kind for it in self.resource.owners})) or INGRESS
-        reason = change_reasons.dropped(self.resource, self.ingresses, lost_names, host.entry) or (
-            f"no {kinds} asks for the {what}{why and '. '}{why}"
-        )
+        # `dropped` is empty if pic is not sure that an annotation was removed.
+        reason = change_reasons.dropped(self.resource, self.ingresses, lost_annotations, host.entry)
+        if not reason:
+            reason = f"no {kinds} asks for the {what}{details and '. '}{details}"
         reason = change_reasons.of_login(reason, host.entry, host.live) if LOGIN in lost else reason
         # If the login consists of locks alone, the report names them: "keeps its password".
         meanwhile = ""
-        if lost == [LOGIN] and change_reasons.SSO not in lost_names:
+        if lost == [LOGIN] and change_reasons.SSO not in lost_annotations:
             methods = (word for lock, word in LOCKS.items() if lock in host.entry.access.locks)
             meanwhile = f"keeps its {' and '.join(methods)}"
         if self.resource.held and lost == [LOGIN] and host.live and host.live.is_observed:
-            # A kept host is planned as it is, so its Ingress may well ask for the login.
+            # A held host is planned in its live form, so its Ingress may still ask for the login.
             reason = "the login was removed in Pangolin, and the host would be public without it"
         difference = what, protections.shown(self.wanted)
         difference_0_2 = what, protections.token(self.resource.spec.policy)
@@ -266,16 +275,17 @@ class _WidenedHost:
     def _visibility_change(self, found: Sequence[Widening], lost: Collection[str]) -> GuardedChange:
         """Return the single change for a host that becomes private, or stops being private.
 
-        `found` has its widenings, and `lost` says whether it also loses its login or its block.
+        `found` has its widenings. `lost` has `LOGIN` or `BLOCK` if the host loses those too.
         """
-        # The digest must name what comes instead, since that is not judged again.
-        stays, place = _STAYS[Part.PRIVATE], "on the internet: "
+        # This one approval covers all of the new access, so the difference must name that access.
+        kept_while_held, label_prefix = _STAYS[Part.PRIVATE], "on the internet: "
         if self.wanted.private:
-            stays, place = "login on the internet", ""
+            kept_while_held, label_prefix = "login on the internet", ""
         # The first label is for reports, and the second for the digests of release 0.2.
         labels = protections.shown(self.wanted), protections.token(self.resource.spec.policy)
+        _, widenings_in_words = _difference(found)
         difference, difference_0_2 = (
-            (stays, f"{_difference(found)[1]} ({place}{it})") for it in labels
+            (kept_while_held, f"{widenings_in_words} ({label_prefix}{it})") for it in labels
         )
         change = self._other_widenings(difference, difference_0_2, found, frozenset(Part))
         if BLOCK in lost:
@@ -292,8 +302,8 @@ class _WidenedHost:
         """Return one change for widenings such as a new role, a new password or a removed rule.
 
         `difference` is what the host keeps and what it would get, in the words of a report.
-        `difference_0_2` is the same for the digests of release 0.2. `parts` must not widen during
-        the hold, and `meanwhile` tells the user what the host does until the approval.
+        `difference_0_2` is the same for the digests of release 0.2. `parts` are the parts of the
+        policy that must not widen during the hold.
         """
         remarks = dict.fromkeys(it.remark for it in found if it.remark)
         reason = "; ".join((f"more visitors would get in: {difference[1]}", *remarks))
@@ -305,6 +315,7 @@ class _WidenedHost:
             difference_0_2=difference_0_2,
             parts=parts,
         )
+        # `meanwhile` tells the user what the host does until the approval.
         if all(it.part in (Part.ROLES, Part.USERS) for it in found):
             # A login for administrators has no roles or users that it could keep.
             members = " or ".join(dict.fromkeys(_STAYS[it.part] for it in found))
@@ -351,10 +362,10 @@ def report_unapproved(
 def supported_by_crd(
     request: PlanRequest, resources: Mapping[str, Resource], notices: NoticeLog
 ) -> dict[str, Resource]:
-    """Return the resources without login and block if the CRD lacks them, and report each loss.
+    """Return the resources, each without its login and block if the CRD has no such fields.
 
-    pic cannot hold what the API server drops. The register remembers the protection, so it comes
-    back when the CRD is restored.
+    Each host that loses a login or a block gets a notice. A hold would not help, because the API
+    server drops those fields. The register remembers them, so they come back with the CRD.
     """
     if request.snapshot.schema.protection:
         return dict(resources)

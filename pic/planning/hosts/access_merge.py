@@ -78,8 +78,9 @@ def has_other_login(options: IngressOptions) -> bool:
 def has_sso(options: Sequence[IngressOptions]) -> bool:
     """Say whether a host gets the login `sso`, given the options of each of its sources.
 
-    One source that asks for `sso` is enough. But if any source asks for a password, a PIN or basic
-    auth, each source with a login must ask for `sso`, which would otherwise bypass that password.
+    Usually one source that asks for `sso` is enough. But `sso` lets users in without a password, a
+    PIN or basic auth. So if any source names such a lock, every source that asks for a login must
+    also ask for `sso`.
     """
     if len(options) == 1:
         return options[0].sso
@@ -107,12 +108,13 @@ def _requested(claims: Sequence[Claim], part: str) -> list[Any]:
     values = [getattr(it.options.access, part) for it in setters]
     if not values:
         return values
-    # Through a Gateway, namespaces share a host. None of them adds to the login of another.
+    # Namespaces may share a host through a Gateway. If one asks for a login and does not set this
+    # part, the others must not use the part to let in more visitors.
     login_namespaces = {
         it.ingress.namespace for it in claims if it.options.sso or names_lock(it.options)
     }
-    silent_namespaces = login_namespaces - {it.ingress.namespace for it in setters}
-    if silent_namespaces or any(_has_login_without(it.options, part) for it in claims):
+    without_part = login_namespaces - {it.ingress.namespace for it in setters}
+    if without_part or any(_has_login_without(it.options, part) for it in claims):
         return [*values, ()]
     return values
 

@@ -40,8 +40,8 @@ def claims_of(
 def optional_planners(settings: Settings) -> list[ModuleType]:
     """Load the modules that plan the sources which `pic:sources` and `pic:controllers` add.
 
-    Each module has two functions. `claims_of` returns the claims of its sources. Once each host has
-    an owner, `whole_hosts` gives an error to the hosts that these sources cannot serve whole.
+    Each module has two functions. `claims_of` returns the claims of its sources. `whole_hosts` runs
+    once each host has an owner, and gives an error to a host of which pic could expose only a part.
     """
     planners: list[ModuleType] = []
     if settings.reads(names.HTTP_ROUTE):

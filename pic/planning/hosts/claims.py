@@ -350,7 +350,7 @@ class ClaimReader:
         If annotations leave the public hosts unknown, the claims only keep the source's live hosts
         as they are.
         """
-        # Only the Integration API, whose tunnels are Pangolin's sites, gives a host several.
+        # Only the Integration API (`named_sites`) can give one host several tunnels.
         if "," in selected.tunnel and not self._settings.capabilities.named_sites:
             selected = self._with_one_tunnel(selected)
         by_host = self._paths_by_host(selected.ingress)
@@ -435,28 +435,28 @@ class ClaimReader:
     ) -> Iterator[Claim]:
         """Yield the claim for one host of a source's rules.
 
-        The annotations `domain-name` and `subdomain` may *move* the host, which means that it is
-        published under another name. If that name is invalid, the host is refused and nothing is
-        yielded. If the name is uncertain, the claims only keep the source's live hosts as they are.
+        The annotations `domain-name` and `subdomain` may publish the host under another name
+        (`options.moves`). If that name is invalid, the host is refused and nothing is yielded. If
+        it is uncertain, each live host of the source gets a claim that waits instead.
         """
         ingress, options = selected.ingress, selected.options
         tunnel = self._tunnel(selected, host)
         domain, subdomain, unverified, basis = self._split(host, options, tunnel)
         try:
-            public = public_host(domain, subdomain) if options.moves else host
+            public_name = public_host(domain, subdomain) if options.moves else host
         except names.UnusableHostError as error:
             self._refuse(ingress, host, _not_exposed(host, error))
             return
         # If annotations move a host, the result depends on the base domain. While that domain is
         # uncertain, the result may be wrong, so the live hosts stay.
-        if public != host and (problem := _domain_doubt(host, tunnel, unverified=unverified)):
-            owned = {live.host for live in self._live_objects(ingress)}
-            if owned and public not in owned:
+        if public_name != host and (problem := _domain_doubt(host, tunnel, unverified=unverified)):
+            live_hosts = {live.host for live in self._live_objects(ingress)}
+            if live_hosts and public_name not in live_hosts:
                 self._notices.add(ingress, problem)
                 yield from self._keeping_live_hosts(ingress, options, problem)
                 return
         yield Claim(
-            public,
+            public_name,
             ingress,
             options,
             domain,
@@ -472,14 +472,14 @@ class ClaimReader:
     def _tunnel(self, selected: Selected, host: str) -> ResolvedTunnel | Problem:
         """Return the tunnel for a host of a source, or why that tunnel cannot be used.
 
-        Where the target allows it (`live_keep`), a live host keeps the tunnel that it has.
-        Otherwise the tunnel is looked up by the name that the source or the settings give.
+        Some targets (`live_keep`) let a live host stay on its tunnel, and `keep` returns that
+        tunnel or None. Otherwise `find` looks up the name that the source or the settings give.
         """
         ingress, is_renamed = selected.ingress, selected.options.moves
         if self._rules.live_keep:
             for ref, live_hosts in self._live_tunnels(selected, host).items():
                 tunnel = self._rules.keep(selected.tunnel, ingress.home, ref)
-                # If annotations rename the host, the tunnel must be that of the new name.
+                # If annotations rename the host, only the live host with the new name counts.
                 if tunnel and (
                     not is_renamed or self._may_move_to(live_hosts, selected, host, tunnel)
                 ):

@@ -17,7 +17,8 @@ _JSON_NAMES = {LOGIN: "sso", BLOCK: "blockAccess"}
 def found(live: LiveResource) -> AccessPolicy:
     """Return the access policy of a live host, with which the guard compares a change.
 
-    A host that is disabled counts as enabled, unless an administrator has disabled it in Pangolin.
+    Enabling a host needs an approval only if an administrator has disabled it in Pangolin. So any
+    other disabled host is returned as enabled.
     """
     policy = live.policy
     if policy.shared:
@@ -66,11 +67,12 @@ def approved(
 ) -> AccessPolicy:
     """Return the widest access policy that a host may have without a new approval.
 
-    What pic has set counts, so that a repair passes. Protection that someone has added counts too.
+    It starts from what pic has set, so pic needs no approval to restore that. It also has the
+    protection that someone has added since, so pic needs an approval to remove that.
 
     Args:
         entry: What pic remembers of the host.
-        objects: Its live objects; the first is the one that stays.
+        objects: The host's live resources. If it has several, pic keeps the first.
         is_confirmed: Whether the last write of the host is known to be complete.
     """
     if not objects:
@@ -101,9 +103,9 @@ def approved(
 def _approved_for_takeover(live: AccessPolicy, remembered: AccessPolicy) -> AccessPolicy:
     """Return the approved policy of a resource that pic takes over from someone else.
 
-    What pic remembers was on another resource, so it replaces no protection of this one. A live
-    resource with a login keeps its whole policy. Otherwise the remembered policy counts, with the
-    live rules if there are any or they could not be read. A block from either side stays.
+    `remembered` comes from pic's earlier resource for the host, so it must not weaken `live`. If
+    `live` has a login, it is the result. Otherwise `remembered` is, but with the live rules if
+    there are any or pic could not read them. A block from either side stays.
     """
     blocked = live.blocked or remembered.blocked
     if live.has_login:
@@ -135,13 +137,14 @@ def _with_denials(own: Sequence[AccessRule], live: Sequence[AccessRule]) -> tupl
 
 
 def lost(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:
-    """Yield the name of each protection of the live objects that a resource loses or loosens.
+    """Yield the name of each protection that a live host would lose or loosen with `resource`.
 
-    Each name comes once, as the JSON of a review spells it, such as "sso" or "blockAccess".
-    Widenings that need no approval are left out.
+    `objects` are the host's live resources. Each name comes once, as the JSON of a review spells
+    it, such as "sso" or "blockAccess". Widenings that need no approval are left out.
     """
     names: list[str] = []
     for live in objects:
-        widenings = needing_approval(found(live), after(resource, live))
+        before = found(live)
+        widenings = needing_approval(before, after(resource, live))
         names += (_JSON_NAMES.get(it.token, it.token) for it in widenings)
     yield from dict.fromkeys(names)

@@ -37,24 +37,25 @@ def with_default(claimed: ClaimedHost, inventory: Inventory) -> ClaimedHost:
         it.sso or it.no_sso or it.lock_unreadable or access_merge.has_other_login(it)
         for it in options
     )
-    # A claim with an error may say something else, and its live host keeps what it has.
+    # An annotation that cannot be read may decide the login, so a live host stays as it is.
     if is_decided or claimed.port or (live and any(it.error for it in claims)):
         return claimed
     entry = inventory.remembered(claimed.host, claims[0].ingress.home)
     # The host passes to new owners, so what the old owners had does not count.
     if entry and entry.passes_to(claimed.tenants or (entry.namespace,)):
         entry = None
-    # Ask the register and the live host whether there was a login. A failed creation leaves an
-    # entry, and perhaps a resource without backends (`is_bare`). Neither proves a public host.
-    had_login = []
+    # The register and the live host may each answer whether there was a login. A failed creation
+    # leaves an unconfirmed entry, and perhaps a resource without backends (`is_bare`). Neither
+    # proves that the host was public, so they give no answer.
+    answers = []
     if entry and (entry.declared.has_login or inventory.is_confirmed(entry.host)):
-        had_login.append(entry.declared.has_login)
-    if live and (had_login or not live.is_bare):
-        had_login.append(live.spec.policy.has_login)
-    if had_login and not any(had_login):
+        answers.append(entry.declared.has_login)
+    if live and (answers or not live.is_bare):
+        answers.append(live.spec.policy.has_login)
+    if answers and not any(answers):
         return claimed
-    asking = (replace(it, options=replace(it.options, sso=True)) for it in claims)
-    return replace(claimed, claims=tuple(asking))
+    with_sso = (replace(it, options=replace(it.options, sso=True)) for it in claims)
+    return replace(claimed, claims=tuple(with_sso))
 
 
 @frozen
@@ -147,19 +148,20 @@ def report(
     for. Secrets that pic has not read get a notice too.
     """
     host = claimed.host
-    is_open, exposure = False, ""
+    # `shortfall` has words such as "is still open to everyone", or is empty.
+    is_open, shortfall = False, ""
     if resource and resource.held:
-        is_open, exposure = _remaining_exposure(claimed, resource, inventory)
-    meanwhile = exposure or (_gains_in_words(claimed, resource) if resource else "is not exposed")
+        is_open, shortfall = _remaining_exposure(claimed, resource, inventory)
+    meanwhile = shortfall or (_gains_in_words(claimed, resource) if resource else "is not exposed")
     for claim, problem in flaws:
         warning = replace(
             problem, message=f"{problem.message}. Until then {host} {meanwhile}", host=host
         )
         notices.add(claim.ingress, _still_open(host, problem) if is_open else warning)
-    if exposure and not flaws:
+    if shortfall and not flaws:
         message = (
             f"the protection is not in force yet. Until the other problems are fixed, {host}"
-            f" {exposure}"
+            f" {shortfall}"
         )
         warning = Problem(Reason.PROTECTION_UNSUPPORTED, message, host)
         if is_open:
@@ -213,9 +215,9 @@ def _remaining_exposure(
 ) -> tuple[bool, str]:
     """Return how a held host falls short of the password or privacy that its claims ask for.
 
-    The result is a flag and words for a message, such as `(True, "is still open to everyone")`. The
-    flag says that the host is public and had no login before. The words are empty if nothing falls
-    short, or if the host is blocked.
+    An example is `(True, "is still open to everyone")`. The first value says that the host is
+    public and had no login before. The second is for a message. It is empty if the host is blocked,
+    or if nothing falls short.
     """
     spec = resource.spec
     if spec.http.block_access or not any(map(_wants_lock_or_privacy, claimed.claims)):

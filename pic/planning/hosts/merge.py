@@ -144,7 +144,7 @@ class Merger:
         access = NO_ACCESS if is_plain else self._access(claimed)
         resource, obstacles = self._resource_or_held(claimed, access)
         merged = MergedHost(claimed, resource, obstacles, self._requested(claimed, access, flaws))
-        # Only a stack with hosts behind a proxy has this check.
+        # `exposure` checks a host that leads to a proxy. It is None in a stack without proxies.
         if self.exposure:
             merged = self.exposure.checked(merged)
         # A plain host that is held may have a password from before.
@@ -249,11 +249,11 @@ class Merger:
             unsupported += self._unsupported_protection(claimed)
         obstacles = [*unsupported, *self._deletions(claimed)]
         claims = [claim for claim in claimed.claims if not _must_wait(claim, claimed.live)]
-        errors = [claim.error for claim in claimed.claims if claim.error]
+        claim_errors = [claim.error for claim in claimed.claims if claim.error]
         # One claim with an error holds a live host, even if its other Ingresses can be read. A
         # resource without that claim would lose its paths.
-        if not claims or (errors and claimed.live):
-            return self._held(claimed), obstacles + errors
+        if not claims or (claim_errors and claimed.live):
+            return self._held(claimed), obstacles + claim_errors
         oldest = claims[0]
         self._report_options(claimed.host, claims)
         tunnel = self._tunnel(oldest)
@@ -261,15 +261,16 @@ class Merger:
         name = claimed.live.name if claimed.live else oldest.object_name
         if isinstance(oldest.tunnel, Problem):
             obstacles.append(oldest.tunnel)
-        problems = self._obstacles(claimed, oldest, name, access) if tunnel else []
-        if tunnel is None or problems or unsupported:
-            return self._held(claimed), obstacles + problems
+        target_obstacles = self._obstacles(claimed, oldest, name, access) if tunnel else []
+        if tunnel is None or target_obstacles or unsupported:
+            return self._held(claimed), obstacles + target_obstacles
         # No path is usable, an HTTPRoute would lose a rule, or a live host has a broken backend.
         if (
             not routing.routes
             or routing.lacks_rule
             or (claimed.live and routing.flaws & REASONS_TO_HOLD)
         ):
+            # `flaws` has the reasons why paths are unusable. Some reasons delete the host.
             resource = None if routing.flaws <= REASONS_TO_DELETE else self._held(claimed)
             return resource, [*obstacles, _decisive_path_problem(routing)]
         spec = self._spec(claimed, oldest, tunnel, routing, access)
@@ -351,31 +352,31 @@ class Merger:
         kept = replace(self._resource(claimed, claimed.claims, spec, live.name), held=True)
         return self._narrowed(kept, claimed) if self.schema.access else kept
 
-    def _narrowed(self, kept: Resource, claimed: ClaimedHost) -> Resource:
+    def _narrowed(self, held: Resource, claimed: ClaimedHost) -> Resource:
         """Return a held host without the visitors that its claims no longer let in.
 
-        `kept` is the host in its live form. Only the requested changes that restrict access are
-        applied. `kept` is returned unchanged if the host is to turn private or public, or if the
+        `held` is the host in its live form. Only the requested changes that restrict access are
+        applied. `held` is returned unchanged if the host is to turn private or public, or if the
         result would let in anyone new.
         """
-        asked, spec = self._access(claimed), kept.spec
-        if bool(asked.private) != bool(spec.access.private):
-            return kept
+        requested, spec = self._access(claimed), held.spec
+        if bool(requested.private) != bool(spec.access.private):
+            return held
         sso = bool(spec.http.sso)
         # An annotation that seems to be gone may be the one that cannot be read.
         if not any(claim.error for claim in claimed.claims):
-            sso = bool(self._sso_and_block(claimed, asked)[0])
-            asked = asked.clearing(self._previous_access(claimed, asked))
+            sso = bool(self._sso_and_block(claimed, requested)[0])
+            requested = requested.clearing(self._previous_access(claimed, requested))
             # An earlier write that is unconfirmed may have failed to clear some parts.
-            asked = asked.filled_from(self.inventory.access_to_clear(claimed.host))
+            requested = requested.filled_from(self.inventory.access_to_clear(claimed.host))
         # Roles or users that the target does not know stay as they are live.
-        access = self.rules.known(asked).filled_from(spec.access)
-        before = effective_access.after(kept, claimed.live)
-        wanted = declared(access, sso=sso, blocked=before.blocked, enabled=before.enabled)
-        policy = restrict(before, wanted.filled_from(before))
-        narrowed = replace(kept, spec=spec.with_policy(policy))
+        access = self.rules.known(requested).filled_from(spec.access)
+        before = effective_access.after(held, claimed.live)
+        requested_policy = declared(access, sso=sso, blocked=before.blocked, enabled=before.enabled)
+        stricter = restrict(before, requested_policy.filled_from(before))
+        narrowed = replace(held, spec=spec.with_policy(stricter))
         return (
-            kept if widenings(before, effective_access.after(narrowed, claimed.live)) else narrowed
+            held if widenings(before, effective_access.after(narrowed, claimed.live)) else narrowed
         )
 
     def _held_access(self, claimed: ClaimedHost, live: Spec, *, has_login: bool) -> Access:
@@ -397,8 +398,10 @@ class Merger:
                 locks = next(filter(None, (it.access.locks for it in options)), {})
             return Access(emails=asked.emails, **locks)
         if asked.private or live.access.private:
-            is_same = asked.private == live.access.private
-            asked = Access(asked.roles, asked.users) if is_same or not has_login else NO_ACCESS
+            keeps_visibility = asked.private == live.access.private
+            asked = (
+                Access(asked.roles, asked.users) if keeps_visibility or not has_login else NO_ACCESS
+            )
         return self.rules.known(asked)
 
     def _sso_and_block(
@@ -453,8 +456,11 @@ class Merger:
             return reserved
         if other := self.inventory.blocking(host, claimed.live):
             kind, advice = self.inventory.owner_kinds[other.key], self._adoption_advice(other.key)
-            of_target = self.rules.taken(oldest.applicant, other, kind, advice)
-            return of_target or self._object_conflict(f"already exposes {host}", other.key, host)
+            # The target may word this conflict itself.
+            target_problem = self.rules.taken(oldest.applicant, other, kind, advice)
+            return target_problem or self._object_conflict(
+                f"already exposes {host}", other.key, host
+            )
         key = (oldest.ingress.home, name)
         name_owner = self.inventory.owner_kinds.get(key, OwnerKind.OURS)
         if name_owner in _KEEPS_ITS_NAME and not (claimed.live and claimed.live.key == key):
@@ -528,6 +534,7 @@ class Merger:
         for claim in claimed.claims:
             ingress = claim.ingress
             if deletion := ingress.going:
+                # With `now`, a slow deletion becomes urgent. That matters only for a live host.
                 effect, now = f"pic creates nothing new for {claimed.host}", ""
                 if claimed.live:
                     kind = claimed.claims[0].ingress.kind
@@ -684,8 +691,8 @@ class Merger:
 def _decisive_path_problem(routing: Routes) -> Problem:
     """Return the problem of a path for which the whole host is held or removed.
 
-    If some paths are usable, that is the first problem of a broken backend (`REASONS_TO_HOLD`).
-    Otherwise, or without such a problem, it is the first of all.
+    That is usually the first problem. But if some paths are usable, the first problem of a broken
+    backend (`REASONS_TO_HOLD`) is preferred.
     """
     problems = [problem for _, problem in routing.broken]
     for problem in problems:

@@ -21,7 +21,7 @@ def passed(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> Proxy
     It keeps the filters of `before`, if that entry is for the same proxy.
     """
     logins = {it.filter.name for it in virtual_host.of_kind(FilterKind.LOGIN)}
-    # A plugin may be a login too, even if it is trusted not to go by addresses.
+    # A plugin that the settings list as `trusted` counts too, since it may be a login.
     others = {it.filter.name for it in virtual_host.filters if it.may_protect} - logins
     if before and before.address == virtual_host.proxy.address:
         logins.update(before.logins)
@@ -38,11 +38,13 @@ def change(
     another lost filter only if Pangolin lets strangers in. There is no widening if the host is held
     anyway or moves to new owners.
     """
-    # `before` and `after` have the address, logins and other filters of the old and new proxy.
+    # `passed` gives the address of a proxy, and the logins and other filters that visitors pass
+    # there. `before` has those for the old proxy, and `after` for the new one.
     before, virtual_host = host.entry.proxy, virtual_hosts.at(planned)
     if host.live and (live_virtual_host := virtual_hosts.at(host.live)):
         if virtual_host is None or virtual_host.proxy.address != live_virtual_host.proxy.address:
-            # The register may be older than the login, or from a release that did not note it.
+            # The host leaves its proxy, and the register may lack a login that it had there. So add
+            # the filters of its Ingresses, even if they now have another class.
             live_virtual_host = virtual_hosts.with_former(
                 live_virtual_host, [it.about for it in planned.owners]
             )

@@ -36,7 +36,7 @@ class OptIns:
         # An unreadable object with the name `UNLISTED` stands for a kind that pic may not list.
         forbidden = {it.kind for it in request.snapshot.all_unreadable if it.name == UNLISTED}
         self.unlisted = sorted(forbidden & {it.name for it in optional_kinds(request.settings)})
-        # A route without a host counts for every host.
+        # These are cached because a route without a host is checked again for every host.
         self._options, self._token = cache(_options), cache(_token)
 
     def missing(
@@ -56,7 +56,7 @@ class OptIns:
             virtual_host: The routes that the proxy serves at the host.
             policy: Whom Pangolin lets into the host.
             owners: The namespaces that own the host.
-            former: The marks of the routes that opted in earlier, and no longer do.
+            former: The hashes (`mark`) of the routes that opted in earlier, and no longer do.
         """
         for served in virtual_host.served:
             has_withdrawn = served.mark in former
@@ -91,9 +91,9 @@ class OptIns:
         """Say whether an object may be exposed, and asks for no more protection than the host has.
 
         It opts in with `enabled: "true"`. Without that annotation, it must be an HTTPRoute of a
-        listed Gateway, or have the proxy's class in a namespace that owns the host.
+        Gateway in `pic:gateways`, or have the proxy's class in a namespace that owns the host.
         """
-        route = next((it for it in served.routes if _is_listed(it, proxy)), served.routes[0])
+        route = next((it for it in served.routes if _is_meant_for(it, proxy)), served.routes[0])
         options = self._options(route)
         # An object that is switched off, or has an unreadable annotation (`holds`), never opts in.
         if (
@@ -103,10 +103,12 @@ class OptIns:
         ):
             return False
         # Another class or Gateway says that the route is meant for other visitors.
-        opts_in_implicitly = _is_listed(route, proxy) and (is_owner or route.listener is not None)
+        opts_in_implicitly = _is_meant_for(route, proxy) and (
+            is_owner or route.listener is not None
+        )
         if options.enabled is not Switch.ON and not opts_in_implicitly:
             return False
-        # Its annotations do not count for the host, so it must not rely on them.
+        # pic does not apply this object's annotations, so the host must have their protection.
         asked = declared(options.access, sso=options.sso, blocked=options.block_access)
         return not widenings(asked, policy)
 
@@ -116,8 +118,12 @@ def _only_redirects(served: ServedObject) -> bool:
     return all(it.rule.redirects and not it.rule.backends for it in served.routes)
 
 
-def _is_listed(route: ProxyRoute, proxy: Proxy) -> bool:
-    """Say whether a route has no class, or a class or Gateway that is listed for this proxy."""
+def _is_meant_for(route: ProxyRoute, proxy: Proxy) -> bool:
+    """Say whether a route's Gateway or ingress class is one that the settings give to this proxy.
+
+    An HTTPRoute needs a Gateway that `pic:gateways` lists. Any other route needs a class that
+    `pic:controllers` names for the proxy, or no class.
+    """
     if route.listener:
         return route.listener.gateway.source.about in proxy.listed
     return route.class_name in ("", *proxy.classes)

@@ -105,50 +105,55 @@ class SharedHostGuard:
         an approval: a new backend that bypasses the filters of the old proxy, and the routes and
         unknown filters that the planned proxy would expose.
         """
-        # `approved` has the tokens in the register. `past` is None for a host that is all new.
-        approved, past = self._approved(planned), self._hosts.with_history(planned)
-        bypass = bypasses.change(past, planned, self._virtual_hosts) if past else None
+        # `approved` has the tokens in the register.
+        approved = self._approved(planned)
+        # This is any earlier form of the host, even one that is being deleted or taken over.
+        former_host = self._hosts.with_history(planned)
+        bypass = bypasses.change(former_host, planned, self._virtual_hosts) if former_host else None
         if bypass and not approved.issuperset(bypass.tokens):
             self.changes.append(bypass)
         if not (virtual_host := self._virtual_hosts.at(planned)):
             return
         # This is None unless the host is live or in the register.
-        host = self._hosts.known.get(planned.host)
+        known_host = self._hosts.known.get(planned.host)
         unapproved = self._unapproved(planned, virtual_host, approved)
         if (
-            host
-            and self._is_live_behind(host, virtual_host)
-            and not moves.changes_owners(host.entry, planned)
+            known_host
+            and self._is_live_behind(known_host, virtual_host)
+            and not moves.changes_owners(known_host.entry, planned)
         ):
-            self._judge_live(host, planned, unapproved)
+            self._judge_live(known_host, planned, unapproved)
         # The host is new at this proxy or has new owners. Files alone cannot show what is new.
         elif self._request.snapshot.shows_what_is_new:
-            new = HostSubject(planned.host, HostEntry(planned.host, *planned.key), None, planned)
+            new_host = HostSubject(
+                planned.host, HostEntry(planned.host, *planned.key), None, planned
+            )
             if self._request.settings.foreign_protection is ForeignProtection.HOLD:
                 unapproved = replace(
-                    unapproved, routes={**unapproved.routes, **self._unlistable_kinds(planned)}
+                    unapproved,
+                    routes={**unapproved.routes, **self._approval_for_unlistable(planned)},
                 )
             if unapproved.tokens:
-                # Digests are made of these words, also where a controller is a Gateway too.
+                # Digests contain this noun, so keep it, even for a proxy of both kinds.
                 noun = "ingress controller" if virtual_host.proxy.classes else "Gateway"
-                stays = f"away from the {noun}"
-                self.changes.append(_change(host or new, stays, unapproved))
+                while_held = f"away from the {noun}"
+                self.changes.append(_change(known_host or new_host, while_held, unapproved))
 
     def _judge_live(self, host: HostSubject, planned: Resource, unapproved: _Unapproved) -> None:
         """Hold, block or only warn about a host that is live behind its proxy already.
 
-        If the planned access would let strangers reach an unknown or unseen filter, no part of the
-        access may widen until that is approved. If an owner's new route has an unknown filter, the
-        host is blocked, provided that the target can block. Anything else is reachable already, so
-        it becomes an offer, which only warns.
+        The host's access is held if it would let strangers reach a filter that pic does not know,
+        or has no permission to list. The host is blocked if an owner's new route has an unknown
+        filter, and the target can block. Anything else is reachable already, so it becomes an
+        offer, which only warns.
         """
-        unlisted = (
-            self._unlistable_kinds(planned)
+        unlistable = (
+            self._approval_for_unlistable(planned)
             if self._opens_past_remembered_filter(host, planned)
             else {}
         )
-        if unlisted or _would_open(host, unapproved):
-            unapproved = replace(unapproved, routes={**unapproved.routes, **unlisted})
+        if unlistable or _would_open(host, unapproved):
+            unapproved = replace(unapproved, routes={**unapproved.routes, **unlistable})
             change = _change(host, "as closed as it is", unapproved)
             self.changes.append(replace(change, parts=frozenset(Part)))
         elif unapproved.blocks and self._request.snapshot.schema.protection:
@@ -158,6 +163,7 @@ class SharedHostGuard:
 
     def _is_live_behind(self, host: HostSubject, virtual_host: VirtualHost) -> bool:
         """Say whether a host is live, and its backend already is this virtual host's proxy."""
+        # A live object that Kubernetes is deleting (`going`) does not count.
         now = self._virtual_hosts.at(host.live) if host.live and not host.live.going else None
         return now is not None and now.proxy.address == virtual_host.proxy.address
 
@@ -171,7 +177,7 @@ class SharedHostGuard:
             return False
         return strangers.can_enter(self._policy(planned)) and not strangers.can_enter(host.approved)
 
-    def _unlistable_kinds(self, resource: Resource) -> dict[str, str]:
+    def _approval_for_unlistable(self, resource: Resource) -> dict[str, str]:
         """Return the approval that a host needs because pic may not list some kinds of objects.
 
         Those kinds, such as Middlewares, may hide routes or filters. The result maps one approval
@@ -224,11 +230,13 @@ class SharedHostGuard:
         before = entry.proxy if entry else None
         owners = resource.tenants or (entry.owners if entry else ()) or (resource.namespace,)
         sources = set(self._sources(resource))
-        others = replace(
+        without_sources = replace(
             virtual_host, served=[it for it in virtual_host.served if it.about not in sources]
         )
-        missing = self._opt_ins.missing(others, policy, owners, before.sources if before else ())
-        routes = {token: words for token, words in missing if token not in approved}
+        not_opted_in = self._opt_ins.missing(
+            without_sources, policy, owners, before.sources if before else ()
+        )
+        routes = {token: words for token, words in not_opted_in if token not in approved}
         unknown = [it for it in virtual_host.unknown(policy) if it.token not in approved]
         on_new_routes = [it for it in unknown if _is_on_new_route(it, before)]
         return _Unapproved(virtual_host, routes, unknown, on_new_routes, owners)
@@ -236,10 +244,9 @@ class SharedHostGuard:
     def settle(self, builder: PlanBuilder, approved_changes: Iterable[GuardedChange]) -> None:
         """Record the approvals in the planned resources, and block the hosts that must be blocked.
 
-        The tokens of `approved_changes` count as approved.
-
-        A resource carries its approval tokens in `shared`, from where they go to the register. A
-        held host that no longer shows a proxy keeps what the register has of it.
+        A resource carries its approval tokens in `shared`, from where they go to the register. They
+        include the tokens of `approved_changes`. If pic finds no proxy behind a held host, the host
+        keeps the proxy and the tokens that the register has.
         """
         tokens: dict[str, set[str]] = defaultdict(set)
         for change in approved_changes:
@@ -248,23 +255,23 @@ class SharedHostGuard:
         for host in list(builder.resources):
             resource = self._with_its_gateway(builder.resources[host])
             approved, planned = self._approved(resource), self._hosts.planned.get(host)
-            # What was approved for new owners does not count while their move is held.
+            # The entries differ while a move is held. The old owners then still have the host, so
+            # what was approved for the new owners does not count.
             if planned and self._entry(planned) is self._entry(resource):
                 approved |= tokens[host]
             if virtual_host := self._virtual_hosts.at(resource):
                 unapproved = self._unapproved(resource, virtual_host, approved)
                 builder.resources[host] = self._with_proxy_entry(resource, unapproved, approved)
-                self._block(builder, unapproved, is_judged=host in held_for_sharing)
+                self._block(builder, unapproved, is_reported=host in held_for_sharing)
             elif resource.held and (entry := self._entry(resource)):
                 shared = tuple(sorted(approved))
                 builder.resources[host] = replace(resource, shared=shared, proxy=entry.proxy)
 
     def _with_its_gateway(self, resource: Resource) -> Resource:
-        """Return a resource, changed if necessary so that pic still recognises its Gateway.
+        """Return a held resource with its live owners and labels, if only they show its Gateway.
 
-        If the settings no longer name the Gateway's Service, only the live owners and labels show
-        that the backend is a proxy. So a held resource gets those, if its live form has a proxy and
-        it has none itself.
+        That happens when the settings no longer name the Gateway's Service. Without those owners
+        and labels, pic would forget that the backend is a proxy. Any other resource is unchanged.
         """
         host = self._hosts.known.get(resource.host)
         if not (resource.held and host and host.live) or self._virtual_hosts.at(resource):
@@ -298,7 +305,7 @@ class SharedHostGuard:
         sources = {mark_of(it) for it in self._sources(resource)}
         if before:
             sources.update(it.mark for it in virtual_host.served if it.mark in before.sources)
-        # In both cases, a filter that pic does not see now may still exist.
+        # If the host is held, or pic may not list some kinds, an earlier filter may still exist.
         keeps_filters = resource.held or self._opt_ins.unlisted
         proxy = replace(
             bypasses.passed(virtual_host, before if keeps_filters else None),
@@ -307,11 +314,11 @@ class SharedHostGuard:
         )
         return replace(resource, shared=tuple(sorted(approved)), proxy=proxy)
 
-    def _block(self, builder: PlanBuilder, unapproved: _Unapproved, *, is_judged: bool) -> None:
+    def _block(self, builder: PlanBuilder, unapproved: _Unapproved, *, is_reported: bool) -> None:
         """Block a planned host for a bypassed address list or a new route's unknown filter.
 
         An address list is bypassed if strangers would pass it with the tunnel's local address.
-        Nothing happens if the target cannot block a host. `is_judged` says that a held change
+        Nothing happens if the target cannot block a host. `is_reported` says that a held change
         already reports the unknown filter, so that no second notice is needed.
         """
         virtual_host, host = unapproved.virtual_host, unapproved.virtual_host.host
@@ -323,10 +330,10 @@ class SharedHostGuard:
             self._notices.put(exposure.list_notice(virtual_host, lists, about, "is blocked"))
             builder.resources[host] = exposure.blocked(resource)
         elif unapproved.blocks:
-            # The register keeps the access without the block, so that it ends with its cause.
+            # The register gets `policy`, without the block, so the block ends when its cause does.
             blocked = exposure.blocked(resource)
             builder.put(host, Hold(blocked, Withheld(blocked, policy)))
-            if not is_judged:
+            if not is_reported:
                 why = exposure.unknown_in_words(virtual_host, unapproved.on_new_routes)
                 message = f"{host} is blocked. {why}"
                 self._notices.put(Notice(Reason.UNKNOWN_FILTER, about, message, host))
@@ -378,7 +385,10 @@ class SharedHostGuard:
                 yield resource, virtual_host
 
     def _log_reached(self, virtual_host: VirtualHost) -> None:
-        """Log the routes that visitors reach, so that no report says that one stays local."""
+        """Log each route that visitors reach through a proxy.
+
+        Otherwise a report could wrongly say that the route is not exposed.
+        """
         for served in virtual_host.served:
             text = (
                 f"visitors of {virtual_host.host} reach {', '.join(served.paths)} through the"
@@ -387,11 +397,13 @@ class SharedHostGuard:
             self._notices.keep(served.about.key, ReachedThrough(text))
 
 
-def _change(host: HostSubject, stays: str, unapproved: _Unapproved) -> GuardedChange:
-    """Return the change that exposes unapproved routes. `stays` describes the host while held."""
-    # Digests are made of the difference, so its words must stay.
-    # `difference` is the old and the new value of the change.
-    difference = stays, ", ".join(unapproved.tokens)
+def _change(host: HostSubject, while_held: str, unapproved: _Unapproved) -> GuardedChange:
+    """Return the change that exposes unapproved routes and unknown filters.
+
+    `while_held` describes the host until the approval, such as "blocked".
+    """
+    # This is the old and the new value. Digests contain these words, so never reword them.
+    difference = while_held, ", ".join(unapproved.tokens)
     reason = unapproved.in_words("would also expose")
     return GuardedChange(Verdict.SHARED, host, difference, reason, tokens=unapproved.tokens)
 
@@ -404,17 +416,20 @@ def _would_open(host: HostSubject, unapproved: _Unapproved) -> bool:
     """
     if not unapproved.unknown:
         return False
-    return not set(unapproved.unknown) <= set(unapproved.virtual_host.unknown(host.approved))
+    reachable_before = unapproved.virtual_host.unknown(host.approved)
+    return bool(set(unapproved.unknown).difference(reachable_before))
 
 
 def _is_on_new_route(route_filter: RouteFilter, before: ProxyEntry | None) -> bool:
-    """Say whether the register shows that a filter's route was not public in the last run.
+    """Say whether a filter is on a route that has become public since the last run.
 
-    `before.public` has a short hash of each route that strangers reached then, and the name of each
-    kind that pic could not list. An address list that may not apply (`doubt`) never counts.
+    `before` is what the register noted in that run. Its `public` has a short hash of each route
+    that strangers reached, and the name of each kind that pic could not list. If pic cannot tell,
+    the answer is False.
     """
     route = route_filter.route
-    # An earlier release has not noted the routes, and neither has a run that could not list them.
+    # pic cannot tell if the filter may not apply (`doubt`), or if the register lacks the routes. It
+    # lacks them after an earlier release, and after a run that could not list their kind.
     if route_filter.doubt or before is None or route.about.kind in before.public:
         return False
     # A known filter of the Gateway already stood in front of the host's other public routes.
