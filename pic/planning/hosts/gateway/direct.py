@@ -27,7 +27,7 @@ _PROTECTING_POLICY_KINDS = {
 
 def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
     """Return the first reason why Pangolin cannot apply all rules of a route; None if it can."""
-    # A mistake is a reason and a message for what the API server would refuse.
+    # `mistakes` are what the API server would refuse, each as a reason and a message.
     if mistakes := [it for rule in route.rules for it in rule.mistakes]:
         return Problem(*mistakes[0])
     if fields := [field for rule in route.rules for field in rule.unsupported]:
@@ -35,8 +35,8 @@ def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | N
     if beyond_operator := _beyond_operator(route, snapshot.schema):
         what = f"the Pangolin operator does not support {_listed(beyond_operator)}"
         return unsupported(what, "use the target pangolin-api")
-    # A review may not have asked Pangolin, and must not hide a host.
-    # `published` is what Pangolin has answered.
+    # Refuse the route only if Pangolin is known to lack the feature. An offline review has not
+    # asked Pangolin, and must still show the host.
     lacks_response_headers = (
         snapshot.published is not None and snapshot.published.response_headers is False
     )
@@ -70,8 +70,8 @@ def _of_backends(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Proble
 
 
 def unread_policies(snapshot: Snapshot) -> Problem | None:
-    """Return a problem if pic may not list a kind of policy that could protect a route."""
-    # An unreadable object with the name `UNLISTED` stands for a kind that pic may not list.
+    """Return a problem if pic could not list a protecting kind, such as SecurityPolicy."""
+    # The name `UNLISTED` is a placeholder for all objects of a kind that pic could not list.
     unread = {
         it.kind for it in snapshot.all_unreadable if it.name == UNLISTED
     } & _PROTECTING_POLICY_KINDS
@@ -91,20 +91,21 @@ def unsupported(what: str, remedy: str = "change the route") -> Problem:
 
 
 def options(
-    annotated: IngressOptions, route: HttpRoute, entry: GatewayEntry, schema: Schema
+    annotated: IngressOptions, route: HttpRoute, gateway_settings: GatewayEntry, schema: Schema
 ) -> IngressOptions:
-    """Return a route's options plus its Gateway's scheme, its header filters and their warnings.
+    """Return a route's options, with its Gateway's scheme and the headers that its rules set.
 
-    `annotated` is what the route's annotations ask for, and its scheme wins over that in `entry`.
-    `schema.access` says whether the target can set headers, and `for_host` has the headers that a
-    rule sets. The warnings are about variables in headers, and about fields that Pangolin ignores.
+    `annotated` is what the route's annotations ask for, and its scheme wins over the Gateway's.
+    Only the Integration API (`schema.access`) can set headers. The result has warnings about
+    variables in headers, and about fields that Pangolin ignores.
     """
-    result, first = annotated, route.rules[0]
-    if entry.scheme and not result.scheme:
-        result = replace(result, scheme=entry.scheme.value)
-    # Pangolin sets headers for a whole host. `whole_hosts` checks that all rules set the same ones.
-    if schema.access and first.filters and first.for_host != NO_ACCESS:
-        result = replace(result, access=first.for_host.filled_from(result.access))
+    result, first_rule = annotated, route.rules[0]
+    if gateway_settings.scheme and not result.scheme:
+        result = replace(result, scheme=gateway_settings.scheme.value)
+    # Pangolin sets headers for a whole host, so the first rule's headers (`for_host`) stand for
+    # all. The module `whole_hosts` checks that the other rules agree.
+    if schema.access and first_rule.filters and first_rule.for_host != NO_ACCESS:
+        result = replace(result, access=first_rule.for_host.filled_from(result.access))
         if variables := tuple(header_variables.problems(route)):
             result = replace(result, problems=(*result.problems, *variables))
     if fields := [field for rule in route.rules for field in rule.ignored]:
@@ -129,8 +130,9 @@ def backends(route: HttpRoute) -> Iterator[tuple[str, ServiceBackend]]:
 def _beyond_operator(route: HttpRoute, schema: Schema) -> list[str]:
     """Return the fields of a route that the Pangolin operator's CRD cannot express.
 
-    Those are all filters, unless the target is Pangolin itself (`schema.access`). If the CRD has
-    only one backend for a host, they are also all paths but a prefix `/` with a single backend.
+    The operator supports no filter of an HTTPRoute. If its CRD has one backend for each host
+    (`single_target`), it also supports only the prefix `/` with a single backend. The Integration
+    API (`schema.access`) has neither limit.
     """
     fields = [] if schema.access else [field for rule in route.rules for field in rule.filters]
     if schema.single_target:

@@ -45,17 +45,19 @@ class GatewayBackends:
         self._services = GatewayServices(snapshot)
         self._ports = {(it.namespace, it.name): it.ports for it in snapshot.services or ()}
 
-    def services(self, gateway: Gateway, entry: GatewayEntry | None) -> tuple[ServiceBackend, ...]:
+    def services(
+        self, gateway: Gateway, gateway_settings: GatewayEntry | None
+    ) -> tuple[ServiceBackend, ...]:
         """Return the Service that the settings name for a Gateway, or else those that pic finds."""
-        if entry and entry.service:
-            return (_named_service(entry, gateway),)
+        if gateway_settings and gateway_settings.service:
+            return (_named_service(gateway_settings, gateway),)
         found = self._services.of(gateway)
         return tuple(ServiceBackend(it.name, None, it.namespace) for it in found)
 
     def with_backend(
         self, selected: Selected, host: str, listeners: Sequence[AttachedListener]
     ) -> Selected:
-        """Return a copy of a route whose only rule sends a host to the Service of its Gateway.
+        """Return a copy of an HTTPRoute with one rule, which sends a host to the Gateway's Service.
 
         The copy has an error for the host if pic cannot tell the Service or its scheme. It has a
         warning if the port or scheme in the settings does not fit the route's `listeners`.
@@ -65,7 +67,7 @@ class GatewayBackends:
         backend, scheme = None, ""
         if len(candidates) == 1:
             backend, scheme = candidates[0].backend, _scheme(candidates[0], listener)
-        service = ProxyService(
+        proxy_service = ProxyService(
             gateway.about.title,
             "Gateway",
             backend,
@@ -75,7 +77,7 @@ class GatewayBackends:
             to_backends="use target: routes",
             to_http="attach the route to a listener for HTTP",
         )
-        proxied = with_proxy_backend(selected, host, service, self._schema)
+        proxied = with_proxy_backend(selected, host, proxy_service, self._schema)
         proxied = replace(proxied, ingress=replace(proxied.ingress, gateway=gateway.owner))
         if backend is None:
             return replace(proxied, errors={host: _unknown_service(listener, candidates)})
@@ -92,7 +94,8 @@ class GatewayBackends:
         The wanted protocol counts most, then that the listener works, and then the lowest port.
         HTTPS needs a TLS server name, which only Pangolin's API can set (`schema.access`).
         """
-        # A listener for HTTP often only redirects, so HTTPS comes first where it is possible.
+        # `listener.entry` has the Gateway's settings. Without a scheme there, prefer HTTPS where it
+        # is possible, because a listener for HTTP often only redirects.
         wanted = listener.entry.scheme or ("https" if self._schema.access else "http")
         return (
             listener.spec.protocol.lower() != wanted,
@@ -105,9 +108,9 @@ class GatewayBackends:
     ) -> list[_GatewayPort]:
         """Return the Service ports through which Pangolin could reach `listener`.
 
-        That is the port that the settings name, or else one port of each Service of the Gateway
-        that forwards to `listener`. `listeners` has all listeners that admit the route for this
-        host.
+        If the Gateway's settings (`listener.entry`) name a `service`, that port is the only one.
+        Otherwise each Service of the Gateway gives one port that forwards to `listener`.
+        `listeners` has all listeners that admit the route for this host.
         """
         if listener.entry.service:
             return [self._named_port(listener, listeners)]
@@ -125,9 +128,9 @@ class GatewayBackends:
     ) -> _GatewayPort:
         """Return the port that `service` in `pic:gateways` names, with the listener behind it.
 
-        `listener` is the preferred one of `listeners`, which admit the route. The result also says
-        whether the port misses all of them. That is claimed only if pic can match some port of the
-        Service to a listener.
+        `listeners` admit the route, and `listener` is the preferred one. The result has
+        `misses_route` set if the port leads to none of them. It stays unset if pic can match no
+        port of this Service to a listener, since pic then cannot tell.
         """
         backend = _named_service(listener.entry, listener.gateway)
         ports = self._ports.get((backend.namespace, backend.service), ())
@@ -148,10 +151,10 @@ class GatewayBackends:
         return reached is not None and any(it.port == reached.port for it in attached)
 
 
-def _named_service(entry: GatewayEntry, gateway: Gateway) -> ServiceBackend:
-    """Parse `service` of an entry of `pic:gateways`, which reads `[namespace/]name:port`."""
-    place, _, port = entry.service.partition(":")
-    namespace, _, name = place.rpartition("/")
+def _named_service(gateway_settings: GatewayEntry, gateway: Gateway) -> ServiceBackend:
+    """Parse a Gateway's `service` in `pic:gateways`, which reads `[namespace/]name:port`."""
+    name_with_namespace, _, port = gateway_settings.service.partition(":")
+    namespace, _, name = name_with_namespace.rpartition("/")
     return ServiceBackend(
         name, int(port) if port.isdigit() else port, namespace or gateway.source.namespace
     )
@@ -167,10 +170,14 @@ def _unread_port(backend: ServiceBackend) -> ServicePort:
     return ServicePort(backend.port or "", 0)
 
 
-def _scheme(gateway_port: _GatewayPort, listener: AttachedListener) -> str:
-    """Return "http" or "https" for a port, by the settings, its listener or its name; else ""."""
-    if listener.entry.scheme:
-        return listener.entry.scheme.value
+def _scheme(gateway_port: _GatewayPort, route_listener: AttachedListener) -> str:
+    """Return "http" or "https" for a port of a Gateway's Service; empty if pic cannot tell.
+
+    The Gateway's settings (`route_listener.entry`) decide first, then the listener behind the port,
+    and then the port's number and names.
+    """
+    if route_listener.entry.scheme:
+        return route_listener.entry.scheme.value
     port = gateway_port.port
     if gateway_port.listener and gateway_port.listener.protocol in ("HTTPS", "TLS"):
         return "https"
@@ -181,8 +188,9 @@ def _scheme(gateway_port: _GatewayPort, listener: AttachedListener) -> str:
     hints = {port.port, port.name, port.app_protocol.lower()}
     if hints & HTTPS_PORTS:
         return "https"
-    # A Gateway with only HTTP listeners speaks HTTP, unless the port leads somewhere else.
-    protocols = {it.protocol for it in (listener.spec, *listener.gateway.listeners)}
+    # A Gateway with only HTTP listeners speaks HTTP, unless the port leads to none of the route's
+    # listeners (`misses_route`).
+    protocols = {it.protocol for it in (route_listener.spec, *route_listener.gateway.listeners)}
     if hints & _HTTP_PORTS or (protocols == {"HTTP"} and not gateway_port.misses_route):
         return "http"
     return ""
@@ -211,10 +219,10 @@ def _unknown_scheme(listener: AttachedListener, gateway_port: _GatewayPort) -> P
 
 
 def _mismatch(listener: AttachedListener, gateway_port: _GatewayPort, scheme: str) -> str:
-    """Return a warning if the settings' port or scheme misses the route's listeners; else empty.
+    """Return a warning if `service` or `scheme` in `pic:gateways` seems wrong; else empty.
 
-    `gateway_port.listener` is the listener behind the port, if pic knows it. `misses_route` means
-    that the port leads to no listener that admits the route.
+    `listener` admits the route, while `reached` is the listener behind the port, if pic knows it.
+    `misses_route` means that the port leads to no listener that admits the route.
     """
     title, reached = listener.gateway.source.about.title, gateway_port.listener
     if gateway_port.misses_route and reached:

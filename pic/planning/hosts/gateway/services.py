@@ -23,8 +23,9 @@ class GatewayServices:
     """Looks up the Services of the Gateways of a snapshot."""
 
     def __init__(self, snapshot: Snapshot) -> None:
-        self._services, self._controllers = snapshot.services or (), snapshot.gateway_classes
-        self._found: dict[tuple[str, str], Sequence[Service]] = {}
+        self._services = snapshot.services or ()
+        self._controller_by_class = snapshot.gateway_classes
+        self._services_by_gateway: dict[tuple[str, str], Sequence[Service]] = {}
         self._listener_ports_by_class: dict[str, set[int | None]] = defaultdict(set)
         for gateway in snapshot.gateways:
             self._listener_ports_by_class[gateway.source.class_name].update(
@@ -33,9 +34,9 @@ class GatewayServices:
 
     def of(self, gateway: Gateway) -> Sequence[Service]:
         """Return the Services of a Gateway; empty if pic cannot tell."""
-        if gateway.source.key not in self._found:
-            self._found[gateway.source.key] = self._find(gateway)
-        return self._found[gateway.source.key]
+        if gateway.source.key not in self._services_by_gateway:
+            self._services_by_gateway[gateway.source.key] = self._find(gateway)
+        return self._services_by_gateway[gateway.source.key]
 
     def listener_at(
         self, port: ServicePort, gateway: Gateway, attached: Sequence[Listener] = ()
@@ -59,49 +60,52 @@ class GatewayServices:
             for listener in listeners:
                 if listener.port == number:
                     return listener
-        # Gateways that share a proxy may use one name for listeners on different ports.
+        # If another Gateway of this class listens on one of these numbers, the port is for that
+        # Gateway. Both may use the same listener name, so do not go by name.
         if not self._listener_ports_by_class[gateway.source.class_name].isdisjoint(numbers):
             return None
         return next((it for it in listeners if it.name in (port.name, port.target)), None)
 
     def _find(self, gateway: Gateway) -> Sequence[Service]:
-        """Return the Services of a Gateway, by the strongest sign that matches any Service.
+        """Return the Services of a Gateway; empty if pic cannot tell.
 
-        The signs are, in order: the Gateway API's own label, a controller's labels together
-        with the Gateway's address, that address alone, and those labels alone.
+        The first of these signs that matches any Service decides: the Gateway API's standard label,
+        a controller's labels together with the Gateway's address, that address alone, and those
+        labels alone.
 
-        Services outside the namespaces of the Gateway and its controller count last, and only if
-        they have the Gateway's address and leave no doubt. Without any sign, the result is empty.
+        Services outside the namespaces of the Gateway and its controller come last, and need the
+        Gateway's address. If several have it, only the labelled ones count, and those must all be
+        in one namespace.
         """
         metadata, trusted = gateway.source, self._trusted_namespaces(gateway)
         services = [it for it in self._services if not _is_of_another_gateway(it, gateway)]
         # `it.gateway` is the value of the Gateway API's label.
-        if own := [
+        if with_standard_label := [
             it for it in services if (it.namespace, it.gateway) == _namespaced_name(gateway)
         ]:
-            return own
-        addressed = [it for it in services if _has_address(it, gateway)]
+            return with_standard_label
+        with_address = [it for it in services if _has_address(it, gateway)]
         # Anyone can write a label in a namespace of their own.
         in_trusted_namespaces = [
             it for it in services if it.namespace in (metadata.namespace, *trusted)
         ]
         labelled = [it for it in in_trusted_namespaces if self._is_labelled(it, gateway)]
         for found in (
-            [it for it in labelled if it in addressed],
-            [it for it in in_trusted_namespaces if it in addressed],
+            [it for it in labelled if it in with_address],
+            [it for it in in_trusted_namespaces if it in with_address],
             labelled,
         ):
             if serving := [it for it in found if self._has_listener(it, gateway)]:
                 return serving
         if labelled:
             return labelled
-        if len(addressed) == 1:
-            return addressed
+        if len(with_address) == 1:
+            return with_address
         # Load balancers share addresses among the Services of all namespaces, as that of k3s does.
-        addressed_and_labelled = [it for it in addressed if self._is_labelled(it, gateway)]
+        with_address_and_labels = [it for it in with_address if self._is_labelled(it, gateway)]
         return (
-            addressed_and_labelled
-            if len({it.namespace for it in addressed_and_labelled}) == 1
+            with_address_and_labels
+            if len({it.namespace for it in with_address_and_labels}) == 1
             else ()
         )
 
@@ -112,7 +116,7 @@ class GatewayServices:
     def _is_traefik(self, gateway: Gateway) -> bool:
         """Say whether a Gateway is Traefik's, by its class's controller or else the class name."""
         name = gateway.source.class_name
-        return _TRAEFIK in (self._controllers.get(name) or name)
+        return _TRAEFIK in (self._controller_by_class.get(name) or name)
 
     def _trusted_namespaces(self, gateway: Gateway) -> tuple[str, ...]:
         """Return the namespaces in which a Gateway's controller usually creates its Service.

@@ -40,7 +40,8 @@ def with_tenants(
     asking = _asking_namespaces(claimed)
     tenants = asking
     if entry and entry.passes_to(asking):
-        # The guard judges the move. Nothing of the old owners may be kept for the new ones.
+        # The host moves to new owners, which the guard judges. Forget the live host, so that they
+        # inherit nothing from the old owners.
         claimed = replace(claimed, live=None)
     elif entry and entry.owners:
         guests, approved_owners = asking.difference(entry.owners), {}
@@ -60,19 +61,19 @@ def with_tenants(
         )
     if not any(it.ingress.gateway for it in claimed.claims):
         return claimed
-    # The first claim decides the tunnel. The sort is stable, so that is the oldest of an owner.
+    # The first claim decides the tunnel. The sort is stable, so a tenant's oldest claim is first.
     claims = sorted(claimed.claims, key=lambda it: it.ingress.namespace not in tenants)
     return replace(claimed, claims=tuple(claims), tenants=tuple(sorted(tenants)))
 
 
 def closed_by_owners(claimed: ClaimedHost, claims: Sequence[Claim]) -> ClaimedHost:
-    """Return a claimed host that also has the block and the login of its owners' losing claims.
+    """Return a claimed host plus any block or login that a losing claim of an owner asks for.
 
-    A host has one resource, so an owner's claim loses if it needs the resource in another
-    namespace, as one through a Gateway does. The protection that it asks for still counts.
+    A host has one resource, in one namespace. An owner's claim loses if it needs that resource in
+    another namespace, such as that of a Gateway. Its protection must still apply, so it is added to
+    the first winning claim.
 
-    `claims` has all claims on the host, also the losing ones. The protection is added to the first
-    winning claim.
+    `claims` has all claims on the host, while `claimed.claims` has only the winning ones.
     """
     first, *others = claimed.claims
     owners = claimed.tenants or (first.ingress.namespace,)
@@ -97,18 +98,18 @@ def _has_login(options: IngressOptions) -> bool:
     return options.sso or options.protection_unreadable or access_merge.has_other_login(options)
 
 
-def _at_one_proxy(claimed: ClaimedHost, owners: Collection[str]) -> ClaimedHost:
-    """Return a claimed host without the namespaces whose routes all use a different proxy.
+def _at_one_proxy(claimed: ClaimedHost, owner_namespaces: Collection[str]) -> ClaimedHost:
+    """Return a claimed host, and refuse the namespaces whose routes all use a different proxy.
 
-    The host has one backend, so no visitor would reach those routes, and their claims are refused.
-    The proxy is that of the oldest claim, where the namespaces in `owners` come first and wildcard
-    routes last. The claims of `owners` always stay.
+    A host has one backend, so no visitor would reach those routes. The leading claim chooses the
+    proxy. It is the oldest claim, but claims from `owner_namespaces` go first, and wildcard routes
+    last. Claims from `owner_namespaces` are never refused.
     """
     claims, host = claimed.claims, claimed.host
-    leading = min(claims, key=lambda it: (not it.is_of(owners), it.by_wildcard))
-    # The `owner` of a route behind a Gateway is that Gateway.
+    leading = min(claims, key=lambda it: (not it.is_of(owner_namespaces), it.by_wildcard))
+    # `ingress.owner` is the route's Gateway, or the source itself if it goes through none.
     gateway, services = leading.ingress.owner, _services(leading)
-    staying_namespaces = set(owners)
+    staying_namespaces = set(owner_namespaces)
     for claim in claims:
         if claim.ingress.owner.about == gateway.about or services & _services(claim):
             staying_namespaces.add(claim.ingress.namespace)
@@ -127,7 +128,8 @@ def _services(claim: Claim) -> set[tuple[str, str]]:
 def _asking_namespaces(claimed: ClaimedHost) -> set[str]:
     """Return the namespaces that ask for a host.
 
-    Wildcard routes, and routes of a new host that are being deleted, count only if no other does.
+    Wildcard routes do not count. For a host that is not live, neither do routes that are being
+    deleted (`going`). If that leaves no claim, all claims count.
     """
     claims = [it for it in claimed.claims if not it.by_wildcard]
     if claimed.live is None:
@@ -182,9 +184,9 @@ def _approved_owners(
 def _digest(claims: Sequence[Claim], entry: HostEntry, memory: Memory) -> str:
     """Return the digest with which a user approves a guest's namespace as an owner of a host.
 
-    It covers the stack, the present owners, the guest's routes (`claims`) and the access that they
-    ask for. It also covers the version of the host's entry (`serial`, `since`), so it expires when
-    the entry changes.
+    It covers the stack, the present owners, the guest's routes (`claims`) and the policy that they
+    ask for. It also covers the version (`serial`) and the start (`since`) of the host's register
+    entry, so it expires when the entry changes.
     """
     options = [it.options for it in claims]
     asked_policy = declared(
@@ -192,7 +194,7 @@ def _digest(claims: Sequence[Claim], entry: HostEntry, memory: Memory) -> str:
         sso=access_merge.has_sso(options),
         blocked=any(it.block_access for it in options),
     )
-    stack = memory.limits.settings.cluster_id, memory.ownership.stack, memory.ownership.stack_id
+    stack = (memory.limits.settings.cluster_id, memory.ownership.stack, memory.ownership.stack_id)
     routes = sorted({it.ingress.about.title for it in claims})
-    result = entry.owners, routes, protections.in_full(asked_policy)
-    return digest_of(*stack, entry.host, "joined", *result, entry.serial, entry.since)
+    request = entry.owners, routes, protections.in_full(asked_policy)
+    return digest_of(*stack, entry.host, "joined", *request, entry.serial, entry.since)

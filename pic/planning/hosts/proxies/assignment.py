@@ -66,8 +66,9 @@ class RouteAssignment:
     def _by_class(self, route: ProxyRoute, proxy: Proxy) -> ServedBy:
         """Return who serves a route, by its class or Gateway and the addresses in their status.
 
-        In doubt, this proxy serves the route. If the load balancer addresses differ, another proxy
-        does, but that is only likely if both have the same controller.
+        This proxy serves the route, unless something shows otherwise. If the load balancer
+        addresses of the route and the proxy differ, the answer is `ANOTHER_PROXY`. It is only
+        `LIKELY_ANOTHER_PROXY` if both have the same controller.
         """
         if is_own(route, proxy):
             return ServedBy.THIS_PROXY
@@ -95,12 +96,13 @@ class RouteAssignment:
         """
         software = route.software
         if route.listener and software.name != TRAEFIK:
-            # Traefik mixes the routes of all its Gateways. Others give each Gateway its Service.
+            # Traefik serves all its Gateways together. Other programs run a proxy for each Gateway,
+            # so a Gateway with a Service of its own is another proxy.
             has_service = self._proxies.services.get(route.listener.gateway.source.about)
             if has_service and proxy.gateways:
                 return True
         if route.about.kind == names.INGRESS:
-            # The Ingress has a class of pic itself, for which no controller is known.
+            # The Ingress has one of pic's own classes, and no known controller serves that class.
             if not software.controller and selection.is_ours(route.class_name, self._settings):
                 return True
             # Envoy Gateway serves no Ingresses.
@@ -115,9 +117,9 @@ class RouteAssignment:
     def may_be_traefik(self, proxy: Proxy) -> bool:
         """Say whether a proxy may be Traefik, which can also serve the class of nginx.
 
-        A proxy with an unknown program may be Traefik. So may one for the class of nginx, unless
-        its Service is named after nginx alone, and it shares no load balancer address with a class
-        of Traefik.
+        That is so if its program is Traefik or unknown. A proxy for the class of nginx may be
+        Traefik too. That is ruled out only if its address contains `nginx` and not `traefik`, and
+        it shares no load balancer address with a class of Traefik.
         """
         if any(it.name == TRAEFIK or not (it.name or it.controller) for it in proxy.software):
             return True
@@ -140,7 +142,8 @@ class RouteAssignment:
             return set(route.source.addresses)
         if route.about.kind == INGRESS_ROUTE and route.class_name == TRAEFIK:
             return set()  # every Traefik takes this class, unless it is told otherwise
-        # A new Ingress, one of a branch and an IngressRoute have no status of their own.
+        # Go by the class if the route has no status: an IngressRoute, or an Ingress that is new or
+        # comes from a file.
         return self._class_addresses.get(route.class_name, set())
 
     def _find_proxy_addresses(self, proxy: Proxy) -> set[str]:
@@ -161,9 +164,9 @@ def is_own(route: ProxyRoute, proxy: Proxy) -> bool:
 def _is_at_another_port(route: ProxyRoute, proxy: Proxy) -> bool:
     """Say whether a route's listener or entry points are on another port than the tunnel's.
 
-    An HTTPRoute is, if its listener has another protocol than the tunnel uses, while the Gateway
-    does offer that protocol. A route of Traefik is, if all its entry points are names of the
-    Service's other ports.
+    For an HTTPRoute, that is so if the Gateway has a listener for the tunnel's scheme, but the
+    route's listener has another protocol. For any other route of Traefik, it is so if all its entry
+    points name other ports of the Service.
     """
     if route.listener:
         protocols = {it.protocol.lower() for it in route.listener.gateway.listeners}
@@ -199,6 +202,8 @@ def _lacks_entry_point(entry_points: frozenset[str], proxy: Proxy) -> bool:
     """
     if not entry_points or entry_points & proxy.port_names:
         return False
+    # Either the route names only other ports, or the tunnel's port is called `web` or `websecure`
+    # and the route omits that name.
     if entry_points <= proxy.other_port_names or proxy.port_names & _ENTRY_POINT_SCHEMES.keys():
         return True
     return all(_ENTRY_POINT_SCHEMES.get(it, proxy.scheme) != proxy.scheme for it in entry_points)

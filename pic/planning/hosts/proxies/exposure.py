@@ -45,17 +45,18 @@ class ProxyExposure:
         is_new = not (live and self._virtual_hosts.at(live))
         self._log.put(*_route_notices(virtual_host, sources, is_new=is_new))
         if bypassed_lists := virtual_host.bypassed(policy):
-            # An `offered` resource is not pic's yet, and not every target can block a host.
+            # Block only a resource that pic has made, and not one that it may take over
+            # (`offered`). `schema.protection` says whether the target can block a host.
             if live and not live.offered and self._snapshot.schema.protection:
                 self._log.put(list_notice(virtual_host, bypassed_lists, sources[0], "is blocked"))
                 return replace(merged, resource=blocked(resource))
             return self._refused(
                 merged, list_notice(virtual_host, bypassed_lists, sources[0], "is not exposed")
             )
-        # The guard holds such a host, but it does not judge a plan from files alone.
-        if not (self._snapshot.shows_what_is_new or live) and (
-            unknown := virtual_host.unknown(policy)
-        ):
+        # The guard holds a new host with an unknown filter. It does not judge a plan from files
+        # alone, so such a plan refuses the host here.
+        is_from_files_alone = not self._snapshot.shows_what_is_new
+        if is_from_files_alone and not live and (unknown := virtual_host.unknown(policy)):
             message = (
                 f"{virtual_host.host} is not exposed until you approve the digest that"
                 f" {wording.command('diff')} shows for the cluster."
@@ -101,8 +102,8 @@ def list_notice(
 def unknown_in_words(virtual_host: VirtualHost, unknown: Sequence[RouteFilter]) -> str:
     """Return sentences that name unknown filters, and say how to list them in `trusted`.
 
-    `trusted` is the field in a proxy's settings that accepts a filter. It does not help for an
-    address list that may not apply, which has a `doubt`.
+    A filter that a user lists under `trusted` in the proxy's settings needs no approval. That does
+    not work for an address list that may not apply (`doubt`), so the advice leaves those out.
     """
     sentences = list(dict.fromkeys(map(str, unknown)))
     names = dict.fromkeys(filters.trusted_name(it.filter) for it in unknown if not it.doubt)
@@ -161,8 +162,8 @@ def _filter_notices(
     if policy.blocked:
         return
     for it in virtual_host.of_kind(FilterKind.ADDRESS_LIST):
-        # `ELSEWHERE` stands for all ranges in which no pods run. `::/0` and `::1` admit no IPv4
-        # pod.
+        # pic stores every range in which no pods usually run as the placeholder `ELSEWHERE`. The
+        # two IPv6 ranges are left out, because they admit no IPv4 pod.
         refuses_pods = set(it.filter.ranges) - {"::/0", "::1/128"} == {ELSEWHERE}
         message = f"{it}, which must admit the address of the tunnel's pod"
         if refuses_pods:

@@ -28,7 +28,7 @@ class Filters:
         self.middlewares = Middlewares(snapshot.middlewares)
         self._traefik_services = snapshot.traefik_services
         self._services = snapshot.services_by_key()
-        self._holds_foreign_protection = settings.foreign_protection is ForeignProtection.HOLD
+        self._unlisted_needs_approval = settings.foreign_protection is ForeignProtection.HOLD
 
     def of(self, route: ProxyRoute, proxy: Proxy) -> tuple[Filter, ...]:
         """Return the filters of a route, without those that are harmless.
@@ -40,7 +40,7 @@ class Filters:
         for it in dict.fromkeys(self._all_filters(route, proxy)):
             if it.kind is FilterKind.HARMLESS:
                 continue
-            if it.kind is FilterKind.UNLISTED and self._holds_foreign_protection:
+            if it.kind is FilterKind.UNLISTED and self._unlisted_needs_approval:
                 found.append(replace(it, kind=FilterKind.UNKNOWN))
             else:
                 found.append(it)
@@ -64,14 +64,15 @@ class Filters:
                 yield from of_traefik(dict(service.foreign), "service.middlewares")
 
     def _all_filters(self, route: ProxyRoute, proxy: Proxy) -> Iterator[Filter]:
-        """Yield every filter from a route's annotations, rules, backends and policies.
+        """Yield every filter from a route's annotations, rules, backends and policy objects.
 
         Harmless filters are included. A login is marked as unsure wherever the proxy's program may
         ignore it, so that pic does not rely on it.
         """
         software = route.software
         if route.about.kind == names.INGRESS and not route.class_name:
-            # A proxy with the class of nginx may be Traefik, which reads its own keys here.
+            # An Ingress without a class goes by the proxy's program. Prefer one other than nginx,
+            # since Traefik can also serve the class of nginx, and then reads its own annotations.
             software = next((it for it in proxy.software if it.name != NGINX), software)
         annotated = self._annotated(route.annotations, "router.middlewares", software)
         if route.about.kind == names.INGRESS:
@@ -85,7 +86,7 @@ class Filters:
                 yield from self._extension(extension, software)
             for backend in rule.backends:
                 yield from self._backend(backend, software)
-        for it in _policies(route):
+        for it in _of_attached_policies(route):
             # Only Envoy Gateway applies its own kinds of policy.
             is_ignored = it.name.startswith(_ENVOY_POLICY_KINDS) and software.name != ENVOY
             yield _login_as_unsure(it) if is_ignored or not software.name else it
@@ -95,9 +96,9 @@ class Filters:
     ) -> list[Filter]:
         """Return the filters that annotations add under a proxy, including its Middlewares.
 
-        `middlewares_key` is the Traefik annotation that lists Middlewares. If pic does not know the
-        proxy's program, its name is empty. Then the annotations of all programs count, and no login
-        is sure.
+        `middlewares_key` is the Traefik annotation that lists Middlewares. An empty `software.name`
+        means an unknown program. Then the annotations of all programs count, and pic relies on no
+        login.
         """
         found = list(keys.of(annotations, software.tables))
         if software.name in ("", TRAEFIK):
@@ -154,11 +155,12 @@ def asked_lists(route: ProxyRoute) -> list[Filter]:
     return [it for it in keys.of(route.annotations, TABLES) if it.kind is FilterKind.ADDRESS_LIST]
 
 
-def _policies(route: ProxyRoute) -> Iterator[Filter]:
-    """Yield the filters of the policies on an HTTPRoute, its Gateway and its ListenerSet.
+def _of_attached_policies(route: ProxyRoute) -> Iterator[Filter]:
+    """Yield the filters from policy objects, like a SecurityPolicy, in front of an HTTPRoute.
 
-    The filters in the annotations of the Gateway and the ListenerSet follow, with their logins
-    marked as unsure. Other kinds of routes yield nothing.
+    Such an object is attached to the route, its Gateway or its ListenerSet. The annotations of the
+    Gateway and the ListenerSet count too, but their logins are marked as unsure. Other kinds of
+    routes yield nothing.
     """
     if route.source is None or route.listener is None:
         return
@@ -204,20 +206,21 @@ def is_trusted(found: Filter, proxy: Proxy) -> bool:
     """
     if found.kind not in (FilterKind.UNKNOWN, FilterKind.UNLISTED):
         return False
+    # The two names are equal for a Middleware or another object, and differ for an annotation.
     if trusted_name(found) == found.name:
         return found.name in map(middlewares.normalised, proxy.trusted)
-    for entry in proxy.trusted:
-        key, _, value = entry.partition("=")
+    for item in proxy.trusted:
+        key, _, value = item.partition("=")
         if key == found.name and values.content(value) == found.content:
             return True
     return False
 
 
 def trusted_name(found: Filter) -> str:
-    """Return the entry that would list a filter in `trusted`; empty if it cannot be listed.
+    """Return what a user must add to the setting `trusted` to accept a filter, or else "".
 
-    A Middleware (`apps-auth@kubernetescrd`) and an object (`Kind namespace/name`) are listed by
-    name. An annotation (`prefix/key`) is listed with its value.
+    For a Middleware (`apps-auth@kubernetescrd`) or another object (`Kind namespace/name`), that is
+    its name. For an annotation, it is `prefix/key=VALUE`. No other filter can be trusted.
     """
     if "@" in found.name:
         return found.name

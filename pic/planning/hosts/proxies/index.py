@@ -43,7 +43,10 @@ class Proxy:
 
     @property
     def noun(self) -> str:
-        """What messages call the proxy."""
+        """What messages call the proxy. It is "proxy" if it is both a controller and a Gateway.
+
+        Only a Gateway that `pic:gateways` lists (`listed`) counts for that.
+        """
         if self.classes and self.listed:
             return "proxy"
         return "ingress controller" if self.classes else "Gateway"
@@ -70,9 +73,9 @@ class ProxyIndex:
         backends = GatewayBackends(snapshot)
         self.services: dict[Ref, set[tuple[str, str]]] = {}
         for name, gateway in self._gateways.items():
-            found = backends.services(gateway, self._entry(name))
+            found = backends.services(gateway, self._gateway_settings(name))
             self.services[name] = {(it.namespace, it.service) for it in found}
-        self._at = cache(self._find)
+        self._proxy_at = cache(self._find)
 
     def of(self, resource: Resource | LiveResource) -> Proxy | None:
         """Return the proxy that is a resource's backend; None if no backend is a proxy."""
@@ -83,28 +86,31 @@ class ProxyIndex:
         gateway = next((it.about for it in owners if it.kind == names.GATEWAY), None)
         for target in resource.spec.targets:
             # `method` is Pangolin's word for the scheme of a backend.
-            if proxy := self._at(target.ip, target.port, target.method or "", gateway):
+            if proxy := self._proxy_at(target.ip, target.port, target.method or "", gateway):
                 return proxy
         return None
 
-    def _find(self, address: str, port: int, scheme: str, owner: Ref | None) -> Proxy | None:
-        """Return the proxy at a backend address, or None. `owner` is the host's Gateway, if any.
+    def _find(self, address: str, port: int, scheme: str, host_gateway: Ref | None) -> Proxy | None:
+        """Return the proxy at a backend address, or None.
 
         The address is that of a proxy if it belongs to a controller in `pic:controllers` or to a
         Gateway. Several classes and Gateways may share it, so the result has the programs and the
-        `trusted` filters of them all.
+        `trusted` filters of them all. `host_gateway` is the Gateway that the host goes through, if
+        any.
         """
         classes = self._controllers.classes_at(address, port)
         # This is the namespace and name in an address like `name.namespace.svc`, or else empty.
         service = next(((it.namespace, it.service) for it in services_at([address])), ("", ""))
         gateways = [name for name, services in self.services.items() if service in services]
         # pic may no longer find the Gateway's Service, while the host still has it as backend.
-        if owner and owner not in gateways:
-            gateways.append(owner)
+        if host_gateway and host_gateway not in gateways:
+            gateways.append(host_gateway)
         if not classes and not gateways:
             return None
-        listed = {name: entry for name in gateways if (entry := self._entry(name))}
-        trusted = [name for it in listed.values() for name in it.trusted]
+        settings_by_gateway = {
+            name: found for name in gateways if (found := self._gateway_settings(name))
+        }
+        trusted = [name for it in settings_by_gateway.values() for name in it.trusted]
         for it in self._settings.controllers:
             if it.class_name in classes:
                 trusted += it.trusted
@@ -115,7 +121,7 @@ class ProxyIndex:
             scheme,
             tuple(classes),
             tuple(gateways),
-            tuple(listed),
+            tuple(settings_by_gateway),
             tuple(software),
             tuple(trusted),
             *self._port_names(service, port),
@@ -125,8 +131,8 @@ class ProxyIndex:
         """Return the program that serves a Gateway; an unknown program for None."""
         return self._classes.of_gateway(gateway.source.class_name if gateway else "")
 
-    def _entry(self, gateway: Ref) -> GatewayEntry | None:
-        """Return the entry of `pic:gateways` for a Gateway, if it has `target: gateway`."""
+    def _gateway_settings(self, gateway: Ref) -> GatewayEntry | None:
+        """Return a Gateway's settings in `pic:gateways`; None unless they say `target: gateway`."""
         parent = ParentRef(gateway.kind, gateway.namespace, gateway.name)
         entry = entry_for(parent, self._settings.gateways)
         return entry if entry and entry.target is GatewayTarget.GATEWAY else None

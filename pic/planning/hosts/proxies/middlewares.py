@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from pic.model.ingress import Middleware
 from pic.model.proxies import Filter, FilterKind, Reference
 
-PROVIDER = "@kubernetescrd"
+CRD_SUFFIX = "@kubernetescrd"
 _ADDRESS_LIST_TYPES = frozenset({"ipAllowList", "ipWhiteList"})
 _LOGIN_TYPES = frozenset({"basicAuth", "digestAuth", "forwardAuth"})
 _HARMLESS_TYPES = frozenset(
@@ -25,7 +25,7 @@ def full_name(reference: Reference) -> str:
     # The name already has a provider, as `auth@file` does.
     if "@" in reference.name:
         return reference.name
-    return normalised(f"{reference.namespace}-{reference.name}{PROVIDER}")
+    return normalised(f"{reference.namespace}-{reference.name}{CRD_SUFFIX}")
 
 
 def normalised(name: str) -> str:
@@ -34,19 +34,20 @@ def normalised(name: str) -> str:
     `apps-my.auth@kubernetescrd` becomes `apps-my-auth@kubernetescrd`. A name of another provider
     stays as it is.
     """
-    if not name.endswith(PROVIDER):
+    if not name.endswith(CRD_SUFFIX):
         return name
-    return re.sub(r"[^A-Za-z0-9]+", "-", name.removesuffix(PROVIDER)) + PROVIDER
+    return re.sub(r"[^A-Za-z0-9]+", "-", name.removesuffix(CRD_SUFFIX)) + CRD_SUFFIX
 
 
 class Middlewares:
     """The Middlewares of a snapshot."""
 
     def __init__(self, middlewares: Iterable[Middleware]) -> None:
-        # Two of them may have one full name, and then either may apply.
+        # Full names can collide: `a-b/c` and `a/b-c` both become `a-b-c@kubernetescrd`. Traefik may
+        # then use either Middleware, so keep them all.
         self._by_name: dict[str, list[Middleware]] = defaultdict(list)
         for it in middlewares:
-            self._by_name[normalised(f"{it.namespace}-{it.name}{PROVIDER}")].append(it)
+            self._by_name[normalised(f"{it.namespace}-{it.name}{CRD_SUFFIX}")].append(it)
 
     def filters(self, listed: Iterable[str]) -> Iterator[Filter]:
         """Yield the logins, address lists and unknown filters of named Middlewares and chains.
@@ -87,7 +88,7 @@ def _risks(name: str, middleware: Middleware) -> Iterator[Filter]:
         yield Filter(FilterKind.ADDRESS_LIST, name, ranges=middleware.ranges)
     if middleware.plugins:
         plugins = " and ".join(middleware.plugins)
-        # The last argument is the filter's content. An approval ends when that changes.
+        # The plugins' names become the filter's `content`, so a new plugin needs a new approval.
         yield Filter(FilterKind.UNKNOWN, name, f"runs the plugin {plugins}", plugins)
     elif others := " and ".join(
         sorted(set(middleware.types) - _HARMLESS_TYPES - _ADDRESS_LIST_TYPES - _LOGIN_TYPES)

@@ -6,7 +6,7 @@ from pic.model.plan import Snapshot
 from pic.planning.hosts.proxies import assignment
 from pic.planning.hosts.proxies.filters import Filters
 from pic.planning.hosts.proxies.index import Proxy
-from pic.planning.hosts.proxies.middlewares import PROVIDER, normalised
+from pic.planning.hosts.proxies.middlewares import CRD_SUFFIX, normalised
 from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.software import TRAEFIK
 from pic.settings.kinds import MIDDLEWARE
@@ -26,20 +26,25 @@ class Outages:
         is_partial = bool(snapshot.files and snapshot.files.partial)
         self._has_all_services = snapshot.services is not None and not is_partial
         is_unread = any(it.kind.startswith(MIDDLEWARE) for it in snapshot.all_unreadable)
+        # With `pic:namespaces`, pic reads only some namespaces.
         self._has_all_middlewares = not (is_partial or is_unread or settings.namespaces)
         # In a comparison of two commits, these objects exist only in the other commit.
         self._absent = snapshot.absent
         self._absent_middlewares = {
-            normalised(f"{it.namespace}-{it.name}{PROVIDER}")
+            normalised(f"{it.namespace}-{it.name}{CRD_SUFFIX}")
             for it in snapshot.absent
             if it.kind == MIDDLEWARE
         }
 
     def of(self, route: ProxyRoute, proxy: Proxy) -> str:
-        """Return why a route may fail, as the end of "the proxy, which …"; empty if it works."""
+        """Return why a proxy may fail to serve a route; empty if pic sees no reason.
+
+        The text continues a sentence about the proxy, as in "may answer 404 for this Ingress,
+        because …".
+        """
         kind = route.about.kind
         why = self._why_traefik_drops(route)
-        # The check of the port is not for HTTPRoutes, which have a listener.
+        # Skip the check of the port for an HTTPRoute, which is the only route with a listener.
         if not why and not route.listener:
             why = assignment.why_not_at_port(route, proxy)
         if why:
@@ -79,15 +84,15 @@ class Outages:
     def missing_middleware(self, route: ProxyRoute) -> str:
         """Return the name of a Middleware that a route uses and the cluster lacks; else empty.
 
-        Only Traefik has Middlewares. One that pic did not find (`is_unread`) counts only if pic has
-        read them all or knows that it is absent. It must also be a Kubernetes object (`PROVIDER`),
-        since pic cannot see those in Traefik's files.
+        Only Traefik has Middlewares. A name that pic did not find (`is_unread`) counts as missing
+        if pic has read all Middlewares, or knows that this one is absent. Only names with
+        `@kubernetescrd` count, since pic cannot see the Middlewares in Traefik's files.
         """
         if route.software.name != TRAEFIK:
             return ""
         for found in self._middlewares.filters(self._filters.middlewares_of(route)):
             is_certain = self._has_all_middlewares or found.name in self._absent_middlewares
-            if is_certain and found.is_unread and PROVIDER in found.name:
+            if is_certain and found.is_unread and CRD_SUFFIX in found.name:
                 return found.name
         return ""
 

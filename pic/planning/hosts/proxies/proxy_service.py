@@ -52,8 +52,8 @@ class ProxyService:
 def unreserved(annotations: Mapping[str, str | None]) -> dict[str, str | None]:
     """Return a source's annotations without those that pic ignores behind a proxy.
 
-    The reserved annotations, such as `subdomain`, could reach another source's host at the proxy,
-    past its login.
+    pic ignores the `RESERVED` annotations, such as `subdomain`. With them, a source could send its
+    visitors to another host at the proxy, and so bypass that host's login.
     """
     return {key: it for key, it in annotations.items() if key not in RESERVED}
 
@@ -90,10 +90,10 @@ def _without_http_check(options: IngressOptions, host: str, proxy: ProxyService)
     Pangolin's HTTP check does not name the host, so the proxy would always answer 404.
     """
     check = options.health
-    # On another port, the proxy may have a health endpoint of its own.
-    listening = (None, proxy.backend and proxy.backend.port, *proxy.listening)
-    # The port None in `listening` stands for a check of the backend's own port.
-    if check is None or check.mode == "tcp" or check.port not in listening:
+    # The 404 comes only from ports that serve hosts, while another port may have a health endpoint.
+    # A check whose port is None goes to the backend's port.
+    ports_for_hosts = (None, proxy.backend and proxy.backend.port, *proxy.listening)
+    if check is None or check.mode == "tcp" or check.port not in ports_for_hosts:
         return options
     message = (
         f"an HTTP health check cannot name {host} to its {proxy.noun}, so pic checks only that the"

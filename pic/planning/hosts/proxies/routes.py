@@ -116,21 +116,21 @@ class ProxyRoutes:
 
     def __init__(self, snapshot: Snapshot) -> None:
         self._classes = Classes(snapshot)
-        self._ingresses: dict[str, list[Ingress]] = defaultdict(list)
-        # `unchosen` has the objects that are no sources of pic. Their proxy serves them anyway.
+        self._ingresses_by_host: dict[str, list[Ingress]] = defaultdict(list)
+        # `unchosen` has the objects that pic does not take as sources. A proxy still serves them.
         for source in (*snapshot.ingresses, *snapshot.unchosen):
             for host in _hostnames(source):
-                self._ingresses[host].append(source)
+                self._ingresses_by_host[host].append(source)
         self._other_routes: dict[str, list[ProxyRoute]] = defaultdict(list)
         for route in _of_other_kinds(snapshot, self._classes):
             self._other_routes[route.host].append(route)
-        self._named = cache(self._find_named)
+        self._routes_for = cache(self._without_defaults)
 
     def defaults(self) -> list[ProxyRoute]:
         """Return the default backends. One of them may answer for any host."""
         return [it for it in self._with_hostname(EVERY_HOST) if it.is_default]
 
-    def _find_named(self, hostname: str) -> list[ProxyRoute]:
+    def _without_defaults(self, hostname: str) -> list[ProxyRoute]:
         """Return the routes written for exactly this hostname, without the default backends."""
         return [it for it in self._with_hostname(hostname) if not it.is_default]
 
@@ -138,7 +138,7 @@ class ProxyRoutes:
         """Return all routes written for exactly this hostname, sorted by object."""
         # The routes of other kinds are built in advance, and those of Ingresses only now.
         found = list(self._other_routes.get(hostname, ()))
-        for ingress in self._ingresses.get(hostname, ()):
+        for ingress in self._ingresses_by_host.get(hostname, ()):
             found += _of_ingress(ingress, hostname, self._classes)
         # The order of a listing means nothing, and digests must not depend on it.
         return sorted(found, key=lambda it: it.about)
@@ -154,7 +154,7 @@ class ProxyRoutes:
         wildcards = [".".join(["*", *labels[at:]]) for at in range(1, len(labels))]
         found = []
         for key in (host, *wildcards, EVERY_HOST):
-            for route in self._named(key):
+            for route in self._routes_for(key):
                 found += _matching(route, host)
         return _without_orphans(found)
 
@@ -228,7 +228,7 @@ def _of_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Iterator[P
     An *alias* is a further hostname in an annotation, for which all rules of the Ingress apply.
     Each path gives one route. The default backend gives a route only for `EVERY_HOST`.
     """
-    class_name, written = selection.class_of(ingress), ingress.annotations
+    class_name, annotations = selection.class_of(ingress), ingress.annotations
     software = classes.of_ingress(class_name)
     # This sends every path to the default backend. Each route below is a changed copy of it.
     template = ProxyRoute(
@@ -237,12 +237,13 @@ def _of_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Iterator[P
         ProxyRule(paths=(EVERY_PATH,), backends=_services(ingress, ingress.default_backend)),
         software,
         class_name,
-        written,
+        annotations,
         ingress,
-        entry_points=frozenset(of_traefik(written, "router.entrypoints")),
+        entry_points=frozenset(of_traefik(annotations, "router.entrypoints")),
     )
-    # Traefik may serve the class of nginx, and then lets an alias join any host.
-    aliases = keys.aliases(written, (*software.tables, *OF_INGRESS_ROUTES.tables))
+    # Read aliases as Traefik does too. It may be serving the class of nginx, and unlike nginx, it
+    # may accept an alias that is already the host of an Ingress.
+    aliases = keys.aliases(annotations, (*software.tables, *OF_INGRESS_ROUTES.tables))
     is_alias = hostname in map(_hostname, aliases)
     for rule in ingress.rules:
         if not is_alias and _hostname(rule.host) != hostname:
@@ -291,20 +292,22 @@ def _of_http_routes(
     """Yield a route for each rule of each HTTPRoute, at each listener that may admit it.
 
     All Gateways count, also those that the settings do not list. If pic has not read a route's
-    namespace, the `lenient` matching assumes that its labels satisfy every selector.
+    namespace, it assumes that the namespace's labels satisfy every selector.
     """
-    # A Gateway that pic cannot see may exist, and a selector may admit labels that it cannot read.
+    # `partial` means that there may be Gateways that pic has not read.
     partial = bool(snapshot.files and snapshot.files.partial)
     partial = partial or any(it.kind == names.GATEWAY for it in snapshot.all_unreadable)
     namespaces, files = snapshot.namespaces or (), snapshot.files
     read_namespaces = {it.name for it in namespaces}
-    exact = Parents(snapshot.gateways, namespaces, [_EVERY_GATEWAY], partial=partial, files=files)
+    with_selectors = Parents(
+        snapshot.gateways, namespaces, [_EVERY_GATEWAY], partial=partial, files=files
+    )
     unselective = map(_unselective, snapshot.gateways)
-    lenient = Parents(unselective, (), [_EVERY_GATEWAY], partial=partial, files=files)
+    without_selectors = Parents(unselective, (), [_EVERY_GATEWAY], partial=partial, files=files)
     for source in sources:
         if source.route is None:
             continue
-        parents = exact if source.namespace in read_namespaces else lenient
+        parents = with_selectors if source.namespace in read_namespaces else without_selectors
         hostnames = [_hostname(it) for it in source.hosts] or [EVERY_HOST]
         attached, _ = parents.attach(source.route, source.namespace, hostnames)
         for it in attached:

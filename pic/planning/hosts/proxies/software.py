@@ -63,7 +63,8 @@ class Software:
         """
         if self.is_same(other) or not all(it.name or it.controller for it in (self, other)):
             return False
-        # A proxy that pic does not know may use one name for Ingresses, and another for Gateways.
+        # If pic recognises neither program, only the controller names differ. That proves nothing
+        # across kinds, since one proxy may use one name for Ingresses and another for Gateways.
         return bool(self.name or other.name) or self.kind == other.kind
 
 

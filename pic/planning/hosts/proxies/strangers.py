@@ -18,7 +18,8 @@ def can_enter(policy: AccessPolicy) -> bool:
     """Say whether Pangolin's policy lets a stranger get to any path of a host."""
     if policy.level not in _LEVELS_OPEN_TO_STRANGERS:
         return False
-    # Leave the login aside, and ask whether the rules alone refuse everyone they do not name.
+    # The rules may still keep strangers out. `RULES_ONLY` means that they admit only the visitors
+    # whom they name.
     return AccessPolicy(rules=policy.rules).level is not AccessLevel.RULES_ONLY
 
 

@@ -123,35 +123,37 @@ def _expect(tokens: deque[str], wanted: str) -> None:
 
 
 def _unreadable(text: str) -> Term:
-    """Return the term that stands for a rule that pic cannot parse.
+    """Return a placeholder term for a rule that pic cannot parse.
 
-    The term is a mark that may fit any request. If each `||` alternative names a host in `Host(…)`,
-    and no `!` may negate one, the mark is confined to those hosts.
+    The placeholder may match any request. It is limited to the hosts in the text if every `||`
+    alternative has a `Host(…)`, and none of those may be negated.
     """
-    mark = Term(_UNREADABLE, ("",))
+    placeholder = Term(_UNREADABLE, ("",))
     named = [_NAMED_HOST.findall(alternative) for alternative in text.split(_OR)]
     if not all(named) or re.search(r"!\s*(\(|host)", text, re.IGNORECASE):
-        return mark
-    return Term(_AND, operands=(Term("host", tuple(it for part in named for it in part)), mark))
+        return placeholder
+    host_matcher = Term("host", tuple(it for part in named for it in part))
+    return Term(_AND, operands=(host_matcher, placeholder))
 
 
 def redacted(text: str) -> str:
     """Return a rule that means the same to pic, without the values of headers and queries."""
-    return _written(parse(text))
+    return _redacted_text(parse(text))
 
 
-def _written(term: Term) -> str:
+def _redacted_text(term: Term) -> str:
     """Return a term as the text of a rule, without the values of headers and queries."""
     if not term.operands:
         arguments = term.arguments
         if term.name in _MATCHERS_WITH_VALUES:
-            # Keep the name of a header like `X-Real-IP`, since it makes the rule an address list.
+            # Blank all arguments. Only a header like `X-Real-IP` keeps its name, so that pic still
+            # sees that the rule tests the client's address.
             arguments = arguments[:1] if _is_address_test(term) else ("",)
         return f"{term.name}(`{'`, `'.join(arguments)}`)"
     parts = []
     for it in term.operands:
         needs_parentheses = it.name in (_OR, _AND) and (term.name, it.name) != (_OR, _AND)
-        parts.append(f"({_written(it)})" if needs_parentheses else _written(it))
+        parts.append(f"({_redacted_text(it)})" if needs_parentheses else _redacted_text(it))
     return f"!{parts[0]}" if term.name == _NOT else f" {term.name} ".join(parts)
 
 
@@ -161,7 +163,7 @@ def is_readable(term: Term) -> bool:
 
 
 def checks_address(term: Term) -> bool:
-    """Say whether the client's address decides if a rule fits."""
+    """Say whether a rule tests the client's address."""
     return any(map(_is_address_test, term.matchers()))
 
 
@@ -173,7 +175,10 @@ def _is_address_test(matcher: Term) -> bool:
 
 
 def hosts(term: Term) -> frozenset[str] | None:
-    """Return the hosts to which a rule is confined; None if it may fit others too."""
+    """Return the only hosts that a rule can match; None if it may match others too.
+
+    For ``Host(`a.com`) && Path(`/x`)``, that is `a.com`.
+    """
     if term.name in _HOST_MATCHERS and not any("*" in it for it in term.arguments):
         return frozenset(it.lower().rstrip(".") for it in term.arguments)
     # For `&&`, one confined operand confines the rule. For `||`, all must be confined.

@@ -66,8 +66,8 @@ def mark_of(route: Ref) -> str:
 def token_for(route: Ref, *parts: str) -> str:
     """Return the token by which the register remembers that `parts` of a route were approved.
 
-    It reads `namespace/name@hash`, after the kind unless that is Ingress. The hash covers `parts`,
-    such as paths or a filter's content, so the approval ends when they change.
+    It reads `apps/shop@hash` for an Ingress, and `HTTPRoute/apps/shop@hash` for an HTTPRoute. The
+    hash covers `parts`, such as paths or a filter's content, so the approval ends when they change.
     """
     kind = "" if route.kind == INGRESS else f"{route.kind}/"
     return f"{kind}{route}@{digest_of(*parts)[:8]}"
@@ -135,13 +135,13 @@ class VirtualHost:
     def outage(self, source: Ref) -> HostProblem:
         """Return the remark that says why the proxy may not serve an object to the tunnel.
 
-        `source` must be a key of `outages`. pic only infers the outage, so the host stays READY,
-        and `may_stop` marks the remark as a possible cause of failing requests. `repeats` names the
-        plan's notice with the same text, so that a report shows the text once.
+        `source` must be a key of `outages`. pic only suspects the outage, so the host stays READY.
         """
         message = f"the tunnel leads to {self.proxy.address}, which {self.outages[source]}"
         advice = self.remedy(source)
+        # `may_stop` marks the remark as a possible cause of failing requests.
         problem = HostProblem(Link.PROXY, ReadyState.READY, message, advice=advice, may_stop=True)
+        # The plan has a notice with the same text. `repeats` lets a report show it only once.
         return replace(problem, repeats=Stop(Reason.TARGET_CANNOT, problem.text))
 
     def remedy(self, source: Ref) -> str:
@@ -166,9 +166,11 @@ class VirtualHost:
     def unknown(self, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the filters for which pic cannot tell whether they keep strangers out.
 
-        These are the unknown filters that strangers can reach, the address lists that they can
-        reach and that may not apply (`doubt`), and the address lists that only Pangolin's rules for
-        paths shield, since a crafted path can get past such a rule.
+        There are three kinds:
+
+        - unknown filters that strangers can reach;
+        - address lists that strangers can reach, and that may not apply (`doubt`);
+        - address lists at paths that Pangolin's rules deny, since a crafted path can get past them.
         """
         if not self.filters or not strangers.can_enter(policy):
             return []
@@ -187,12 +189,13 @@ class VirtualHosts:
         self._proxies = ProxyIndex(snapshot, settings)
         self._assignment = RouteAssignment(snapshot, settings, self._proxies)
         self._routes, self._filters = ProxyRoutes(snapshot), Filters(snapshot, settings)
+        # Many hosts share a proxy and its routes, so each of these lookups is cached.
         self._virtual_host, self._served_by = cache(self._find), cache(self._assignment.of)
         self._filters_of = cache(self._filters.of)
         self._outages = Outages(snapshot, settings, self._filters)
-        self._outage = cache(self._outages.of)
+        self._outage_of = cache(self._outages.of)
         self._missing_middleware_of = cache(self._outages.missing_middleware)
-        self._defaults = cache(self._find_defaults)
+        self._default_backends = cache(self._find_default_backends)
 
     def at(self, resource: Resource | LiveResource) -> VirtualHost | None:
         """Return the virtual host behind a resource; None if its backend is no proxy."""
@@ -241,11 +244,12 @@ class VirtualHosts:
                 *self._lists_elsewhere(unserved_routes, proxy),
                 *self._ignored_lists(served_routes, proxy),
             ],
-            # These three are `outages`, `logins` and `missing_middlewares`. A bare route has no
-            # backend.
-            {it.about: why for it in routes if (why := self._outage(it, proxy))},
-            list(self._logins([it for it in served_routes if not it.is_bare], proxy)),
-            {it.about: name for it in routes if (name := self._missing_middleware_of(it))},
+            outages={it.about: why for it in routes if (why := self._outage_of(it, proxy))},
+            # A bare route has no backend.
+            logins=list(self._logins([it for it in served_routes if not it.is_bare], proxy)),
+            missing_middlewares={
+                it.about: name for it in routes if (name := self._missing_middleware_of(it))
+            },
         )
 
     def _reachable(self, host: str, proxy: Proxy) -> list[ProxyRoute]:
@@ -257,17 +261,17 @@ class VirtualHosts:
         routes = self._routes.at(host)
         catch_alls = [it for it in routes if it.host == host and self._takes_every_path(it, proxy)]
         # The priority is 0 if there is no such route, or if pic cannot tell its priority.
-        if priority := max(map(_least_priority, catch_alls), default=0):
+        if priority := max(map(_lowest_priority, catch_alls), default=0):
             return [it for it in routes if not self._is_fallback(it, host, proxy, priority)]
-        return [*routes, *self._defaults(proxy)]
+        return [*routes, *self._default_backends(proxy)]
 
-    def _find_defaults(self, proxy: Proxy) -> list[ProxyRoute]:
+    def _find_default_backends(self, proxy: Proxy) -> list[ProxyRoute]:
         """Return the default backends that a proxy may serve.
 
-        Every host would list them all, so long groups of similar ones are shortened.
-
-        A default backend that has a filter or an address list, or that another proxy probably
-        serves, is always listed. The others are grouped by class and by pic's annotations.
+        Each host lists them all, so a long group of similar default backends is shortened. They are
+        similar if they have the same class and the same annotations of pic. A default backend is
+        never left out if it has a filter or an address list, or if another proxy probably serves
+        it.
         """
         found: list[ProxyRoute] = []
         alike: dict[object, list[ProxyRoute]] = defaultdict(list)
@@ -315,7 +319,7 @@ class VirtualHosts:
         An *outage* is a fault such as a missing Middleware or a wrong port. A missing backend
         counts only for Traefik, which then drops the route.
         """
-        if self._outage(route, proxy):
+        if self._outage_of(route, proxy):
             return True
         return self._outages.lacks_backend(route) and self._assignment.may_be_traefik(proxy)
 
@@ -331,7 +335,8 @@ class VirtualHosts:
     def _route_filters(self, routes: Sequence[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
         """Yield each filter of these routes, with the paths at which it applies."""
         found = [(route, it) for route in routes for it in self._filters_of(route, proxy)]
-        # In nginx, one Ingress with regular expressions turns all paths of the host into such.
+        # If one Ingress uses regular expressions, nginx reads all paths of the host that way. A
+        # filter may then apply at any path.
         has_expressions = bool(found) and any(map(_has_expressions, routes))
         for route, it in found:
             paths = (EVERY_PATH,) if it.whole_host or has_expressions else route.rule.paths
@@ -353,8 +358,8 @@ class VirtualHosts:
     def _ignored_lists(self, routes: Iterable[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
         """Yield the address lists that Ingresses ask for with another proxy's annotations.
 
-        This proxy ignores them, although the author wanted a protection. Each list comes with that
-        doubt, so it needs an approval, but does not close the host.
+        This proxy ignores them, although the author wanted a protection. Such a list needs an
+        approval, but does not close the host.
         """
         for route in routes:
             for it in asked_lists(route):
@@ -364,9 +369,10 @@ class VirtualHosts:
     def _logins(
         self, routes: Sequence[ProxyRoute], proxy: Proxy
     ) -> Iterator[tuple[ServedObject, list[str]]]:
-        """Yield each object at whose paths a proxy surely asks for a login, with the logins' names.
+        """Yield each object whose paths surely have a login at the proxy, with the logins' names.
 
-        A login is not sure if a route without one may answer at the same paths.
+        A route's login does not count if another route, which has no login, may answer at the same
+        paths.
         """
         with_login: dict[ProxyRoute, list[str]] = {}
         for route in routes:
@@ -392,7 +398,7 @@ def _shortened(defaults: Sequence[ProxyRoute]) -> Sequence[ProxyRoute]:
     # A stand-in for a single route would shorten nothing.
     if len(rest) < 2:
         return defaults
-    # An approval names this object, so it ends when the others change.
+    # An approval covers the stand-in's name, so it ends when `rest` gains or loses an Ingress.
     name = digest_of(*(it.about.title for it in rest))
     about = Ref(INGRESS, "", name, shown=f"{len(rest)} Ingresses such as {rest[0].about}")
     return [*defaults[:_MOST_DEFAULTS], replace(rest[0], about=about)]
@@ -416,30 +422,31 @@ def _has_priority(route: ProxyRoute) -> bool:
     return bool(of_traefik(route.annotations, "router.priority"))
 
 
-def _least_priority(route: ProxyRoute) -> int:
+def _lowest_priority(route: ProxyRoute) -> int:
     """Return the lowest priority that Traefik may give a route; 0 if pic cannot tell.
 
-    That is the number in the annotation `router.priority`, or without one a lower bound of
-    Traefik's default.
+    That is the number in the annotation `router.priority`. Without one, it is the length of the
+    host.
     """
     written = ",".join(of_traefik(route.annotations, "router.priority"))
     if route.software.name != TRAEFIK or not written:
-        # The default is the length of the rule, which contains the host.
+        # Traefik's default is the length of the rule's text, which is at least that of the host.
         return len(route.host)
     # Traefik ignores the annotation on an HTTPRoute.
-    is_plain = route.listener is None and re.fullmatch(r"[1-9][0-9]{0,8}", written)
-    return int(written) if is_plain else 0
+    is_usable = route.listener is None and re.fullmatch(r"[1-9][0-9]{0,8}", written)
+    return int(written) if is_usable else 0
 
 
 def _may_replace(other: ProxyRoute, route: ProxyRoute) -> bool:
     """Say whether the proxy may prefer `other` for requests to the paths of `route`.
 
-    It may if it has a regular expression, the same path, or a prefix of the path. A prefix loses
-    where the longer path surely wins: between routes of one program and host that set no priority,
-    unless `other` is an IngressRoute or could not be parsed.
+    That is so if `other` has a regular expression, the same path, or a prefix of the path. The
+    prefix does not count where the longer path surely wins.
     """
-    is_alike = other.source and (other.software, other.host) == (route.software, route.host)
-    longer_wins = is_alike and not (_has_priority(other) or _has_priority(route))
+    # The longer path surely wins between routes of one program and host that set no priority. That
+    # is unknown for an IngressRoute or an unparsable object, which have no `source`.
+    is_comparable = other.source and (other.software, other.host) == (route.software, route.host)
+    longer_wins = is_comparable and not (_has_priority(other) or _has_priority(route))
     for theirs in other.rule.paths:
         if theirs.kind is MatchKind.EXPRESSION:
             return True

@@ -19,7 +19,7 @@ _HIGHEST_PORT = 65535
 # Each port is a resource in Pangolin, and an entry point of its Traefik.
 MOST_IN_RANGES = 1000
 _NUMBERS = re.compile(r"[0-9]{1,9}(?:-[0-9]{1,9})?")
-_ENTRY = re.compile(rf"(?i)({_NUMBERS.pattern})(?::([-a-z0-9]{{1,63}}))?(?:/(tcp|udp))?")
+_ITEM = re.compile(rf"(?i)({_NUMBERS.pattern})(?::([-a-z0-9]{{1,63}}))?(?:/(tcp|udp))?")
 
 
 class PortEntry(NamedTuple):
@@ -38,35 +38,37 @@ class PortEntry(NamedTuple):
 
 
 def read(annotations: Mapping[str, str | None]) -> list[PortEntry]:
-    """Return the entries of `tcp-ports` and `udp-ports`, with each public port once.
+    """Return the ports that `tcp-ports` and `udp-ports` list, with each public port once.
 
-    A port that is listed twice with different backends gets a problem. Entries that are too broken
-    to name a port come last.
+    A port that is listed twice with different backends gets a problem. Items that are too broken to
+    name a port come last, with an empty `host`.
     """
     ports: dict[str, PortEntry] = {}
     without_port = []
     for key in sorted(filter(names.is_port_list, annotations)):
-        for entry in _entries(key, annotations[key] or ""):
-            if not entry.host:
-                without_port.append(entry)
-            elif (first := ports.setdefault(entry.host, entry)) != entry and not first.problem:
+        for port in _of_annotation(key, annotations[key] or ""):
+            if not port.host:
+                without_port.append(port)
+            elif (first := ports.setdefault(port.host, port)) != port and not first.problem:
                 what = (
-                    f"lists {entry.host} twice, with different ports of the Service. Remove one of"
+                    f"lists {port.host} twice, with different ports of the Service. Remove one of"
                     " the entries"
                 )
-                ports[entry.host] = first._replace(problem=_invalid(key, what, entry.host))
+                ports[port.host] = first._replace(problem=_invalid(key, what, port.host))
     return [*ports.values(), *without_port]
 
 
-def _entries(key: str, value: str) -> Iterator[PortEntry]:
-    """Yield the ports of one annotation, or one entry with a problem if it is unreadable.
+def _of_annotation(key: str, value: str) -> Iterator[PortEntry]:
+    """Yield the ports of one annotation. An unreadable one gives a `PortEntry` with the problem.
 
     `key` is `tcp-ports` or `udp-ports` with its prefix, or a misspelling of one.
     """
     # The first three letters after the prefix are "tcp" or "udp".
     protocol = key.partition("/")[2][:3].lower()
-    if key != (right := f"{PREFIX}{protocol}-ports"):
-        message = f"{key} is not a known annotation; did you mean {right}? Until then {_PORTS_STAY}"
+    if key != (correct_key := f"{PREFIX}{protocol}-ports"):
+        message = (
+            f"{key} is not a known annotation; did you mean {correct_key}? Until then {_PORTS_STAY}"
+        )
         yield PortEntry(protocol, problem=Problem(Reason.UNKNOWN_ANNOTATION, message))
     elif len(value) > LONGEST_VALUE:
         yield PortEntry(protocol, problem=_invalid(key, f"is over {LONGEST_VALUE} characters long"))
@@ -75,42 +77,45 @@ def _entries(key: str, value: str) -> Iterator[PortEntry]:
     else:
         ports_left = MOST_IN_RANGES
         for item in _items(value):
-            entries = _of_item(key, protocol, item, ports_left)
+            ports = _of_item(key, protocol, item, ports_left)
             # Only ranges count towards the limit, and single ports do not.
-            ports_left -= len(entries) if len(entries) > 1 else 0
-            yield from entries
+            ports_left -= len(ports) if len(ports) > 1 else 0
+            yield from ports
 
 
 def _items(value: str) -> Iterator[str]:
     """Yield the items of a list that is written with commas, in lines, or in the syntax of YAML."""
     # Drop comments, quotes and brackets.
     bare = re.sub(r"""#.*|["'\[\]{}]""", "", value).replace(";", ",")
-    # Blanks alone separate nothing: `15432 5432` would open a port that was meant as a backend.
+    # Do not split at blanks: in `15432 5432`, the backend 5432 would become a public port. Only
+    # remove the blanks around `:` and `-`.
     for written in lists.items(bare):
         if item := "".join(part.strip() for part in re.split(r"([:-])", written)):
             yield item
 
 
-def _of_item(key: str, protocol: str, item: str, room: int) -> list[PortEntry]:
-    """Return the ports of one item of the annotation `key`, or one entry with a problem.
+def _of_item(key: str, protocol: str, item: str, ports_left: int) -> list[PortEntry]:
+    """Return a `PortEntry` for each port of one item in the annotation `key`.
 
     An item is `PUBLIC[:BACKEND][/PROTOCOL]`, such as `2222:ssh` or `2456-2458/udp`. The backend
-    defaults to the public port. A range may have at most `room` ports.
+    defaults to the public port. A range may have at most `ports_left` ports. An invalid item gives
+    a single `PortEntry` with the problem.
     """
-    match, shown = _ENTRY.fullmatch(item), f"has the entry {item[:80]!r}"
+    match, shown = _ITEM.fullmatch(item), f"has the entry {item[:80]!r}"
     if match is None:
         what = (
             f"{shown}, but each entry must be a public port and a port of the Service, with commas"
             " between entries, such as 15432:5432, 2222:ssh, 2456-2458"
         )
         return [PortEntry(protocol, problem=_invalid(key, what))]
-    public, backend, written = _span(match[1]), match[2] or match[1], (match[3] or protocol).lower()
+    public, backend = _span(match[1]), match[2] or match[1]
+    item_protocol = (match[3] or protocol).lower()
     backends = _span(backend) if _NUMBERS.fullmatch(backend) else [backend]
-    if flaw := _flaw(public, backends, room):
+    if flaw := _flaw(public, backends, ports_left):
         return [PortEntry(protocol, problem=_invalid(key, f"{shown}, but {flaw}"))]
     hosts = [Port(protocol, number).name for number in public]
-    if written != protocol:
-        what = f"{shown}, which belongs in {PREFIX}{written}-ports"
+    if item_protocol != protocol:
+        what = f"{shown}, which belongs in {PREFIX}{item_protocol}-ports"
         host = hosts[0] if len(hosts) == 1 else ""
         return [PortEntry(protocol, host, problem=_invalid(key, what, host or None))]
     return [PortEntry(protocol, host, backends[index]) for index, host in enumerate(hosts)]
@@ -122,10 +127,10 @@ def _span(numbers: str) -> range:
     return range(int(first), int(last or first) + 1)
 
 
-def _flaw(public: range, backends: Sequence[int | str], room: int) -> str:
+def _flaw(public: range, backends: Sequence[int | str], ports_left: int) -> str:
     """Return what is wrong with the public ports and backend ports of an item; else empty.
 
-    `room` is how many ports the ranges of the list may still have. A single port always fits.
+    `ports_left` is how many ports the list's ranges may still have. A single port always fits.
     """
     if not (public and backends):
         return "a range must begin with its lower port"
@@ -133,7 +138,7 @@ def _flaw(public: range, backends: Sequence[int | str], room: int) -> str:
         return f"a public port must be from 1 to {_HIGHEST_PORT}"
     if len(public) != len(backends):
         return "both sides must have the same number of ports, such as 3456-3458:2456-2458"
-    if len(public) > max(room, 1):
+    if len(public) > max(ports_left, 1):
         return f"the ranges of a list may have at most {MOST_IN_RANGES} ports together"
     return ""
 

@@ -91,45 +91,48 @@ class PortClaims:
                 self.reader.refused.append(RefusedClaim(service, host, refusal))
                 self.reader.closed_ports.add((service.namespace, host))
             return
-        entries = port_lists.read(service.annotations)
-        broken = filter(None, (entry.problem for entry in entries))
-        self.notices.add(service, *options.problems, *annotations.yaml_problems(service), *broken)
-        yield from (self._claim(selected, entry) for entry in entries if entry.host)
-        yield from self._kept_for_broken_entries(service, [it for it in entries if not it.host])
+        listed_ports = port_lists.read(service.annotations)
+        list_problems = filter(None, (port.problem for port in listed_ports))
+        self.notices.add(
+            service, *options.problems, *annotations.yaml_problems(service), *list_problems
+        )
+        yield from (self._claim(selected, port) for port in listed_ports if port.host)
+        yield from self._kept_for_broken_items(service, [it for it in listed_ports if not it.host])
 
-    def _claim(self, selected: Selected, entry: PortEntry) -> Claim:
+    def _claim(self, selected: Selected, port: PortEntry) -> Claim:
         """Return the claim of a Service on one public port."""
         service, options = selected.ingress, selected.options
         tunnel = self.rules.find(selected.tunnel, service.namespace)
         if isinstance(tunnel, ResolvedTunnel):
             tunnel = replace(tunnel, organization=None)  # a port needs none of its domains
-        backend = ServiceBackend(service.name, entry.backend)
+        backend = ServiceBackend(service.name, port.backend)
+        # A claim needs a path, so the port gets the path `/`.
         return Claim(
-            entry.host,
+            port.host,
             service,
             options,
             tunnel=tunnel,
             paths=(IngressPath("/", PathType.PREFIX, backend),),
-            error=entry.problem or options.unusable,
-            rule_host=entry.host,
+            error=port.problem or options.unusable,
+            rule_host=port.host,
         )
 
-    def _kept_for_broken_entries(
-        self, service: Ingress, unread: Sequence[PortEntry]
+    def _kept_for_broken_items(
+        self, service: Ingress, broken_items: Sequence[PortEntry]
     ) -> Iterator[Claim]:
-        """Yield a claim with an error for each live port that a broken entry may mean.
+        """Yield a claim with an error for each live port that a broken item of a list may mean.
 
-        Such a claim keeps the port as it is. An entry in `unread` names no readable port, so it may
-        mean any live port of its protocol that the Service no longer lists. If there is no such
-        port, the entries are noted as refused.
+        Such a claim keeps the port as it is. A broken item names no readable port, so it may mean
+        any live port of its protocol that the Service no longer lists. If there is no such port,
+        the items are noted as refused.
         """
         # Reversed, so that the first problem of each protocol wins.
-        problems = {it.protocol: it.problem for it in reversed(unread) if it.problem}
+        problems = {it.protocol: it.problem for it in reversed(broken_items) if it.problem}
         listed = set(service.hosts) if problems else set()
         unlisted = (it for it in self.inventory.owned_by(service.key) if it.host not in listed)
-        held = {it.host: problems.get(_protocol(it)) for it in unlisted}
-        yield from (Claim(host, service, error=why) for host, why in held.items() if why)
-        if not any(held.values()):
+        problem_by_port = {it.host: problems.get(_protocol(it)) for it in unlisted}
+        yield from (Claim(host, service, error=why) for host, why in problem_by_port.items() if why)
+        if not any(problem_by_port.values()):
             self.reader.refused.extend(RefusedClaim(service, "", it) for it in problems.values())
 
     def _live_ports(self, service: Ingress) -> list[str]:
@@ -146,6 +149,7 @@ class PortClaims:
             if claim.port and allows(
                 self.settings.port_policy, claim.ingress.namespace, claim.port
             ):
+                # `keep` records the claim for explanations.
                 self.notices.keep(claim.ingress.key, claim)
                 yield claim
             else:
@@ -163,10 +167,10 @@ class PortClaims:
         """Return the problem of ports that `pic:portPolicy` does not allow in a namespace."""
         more = f" and {len(ports) - MOST_HOSTS} more" if len(ports) > MOST_HOSTS else ""
         verb, them = ("is", "it") if len(ports) == 1 else ("are", "them")
-        policy = ", ".join(self.settings.port_policy.get(namespace, ())) or "no ports"
+        allowed = ", ".join(self.settings.port_policy.get(namespace, ())) or "no ports"
         message = (
             f"{', '.join(ports[:MOST_HOSTS])}{more} {verb} not allowed in namespace {namespace},"
-            f" where {wording.setting('portPolicy')} allows {policy}. A port has no login, so the"
+            f" where {wording.setting('portPolicy')} allows {allowed}. A port has no login, so the"
             f" platform team has to list {them}"
         )
         return Problem(Reason.PORT_NOT_ALLOWED, message, ports[0])
@@ -209,13 +213,13 @@ class PortMerger(Merger):
         return claimed.refusing(losers, message)
 
     def _routes(self, host: str, claims: Sequence[Claim]) -> Routes:
-        """Return a port's only route, to the Service of its claim, or record why there is none."""
+        """Return the `Routes` of a port: one to the Service of its claim, or else the problem."""
         service, backend = claims[0].ingress, claims[0].paths[0].backend
         resolver = replace(self.resolver, protocol=_protocol(claims[0]).upper())
         routing = Routes(host, resolver, self.notices)
         self.notices.keep(host, routing)
         try:
-            # With a scheme given, `appProtocol` says nothing: a port carries any protocol.
+            # A port has no scheme. Passing "http" only makes the resolver ignore `appProtocol`.
             target = resolver.resolve(backend, service.namespace, "http").target
         except BackendError as error:
             problem = replace(error.problem, message=f"{host}: {error}", host=host)
@@ -235,27 +239,30 @@ def _protocol(value: HostOrPort) -> str:
 def options_of(service: Ingress, settings: Settings) -> IngressOptions:
     """Return the options from the annotations of a Service that lists public ports.
 
-    Annotations that a port does not support are left out, and named in one of the options'
-    problems. A protection that is written in the wrong place makes the options unusable.
-    Protections of other controllers, which pic does not apply, are noted too.
+    Annotations that a port does not support are left out, with a warning. A protecting annotation
+    in the wrong place is an error, which keeps live ports as they are and opens no new one. The
+    options also list the protections that the Service asks of other controllers, since pic does not
+    apply those.
     """
-    written = {key: it for key, it in service.annotations.items() if not names.is_port_list(key)}
-    # A port can do `sso: "false"`, which says that everyone may connect.
-    is_public = annotations.switch(written, f"{PREFIX}sso") is Switch.OFF
+    annotated = {key: it for key, it in service.annotations.items() if not names.is_port_list(key)}
+    # A port supports `sso: "false"`, which says that everyone may connect.
+    is_public = annotations.switch(annotated, f"{PREFIX}sso") is Switch.OFF
     usable = (*_PORT_ANNOTATIONS, "sso") if is_public else _PORT_ANNOTATIONS
-    known = (name for name in annotations.NAMES if name not in usable)
-    unsupported = [name for name in known if f"{PREFIX}{name}" in written]
-    read = {key: it for key, it in written.items() if key.removeprefix(PREFIX) not in unsupported}
-    options = annotations.read(read, service.labels)
+    only_for_hosts = (name for name in annotations.NAMES if name not in usable)
+    unsupported = [name for name in only_for_hosts if f"{PREFIX}{name}" in annotated]
+    supported = {
+        key: it for key, it in annotated.items() if key.removeprefix(PREFIX) not in unsupported
+    }
+    options = annotations.read(supported, service.labels)
     if stray := service.mistakes.outside_annotations:
         options = annotations.with_misplaced(options, stray, "in metadata.annotations")
     if service.misplaced:
         options = annotations.with_misplaced(options, service.misplaced, "on the Service")
     if settings.foreign_protection is not ForeignProtection.IGNORE:
-        others = foreign_annotations.read(service.annotations)
+        foreign = foreign_annotations.read(service.annotations)
         options = replace(
             options,
-            foreign_protection=foreign_annotations.lost_protections(service, options, others),
+            foreign_protection=foreign_annotations.lost_protections(service, options, foreign),
         )
     if not unsupported:
         return options
@@ -271,13 +278,14 @@ def _protection_refusal(service: Ingress) -> Problem | None:
 
     Labels and misspelt keys count too. The result is None if the Service asks for none.
     """
+    # A misspelt `enabled` also passes `asks_for_protection`, but is no protection.
     keys = [
         key[: annotations.MOST_SHOWN]
         for key, value in sorted({**service.labels, **service.annotations}.items())
         if annotations.asks_for_protection(key, value)
         and annotations.LOOK_ALIKES.labelled(key) != "enabled"
     ]
-    # Without the prefix, only sso and block-access count as misspelt.
+    # Of the keys that lack pic's prefix, only `sso` and `block-access` count.
     unprefixed = sorted(annotations.PROTECTING & service.annotations.keys())
     keys += (
         it
