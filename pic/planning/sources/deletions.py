@@ -46,36 +46,36 @@ def waiting(live: LiveResource, deletion: Deletion) -> str:
     )
 
 
-def source_notice(ingress: Ingress, going: Deletion, host: str, effect: str, now: str) -> Notice:
+def source_notice(ingress: Ingress, deletion: Deletion, host: str, effect: str, now: str) -> Notice:
     """Return the notice about a host whose Ingress is being deleted.
 
     Args:
         ingress: The Ingress.
-        going: Its deletion, or that of its namespace.
+        deletion: Its deletion, or that of its namespace.
         host: The host.
         effect: What that means for the host.
         now: The time; empty if it does not matter how long the deletion takes.
     """
-    message = f"Kubernetes is deleting the {ingress.kind}{description(going)}: {effect}"
-    urgent = is_overdue(going, now)
+    message = f"Kubernetes is deleting the {ingress.kind}{description(deletion)}: {effect}"
+    urgent = is_overdue(deletion, now)
     return Notice(Reason.BEING_DELETED, ingress.about, message, host, urgent=urgent)
 
 
 def object_notices(
-    going: Sequence[LiveResource], planned: Sequence[Resource], now: str
+    terminating: Sequence[LiveResource], planned: Sequence[Resource], now: str
 ) -> Iterator[Notice]:
     """Yield a notice for each PangolinResource of ours whose deletion waits for a finalizer.
 
-    `going` are the live objects that Kubernetes is deleting, and `live.going` is the deletion of
-    each. The notice is urgent once that has taken too long by `now`.
+    `live.going` says since when Kubernetes is deleting an object, and which finalizers it has. The
+    notice is urgent if the deletion has taken too long by `now`.
     """
-    wanted = {resource.host for resource in planned}
-    for live in going:
+    planned_hosts = {resource.host for resource in planned}
+    for live in terminating:
         # Without a finalizer, Kubernetes is about to remove the object.
         if live.going and live.going.finalizers:
             next_step = (
                 f"pic exposes {live.host} again"
-                if live.host in wanted
+                if live.host in planned_hosts
                 else "pic forgets the object"
             )
             message = (

@@ -36,16 +36,15 @@ class Absences:
     """Collects the objects that the files lack.
 
     Attributes:
-        tolerated: Whether an object may exist although it was not read.
-        compared: As in `FilesRead`.
+        compared: Whether the files are compared with other files, and not with what is deployed.
     """
 
     def __init__(self, files: FilesRead | None = None) -> None:
-        """Start without absent objects. `files` is what manifest files gave; None without any.
+        """Start without absent objects. `files` describes the manifest files; None without any.
 
-        A missing object is tolerated only if the files are `partial`, so that it may exist anyway.
+        If the files are `partial`, an object that they lack may still exist in the cluster.
         """
-        self.tolerated = files is not None and files.partial
+        self._may_exist_unread = files is not None and files.partial
         self.compared = files is not None and files.compared
         self._created_namespaces = files.namespaces if files else frozenset()
         self._known_absent = files.absent if files else frozenset()
@@ -59,9 +58,9 @@ class Absences:
         """
         if Ref(kind, namespace, name) in self._known_absent:
             return False
-        if self.tolerated:
+        if self._may_exist_unread:
             self._absent.setdefault(kind, set()).add(Ref(kind, namespace, name))
-        return self.tolerated
+        return self._may_exist_unread
 
     def doubt(self, reason: Reason, kind: str, namespace: str, name: str) -> Problem | None:
         """Return a warning about an assumed object if the files create its namespace; else None.
@@ -119,8 +118,8 @@ def notices(files: FilesRead | None) -> Iterator[Notice]:
 
 def _skipped(file: SkippedFile) -> Notice:
     """Return the notice about a file that pic could not parse and has left out."""
-    # Only a file that is skipped because the compared commit has it too has a digest. Any other
-    # file was skipped by the flag.
+    # With a digest, the file is skipped because the base commit has the same broken content.
+    # Without one, `--skip-broken` has skipped it.
     if file.digest:
         message = f"pic leaves this out, and the branch does not change it: {file.problem}"
         return Notice(Reason.FILE_SKIPPED, Ref("File", "", file.where), message)
@@ -149,8 +148,9 @@ def _of_variables(files: FilesRead) -> Iterator[Notice]:
 def _unrendered(found: Sequence[Unrendered]) -> Iterator[Notice]:
     """Yield the notices about charts and other generators whose output pic has not seen.
 
-    An object gets its own notice if the review lacks a setting to read it (`setting`), or if the
-    reviewed branch may change it. All unchanged generators share one notice.
+    A generator that the reviewed branch may change gets its own notice, and the unchanged ones
+    share one. An item with a `setting` is no generator, but an object that the review can read only
+    with that setting.
     """
     for it in found:
         if it.setting:
@@ -166,7 +166,7 @@ def _unrendered(found: Sequence[Unrendered]) -> Iterator[Notice]:
                 it.about,
                 f"{_unrendered_message(it)}: see {wording.command('help', _RENDERING_HELP)}",
             )
-    # One notice for these, or those that a branch changes would be lost among them.
+    # A notice for each unchanged generator would bury those about the changed ones.
     if names := [it.about.title for it in found if it.change is ProducerChange.UNCHANGED]:
         message = (
             f"these are not rendered, and the branch does not change them: {_listed(names)};"

@@ -40,11 +40,11 @@ def needed_secrets(snapshot: Snapshot, settings: Settings) -> tuple[tuple[str, s
 
 
 def _sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:
-    """Yield the sources and Gateways whose Secrets a run may need.
+    """Yield the sources and Gateways whose Secrets a run may need. A source may occur twice.
 
-    Of the sources that name a Secret, those are the selected Ingresses, those that opt in behind a
-    controller, and, unless disabled, routes and owners of live hosts. Every Gateway follows, but no
-    ListenerSet (which has a `parent`). A source may occur twice.
+    A source must name a Secret, and be selected or opt in behind a controller. A route, or the
+    owner of a live host, counts too unless `enabled` is false. All Gateways count, but not
+    ListenerSets, which are the items of `snapshot.gateways` with a `parent`.
     """
     with_locks = [
         it for it in snapshot.ingresses if not _LOCK_ANNOTATIONS.isdisjoint(it.annotations)
@@ -77,12 +77,12 @@ def stamp(lock: str, name: str, secrets: Secrets, before: Access) -> str:
         secrets: The Secrets that the run has read, by namespace and name.
         before: What pic has set so far.
     """
-    asked = Stamp.of(name)
-    secret = secrets.get(asked[:2])
+    wanted = Stamp.of(name)
+    secret = secrets.get(wanted[:2])
     if secret and secret.uid:
-        return str(Stamp(asked.namespace, asked.name, secret.uid, secret.version))
-    last = before.locks.get(lock, name)
-    return last if Stamp.of(last).secret == asked.secret else name
+        return str(Stamp(wanted.namespace, wanted.name, secret.uid, secret.version))
+    previous_stamp = before.locks.get(lock, name)
+    return previous_stamp if Stamp.of(previous_stamp).secret == wanted.secret else name
 
 
 def flaw(lock: str, name: str, secrets: Secrets, settings: Settings) -> Problem | None:

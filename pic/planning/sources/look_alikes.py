@@ -31,6 +31,7 @@ def is_one_edit(text: str, other: str) -> bool:
         return True
     swapped = text[:at] + text[at : at + 2][::-1] + text[at + 2 :] == other
     rest, other_rest = text[at:], other[at:]
+    # From there, `other` may have one character more, a different one, or one less.
     return swapped or other_rest[1:] in (rest, rest[1:]) or rest[1:] == other_rest
 
 
@@ -60,15 +61,15 @@ class LookAlikes:
         mistakes: Callable[[str], str | None] = lambda _: None,
         foreign: Collection[str] = (),
     ) -> None:
-        """Recognise other ways to write some annotations.
+        """Prepare to recognise misspellings of the annotations below one prefix.
 
         Args:
             prefix: The right prefix, with its slash.
             names: The annotations below it.
-            neighbours: Prefixes that people write for it, without a slash. A prefix is also near
-                if a part of it is almost the first part of the right one.
-            mistakes: Returns the annotation that another name, simplified, is a typo for.
-            foreign: Keys of other tools, which are no typos however near they are.
+            neighbours: Wrong prefixes that people often write, without a slash.
+            mistakes: Takes a name in lower case without separators, and returns the annotation
+                that it is a typo of.
+            foreign: Keys of other tools, which never count as typos.
         """
         self._prefix = prefix.removesuffix("/")
         self._name_by_simplified = {simplified(name): name for name in names}
@@ -83,9 +84,10 @@ class LookAlikes:
     def of(
         self, annotations: Mapping[str, str | None], labels: Mapping[str, str]
     ) -> Iterator[LookAlike]:
-        """Yield each annotation that misspells one of pic's, and each label that is or does so.
+        """Yield the annotations that misspell a key of pic, and the labels that look like one.
 
-        The annotations come first, and each group is sorted by key.
+        A label counts even if it is spelt correctly. The annotations come first, and each group is
+        sorted by key.
         """
         for key in sorted(annotations):
             if name := self.meant(key):
@@ -95,7 +97,11 @@ class LookAlikes:
                 yield LookAlike(key, name, labels[key], is_label=True)
 
     def labelled(self, key: str) -> str | None:
-        """Return the annotation that a key is or misspells, without its prefix; else None."""
+        """Return the name of the annotation that a key stands for; None if it is not pic's.
+
+        Unlike `meant`, this also accepts a correct key, which is a mistake only in a label. So both
+        `PREFIX/sso` and `PREFIX/SSO` give `sso`.
+        """
         return self._name_by_right_key.get(key) or self.meant(key)
 
     def is_near(self, prefix: str) -> bool:
@@ -116,15 +122,15 @@ class LookAlikes:
             return None
         prefix, slash, name = key.strip().rpartition("/")
         if slash:
-            meant = self._named(name)
+            meant = self._intended_name(name)
             return meant if meant and self.is_near(prefix) else None
         # The slash itself may be missing, or be written as a dot or a colon.
         text = key.lower()
         if not text.startswith(self._prefix):
             return None
-        return self._named(text.removeprefix(self._prefix).lstrip(":"))
+        return self._intended_name(text.removeprefix(self._prefix).lstrip(":"))
 
-    def _named(self, name: str) -> str | None:
-        """Return the annotation that a name without prefix is or misspells; else None."""
+    def _intended_name(self, name: str) -> str | None:
+        """Return pic's name for a name without prefix, which may have a typo; else None."""
         word = simplified(name)
         return self._name_by_simplified.get(word) or self._typo_for(word)

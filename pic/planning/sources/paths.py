@@ -28,8 +28,8 @@ LONGEST = 1024
 MOST_SHOWN = 100
 # The CRD allows priorities from 1 to 1000.
 HIGHEST_PRIORITY = 1000
-# The priorities below every Exact and Prefix path, and above the target of the whole host.
-_EXPRESSIONS = (104, 103, 102, 101)
+# The priorities below every Exact and Prefix path, and above the backend of the whole host.
+_REGEX_PRIORITIES = (104, 103, 102, 101)
 
 _QUOTED = re.compile(r"[\\.+*?()|\[\]{}^$]")
 # ASCII without the space and the backtick. Pangolin writes the path between backticks into a rule
@@ -113,15 +113,17 @@ def translate(path: str, kind: PathType, *, regex: bool) -> PangolinMatch:
     """
     path = path or "/"
     _check_text(path)
-    is_specific = kind is PathType.IMPLEMENTATION_SPECIFIC
-    if regex and is_specific and path != "/":
+    is_implementation_specific = kind is PathType.IMPLEMENTATION_SPECIFIC
+    if regex and is_implementation_specific and path != "/":
         return _expression(path)
     _check_literal(path)
-    syntax = dialect(path, free=is_specific)
+    syntax = dialect(path, free=is_implementation_specific)
     if kind is PathType.EXACT:
         return replace(_with_priority(path, "exact", path, exact=True), dialect=syntax)
+    # The syntax `BELOW` is a path with a final `/*`.
     stem = path.removesuffix(_SLASH_STAR) if syntax is PathSyntax.BELOW else path.rstrip("/")
     match = _with_priority(f"^{quote(stem)}(/|$)", "regex", stem) if stem else ROOT
+    # `below` marks a Prefix other than `/`, which a rewrite has to treat specially.
     return replace(match, dialect=syntax, below=bool(stem))
 
 
@@ -159,17 +161,19 @@ def shown(path: IngressPath) -> str:
     return f"path {text} ({path.where})" if path.where else f"path {text}"
 
 
-def _with_priority(path: str, match: str, normalised: str, *, exact: bool = False) -> PangolinMatch:
-    """Return a match whose priority grows with the length of the normalised path.
+def _with_priority(
+    path: str, match_type: str, bare_path: str, *, exact: bool = False
+) -> PangolinMatch:
+    """Return a match whose priority grows with the length of the path.
 
-    `path` and `match` are what the proxy gets, such as `^/foo(/|$)` and `regex`. `normalised` is
-    the path without what pic adds to it, here `/foo`.
+    `path` and `match_type` are what the proxy gets, such as `^/foo(/|$)` and `regex`. The length is
+    that of `bare_path`, here `/foo`.
     """
     # As in Kubernetes, the longest path wins, and Exact wins over a Prefix of the same length. The
     # proxy takes priority 100 for "not given", so the priorities of paths begin above it.
-    priority = 102 + 2 * len(normalised) + exact
+    priority = 102 + 2 * len(bare_path) + exact
     capped = priority > HIGHEST_PRIORITY
-    return PangolinMatch(path, match, min(priority, HIGHEST_PRIORITY), len(normalised), capped)
+    return PangolinMatch(path, match_type, min(priority, HIGHEST_PRIORITY), len(bare_path), capped)
 
 
 def _expression(text: str) -> PangolinMatch:
@@ -184,8 +188,8 @@ def _expression(text: str) -> PangolinMatch:
 def whole_expression(text: str, rank: int) -> PangolinMatch:
     """Return the match for a RegularExpression path of an HTTPRoute, anchored at both ends.
 
-    Such expressions take one of the few priorities in `_EXPRESSIONS`, which are below every Exact
-    and Prefix path.
+    Each such path of a host takes one of a few priorities, which are below those of every Exact and
+    Prefix path.
 
     Args:
         text: The expression.
@@ -199,12 +203,12 @@ def whole_expression(text: str, rank: int) -> PangolinMatch:
     # Both are checked, since a text such as `a)(b` is valid only inside the group.
     for expression in (text, whole):
         _check_syntax(expression)
-    if rank >= len(_EXPRESSIONS):
+    if rank >= len(_REGEX_PRIORITIES):
         raise UnusablePathError(
-            f"a host can have at most {len(_EXPRESSIONS)} regular expressions. Join some of them"
-            " with |"
+            f"a host can have at most {len(_REGEX_PRIORITIES)} regular expressions. Join some of"
+            " them with |"
         )
-    return PangolinMatch(whole, "regex", _EXPRESSIONS[rank], len(text))
+    return PangolinMatch(whole, "regex", _REGEX_PRIORITIES[rank], len(text))
 
 
 def _check_syntax(expression: str) -> None:
@@ -232,7 +236,7 @@ def _check_text(path: str) -> None:
     """Raise an `UnusablePathError` if a path is too long or has a forbidden character."""
     if len(path) > LONGEST:
         raise UnusablePathError(f"it is longer than {LONGEST} characters")
-    # Without the allowed start, the rest begins with the first forbidden character.
+    # Cut off the allowed characters at the start. What is left begins with a forbidden one.
     rest = _PRINTABLE.sub("", path, count=1)
     if rest:
         raise UnusablePathError(f"it contains {_character_name(rest[0])}")
@@ -254,57 +258,58 @@ def _check_literal(path: str) -> None:
         raise UnusablePathError(f"it contains {unclear[0]}")
 
 
-def rewritten(target: Backend, match: PangolinMatch, rewrite: Rewrite | None) -> Backend:
+def rewritten(backend: Backend, match: PangolinMatch, rewrite: Rewrite | None) -> Backend:
     """Return a backend with the fields that make Pangolin rewrite the paths of its requests.
 
-    pic sends a Prefix (`match.below`) as a regular expression. For an expression, Pangolin replaces
-    the matched text whatever the type of the rewrite is. So pic expresses the requested type in the
-    replacement.
+    A Prefix path (`match.below`) goes to Pangolin as a regular expression. Pangolin then ignores
+    the type of the rewrite, and just replaces the matched text. So pic writes a replacement that
+    has the effect of the requested type.
 
     Args:
-        target: The target with its path.
+        backend: The backend with its path.
         match: How its path matches.
         rewrite: What the Ingress asks for; None leaves paths as they are.
     """
     if rewrite is None:
-        return target
+        return backend
     if match.is_root:
-        return _rewritten_root(target, rewrite)
+        return _rewritten_root(backend, rewrite)
     if match.below:
-        return _rewritten_prefix(target, rewrite)
+        return _rewritten_prefix(backend, rewrite)
     # An Exact path or a user's expression has no remainder to keep, so the match is replaced.
-    kind = _EXACT if target.match == _EXACT and rewrite.kind != _REGEX else _REGEX
-    return replace(target, rewrite=rewrite.path, rewrite_type=kind)
+    kind = _EXACT if backend.match == _EXACT and rewrite.kind != _REGEX else _REGEX
+    return replace(backend, rewrite=rewrite.path, rewrite_type=kind)
 
 
-def _rewritten_root(target: Backend, rewrite: Rewrite) -> Backend:
+def _rewritten_root(backend: Backend, rewrite: Rewrite) -> Backend:
     """Return the backend of a whole host with a rewrite of every request.
 
     The proxy rewrites only for a backend with a path, so the backend gets the prefix `/`. The types
     exact and regex are sent as a regex rewrite. Any other type puts the new path in front.
     """
-    target = replace(target, path="/", match=_PREFIX)
+    backend = replace(backend, path="/", match=_PREFIX)
     if rewrite.kind in (_EXACT, _REGEX):
-        return replace(target, rewrite=rewrite.path, rewrite_type=_REGEX)
+        return replace(backend, rewrite=rewrite.path, rewrite_type=_REGEX)
     stem = rewrite.path.rstrip("/")
-    return replace(target, rewrite=f"{stem}/", rewrite_type=_PREFIX)
+    return replace(backend, rewrite=f"{stem}/", rewrite_type=_PREFIX)
 
 
-def _rewritten_prefix(target: Backend, rewrite: Rewrite) -> Backend:
+def _rewritten_prefix(backend: Backend, rewrite: Rewrite) -> Backend:
     """Return the backend of a Prefix path, such as `^/foo(/|$)`, with a rewrite.
 
-    The type regex uses the replacement as written, and exact replaces the whole path. Any other
-    type replaces only `/foo`, and `$1` keeps the slash after it.
+    With the new path `/new`, a request for `/foo/bar` becomes `/new` if the rewrite's type is
+    exact, and `/new/bar` if it is prefix. With the type regex, `rewrite.path` is the replacement as
+    written.
     """
-    path, kind = target.path or "", rewrite.kind
+    path, kind = backend.path or "", rewrite.kind
     if kind == _REGEX:
-        return replace(target, rewrite=rewrite.path, rewrite_type=_REGEX)
+        return replace(backend, rewrite=rewrite.path, rewrite_type=_REGEX)
     if kind == _EXACT:
-        # This expression matches the same paths, and all of each.
+        # Match the rest of the request's path too, so that all of it is replaced.
         path = f"{path.removesuffix(_SLASH_OR_END)}{_REST_OF_PATH}"
-        return replace(target, path=path, rewrite=rewrite.path, rewrite_type=_REGEX)
+        return replace(backend, path=path, rewrite=rewrite.path, rewrite_type=_REGEX)
     stem = rewrite.path.rstrip("/")
-    return replace(target, rewrite=f"{stem}$1" if stem else "/", rewrite_type=_REGEX)
+    return replace(backend, rewrite=f"{stem}$1" if stem else "/", rewrite_type=_REGEX)
 
 
 # - The proxy compares with the decoded path of a request, so `%20` in a route matches nothing.
@@ -323,14 +328,14 @@ _ADDED_GROUP = re.compile(r"\(\?:[0-9a-f]{8}\)\{0\}|\(\?:\\x[0-9a-f{}]+\|([%0-9A
 _INLINE_FLAGS = re.compile(r"\\.|(\(\?[-imsU]+[):])")
 
 
-def router_key(target: Backend) -> str:
-    """Return the start of the name that Pangolin gives a target's router in its proxy.
+def router_key(backend: Backend) -> str:
+    """Return the start of the name that Pangolin gives a backend's router in its proxy.
 
     Pangolin builds the name from path, match and rewrite, and cuts it short. Of two routers with
     one name the proxy gets only one, so different paths must have different keys.
     """
-    path = (target.path or "").translate(_PUNCTUATION_AS_HEX)
-    name = "-".join(filter(None, (path, target.match, target.rewrite, target.rewrite_type)))
+    path = (backend.path or "").translate(_PUNCTUATION_AS_HEX)
+    name = "-".join(filter(None, (path, backend.match, backend.rewrite, backend.rewrite_type)))
     return re.sub("[^a-zA-Z0-9]+", "-", name[:_KEY_LENGTH]).strip("-")
 
 
@@ -343,19 +348,20 @@ def unrewritable(match: PangolinMatch) -> str:
     return ""
 
 
-def served(targets: Sequence[Backend]) -> list[Backend]:
-    """Return a host's backends with equivalent paths that Pangolin's proxy can serve.
+def served(backends: Sequence[Backend]) -> list[Backend]:
+    """Return a host's backends, with their paths in a form that Pangolin can serve.
 
-    Percent escapes and named groups are respelt. Different paths whose routers would get the same
-    name (`router_key`) are made unique, because the proxy would get only one of them.
+    Percent escapes and named groups get another spelling. Pangolin makes a router in its proxy for
+    each path, and keeps only one of two routers with the same name. So paths whose routers would
+    share a name (`router_key`) are made unique. Each path still matches the same requests.
     """
-    usable = [*map(_with_usable_path, targets)]
-    # The key of the whole host is empty, unlike that of any path.
+    usable = [*map(_with_usable_path, backends)]
+    # A clash needs two backends with a path. One without a path has the empty key to itself.
     if sum(it.path is not None for it in usable) < 2:
         return usable
     paths_by_key: defaultdict[str, set[str | None]] = defaultdict(set)
-    for target in usable:
-        paths_by_key[router_key(target)].add(target.path)
+    for backend in usable:
+        paths_by_key[router_key(backend)].add(backend.path)
     return [
         _with_unique_router(it) if len(paths_by_key[router_key(it)]) > 1 else it for it in usable
     ]
@@ -364,26 +370,26 @@ def served(targets: Sequence[Backend]) -> list[Backend]:
 def unmarked(expression: str) -> str:
     """Return a path's regular expression without the groups that pic adds for the proxy.
 
-    The group that only makes a router's name unique is dropped. A group for a character in both
-    spellings, decoded and encoded, becomes its percent escape again.
+    `(?:HASH){0}`, which only makes a router's name unique, is dropped. A group that matches a
+    character both decoded and percent-encoded becomes the encoded form again, such as `%20`.
     """
     return _ADDED_GROUP.sub(lambda it: it[1] or "", expression)
 
 
-def _with_usable_path(target: Backend) -> Backend:
-    """Return a target with its percent escapes and named groups in a form that Pangolin takes.
+def _with_usable_path(backend: Backend) -> Backend:
+    """Return a backend with its percent escapes and named groups in a form that Pangolin takes.
 
     The proxy matches decoded paths, so a path with `%20` becomes an expression that matches the
     space too. With a rewrite, `(?P<` becomes `(?<`, since Pangolin checks it in JavaScript.
     """
-    path = target.path or ""
+    path = backend.path or ""
     if "%" in path and _PERCENT_ESCAPES.sub(_decoded, path) != path:
-        target = _as_expression(target)
-        target = replace(target, path=_PERCENT_ESCAPES.sub(_decoded, target.path or ""))
-    if target.rewrite and target.match == "regex":
-        named = _NAMED_GROUP.sub(lambda it: it[1] or "(?<", target.path or "")
-        target = replace(target, path=named)
-    return target
+        backend = _as_expression(backend)
+        backend = replace(backend, path=_PERCENT_ESCAPES.sub(_decoded, backend.path or ""))
+    if backend.rewrite and backend.match == "regex":
+        named = _NAMED_GROUP.sub(lambda it: it[1] or "(?<", backend.path or "")
+        backend = replace(backend, path=named)
+    return backend
 
 
 def _decoded(escapes: re.Match[str]) -> str:
@@ -406,43 +412,43 @@ def _character_expression(character: str) -> str:
     return f"(?:{decoded}|{encoded})"
 
 
-def _with_unique_router(target: Backend) -> Backend:
-    """Return a target whose router gets a unique name, by a prefix that matches nothing.
+def _with_unique_router(backend: Backend) -> Backend:
+    """Return a backend whose router gets a unique name, by a prefix that matches nothing.
 
     Pangolin names a router by the start of its path. So the path gets `(?:HASH){0}` in front, which
     is the path's hash repeated zero times.
     """
-    target = _as_expression(target)
-    path = target.path or ""
+    backend = _as_expression(backend)
+    path = backend.path or ""
     mark = hashlib.sha256(path.encode()).hexdigest()[:8]
-    return replace(target, path=f"^(?:{mark}){{0}}{path.removeprefix('^')}")
+    return replace(backend, path=f"^(?:{mark}){{0}}{path.removeprefix('^')}")
 
 
-def _as_expression(target: Backend) -> Backend:
+def _as_expression(backend: Backend) -> Backend:
     """Return a backend with its exact path as a regular expression; any other one unchanged."""
-    if target.match != "exact":
-        return target
-    kind = "regex" if target.rewrite else None
-    return replace(target, path=f"^{quote(target.path or '')}$", match="regex", rewrite_type=kind)
+    if backend.match != "exact":
+        return backend
+    kind = "regex" if backend.rewrite else None
+    return replace(backend, path=f"^{quote(backend.path or '')}$", match="regex", rewrite_type=kind)
 
 
 _BACKSLASH_ESCAPE = re.compile(r"\\(\W)")
 _PLAIN = re.compile(r"/[\w/.~%-]*")
 
 
-def served_path(targets: Iterable[Backend]) -> str:
+def served_path(backends: Iterable[Backend]) -> str:
     """Return a literal path that a host serves: `/` if it can, else the first; "" for none.
 
     A regular expression counts only if pic has made it from a plain path.
     """
-    paths = [_plain_path(target) for target in targets]
+    paths = [_plain_path(backend) for backend in backends]
     return "/" if "/" in paths else next(filter(None, paths), "")
 
 
-def _plain_path(target: Backend) -> str:
-    """Return the literal path that a target serves; "" if its path is a real pattern."""
-    path = target.path or "/"
-    if target.match == "regex":
+def _plain_path(backend: Backend) -> str:
+    """Return the literal path that a backend serves; "" if its path is a real pattern."""
+    path = backend.path or "/"
+    if backend.match == "regex":
         # pic writes a Prefix as `^/foo(/|$)` and an exact path as `^/foo$`. This undoes that.
         end = next((it for it in (_SLASH_OR_END, "$") if path.endswith(it)), None)
         if end is None:

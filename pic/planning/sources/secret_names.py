@@ -52,13 +52,15 @@ def _why_not_found(stamp: Stamp, secrets: _Secrets, unused_secrets: _Secrets) ->
     """
     key = stamp.namespace, stamp.name
     if key in secrets:
-        lacking = f"Secret {stamp.secret} in the files lacks pic's label. Add {LABEL}=true"
-        return lacking if secrets[key] is False else ""
+        no_label = f"Secret {stamp.secret} in the files lacks pic's label. Add {LABEL}=true"
+        return no_label if secrets[key] is False else ""
     for (namespace, name), is_labelled in sorted(unused_secrets.items()):
-        stem = _KUSTOMIZE_HASH.sub("", name)
-        is_affixed = is_labelled and f"-{stamp.name}-" in f"-{stem}-"
-        if namespace == stamp.namespace and (stem == stamp.name or is_affixed):
-            remedy = "set disableNameSuffixHash: true" if stem == stamp.name else "use that name"
+        without_hash = _KUSTOMIZE_HASH.sub("", name)
+        has_prefix_or_suffix = is_labelled and f"-{stamp.name}-" in f"-{without_hash}-"
+        if namespace == stamp.namespace and (without_hash == stamp.name or has_prefix_or_suffix):
+            remedy = (
+                "set disableNameSuffixHash: true" if without_hash == stamp.name else "use that name"
+            )
             return (
                 f"the files have no Secret {stamp.secret}, but {name}. kustomize does not rename a"
                 f" Secret in pic's annotations. To fix this, {remedy}"

@@ -36,7 +36,7 @@ _SHORTEST = 5
 
 def is_ours(name: str, settings: Settings) -> bool:
     """Say whether a class is one of those whose Ingresses pic exposes."""
-    # The suffix names the tunnel, so a class without one cannot be meant.
+    # In `pangolin-NAME`, NAME is the tunnel. So `pangolin-` alone is no class of pic.
     if name == f"{OWN_CLASS}-":
         return False
     return any(fnmatchcase(name, pattern) for pattern in settings.ingress_classes if pattern)
@@ -49,7 +49,10 @@ def controller_of(ingress: Ingress, settings: Settings) -> ControllerEntry | Non
 
 
 def may_be_ours(name: str, settings: Settings) -> bool:
-    """Say whether pic exposes the Ingresses of a class, or those of them that opt in."""
+    """Say whether pic may expose an Ingress of this class.
+
+    It does for its own classes. With a class in `pic:controllers`, the Ingress has to opt in.
+    """
     return is_ours(name, settings) or any(it.class_name == name for it in settings.controllers)
 
 
@@ -143,7 +146,7 @@ class Selected:
 
     @property
     def tunnel_origin(self) -> str:
-        """What names the tunnel: an annotation, the class, or a setting."""
+        """Where the tunnel's name comes from, in words: an annotation, the class, or a setting."""
         return f"annotation {_TUNNEL}" if self.options.tunnel else self.class_origin
 
 
@@ -165,9 +168,9 @@ def select(
         classes: The IngressClasses; None if they were not read.
         settings: They have the class patterns and the tunnels of the classes.
         notices: Gets the Ingresses that are ignored, and the annotations that are not usable.
-        absences: Decides what it means that no default class was read; None for a whole cluster.
+        absences: Says whether manifest files may lack the default class; None for a cluster.
     """
-    # Only an Ingress without a class needs the default class, so only that one misses it.
+    # Looking up a missing default class gives a notice, so wait until an Ingress needs it.
     default_class = cache(partial(_default_class, classes, settings, absences or Absences()))
     why_ignored = cache(partial(why_other_class, classes=classes, settings=settings))
     exposed, left_out = [], {}
@@ -176,7 +179,7 @@ def select(
     for ingress in (it for it in ingresses if not it.route):
         class_name = our_class(class_of(ingress))
         if not class_name:
-            # `pic.planning.hosts.controllers` selects those that opt in.
+            # An Ingress that opts in behind a controller is selected later, so it is not left out.
             if not (settings.controllers and opts_in(ingress) and controller_of(ingress, settings)):
                 left_out[ingress.key] = why_ignored(class_of(ingress))
             continue
@@ -200,17 +203,18 @@ def select(
     return exposed, left_out
 
 
-def _stale_address(ingress: Ingress, name: str, settings: Settings) -> Iterator[Problem]:
+def _stale_address(ingress: Ingress, class_name: str, settings: Settings) -> Iterator[Problem]:
     """Yield a problem if an Ingress's status has an address that pic has not written.
 
-    `name` is the Ingress's class. `settings.ingress_status` is the address that pic writes into
-    statuses, if any.
+    `settings.ingress_status` is the address that pic writes into statuses, if any.
+    `has_own_address` says that pic alone has written this status.
     """
     others = sorted(it for it in ingress.addresses if it not in ("", settings.ingress_status))
     if not others or ingress.has_own_address:
         return
-    # A class such as nginx may be in pic:ingressClasses while its controller still runs.
-    if name.partition("-")[0] != OWN_CLASS and not settings.ingress_status:
+    # pic may expose a class such as nginx whose controller still runs. Then the address is that
+    # controller's, which matters only if pic is meant to write the status.
+    if class_name.partition("-")[0] != OWN_CLASS and not settings.ingress_status:
         return
     message = (
         f"the status has the address {others[0][:253]}, perhaps from a former ingress controller."
@@ -235,12 +239,14 @@ def _cache_key(ingress: Ingress) -> object:
 def options_of(
     ingress: Ingress, settings: Settings, inherited: Access = NO_ACCESS
 ) -> IngressOptions:
-    """Return what the annotations of an Ingress ask for, those of other controllers included.
+    """Return what the annotations of a source ask for, with their problems.
 
-    pic's protections count as errors if they are outside `metadata.annotations`. So do those on
-    another object such as a Service (`misplaced`), unless the source itself says who gets in.
-    Protections of other controllers that pic would lose go into `foreign_protection`, and their
-    other annotations give one remark.
+    It is an error if one of pic's protecting annotations is outside `metadata.annotations`. So is
+    one on another object such as a Service (`misplaced`), unless the source itself says who gets
+    in.
+
+    Other controllers' annotations have no effect under pic. Those that protect are listed in
+    `foreign_protection`, and the rest share one remark.
 
     Args:
         ingress: A source; a route has the defaults of its Gateway among its annotations.
@@ -248,8 +254,10 @@ def options_of(
         inherited: What the Gateway of a route asks for.
     """
     options = annotations.read(ingress.annotations, ingress.labels, ingress.namespace, inherited)
-    if stray := ingress.mistakes.outside_annotations:
-        options = annotations.with_misplaced(options, stray, "in metadata.annotations")
+    if outside_annotations := ingress.mistakes.outside_annotations:
+        options = annotations.with_misplaced(
+            options, outside_annotations, "in metadata.annotations"
+        )
     if not (ingress.annotations or ingress.misplaced or ingress.foreign_protections):
         return options
     if ingress.misplaced and not foreign_annotations.is_decided(options, ingress.annotations):
@@ -259,7 +267,8 @@ def options_of(
     lost_protections = (
         () if ignoring else foreign_annotations.lost_protections(ingress, options, foreign)
     )
-    # The source's own lost protections (`on` is None) get a warning later, so leave them out.
+    # The remark skips the lost protections on the source itself, which get a warning later. `it.on`
+    # is set only for a protection on another object.
     problem = foreign_annotations.without_effect(
         foreign, [it.key for it in lost_protections if not it.on]
     )

@@ -25,11 +25,11 @@ _KINDS_WITHOUT_POLICIES = frozenset({GATEWAY, GATEWAY_CLASS, LISTENER_SET})
 
 
 def with_sources_only(snapshot: Snapshot, settings: Settings) -> Snapshot:
-    """Return a snapshot in which objects that were read only to check a proxy are no sources.
+    """Return a snapshot whose sources are only of the kinds that `pic:sources` lists.
 
-    Ingresses and routes of a kind that `pic:sources` lacks move to `unchosen`, or to
-    `unchosen_unreadable` if they are broken. Gateways that were read only for that check lose pic's
-    annotations, and no such object is reported as `unused`.
+    pic also reads other Ingresses, routes and Gateways, just to check what a proxy serves. Such
+    Ingresses and routes move to `unchosen`, or to `unchosen_unreadable` if they are broken. Such
+    Gateways lose pic's annotations. All of them leave `unused`, so that they get no notice.
     """
 
     def is_only_for_proxy(kind: str, namespace: str) -> bool:
@@ -69,20 +69,23 @@ def _without_our_keys(gateway: Gateway) -> Gateway:
 
 
 def notices(snapshot: Snapshot, settings: Settings, plan: Plan) -> Iterator[Notice]:
-    """Yield a notice for each object that cannot be parsed, and one for all unread kinds.
+    """Yield a notice for each object that pic cannot parse, and for the kinds that it cannot list.
 
-    An entry with the name `UNLISTED` stands for a whole kind that pic could not list. Optional
-    kinds, which pic reads only if it may, share one notice, and only if they may hide a protection.
+    An item named `UNLISTED` stands for a whole kind. Some kinds are optional: pic reads them only
+    if it has the permission. They share one notice, which is given only if they may hide a
+    protection.
     """
     optional = {it.name for it in optional_kinds(settings)}
     for it in snapshot.unreadable:
         if it.name != UNLISTED or (it.problem and it.kind not in optional):
             yield Notice(Reason.INVALID_OBJECT, Ref(it.kind, it.namespace, it.name), it.problem)
-    unread = [it for it in snapshot.all_unreadable if it.name == UNLISTED and it.kind in optional]
-    kinds = {it.kind for it in unread}
+    unlisted_optional = [
+        it for it in snapshot.all_unreadable if it.name == UNLISTED and it.kind in optional
+    ]
+    kinds = {it.kind for it in unlisted_optional}
     if kinds and _may_hide_protection(kinds, settings, plan):
         about = Ref(POLICY if POLICY in kinds else min(kinds), "", UNLISTED)
-        yield Notice(Reason.POLICIES_UNREAD, about, _message(unread))
+        yield Notice(Reason.POLICIES_UNREAD, about, _message(unlisted_optional))
 
 
 def _may_hide_protection(kinds: set[str], settings: Settings, plan: Plan) -> bool:

@@ -29,7 +29,7 @@ _MAYBE_FOR_OTHER_STACK = (
 def missing_namespaces(snapshot: Snapshot, settings: Settings) -> Iterator[Notice]:
     """Yield a notice for each namespace of `pic:namespaces` that the cluster does not have."""
     for namespace in snapshot.namespaces or ():
-        # The guard speaks of the namespace of the register.
+        # The register's namespace may be missing too, but the guard reports that.
         if not namespace.exists and namespace.name in settings.namespaces:
             message = (
                 f"{wording.setting('namespaces')} lists this namespace, but the cluster does not"
@@ -57,19 +57,20 @@ def report(
     sources: Sequence[Ingress] = snapshot.ingresses
     # `is_chosen` means that a user's program has named the sources, through the component.
     if snapshot.is_chosen and settings.capabilities.hosts:
-        # The component warns of an Ingress of another class, unless that has a notice already.
+        # The component has its own warning for an ignored Ingress, which a notice would suppress.
         sources = [it for it in sources if it.route or it.key not in ignored]
     for notice in _of_ignored(sources, ignored, settings):
         log.put_unless(notice, [notice.about])
     for it in _unused_objects(snapshot, settings):
-        if sign := _sign_of_use(it, settings):
-            # Protection at a Service or a Namespace is reported at the sources that it was for.
+        if why_meant := _why_meant_for_pic(it, settings):
+            # A protecting annotation on a Service or a Namespace may already have been reported as
+            # misplaced, in a notice about the source that it was meant for.
             skip_if_reported: list[object] = [(it.about, key) for key in it.keys]
             if it.about.kind != SERVICE:
                 skip_if_reported.append((it.about, Reason.UNKNOWN_ANNOTATION))
             # A stack with other settings may read it.
             may_be_for_other_stack = it.about.kind in (INGRESS, HTTP_ROUTE, GATEWAY)
-            message = f"{sign}, but {_why_unused(it, settings)}"
+            message = f"{why_meant}, but {_why_unused(it, settings)}"
             notice = Notice(
                 Reason.OBJECT_IGNORED, it.about, message, urgent=not may_be_for_other_stack
             )
@@ -107,25 +108,25 @@ def _of_ignored(
 def way_to_expose(source: Ingress, settings: Settings) -> str:
     """Return advice on how to expose one ignored source, but not the others of its class.
 
-    A route needs a listed Gateway. An Ingress can opt in behind its own controller (`through`), or
-    take a class of pic (`directly`). If its class begins with `pangolin`, only the second way is
-    offered.
+    A route needs a listed Gateway. An Ingress can opt in behind its own controller, or take a class
+    of pic. If its class begins with `pangolin`, only the second way is offered.
     """
     if source.route:
         return f"attach it to a Gateway of {wording.setting('gateways')}"
     ours = ", ".join(filter(None, settings.ingress_classes)) or selection.OWN_CLASS
     directly = f"give it a class of pic ({ours})"
-    name = selection.class_of(source)
-    if name.startswith(selection.OWN_CLASS):
+    class_name = selection.class_of(source)
+    if class_name.startswith(selection.OWN_CLASS):
         return directly
-    through = (
-        f"add the controller of the class {name[:MOST_SHOWN]} to {wording.setting('controllers')}"
+    behind_controller = (
+        f"add the controller of the class {class_name[:MOST_SHOWN]} to"
+        f" {wording.setting('controllers')}"
     )
-    if not name:
-        through = f"give it the class of a controller in {wording.setting('controllers')}"
+    if not class_name:
+        behind_controller = f"give it the class of a controller in {wording.setting('controllers')}"
     if not selection.opts_in(source):
-        through += f' and set {_ENABLED} to "true"'
-    return f"{through}. Or {directly}, so that no controller stands in front of it"
+        behind_controller += f' and set {_ENABLED} to "true"'
+    return f"{behind_controller}. Or {directly}, so that no controller stands in front of it"
 
 
 def _unknown_default_class(snapshot: Snapshot, ignored: Mapping[Key, Stop]) -> Iterator[Notice]:
@@ -195,38 +196,41 @@ def rows(snapshot: Snapshot, settings: Settings) -> Iterator[SourceAccount]:
     """
     port_services = {it.about for it in snapshot.ingresses if it.kind == SERVICE}
     for it in _unused_objects(snapshot, settings):
-        if it.about not in port_services and (it.is_route or _sign_of_use(it, settings)):
+        if it.about not in port_services and (it.is_route or _why_meant_for_pic(it, settings)):
             stop = Stop(Reason.OBJECT_IGNORED, _why_unused(it, settings))
             yield SourceAccount(it.about, Ending.IGNORED, stop, origin=it.origin)
 
 
 def _unused_objects(snapshot: Snapshot, settings: Settings) -> list[Unused]:
     """Return the objects in this stack's namespaces of a kind that pic takes no hosts from."""
-    # A program that has named its sources does not mean other objects.
-    live = () if snapshot.is_chosen else snapshot.unused
-    # An object of the files may be among both, and only the files know its line.
-    found = {it.about: it for it in (*live, *(snapshot.files.unused if snapshot.files else ()))}
-    places = ("", *settings.namespaces)
-    return [it for it in found.values() if not settings.namespaces or it.about.namespace in places]
+    # `is_chosen` means that a user's program has named the sources, so other objects do not matter.
+    in_cluster = () if snapshot.is_chosen else snapshot.unused
+    # An object may be in both lists. The copy from the files wins, since it has the line number.
+    found = {
+        it.about: it for it in (*in_cluster, *(snapshot.files.unused if snapshot.files else ()))
+    }
+    namespaces = ("", *settings.namespaces)
+    return [
+        it for it in found.values() if not settings.namespaces or it.about.namespace in namespaces
+    ]
 
 
-def _sign_of_use(it: Unused, settings: Settings) -> str:
-    """Return, as a clause, what shows that an unused object is meant for pic; "" if nothing.
+def _why_meant_for_pic(unused: Unused, settings: Settings) -> str:
+    """Return why an unused object seems meant for pic, such as "this object has …"; else "".
 
-    That is pic's annotations (`keys`), a class of pic, or a parent in `pic:gateways`. A Gateway
-    that is listed there is in use, so it gives "".
+    It has pic's annotations (`keys`) or a class of pic, or is a route on a Gateway in
+    `pic:gateways`. A Gateway that is itself listed there is in use, so it gives "".
     """
-    kind = it.about.kind
-    if kind == GATEWAY and _is_listed(str(it.about), settings):
+    kind = unused.about.kind
+    if kind == GATEWAY and _is_listed(str(unused.about), settings):
         return ""
-    if it.keys:
-        more = f" and {len(it.keys) - _MOST_KEYS} more" if len(it.keys) > _MOST_KEYS else ""
-        return (
-            f"this object has {', '.join(key[:MOST_SHOWN] for key in it.keys[:_MOST_KEYS])}{more}"
-        )
-    if it.class_name and selection.is_ours(it.class_name, settings):
-        return f"this object has the class {it.class_name[:MOST_SHOWN]}"
-    gateways = (f"{ref.namespace}/{ref.name}" for ref in it.parents if ref.kind == GATEWAY)
+    if unused.keys:
+        more = f" and {len(unused.keys) - _MOST_KEYS} more" if len(unused.keys) > _MOST_KEYS else ""
+        keys = ", ".join(key[:MOST_SHOWN] for key in unused.keys[:_MOST_KEYS])
+        return f"this object has {keys}{more}"
+    if unused.class_name and selection.is_ours(unused.class_name, settings):
+        return f"this object has the class {unused.class_name[:MOST_SHOWN]}"
+    gateways = (f"{ref.namespace}/{ref.name}" for ref in unused.parents if ref.kind == GATEWAY)
     for name in gateways:
         if _is_listed(name, settings):
             return f"this route is attached to Gateway {name}"
@@ -239,9 +243,9 @@ def _is_listed(gateway: str, settings: Settings) -> bool:
     return any(fnmatchcase(gateway, entry.gateway) for entry in entries)
 
 
-def _why_unused(it: Unused, settings: Settings) -> str:
+def _why_unused(unused: Unused, settings: Settings) -> str:
     """Return why pic does not use an object, and what to write in its place."""
-    kind = it.about.kind
+    kind = unused.about.kind
     if kind in (INGRESS, HTTP_ROUTE):
         return f"this stack reads no {kind}. Add {kind.lower()} to {wording.setting('sources')}"
     if kind == GATEWAY:
@@ -253,16 +257,18 @@ def _why_unused(it: Unused, settings: Settings) -> str:
             f" {wording.setting('gateways')}{also}. To expose only some, first set {_ENABLED} to"
             ' "false" on the Gateway, and to "true" on those routes'
         )
-    ports = f"write {PREFIX}tcp-ports or {PREFIX}udp-ports on"
+    advice_for_ports = f"write {PREFIX}tcp-ports or {PREFIX}udp-ports on"
     if kind == SERVICE:
-        if all(key.startswith(_DNS) for key in it.keys) and it.keys:
+        if all(key.startswith(_DNS) for key in unused.keys) and unused.keys:
             return (
                 "pic creates no DNS record for a Service. Put the annotations on an Ingress or an"
                 f" HTTPRoute, with the names in {_DNS}hosts and the address in {_DNS}target-ip"
             )
-        return f"a Service gets no host. Write an Ingress for it, or for a port {ports} it"
-    if kind in _PORT_ROUTE_KINDS or any(map(is_port_list, it.keys)):
-        return f"pic opens no port for the kind {kind[:MOST_SHOWN]}: {ports} the Service"
+        return (
+            f"a Service gets no host. Write an Ingress for it, or for a port {advice_for_ports} it"
+        )
+    if kind in _PORT_ROUTE_KINDS or any(map(is_port_list, unused.keys)):
+        return f"pic opens no port for the kind {kind[:MOST_SHOWN]}: {advice_for_ports} the Service"
     return (
         f"pic takes no hosts from the kind {kind[:MOST_SHOWN]}. Write an Ingress or an HTTPRoute,"
         " and put pic's annotations there"

@@ -10,28 +10,28 @@ from pic.model.plan import Snapshot
 from pic.planning.sources.foreign import foreign_annotations
 from pic.planning.sources.foreign.table import AnnotationEffect
 
-_Guards = Mapping[tuple[str, str], Collection[str]]
+_KeysByService = Mapping[tuple[str, str], Collection[str]]
 
 
 def with_protections(snapshot: Snapshot) -> Snapshot:
     """Return a snapshot whose sources also list the protections on their backend Services.
 
-    These are other controllers' annotations that restrict access, which each Service has in
-    `foreign`. They are added to the source's `foreign_protections`.
+    A protection is an annotation of another controller that restricts access. `service.foreign` has
+    the annotations that other controllers read on that Service.
     """
-    guards = {
+    keys_by_service = {
         (service.namespace, service.name): keys
         for service in snapshot.services or ()
         if service.foreign and (keys := _protecting(dict(service.foreign)))
     }
-    if not guards:
+    if not keys_by_service:
         return snapshot
     sources = (
         replace(
             it,
             foreign_protections=(
                 *it.foreign_protections,
-                *sorted(set(at_backends(it, guards)), key=str),
+                *sorted(set(at_backends(it, keys_by_service)), key=str),
             ),
         )
         for it in snapshot.ingresses
@@ -48,10 +48,10 @@ def _protecting(annotations: Mapping[str, str]) -> list[str]:
     ]
 
 
-def at_backends(source: Ingress, guards: _Guards) -> Iterator[Misplaced]:
+def at_backends(source: Ingress, keys_by_service: _KeysByService) -> Iterator[Misplaced]:
     """Yield each protecting annotation on a backend Service of a source, with that Service.
 
-    The second argument has the keys of such annotations, by namespace and name of the Service.
+    `keys_by_service` has the keys of such annotations, by namespace and name of the Service.
     `path.others` are the further backends of a route's rule.
     """
     paths = [path for rule in (source.route or source).rules for path in rule.paths]
@@ -59,5 +59,5 @@ def at_backends(source: Ingress, guards: _Guards) -> Iterator[Misplaced]:
     for backend in (source.default_backend, *backends):
         if isinstance(backend, ServiceBackend):
             namespace, name = backend.namespace or source.namespace, backend.service
-            keys = guards.get((namespace, name), ())
+            keys = keys_by_service.get((namespace, name), ())
             yield from (Misplaced(key, Ref(SERVICE, namespace, name)) for key in keys)

@@ -49,5 +49,8 @@ _RESTRICTING = re.compile(
 
 
 def restricts(key: str) -> bool:
-    """Say whether the words of a key say that it keeps visitors from a load balancer."""
+    """Say whether an annotation's key suggests that it restricts access to a load balancer.
+
+    An example is `example.com/load-balancer-internal`.
+    """
     return bool(_OF_A_BALANCER.search(key) and _RESTRICTING.search(key.partition("/")[2]))

@@ -28,11 +28,11 @@ _NGINX_ALLOW_LISTS = ("whitelist-source-range", "allowlist-source-range")
 
 
 def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[Filter, ...]:
-    """Return the filters that the proxy of `controllers` makes from annotations, sorted by key.
+    """Return the filters that `controllers` make from these annotations, sorted by key.
 
     Left out are harmless annotations, values that turn nothing on, logins that are not in force,
-    and references to Traefik's Middlewares. `row` is the annotation's entry in pic's table of other
-    controllers' annotations, or a guess if it is not `listed`.
+    and references to Traefik's Middlewares. `row` describes an annotation in pic's table. If the
+    table lacks the key, `row` is a guess and `row.listed` is false.
     """
     found = []
     for controller, row, value in _read(annotations, controllers):
@@ -49,7 +49,7 @@ def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[F
             continue
         if kind is FilterKind.LOGIN and not _asks_for_login(row, annotations, controllers):
             continue
-        # The minions of F5's nginx inherit from their master.
+        # In F5's nginx, the other Ingresses of a host inherit from the one marked "master".
         is_master = (
             controller is nginx.F5_NGINX
             and _text(annotations, foreign_annotations.MERGEABLE) == "master"
@@ -71,7 +71,8 @@ def aliases(annotations: Annotations, controllers: Collection[Controller]) -> tu
 
     An alias annotation, such as `server-alias`, has the topic `HOST` in pic's table.
     """
-    # ingress-nginx drops an alias that is the host of an Ingress. Traefik in its place may not.
+    # ingress-nginx ignores an alias that is also the host of an Ingress, so its aliases do not
+    # matter. Traefik, which can read the same annotations, may not ignore it.
     if all(it is nginx.INGRESS_NGINX for it in controllers):
         return ()
     hosts: set[str] = set()
@@ -109,76 +110,79 @@ def _read(
 ) -> Iterator[tuple[Controller, AnnotationRow, str]]:
     """Yield controller, row and value of each annotation that one of `controllers` may read.
 
-    The row is the annotation's entry in pic's table, and the controller is the one in whose table
-    it stands. Empty values are skipped, and so are annotations that no current proxy reads.
+    The controller is the one that defines the annotation, and the row describes it in pic's table.
+    Empty values are skipped, and so are annotations that no current proxy reads.
     """
     for key in sorted(annotations):
         match = foreign_annotations.find(key)
         value = (annotations[key] or "").strip()
         if match is None or not value or not foreign_annotations.is_of_a_proxy(*match):
             continue
-        owner, row = match
-        if any(it is owner or key.startswith(it.prefixes) for it in controllers):
-            yield owner, row, value
+        controller, row = match
+        if any(it is controller or key.startswith(it.prefixes) for it in controllers):
+            yield controller, row, value
 
 
 @lru_cache(maxsize=4096)
 def _applies(controller: Controller, key: str) -> bool:
     """Say whether a controller surely applies an annotation to requests from the tunnel.
 
-    It does not if it is another controller for Pangolin (`PEERS`), or reads the key's prefix only
-    in some installations (`doubtful`). Otherwise its table in pic must have the key. A key that no
-    table lists counts if it has the controller's prefix and suggests no protection.
+    pic's table for the controller must have the key. A key that no table has counts too, if it has
+    the controller's prefix and its name suggests no protection. The answer is no for other
+    controllers for Pangolin (`PEERS`), and for prefixes that only some installations read
+    (`doubtful`).
     """
     match = foreign_annotations.find(key)
     if match is None or controller in peers.PEERS or key.startswith(controller.doubtful):
         return False
-    owner, row = match
+    key_controller, row = match
     # A list of denied addresses sees only the tunnel, so it denies nobody.
-    if row.topic is Topic.DENIED or not foreign_annotations.is_of_a_proxy(owner, row):
+    if row.topic is Topic.DENIED or not foreign_annotations.is_of_a_proxy(key_controller, row):
         return False
     if not row.listed:
         # A name that suggests a protection may be misspelt, and then nothing protects the host.
         return row.topic is Topic.UNKNOWN and key.startswith(controller.prefixes)
-    return owner is controller or foreign_annotations.has_row(controller, key)
+    return key_controller is controller or foreign_annotations.has_row(controller, key)
 
 
 def _asks_for_login(
     row: AnnotationRow, annotations: Annotations, controllers: Collection[Controller]
 ) -> bool:
-    """Say whether a login annotation is complete, and no other one lets visitors skip it.
+    """Say whether a login annotation really makes every visitor log in.
 
-    `row` is the annotation's entry in pic's table. A login of several annotations counts for only
-    one of them, such as `auth-tls-secret` or `auth-type`. TLS passthrough bypasses every login, and
-    `satisfy: any` lets listed addresses skip it.
+    `row` describes the annotation in pic's table. If a login needs several annotations, all must be
+    there, and the answer is yes only for the main one, such as `auth-tls-secret` or `auth-type`.
+    TLS passthrough bypasses every login, and `satisfy: any` lets listed addresses skip it.
     """
     applying = [it for it in controllers if _applies(it, row.key)]
     name = _name(row)
 
-    def beside(other: str) -> str:
+    def value_of(other: str) -> str:
         """Return the value of the annotation `other` with the same prefix; "" if absent."""
         return _text(annotations, f"{row.key.partition('/')[0]}/{other}")
 
     def has(other: str) -> bool:
         """Say whether the annotation `other` with the same prefix is set and not off."""
         # The topic `DETAIL` has no special values, so only words such as false are off.
-        return foreign_annotations.asks(Topic.DETAIL, beside(other))
+        return foreign_annotations.asks(Topic.DETAIL, value_of(other))
 
     if not applying or has("ssl-passthrough"):
         return False
     if name.startswith("auth-tls-"):
-        verifies = beside("auth-tls-verify-client")
-        is_required = not verifies or foreign_annotations.asks(Topic.CERTIFICATE, verifies)
+        verify_client = value_of("auth-tls-verify-client")
+        is_required = not verify_client or foreign_annotations.asks(
+            Topic.CERTIFICATE, verify_client
+        )
         return name == "auth-tls-secret" and is_required
     if name == "client-ca":
         # HAProxy's controller reads it only in its ConfigMap.
         return False
-    if beside("satisfy") == "any" and any(map(beside, _NGINX_ALLOW_LISTS)):
+    if value_of("satisfy") == "any" and any(map(value_of, _NGINX_ALLOW_LISTS)):
         return False
     needs_type_and_secret = all(it in (nginx.INGRESS_NGINX, proxies.HAPROXY) for it in applying)
     if row.topic is Topic.BASIC and needs_type_and_secret:
         return name == "auth-type" and has("auth-secret")
-    return beside("auth-on-unauthenticated-request") != "allow"
+    return value_of("auth-on-unauthenticated-request") != "allow"
 
 
 def _detail(row: AnnotationRow, kind: FilterKind) -> str:

@@ -100,13 +100,13 @@ class ForeignAnnotation:
     Attributes:
         row: The annotation's row in the table, or a row that is guessed from its name.
         effect: What is lost under pic, given the annotation's present value.
-        guard: The key and the object that has it, if that is not the source itself.
+        elsewhere: The key and the object that has it, if that is not the source itself.
     """
 
     controller: Controller
     row: AnnotationRow
     effect: AnnotationEffect
-    guard: Misplaced | None = None
+    elsewhere: Misplaced | None = None
 
     @property
     def key(self) -> str:
@@ -128,10 +128,10 @@ def read(annotations: Mapping[str, str | None]) -> tuple[ForeignAnnotation, ...]
 def kept(key: str, value: object) -> str | None:
     """Return the value that a snapshot stores for a foreign annotation; None to leave it out.
 
-    The real value may name a Secret, so it is reduced to a form that planning reads alike. A few
-    harmless keys stay verbatim, and a proxy's filter becomes a summary. Any other value that loses
-    its effect under pic becomes "true", or "false" where false is what protects: `enabled`
-    (`OPT_OUT`) and `disable-sso` (`NO_LOGIN`).
+    The real value may name a Secret, so the snapshot gets a substitute that leads to the same plan.
+    A few harmless keys keep their value, and a proxy's filter becomes a summary. Most other values
+    that ask for something become "true". `enabled` (`OPT_OUT`) and `disable-sso` (`NO_LOGIN`)
+    protect when they are false, so they become "false" then.
     """
     match = find(key)
     # Only a manifest file can have a value that is no string. Such a value counts as switched on.
@@ -152,30 +152,30 @@ def kept(key: str, value: object) -> str | None:
         return "false" if row.topic in (Topic.OPT_OUT, Topic.NO_LOGIN) else "true"
     if row.topic is Topic.NO_LOGIN:
         return "true"
-    # A controller with a `switch` protects hosts by default. Any of its keys shows that it serves
-    # the source, so the key stays.
+    # Some controllers protect every host unless an annotation, their `switch`, turns that off. Any
+    # key of such a controller shows that it serves the source, so the key stays.
     return "" if controller.switch else None
 
 
 def _stored_for_proxy(controller: Controller, row: AnnotationRow, text: str) -> str:
     """Return what a snapshot stores of a proxy's annotation; empty if its value does not matter.
 
-    A value that turns nothing on is kept only where it still tells something, and an allow list
-    that admits everyone becomes 0.0.0.0/0. Aliases become a list of hosts. A value that may check
-    visitors becomes a summary with a hash. `row` is the annotation's entry in pic's table.
+    An allow list that admits everyone becomes 0.0.0.0/0, and aliases become a list of hosts. A
+    value that may restrict visitors becomes a summary with a hash. `row` describes the annotation
+    in pic's table.
     """
     if not asks(row.topic, text):
         if row.topic is Topic.ALLOWED:
             return _ALL_ADDRESSES
-        # The text is one of a few known words, such as "optional".
-        counts = not row.listed or row.topic in (Topic.CERTIFICATE, Topic.REGEX)
-        return text if counts else ""
+        # A value that turns nothing on is a known word such as "optional", so it is no secret.
+        value_matters = not row.listed or row.topic in (Topic.CERTIFICATE, Topic.REGEX)
+        return text if value_matters else ""
     if row.harmless and row.topic is not Topic.HOST:
         return ""
     from pic.planning.sources.foreign import values  # noqa: PLC0415 - few stacks need it
 
     if row.topic is Topic.HOST:
-        # With the last comma, no list of hosts reads like "true" or "false".
+        # The final comma tells a host named "true" or "false" from a boolean.
         return "".join(f"{host}," for host in values.hosts(row.key, text))
     return values.kept(controller, row, text)
 
@@ -200,26 +200,27 @@ def kept_at_backend(key: str, value: object) -> str | None:
 
 @lru_cache(maxsize=4096)
 def _is_read_at_backend(key: str) -> bool:
-    """Say whether a controller reads an annotation on the Service behind a route."""
+    """Say whether some controller obeys this annotation on the backend Service of a route."""
     match = find(key)
     if match is None:
         return False
     controller, row = match
-    # Requests for a host never passed the Service's own load balancer.
+    # A controller sends its requests past the Service's own load balancer.
     # `OPT_OUT` is `enabled: "false"`, which only says that the Service itself is not exposed.
     if controller is balancers.LOAD_BALANCERS or row.topic is Topic.OPT_OUT:
         return False
     if controller is proxies.TRAEFIK:
         return "/service." in key.lower()
-    with_same_prefix = (it for it in CONTROLLERS if key.startswith(it.prefixes))
-    return any(SERVICE in it.kinds for it in (controller, *with_same_prefix))
+    controllers_with_prefix = (it for it in CONTROLLERS if key.startswith(it.prefixes))
+    return any(SERVICE in it.kinds for it in (controller, *controllers_with_prefix))
 
 
 def effect(controller: Controller, row: AnnotationRow, value: str | None) -> AnnotationEffect:
     """Return what is lost because pic does not apply an annotation with this value.
 
-    Nothing is lost if the value turns nothing on. Otherwise the annotation's `row` in pic's table
-    says it, except that a snippet or a route's conditions protect if their text checks visitors.
+    Nothing is lost if the value turns nothing on. A snippet or a route's conditions count as a
+    protection if their text may keep visitors out. In every other case, the annotation's `row` in
+    pic's table has the answer.
     """
     text = value or ""
     if not asks(row.topic, text):
@@ -232,11 +233,11 @@ def effect(controller: Controller, row: AnnotationRow, value: str | None) -> Ann
 
 
 def asks(topic: Topic, value: str) -> bool:
-    """Say whether an annotation's value turns something on, unlike "false" or a default.
+    """Say whether an annotation's value makes its controller do something. "false" mostly does not.
 
-    `topic` says what the annotation is about. `OPT_OUT` (`enabled`) acts if it is false, and
-    `NO_LOGIN` (`disable-sso`) leaves the login on unless it is exactly true. A list of `ALLOWED`
-    addresses acts unless it admits everyone.
+    `topic` says what the annotation is about. Two topics are inverted: `enabled` (`OPT_OUT`) hides
+    a host if it is false, and `disable-sso` (`NO_LOGIN`) gives a login unless it is exactly "true".
+    A list of `ALLOWED` addresses does something unless it admits everyone.
     """
     text = value.strip().lower()
     if topic is Topic.OPT_OUT:
@@ -271,8 +272,8 @@ def find(key: str) -> tuple[Controller, AnnotationRow] | None:
     if LOOK_ALIKES.labelled(key):
         return None
     prefix = key[: key.find("/") + 1]
-    for begin, match in index.open_ended.get(prefix, ()):
-        if key.startswith(begin):
+    for key_start, match in index.open_ended.get(prefix, ()):
+        if key.startswith(key_start):
             controller, row = match
             return controller, replace(row, key=key)
     return _guessed(key, index.prefixes.get(prefix))
@@ -283,30 +284,30 @@ def has_row(controller: Controller, key: str) -> bool:
     return any(fnmatchcase(key, row.key) for row in _rows_with_each_prefix(controller))
 
 
-def _guessed(key: str, owner: Controller | None) -> tuple[Controller, AnnotationRow] | None:
-    """Return a row for a key that no table has, guessed from its prefix and name; else None.
+def _guessed(key: str, controller: Controller | None) -> tuple[Controller, AnnotationRow] | None:
+    """Guess the controller and the table row for a key that pic's tables lack; None if it cannot.
 
-    `owner` is the controller that has the key's prefix, if any. Its key counts as a login if the
-    name suggests protection, and else as unknown. Without an owner, a key counts only if it
-    suggests that a load balancer, or an unlisted controller for Pangolin, restricts access.
+    `controller` is the one that uses the key's prefix, if any. With it, the key counts as a login
+    if its name suggests protection, and else as unknown. Without it, the key must suggest
+    restricted access, either at a load balancer or by some other controller for Pangolin.
     """
     # Underscores become dashes, so that the patterns find the word boundaries.
-    prefix, _, words = key.lower().replace("_", "-").partition("/")
+    prefix, _, name = key.lower().replace("_", "-").partition("/")
     is_for_pangolin = "pangolin" in prefix or "newt" in prefix.split(".")[0].split("-")
-    if owner is None and not is_for_pangolin and not _BLUEPRINT_NAMES.fullmatch(words):
-        restricts = balancers.restricts(f"{prefix}/{words}")
+    if controller is None and not is_for_pangolin and not _BLUEPRINT_NAMES.fullmatch(name):
+        restricts = balancers.restricts(f"{prefix}/{name}")
         return (
             (balancers.LOAD_BALANCERS, AnnotationRow(key, Topic.ALLOWED, _GUESSED))
             if restricts
             else None
         )
-    protects = _PROTECTING_WORDS.search(words) or (
-        is_for_pangolin and _PANGOLIN_ACCESS_WORDS.search(words)
+    protects = _PROTECTING_WORDS.search(name) or (
+        is_for_pangolin and _PANGOLIN_ACCESS_WORDS.search(name)
     )
-    if owner is None:
+    if controller is None:
         return (peers.UNLISTED, AnnotationRow(key, Topic.LOGIN, _GUESSED)) if protects else None
-    topic, there = (Topic.LOGIN, _GUESSED) if protects else (Topic.UNKNOWN, "")
-    return owner, AnnotationRow(key, topic, there, listed=False)
+    topic, purpose = (Topic.LOGIN, _GUESSED) if protects else (Topic.UNKNOWN, "")
+    return controller, AnnotationRow(key, topic, purpose, listed=False)
 
 
 _Match = tuple[Controller, AnnotationRow]
@@ -336,11 +337,12 @@ def _index() -> _Index:
             index.prefixes.setdefault(prefix, controller)
         for row in _rows_with_each_prefix(controller):
             if row.key.endswith("*"):
-                begin = row.key.removesuffix("*")
-                prefix = begin[: begin.find("/") + 1]
-                index.open_ended.setdefault(prefix, []).append((begin, (controller, row)))
+                key_start = row.key.removesuffix("*")
+                prefix = key_start[: key_start.find("/") + 1]
+                index.open_ended.setdefault(prefix, []).append((key_start, (controller, row)))
             else:
                 index.exact.setdefault(row.key, (controller, row))
+    # Of the keys that end in `*`, the longest must be tried first.
     for rows in index.open_ended.values():
         rows.sort(key=lambda row: -len(row[0]))
     return index
@@ -370,32 +372,32 @@ def is_decided(options: IngressOptions, annotations: Mapping[str, str | None]) -
 
 
 def implied(
-    source: Ingress, others: Sequence[ForeignAnnotation], origin: Controller | None = None
+    source: Ingress, foreign: Sequence[ForeignAnnotation], origin: Controller | None = None
 ) -> Iterator[ForeignAnnotation]:
-    """Yield the protections of a source that are not among its own annotations.
+    """Yield the protections that a source has without an annotation of its own for them.
 
-    These are annotations on its backends, and the defaults of the controller that it comes from.
+    These are annotations on its backends, and the defaults of the controller that served it before
+    pic. That controller is `origin`, or any whose annotations the source has.
 
-    A controller with a `switch` protects every host unless that annotation says otherwise. AWS's
-    ALB keeps it off the internet, and some controllers for Pangolin give it a login. An annotation
-    of such a controller shows that the source comes from it.
+    Some controllers protect every host unless an annotation, their `switch`, says otherwise. AWS's
+    ALB keeps the host off the internet, and some controllers for Pangolin give it a login.
 
     Args:
         source: An Ingress, a route or a Service.
-        others: The source's annotations of other controllers.
+        foreign: The source's annotations of other controllers.
         origin: The controller that the source comes from, if the user has said so.
     """
-    for guard in source.foreign_protections:
-        if match := find(guard.key):
-            row = AnnotationRow(str(guard), match[1].topic, match[1].purpose)
-            yield ForeignAnnotation(match[0], row, AnnotationEffect.PROTECTS, guard)
-    # A key for health checks may be a misspelt one of pic, so it is no hint of another controller.
-    hinted = (
+    for protection in source.foreign_protections:
+        if match := find(protection.key):
+            row = AnnotationRow(str(protection), match[1].topic, match[1].purpose)
+            yield ForeignAnnotation(match[0], row, AnnotationEffect.PROTECTS, protection)
+    # A health-check key may be a typo of pic's own, so it does not point to another controller.
+    likely_controllers = (
         it.controller
-        for it in others
+        for it in foreign
         if it.row.topic is not Topic.HEALTH or it.controller is clouds.ALB
     )
-    for controller in dict.fromkeys((*hinted, *([origin] if origin else ()))):
+    for controller in dict.fromkeys((*likely_controllers, *([origin] if origin else ()))):
         switch_key = controller.switch
         if (
             not switch_key
@@ -405,13 +407,13 @@ def implied(
             continue
         if controller is clouds.ALB:
             if source.kind != SERVICE:
-                there = _INTERNAL.format(switch_key)
+                purpose = _INTERNAL.format(switch_key)
                 row = AnnotationRow(
-                    f"the default scheme of {controller.title}", Topic.INTERNAL, there
+                    f"the default scheme of {controller.title}", Topic.INTERNAL, purpose
                 )
                 yield ForeignAnnotation(controller, row, AnnotationEffect.PROTECTS)
         elif not any(
-            it.controller is controller and it.effect is AnnotationEffect.PROTECTS for it in others
+            it.controller is controller and it.effect is AnnotationEffect.PROTECTS for it in foreign
         ):
             # The switch of the controller by dxas90 is `disable-sso`. That of the others is `sso`.
             login_off_value = "true" if controller is peers.DXAS90 else "false"
@@ -424,42 +426,43 @@ def implied(
 
 
 def lost_protections(
-    source: Ingress, options: IngressOptions, others: Sequence[ForeignAnnotation]
+    source: Ingress, options: IngressOptions, foreign: Sequence[ForeignAnnotation]
 ) -> tuple[Misplaced, ...]:
     """Return each protection of another controller that a source loses under pic.
 
-    `others` are its annotations of other controllers. Annotations on its backends and the defaults
+    `foreign` are its annotations of other controllers. Annotations on its backends and the defaults
     of those controllers count too. What pic's own annotations (`options`) replace is left out.
     """
-    found = (*others, *implied(source, others))
+    found = (*foreign, *implied(source, foreign))
     # A Service that lists a port has opted in, so another tool's `enabled: "false"` is no loss.
-    counting = [it for it in found if source.kind != SERVICE or it.row.topic is not Topic.OPT_OUT]
-    return protecting(counting, options, source.annotations)
+    relevant = [it for it in found if source.kind != SERVICE or it.row.topic is not Topic.OPT_OUT]
+    return protecting(relevant, options, source.annotations)
 
 
 def protecting(
-    others: Sequence[ForeignAnnotation],
+    foreign: Sequence[ForeignAnnotation],
     options: IngressOptions,
     annotations: Mapping[str, str | None],
 ) -> tuple[Misplaced, ...]:
-    """Return the foreign annotations that restrict access, unless pic's own replace them.
+    """Return the foreign annotations that restrict access and that pic's own do not replace.
 
-    Any restriction in pic's `options` replaces them all. `sso: "false"` declares the host public,
-    and so replaces all but those with pic's own prefix. A deny rule replaces a list of denied
-    addresses. Each result names the key, and the object that has it if that is not the source.
+    If pic's `options` restrict access in any way, they replace all. `sso: "false"` declares the
+    host public, which overrules all but the foreign keys that have pic's prefix. A deny rule
+    replaces a list of denied addresses. Each result has the key, and its object unless that is the
+    source.
     """
     if options.restricts:
         return ()
-    found = [it for it in others if it.effect is AnnotationEffect.PROTECTS]
+    found = [it for it in foreign if it.effect is AnnotationEffect.PROTECTS]
     if _SSO in annotations and not options.sso:
-        # Another controller shares pic's prefix and reads sso too. There, false may stand
-        # beside another protection, so it does not mean that the host is public.
+        # Another controller for Pangolin uses pic's prefix and reads sso too. Its users may combine
+        # false with another protection, so that protection still counts.
         found = [it for it in found if it.key.startswith(PREFIX) and it.key in peers.KEYS]
-    denies = any(rule.action == DENY for rule in options.access.rules or ())
+    has_deny_rule = any(rule.action == DENY for rule in options.access.rules or ())
     return tuple(
-        it.guard or Misplaced(it.key)
+        it.elsewhere or Misplaced(it.key)
         for it in found
-        if not (denies and it.row.topic is Topic.DENIED)
+        if not (has_deny_rule and it.row.topic is Topic.DENIED)
     )
 
 
@@ -484,13 +487,13 @@ def unprotected(
         remove = f"To fix this, remove {_listed(with_our_prefix)} if everyone may connect"
         remedy = remove if with_our_prefix else FOR_PORTS
         return Problem(Reason.FOREIGN_PROTECTION, f"{lost}, so {host} {effect}. {remedy}", host)
-    public = f"remove {_listed(with_our_prefix)}" if with_our_prefix else "to false"
+    how_to_be_public = f"remove {_listed(with_our_prefix)}" if with_our_prefix else "to false"
     effect = "is public"
     if hold:
         effect = "keeps its present paths and backends" if is_live else "is not exposed"
     message = (
         f"{lost}, so the host {effect}. Set {_SSO} to true to"
-        f" require a login, or {public} if it should be public"
+        f" require a login, or {how_to_be_public} if it should be public"
     )
     matches = filter(None, (find(it.key) for it in options.foreign_protection))
     # `closest` names a feature of pic that is nearer to the lost protection than a login.
@@ -504,15 +507,15 @@ def unprotected(
     return Problem(Reason.FOREIGN_PROTECTION, message, host)
 
 
-def without_effect(others: Sequence[ForeignAnnotation], reported: Sequence[str]) -> Problem | None:
+def without_effect(foreign: Sequence[ForeignAnnotation], reported: Sequence[str]) -> Problem | None:
     """Return one remark that lists the foreign annotations that pic ignores; None without any.
 
     Args:
-        others: The source's annotations of other controllers.
+        foreign: The source's annotations of other controllers.
         reported: The keys to leave out, because they get a warning of their own.
     """
     lost = [
-        it for it in others if it.effect is not AnnotationEffect.NONE and it.key not in reported
+        it for it in foreign if it.effect is not AnnotationEffect.NONE and it.key not in reported
     ]
     if not lost:
         return None
@@ -526,8 +529,8 @@ def without_effect(others: Sequence[ForeignAnnotation], reported: Sequence[str])
 
 def _consequence(found: ForeignAnnotation) -> str:
     """Return what happens under pic in place of a foreign annotation, for a message."""
-    # A protection gets here only if pic's own annotations or the settings have overruled it, so the
-    # table's advice to set a login would be out of place.
+    # The table's text (`here_in_text`) advises a login in place of a protection. That would be
+    # wrong here, since pic's own annotations or the settings have already overruled the protection.
     protects = found.effect is AnnotationEffect.PROTECTS
     return "its protection does not apply" if protects else found.row.here_in_text
 

@@ -41,7 +41,7 @@ class Summary:
 
 
 def _strictest(checks: Sequence[SnippetCheck]) -> SnippetCheck:
-    """Return the check that comes last in `SnippetCheck`; `NOTHING` if there is none."""
+    """Return the check that outranks the others in the order of `SnippetCheck`; else `NOTHING`."""
     return max(checks, key=list(SnippetCheck).index, default=SnippetCheck.NOTHING)
 
 
@@ -121,39 +121,41 @@ class _Nginx:
 
     def __init__(self) -> None:
         self._check_by_variable: dict[str, SnippetCheck] = {}
-        self._allowed: list[str] = []
-        self._depth = 0
+        self._allowed_ranges: list[str] = []
+        self._block_depth = 0
 
     def read(self, text: str) -> Summary:
         """Return the strictest check among the directives of a snippet, and the allowed ranges.
 
         `escapes` says that a surplus `}` closes the block around the snippet. That and any other
         syntax error count as `UNKNOWN`. Ranges are returned only for a plain allow list: `allow`
-        lines, a refusal such as `deny all`, and nothing unknown.
+        lines, a refusal such as `deny all` (the check `REQUEST`), and nothing unknown.
         """
         checks, escapes = [], False
-        names = set[str]()
-        for words, end in _statements(text):
-            if words and end in (";", "{"):
-                names.add(words[0])
+        directive_names = set[str]()
+        for words, terminator in _statements(text):
+            if words and terminator in (";", "{"):
+                directive_names.add(words[0])
                 checks.append(self._directive(words[0], words[1:]))
-            elif words or end != "}":
+            elif words or terminator != "}":
                 checks.append(SnippetCheck.UNKNOWN)
-            self._depth += {"{": 1, "}": -1}.get(end, 0)
-            escapes = escapes or self._depth < 0
-        if self._depth or escapes:
+            self._block_depth += {"{": 1, "}": -1}.get(terminator, 0)
+            escapes = escapes or self._block_depth < 0
+        if self._block_depth or escapes:
             checks.append(SnippetCheck.UNKNOWN)
         # A snippet that tests the address only to set a variable or a header refuses nobody itself.
         # But other configuration may act on that value, so its effect is unknown.
         if SnippetCheck.ADDRESS in checks and all(
-            map(_HARMLESS_DIRECTIVES.fullmatch, names - {"if", "set"})
+            map(_HARMLESS_DIRECTIVES.fullmatch, directive_names - {"if", "set"})
         ):
             return Summary(SnippetCheck.UNKNOWN, escapes=escapes)
-        only_allows = checks.count(SnippetCheck.ADDRESS) == len(self._allowed)
+        only_allows = checks.count(SnippetCheck.ADDRESS) == len(self._allowed_ranges)
         is_allow_list = (
             only_allows and SnippetCheck.REQUEST in checks and SnippetCheck.UNKNOWN not in checks
         )
-        return Summary(_strictest(checks), tuple(self._allowed) if is_allow_list else (), escapes)
+        return Summary(
+            _strictest(checks), tuple(self._allowed_ranges) if is_allow_list else (), escapes
+        )
 
     def _directive(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
         """Return what one directive checks about visitors.
@@ -183,20 +185,21 @@ class _Nginx:
             return SnippetCheck.REQUEST if whom == "all" else SnippetCheck.ADDRESS
         if whom in ("all", "0.0.0.0/0"):
             return SnippetCheck.NOTHING
-        self._allowed.append(whom)
+        self._allowed_ranges.append(whom)
         return SnippetCheck.ADDRESS
 
     def _with_variables(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
-        """Return what a `set`, an internal redirect or a login checks, and track set variables.
+        """Return how a `set`, an internal redirect or a login directive restricts visitors.
 
-        The result is `UNKNOWN` if the arguments depend on the client's address or on an unknown
-        variable. Otherwise only a login directive that is switched on checks anything. A `set` also
-        records what its variable depends on, for later directives.
+        The result is `UNKNOWN` if an argument uses the client's address or an unknown variable.
+        Otherwise it is `LOGIN` for a login that is switched on, and mostly `NOTHING` for the rest.
+        For a `set`, this also records what the variable depends on, since later directives may use
+        it.
         """
-        first = arguments[0]
+        first_argument = arguments[0]
         dependency = self._depends_on(arguments[1:] if name == "set" else arguments)
         if name == "set":
-            variable = first.removeprefix("$").lower()
+            variable = first_argument.removeprefix("$").lower()
             self._check_by_variable[variable] = _strictest(
                 [dependency, self._check_by_variable.get(variable, dependency)]
             )
@@ -206,10 +209,10 @@ class _Nginx:
         if dependency is not SnippetCheck.NOTHING:
             return SnippetCheck.UNKNOWN
         if name in _LOGINS:
-            if first not in ("off", "optional", "optional_no_ca"):
+            if first_argument not in ("off", "optional", "optional_no_ca"):
                 return SnippetCheck.LOGIN
-            # Outside a block of its own, it may switch off the login of an annotation.
-            return SnippetCheck.NOTHING if self._depth else SnippetCheck.UNKNOWN
+            # At the snippet's top level, "off" may also disable the login that an annotation sets.
+            return SnippetCheck.NOTHING if self._block_depth else SnippetCheck.UNKNOWN
         return SnippetCheck.NOTHING
 
     def _depends_on(self, arguments: Sequence[str]) -> SnippetCheck:
@@ -267,7 +270,7 @@ def haproxy(text: str) -> Summary:
             continue
         if words[:1] == ["acl"] and words[2:]:
             name, fetch = words[1:3]
-            acls[name] = _strictest([_fetched(fetch), acls.get(name, SnippetCheck.NOTHING)])
+            acls[name] = _strictest([_check_of_fetch(fetch), acls.get(name, SnippetCheck.NOTHING)])
             # Lines with one name add up, so it may extend an ACL that is used elsewhere.
             if acls[name] is not SnippetCheck.NOTHING:
                 checks.append(SnippetCheck.UNKNOWN)
@@ -307,7 +310,7 @@ def _conditions(words: Sequence[str], acls: dict[str, SnippetCheck]) -> Iterator
     for word in rest:
         term = word.lstrip("!")
         if term == "{":
-            yield _fetched(next(rest, ""))
+            yield _check_of_fetch(next(rest, ""))
             # This skips the patterns, up to the closing brace.
             if not any(it == "}" for it in rest):
                 yield SnippetCheck.UNKNOWN
@@ -315,7 +318,7 @@ def _conditions(words: Sequence[str], acls: dict[str, SnippetCheck]) -> Iterator
             yield acls.get(term, SnippetCheck.UNKNOWN)
 
 
-def _fetched(fetch: str) -> SnippetCheck:
+def _check_of_fetch(fetch: str) -> SnippetCheck:
     """Return what a sample fetch of HAProxy, such as `src` or `path`, checks about visitors.
 
     That is `ADDRESS` for the client's address, `NOTHING` for a known part of the request, and else

@@ -268,7 +268,7 @@ class AnnotationRow:
 
     @property
     def harmless(self) -> bool:
-        """Whether no value of the annotation makes its proxy check an address or a login."""
+        """Whether the annotation never makes its proxy ask for a login or an allowed address."""
         return self.topic in _HARMLESS
 
     @property
@@ -283,7 +283,7 @@ class AnnotationRow:
 
     @property
     def closest(self) -> str:
-        """The feature of pic that is closer to the annotation than `sso`, as plain text, or ""."""
+        """Advice on a feature of pic that replaces the annotation better than a login; or ""."""
         return wording.render(REMEDIES[self.topic].closest).replace("`", "")
 
     @property

@@ -47,13 +47,15 @@ def content(value: str) -> str:
 
 
 def kept(controller: Controller, row: AnnotationRow, value: str) -> str:
-    """Return the form `#pic|CHECK|HASH|…` that a snapshot stores in place of a value.
+    """Return the text that a snapshot stores in place of a value that may hold a secret.
 
-    The value may hold a secret. The form has only what the value checks about visitors, a hash,
-    whether a snippet closes its own block (`escapes`), and the allowed address ranges.
+    The text is `#pic|CHECK|HASH`, where CHECK says how the value restricts visitors, such as
+    `login`. `|escapes` follows if a snippet closes the block around it, and then the allowed
+    address ranges.
     """
     found = summary(controller, row, value)
-    # Nobody approves a harmless snippet, and a hash would let a reader test guesses at its secrets.
+    # Only approvals need the hash. So a harmless snippet gets none, since a hash would let a reader
+    # test guesses at its secrets.
     is_harmless = found.check in (SnippetCheck.NOTHING, SnippetCheck.REQUEST)
     parts = ["#pic", found.check, _NO_HASH if is_harmless else content(value)]
     if found.escapes:
@@ -62,12 +64,11 @@ def kept(controller: Controller, row: AnnotationRow, value: str) -> str:
 
 
 def summary(controller: Controller, row: AnnotationRow, value: str) -> Summary:
-    """Return what an annotation checks about visitors, from its value or its stored form.
+    """Return how an annotation restricts visitors: by address, by login, or in an unknown way.
 
-    `row` is the annotation's entry in pic's table. The stored form `#pic|…` is what a snapshot
-    keeps in place of a value. A key that the table lacks is `UNLISTED`, or `UNKNOWN` if its name or
-    value suggests a filter. Otherwise the topic decides: a list of allowed addresses, a snippet of
-    configuration, a login, or else unknown unless the text plainly tests an address.
+    `value` is the real value, or the text `#pic|…` that a snapshot stores in its place. `row`
+    describes the annotation in pic's table. A key that the table lacks gives `UNLISTED`, or
+    `UNKNOWN` if its name or value suggests a filter.
     """
     text = value.strip()
     match = _STORED_FORM.fullmatch(text)
@@ -85,7 +86,7 @@ def summary(controller: Controller, row: AnnotationRow, value: str) -> Summary:
         found = snippets.nginx(text) if is_nginx else snippets.haproxy(text)
         return replace(found, ranges=_ranges(found.ranges))
     if row.topic in _LOGIN_TOPICS:
-        # Only `auth-type` has a list of valid values, by the prefix of its controller.
+        # Only the key `PREFIX/auth-type` finds valid values here. Other logins take any value.
         valid_types = _AUTH_TYPES.get(row.key.removesuffix("auth-type"))
         return Summary(
             SnippetCheck.LOGIN
@@ -107,10 +108,10 @@ def protects(controller: Controller, row: AnnotationRow, value: str) -> bool:
 
 
 def _possible_checks(row: AnnotationRow) -> tuple[SnippetCheck, ...]:
-    """Return the checks that an annotation can make. A stored form with another one is forged.
+    """Return the checks that `summary` can find for an annotation with this row of pic's table.
 
-    The stored form `#pic|CHECK|…` stands in a snapshot in place of the value, but a user could also
-    write it into an annotation. `row` is the annotation's entry in pic's table.
+    A snapshot stores `#pic|CHECK|…` in place of a value, but a user could write that text too. It
+    is therefore believed only if its CHECK is one of these.
     """
     if not row.listed:
         return (SnippetCheck.UNLISTED, SnippetCheck.UNKNOWN)
